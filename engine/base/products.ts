@@ -7,7 +7,8 @@
 export const POOL_KINDS = ["consul", "nomad", "serf", "memberlist", "ring"] as const;
 export type PoolKind = (typeof POOL_KINDS)[number];
 /** Those that are programs of their own, built on Serf. `serf` also stands for an agent of unknown product. */
-export type Product = "consul" | "nomad" | "serf";
+export const AGENT_KINDS = ["consul", "nomad", "serf"] as const;
+export type Product = (typeof AGENT_KINDS)[number];
 export type PoolType = "lan" | "wan";
 
 // Names and commands have literal types, so that `term` accepts them as texts that need no redaction.
@@ -33,6 +34,7 @@ interface ProductFacts {
   readonly hasRings: boolean;
   /** The values of the tag `role`, if the product sets it. */
   readonly roles?: Roles;
+  readonly settings: Settings;
   /** Absent for a library, which has no command line. */
   readonly commands?: Commands;
   readonly raft?: Raft;
@@ -44,6 +46,7 @@ interface AgentProduct extends ProductFacts {
   readonly configFolder: string;
   /** How long its pool keeps a failed member. */
   readonly keptHours: number;
+  readonly settings: AgentSettings;
   readonly commands: Commands;
 }
 
@@ -58,6 +61,19 @@ export interface RaftProduct extends AgentProduct {
 interface Roles {
   readonly server: string;
   readonly client?: string;
+}
+
+/** The names of settings, with a dot after a block's name. In a list, the strongest comes first. */
+interface Settings {
+  readonly advertise: readonly string[];
+  readonly bind: readonly string[];
+}
+
+interface AgentSettings extends Settings {
+  readonly gossipKey: string;
+  readonly rejoin: string;
+  /** Where it keeps the members that it knew. */
+  readonly state: string;
 }
 
 interface Commands {
@@ -117,6 +133,13 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   isTcpOnly: false,
   hasRings: false,
   roles: { server: "consul", client: "node" },
+  settings: {
+    advertise: ["advertise_addr", "advertise_addr_ipv4", "advertise_addr_ipv6", "advertise_addrs.serf_lan"],
+    bind: ["bind_addr", "serf_lan", "serf_lan_bind"],
+    gossipKey: "encrypt",
+    rejoin: "rejoin_after_leave",
+    state: "data_dir",
+  },
   commands: {
     members: "consul members",
     membersWithTags: "consul members -detailed",
@@ -158,6 +181,13 @@ export const NOMAD: RaftProduct = {
   isTcpOnly: false,
   hasRings: false,
   roles: { server: "nomad" },
+  settings: {
+    advertise: ["advertise.serf"],
+    bind: ["addresses.serf", "bind_addr"],
+    gossipKey: "server.encrypt",
+    rejoin: "server.rejoin_after_leave",
+    state: "data_dir",
+  },
   commands: {
     members: "nomad server members",
     membersWithTags: "nomad server members -verbose",
@@ -199,6 +229,13 @@ export const SERF: AgentProduct & { readonly rpcPort: number } = {
   onlyServersGossip: false,
   isTcpOnly: false,
   hasRings: false,
+  settings: {
+    advertise: ["advertise"],
+    bind: ["bind"],
+    gossipKey: "encrypt_key",
+    rejoin: "rejoin_after_leave",
+    state: "snapshot_path",
+  },
   commands: {
     members: "serf members",
     membersWithTags: "serf members",
@@ -210,7 +247,7 @@ export const SERF: AgentProduct & { readonly rpcPort: number } = {
   },
 };
 
-/** Source: memberlist config.go. */
+/** Source: memberlist config.go; the settings are those of dskit kv/memberlist/memberlist_client.go. */
 const MEMBERLIST: ProductFacts = {
   name: "memberlist",
   clusterNoun: "cluster",
@@ -219,6 +256,7 @@ const MEMBERLIST: ProductFacts = {
   onlyServersGossip: false,
   isTcpOnly: false,
   hasRings: false,
+  settings: { advertise: ["advertise_addr"], bind: ["bind_addr"] },
 };
 
 /** Source: dskit kv/memberlist/tcp_transport.go. */
@@ -253,14 +291,19 @@ export function isWanPool(kind: PoolKind, poolType: PoolType): boolean {
   return poolType === "wan" && hasWanPool(kind);
 }
 
+/** The list of join addresses that leads to the servers of other clusters. */
+export function federationListOf(kind: PoolKind): PoolType {
+  return PRODUCTS[kind].onlyServersGossip ? "lan" : "wan";
+}
+
 /** Lists the members of that pool. */
 export function membersCommandOf(kind: PoolKind, poolType: PoolType): string {
   return agentProductOf(kind).commands.members + (isWanPool(kind, poolType) ? " -wan" : "");
 }
 
 /** The product that gossips on this port by default. Serf stands for all that use memberlist's. */
-export function productOfPort(port: number): PoolKind | undefined {
-  return POOL_KINDS.find((kind) => port === PRODUCTS[kind].gossipPort || port === PRODUCTS[kind].wanPort);
+export function productOfPort(port: number): Product | undefined {
+  return AGENT_KINDS.find((kind) => port === PRODUCTS[kind].gossipPort || port === PRODUCTS[kind].wanPort);
 }
 
 /** The product that sets this `role` tag. Other programs use `node` too; `agentFacts` tells them apart. */

@@ -3,6 +3,7 @@
  * appears only in a join list gets no side: the user must assign it, because that seed may be the mistake.
  */
 import { listed, msg, t, textOf } from "../base/message.ts";
+import { hasRaft, hasWanPool, PRODUCTS } from "../base/products.ts";
 import { lineText } from "../remediate/firewall/plainText.ts";
 import type { Roster, RosterMember } from "../remediate/firewall/roster.ts";
 import type { SideRule, SidesRule } from "../remediate/firewall/sides.ts";
@@ -71,7 +72,7 @@ interface LaneMember {
 
 /** Nomad's clients speak RPC only. */
 function isMember({ product, isServer }: Agent): boolean {
-  return product !== "nomad" || isServer !== false;
+  return !PRODUCTS[product].onlyServersGossip || isServer !== false;
 }
 
 /**
@@ -81,8 +82,8 @@ function isMember({ product, isServer }: Agent): boolean {
 function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
   const ips = literalIps(agent);
   // An agent that may be a server counts as one: better to close too many of its ports than too few.
-  const isServer = agent.isServer !== false && (agent.product === "consul" || agent.product === "nomad");
-  const hasWan = agent.product === "consul" && whyNoWanPool(agent) === undefined;
+  const isServer = agent.isServer !== false && hasRaft(agent.product);
+  const hasWan = hasWanPool(agent.product) && whyNoWanPool(agent) === undefined;
   const rpc = [...agent.ports.others].find(([, purpose]) => purpose === "RPC")?.[0];
   return (ips.length === 0 ? [""] : ips).map((ip) => ({
     lane,

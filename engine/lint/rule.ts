@@ -4,7 +4,7 @@
  */
 import type { Message } from "../base/message.ts";
 import type { FindingTag, Fix, Severity } from "./finding.ts";
-import type { Agent } from "./model/agent.ts";
+import type { Agent, GossipProduct } from "./model/agent.ts";
 import type { Fleet } from "./model/fleet.ts";
 import type { ConfigLane } from "./model/lane.ts";
 import type { Relation } from "./model/relation.ts";
@@ -46,6 +46,11 @@ interface RuleFacts {
   readonly severity: Severity;
 }
 
+export interface AgentRule {
+  /** The products whose agents it checks; all, if absent. */
+  readonly products?: readonly GossipProduct[];
+}
+
 /**
  * A rule's scope is what it may look at, which decides when it runs again:
  *
@@ -59,8 +64,8 @@ interface RuleFacts {
  */
 export type Rule = RuleFacts &
   (
-    | { readonly scope: "agent"; check(agent: Agent, texts: Texts): Iterable<Report> }
-    | { readonly scope: "joins"; check(agent: Agent, fleet: Fleet): Iterable<Report> }
+    | (AgentRule & { readonly scope: "agent"; check(agent: Agent, texts: Texts): Iterable<Report> })
+    | (AgentRule & { readonly scope: "joins"; check(agent: Agent, fleet: Fleet): Iterable<Report> })
     | { readonly scope: "lane"; check(lane: ConfigLane, fleet: Fleet): Iterable<Report> }
     | { readonly scope: "fleet"; check(fleet: Fleet): Iterable<Report> }
   );

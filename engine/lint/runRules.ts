@@ -6,7 +6,7 @@ import type { JoinContact } from "./model/contacts.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { areCertain } from "./model/relation.ts";
 import type { SourceOf } from "./model/source.ts";
-import type { Report, Rule } from "./rule.ts";
+import type { AgentRule, Report, Rule } from "./rule.ts";
 
 interface AgentReports {
   readonly own: readonly Reported[];
@@ -78,17 +78,21 @@ export class RuleRunner {
     let known = this.ofAgents.get(agent);
     if (known === undefined) {
       known = {
-        own: collectReports(this.rules.agent, (rule) => rule.check(agent, fleet)),
+        own: collectReports(rulesFor(agent, this.rules.agent), (rule) => rule.check(agent, fleet)),
         soundContacts: undefined,
       };
       this.ofAgents.set(agent, known);
     }
     const contacts = fleet.contacts.of(agent);
     if (known.soundContacts === contacts) return known.own;
-    const ofJoins = collectReports(this.rules.joins, (rule) => rule.check(agent, fleet));
+    const ofJoins = collectReports(rulesFor(agent, this.rules.joins), (rule) => rule.check(agent, fleet));
     if (ofJoins.length === 0) known.soundContacts = contacts;
     return [...known.own, ...ofJoins];
   }
+}
+
+function rulesFor<R extends AgentRule>({ product }: Agent, rules: readonly R[]): R[] {
+  return rules.filter(({ products }) => products?.includes(product) ?? true);
 }
 
 function isReal({ isDev }: Agent): boolean {

@@ -4,7 +4,8 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { t, textOf } from "../../base/message.ts";
-import { agentName, clusterNoun, type Agent, type GossipProduct } from "../model/agent.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
+import { agentName, type Agent, type GossipProduct } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { known } from "../model/source.ts";
@@ -133,13 +134,13 @@ function intendedLane(fleet: Fleet, agent: Agent): ConfigLane | undefined {
 }
 
 function seedsOf({ product, servers, agents }: ConfigLane): readonly Agent[] {
-  return product === "consul" || product === "nomad" ? servers : agents;
+  return hasRaft(product) ? servers : agents;
 }
 
 function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): Completion[] {
   const lane = intendedLane(fleet, agent);
   if (lane === undefined) return [];
-  const noun = clusterNoun(agent.product);
+  const noun = PRODUCTS[agent.product].clusterNoun;
   return seedsOf(lane)
     .flatMap((server): Completion[] => {
       const address = server.addresses.find(

@@ -3,7 +3,8 @@
  */
 import { hideSecrets, isSecretName } from "../../base/hideSecrets.ts";
 import { joinMessages, msg, series, t, textOf } from "../../base/message.ts";
-import { clusterNoun, type Agent } from "../model/agent.ts";
+import { PRODUCTS } from "../../base/products.ts";
+import type { Agent } from "../model/agent.ts";
 import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
@@ -97,7 +98,7 @@ function joinLine(fleet: Fleet, agent: Agent, join: Join): string {
   const [owner, ...others] = fleet.ownersOf(join, agent);
   if (owner === undefined) return t`${hideSecrets(join.text)}: no file describes an agent at this address.`;
   const lane = fleet.laneOf(owner);
-  const noun = clusterNoun(owner.product);
+  const noun = PRODUCTS[owner.product].clusterNoun;
   const whose =
     lane === undefined
       ? t`an unknown ${noun}`
@@ -130,5 +131,5 @@ function laneLines(fleet: Fleet, agent: Agent): string[] {
     servers.length === agents.length
       ? t`${servers.length}{1 server|# servers}`
       : t`${agents.length}{1 agent|# agents}, including ${servers.length}{1 server|# servers}`;
-  return [t`The files describe ${clusterNoun(agent.product)} "${name}" with ${size}.`];
+  return [t`The files describe ${PRODUCTS[agent.product].clusterNoun} "${name}" with ${size}.`];
 }

@@ -5,9 +5,10 @@
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "../config/ruleNames.ts";
 import type { LintFinding, Severity } from "../finding.ts";
-import { clusterNoun, type Agent } from "../model/agent.ts";
+import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
@@ -86,7 +87,7 @@ function hitFact(
   nowMs: number,
 ): LiveFact {
   const { name, state, datacenter, lastSeenMs } = member;
-  const noun = clusterNoun(product);
+  const noun = PRODUCTS[product].clusterNoun;
   const location = datacenter === "" ? pool.name : datacenter;
   const is = t`\`${escapeControlChars(text)}\` is ${escapeControlChars(name)}, ${state} in ${escapeControlChars(location)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
   if (list === "lan" && GUARDED.has(product)) {
@@ -236,7 +237,7 @@ function absent(lane: ConfigLane, { members, isWhole, name }: LivePool): string[
 /** Members of another datacenter in the lane's own pool. */
 function foreignMembers(lane: ConfigLane, alive: readonly LivePoolMember[]): string[] {
   const foreign = alive.filter((member) => member.datacenter !== "" && !isOf(lane, member));
-  if (foreign.length === 0 || lane.product === "nomad") return [];
+  if (foreign.length === 0 || PRODUCTS[lane.product].onlyServersGossip) return [];
   return [
     t`${series(
       foreign.map(({ name, datacenter }) => t`${name} of ${datacenter}`),

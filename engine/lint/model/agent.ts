@@ -4,6 +4,7 @@
  * `isServer` and `ports` include the product's defaults.
  */
 import { t } from "../../base/message.ts";
+import { PRODUCTS, type PoolKind } from "../../base/products.ts";
 import { readScalar, type Assignments } from "./assignments.ts";
 import type { GossipKey } from "./gossipKey.ts";
 import type { Join } from "./join.ts";
@@ -16,7 +17,8 @@ import {
   type Location,
 } from "./source.ts";
 
-export type GossipProduct = "consul" | "nomad" | "serf" | "memberlist";
+/** Lint's `memberlist` is the config block of that name in Loki, Tempo, Mimir and Cortex. */
+export type GossipProduct = Exclude<PoolKind, "ring">;
 
 export interface Agent {
   /** Unique in its fleet, and stable while its files and product stay the same. */
@@ -129,18 +131,6 @@ export function agentName({ nodeName, addresses, files, product }: Agent): strin
   return folder === undefined ? base : `${folder}/${base}`;
 }
 
-export const PRODUCT_NAME = {
-  consul: "Consul",
-  nomad: "Nomad",
-  serf: "Serf",
-  memberlist: "memberlist",
-} as const;
-
-/** Consul's datacenter, Nomad's region, Serf's cluster. */
-export function clusterNoun(product: GossipProduct): string {
-  return product === "consul" ? "datacenter" : product === "nomad" ? "region" : "cluster";
-}
-
 /** The name of the agent's cluster; `undefined` if the files don't show it. */
 export function clusterOf({ cluster }: Agent): string | undefined {
   return cluster.kind === "unknown" ? undefined : cluster.name;
@@ -148,6 +138,11 @@ export function clusterOf({ cluster }: Agent): string | undefined {
 
 export function hasAutoJoin({ joins }: Agent): boolean {
   return joins.some(({ target }) => target.kind === "autoJoin");
+}
+
+/** Whether it is known to be a member of a pool. Nomad's clients speak only RPC. */
+export function gossips({ product, isServer }: Agent): boolean {
+  return !PRODUCTS[product].onlyServersGossip || isServer === true;
 }
 
 export function isNomad({ product }: Agent): boolean {
@@ -179,17 +174,9 @@ function bare(name: string): string {
   return name.toLowerCase().replace(/[-_]/g, "");
 }
 
-/** The default ports of LAN gossip. */
-export const LAN_PORT: Readonly<Record<GossipProduct, number>> = {
-  consul: 8301,
-  nomad: 4648,
-  serf: 7946,
-  memberlist: 7946,
-};
-
 /** The agent's own port, or the default where a placeholder hides it. */
 export function lanPortOf({ ports, product }: Agent): number {
-  return ports.lan ?? LAN_PORT[product];
+  return ports.lan ?? PRODUCTS[product].gossipPort;
 }
 
 /** Why the agent has no WAN pool, for the end of a sentence; `undefined` when it has one, or may have. */

@@ -14,6 +14,7 @@ import {
   memoize,
   UnionFind,
 } from "../../base/collections.ts";
+import { hasRaft } from "../../base/products.ts";
 import type { Contacts, JoinContact, Ownership } from "./contacts.ts";
 import { canGossipTogether } from "./gossip.ts";
 import type { Join } from "./join.ts";
@@ -401,7 +402,7 @@ function stemOf(agent: Agent): string {
 }
 
 function isElector({ product, isServer }: Agent): boolean {
-  return product !== "serf" && isServer === true;
+  return hasRaft(product) && isServer === true;
 }
 
 /** How many servers the agent expects before a leader is elected; 0 if it only joins others. */

@@ -3,6 +3,7 @@ import { subnetOf } from "../../base/address.ts";
 import { segmentsOf, type Agent, type AgentAddress } from "./agent.ts";
 import { dependsOnHost, isIncomparable } from "./autoJoin.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
 import type { FleetSettings, NameRecord } from "./facts.ts";
 import { firstLabel, ipOfHost, isAnsweredNearby, isLoopbackHost, isShortName } from "./host.ts";
 import type { Join } from "./join.ts";
@@ -269,8 +270,8 @@ function byPort(owners: readonly Agent[], join: Join, port: number | undefined):
   if (owners.length < 2) return owners;
   const fits = owners.filter(({ ports, product }) => {
     if (port !== undefined) return ports.lan === port || ports.wan === port || ports.others.has(port);
-    if (product !== "consul") return true;
-    return join.list === "wan" ? ports.wan === 8302 : ports.lan === 8301;
+    if (!hasWanPool(product)) return true;
+    return join.list === "wan" ? ports.wan === CONSUL.wanPort : ports.lan === CONSUL.gossipPort;
   });
   return fits.length > 0 ? fits : owners;
 }

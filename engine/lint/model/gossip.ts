@@ -1,7 +1,8 @@
 /** An agent's gossip encryption, and the address that it gossips from. */
 import { addressRange, cidrContains, parseHostPort, type Cidr } from "../../base/address.ts";
-import type { Agent, GossipProduct } from "./agent.ts";
+import type { Agent } from "./agent.ts";
 import { memoize } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { LiteralKey } from "./gossipKey.ts";
 import { ipOfHost, isLoopbackHost, isUnspecified } from "./host.ts";
 import { known, located, type Known, type Located } from "./source.ts";
@@ -80,35 +81,18 @@ function onlyKey(agents: readonly Agent[]): string | undefined {
 
 // Addresses in the LAN pool.
 
-/**
- * The settings that name the LAN gossip address, the strongest first. Source: consul agent/config/builder.go;
- * serf cmd/serf/command/agent/config.go; nomad command/agent/config.go.
- */
-const ADVERTISED: Readonly<Record<GossipProduct, readonly string[]>> = {
-  consul: ["advertise_addr", "advertise_addr_ipv4", "advertise_addr_ipv6", "advertise_addrs.serf_lan"],
-  nomad: ["advertise.serf"],
-  serf: ["advertise"],
-  memberlist: ["advertise_addr"],
-};
-const BOUND: Readonly<Record<GossipProduct, readonly string[]>> = {
-  consul: ["bind_addr", "serf_lan", "serf_lan_bind"],
-  nomad: ["addresses.serf", "bind_addr"],
-  serf: ["bind"],
-  memberlist: ["bind_addr"],
-};
-
 /** The address that members use, if a setting names it: the advertised one, else the bound one. */
 export function gossipAddress(agent: Agent): Located<string> | undefined {
   return advertisedAddress(agent) ?? boundAddress(agent);
 }
 
 export function advertisedAddress(agent: Agent): Located<string> | undefined {
-  return firstSetting(agent, ADVERTISED[agent.product]);
+  return firstSetting(agent, PRODUCTS[agent.product].settings.advertise);
 }
 
 /** The first bound address other than 0.0.0.0 and ::, which count only if there is no other. */
 export const boundAddress = memoize((agent: Agent): Located<string> | undefined => {
-  const bound = BOUND[agent.product].flatMap((key) => firstSetting(agent, [key]) ?? []);
+  const bound = PRODUCTS[agent.product].settings.bind.flatMap((key) => firstSetting(agent, [key]) ?? []);
   return bound.find((address) => !isUnspecified(ipOfSetting(address) ?? "")) ?? bound[0];
 });
 

@@ -3,6 +3,7 @@ import { folderOf } from "../fileNames.ts";
 import type { Agent, GossipProduct } from "./agent.ts";
 import type { Division } from "./clusters.ts";
 import { addTo, flattened, memoize, UnionFind } from "../../base/collections.ts";
+import { federationListOf, hasRaft } from "../../base/products.ts";
 import { seedOf, type Ownership } from "./contacts.ts";
 import type { FleetSettings } from "./facts.ts";
 import type { Join } from "./join.ts";
@@ -99,9 +100,8 @@ export class Federation {
   }
 }
 
-/** Nomad has one pool for all regions, so each of its server joins counts as a WAN join. */
 const wanJoinsOf = memoize(({ product, agents }: ConfigLane) => {
-  const list = product === "nomad" ? "lan" : "wan";
+  const list = federationListOf(product);
   return flattened(agents, (agent) =>
     agent.joins.filter((join) => join.list === list).map((join) => ({ join, agent })),
   );
@@ -111,7 +111,7 @@ const wanJoinsOf = memoize(({ product, agents }: ConfigLane) => {
  * Keys that federated lanes have in common: a WAN seed or selector, or mesh gateways with the same primary.
  */
 function federationKeys(lane: ConfigLane, primaries: ReadonlySet<string>): string[] {
-  if (lane.product !== "consul" && lane.product !== "nomad") return [];
+  if (!hasRaft(lane.product)) return [];
   const seeds = wanJoinsOf(lane).flatMap(({ join, agent }) => seedOf(join, agent) ?? []);
   const centre = primaryNames(lane)[0] ?? (primaries.has(lane.name) ? lane.name : "");
   return lane.product === "consul" && hasMeshGateways(lane) ? [...seeds, `mesh gateways ${centre}`] : seeds;

@@ -1,6 +1,7 @@
 /** GM503: one LAN selector in two datacenters; each finds the other's machines. */
 import { msg, t } from "../../base/message.ts";
-import { hasAutoJoin, clusterNoun, type Agent } from "../model/agent.ts";
+import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { hasAutoJoin, type Agent } from "../model/agent.ts";
 import { dependsOnHost, isIncomparable, selectingValues, type AutoJoin } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
@@ -21,14 +22,14 @@ export const autoJoinSelectorShared: Rule = {
     const bySelector = firstOfEachCluster(uses);
     for (const use of uses) {
       // `auto-join-wan-selector-in-lan` reports these.
-      if (use.agent.product === "consul" && federationWide.has(use.autoJoin.selector)) continue;
+      if (hasWanPool(use.agent.product) && federationWide.has(use.autoJoin.selector)) continue;
       const rivals = [...(bySelector.get(use.autoJoin.selector)?.values() ?? [])];
       const other = rivals.find((candidate) => clash(use, candidate));
       if (other === undefined) {
         yield* acrossEnvironments(use, rivals, fleet);
         continue;
       }
-      const noun = clusterNoun(use.agent.product);
+      const noun = PRODUCTS[use.agent.product].clusterNoun;
       yield {
         at: use.join.at,
         severity: dependsOnHost(use.autoJoin) ? "warning" : "error",
@@ -87,7 +88,7 @@ interface Use {
 function usesOf({ index }: Fleet): Use[] {
   return index.filter(hasAutoJoin).flatMap((agent) => {
     const { product, cluster, isDev, joins } = agent;
-    if ((product !== "consul" && product !== "nomad") || isDev || cluster.kind === "unknown") return [];
+    if (!hasRaft(product) || isDev || cluster.kind === "unknown") return [];
     return joins.flatMap((join) => {
       const { list, target } = join;
       if (list === "wan" || target.kind !== "autoJoin" || isIncomparable(target.autoJoin)) return [];
@@ -120,5 +121,5 @@ function clash(one: Use, other: Use): boolean {
 
 /** Servers of several regions share one pool on purpose. */
 function isServerListOfNomad({ agent, join }: Use): boolean {
-  return agent.product === "nomad" && join.list === "lan";
+  return PRODUCTS[agent.product].onlyServersGossip && join.list === "lan";
 }

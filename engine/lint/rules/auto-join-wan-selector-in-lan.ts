@@ -3,6 +3,7 @@ import { msg, t } from "../../base/message.ts";
 import { hasAutoJoin } from "../model/agent.ts";
 import { isIncomparable } from "../model/autoJoin.ts";
 import { memoize } from "../../base/collections.ts";
+import { hasWanPool } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -17,7 +18,7 @@ export const autoJoinWanSelectorInLan: Rule = {
     const federationWide = wanSelectors(fleet);
     if (federationWide.size === 0) return;
     for (const { product, isDev, joins } of fleet.index.filter(hasAutoJoin)) {
-      if (product !== "consul" || isDev) continue;
+      if (!hasWanPool(product) || isDev) continue;
       for (const join of joins) {
         if (join.list !== "lan" || join.target.kind !== "autoJoin") continue;
         const { selector, hasPlaceholder } = join.target.autoJoin;
@@ -36,9 +37,9 @@ export const autoJoinWanSelectorInLan: Rule = {
 /** Selectors of WAN lists, each with its first use; empty while the workspace knows one datacenter only. */
 export const wanSelectors = memoize(({ index, lanes }: Fleet): ReadonlyMap<string, Location> => {
   const found = new Map<string, Location>();
-  const datacenters = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
+  const datacenters = new Set(lanes.filter(({ product }) => hasWanPool(product)).map(({ name }) => name));
   for (const { product, isDev, joins } of index.filter(hasAutoJoin)) {
-    if (product !== "consul" || isDev) continue;
+    if (!hasWanPool(product) || isDev) continue;
     for (const { list, target, at } of joins) {
       if (list !== "wan" || target.kind !== "autoJoin" || isIncomparable(target.autoJoin)) continue;
       if (!found.has(target.autoJoin.selector)) found.set(target.autoJoin.selector, at);

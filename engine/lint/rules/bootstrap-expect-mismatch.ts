@@ -1,8 +1,8 @@
 /** GM305: servers with different values of `bootstrap_expect`. */
 import { msg, t } from "../../base/message.ts";
 import { setValue } from "../fixes/edits.ts";
-import { clusterNoun } from "../model/agent.ts";
 import { majorityOf } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -21,7 +21,7 @@ export const bootstrapExpectMismatch: Rule = {
       if (other === undefined) continue;
       yield {
         at: setting.at,
-        message: t`\`bootstrap_expect\` is ${setting.value} here, but ${other.value} in ${fleet.describe(other.at)} (${clusterNoun(lane.product)} "${lane.name}"). Use one value on all servers.`,
+        message: t`\`bootstrap_expect\` is ${setting.value} here, but ${other.value} in ${fleet.describe(other.at)} (${PRODUCTS[lane.product].clusterNoun} "${lane.name}"). Use one value on all servers.`,
         related: [{ at: other.at, message: t`expects ${other.value}` }],
         ...(majority === undefined
           ? {}

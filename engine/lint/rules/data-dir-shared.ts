@@ -2,6 +2,7 @@
 import { msg, t } from "../../base/message.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import { addTo, memoize } from "../../base/collections.ts";
+import { agentProductOf } from "../../base/products.ts";
 import { machineKeys, machineRelation } from "../model/relation.ts";
 import { known, type Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -37,7 +38,7 @@ interface DirectoryUse {
 }
 
 const directoryUses = memoize((agent: Agent): DirectoryUse[] => {
-  const setting = agent.settings.scalar(agent.product === "serf" ? "snapshot_path" : "data_dir");
+  const setting = agent.settings.scalar(agentProductOf(agent.product).settings.state);
   const directory = known(setting) ?? (setting === undefined ? DEFAULT_IN_IMAGE[agent.product] : undefined);
   if (agent.isDev || directory === undefined || directory === "") return [];
   const path = String(directory).replace(/(.)\/+$/, "$1");

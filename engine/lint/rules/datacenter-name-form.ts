@@ -11,8 +11,8 @@ export const datacenterNameForm: Rule = {
   summary: msg`Consul rejects or rewrites this datacenter name`,
   severity: "error",
   scope: "agent",
+  products: ["consul"],
   *check(agent, texts) {
-    if (agent.product !== "consul") return;
     for (const key of ["datacenter", "primary_datacenter", "acl_datacenter"]) {
       const setting = agent.settings.scalar(key);
       if (setting?.known !== true || typeof setting.value !== "string") continue;

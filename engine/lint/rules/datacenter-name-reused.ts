@@ -1,7 +1,8 @@
 /** GM104: two unconnected clusters with the same name. */
 import { msg, t } from "../../base/message.ts";
-import { clusterNoun, clusterLocation, PRODUCT_NAME, type Agent } from "../model/agent.ts";
+import { clusterLocation, type Agent } from "../model/agent.ts";
 import { addTo, flattened } from "../../base/collections.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
@@ -27,7 +28,7 @@ export const datacenterNameReused: Rule = {
       yield {
         at,
         severity: isLocked ? "information" : "warning",
-        message: t`The ${clusterNoun(product)} name "${name}" is used by two separate clusters (${fleet.describe(at)}, ${fleet.describe(clusterLocation(first.server))}). ${PRODUCT_NAME[product]} merges them if one ever joins the other. Give each its own name.`,
+        message: t`The ${PRODUCTS[product].clusterNoun} name "${name}" is used by two separate clusters (${fleet.describe(at)}, ${fleet.describe(clusterLocation(first.server))}). ${PRODUCTS[product].name} merges them if one ever joins the other. Give each its own name.`,
         related: others.map((other) => ({
           at: clusterLocation(other.server),
           message: t`also called "${name}"`,
@@ -50,7 +51,7 @@ interface NamedCluster {
 
 function clustersOf({ lanes }: Fleet): NamedCluster[] {
   const byComponent = new Map<string, ConfigLane[]>();
-  for (const lane of lanes.filter(({ product }) => product === "consul" || product === "nomad")) {
+  for (const lane of lanes.filter(({ product }) => hasRaft(product))) {
     addTo(byComponent, lane.component, lane);
   }
   return [...byComponent.values()].flatMap((parts) => {

@@ -1,8 +1,9 @@
 /** GM302: two spellings of one datacenter name. */
 import { msg, t } from "../../base/message.ts";
 import { setValue } from "../fixes/edits.ts";
-import { clusterNoun, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { isSpellingVariant, type Agent } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Known } from "../model/source.ts";
@@ -21,11 +22,10 @@ export const datacenterNameVariant: Rule = {
         (candidate) => outweighs(candidate, spelling) && areOne(candidate, spelling, fleet),
       );
       if (other === undefined) continue;
-      const noun = clusterNoun(spelling.product);
-      const isSame =
-        spelling.product === "consul" && spelling.name.toLowerCase() === other.name.toLowerCase();
+      const noun = PRODUCTS[spelling.product].clusterNoun;
+
       const location = fleet.describe(other.first.at);
-      const message = isSame
+      const message = areSameToProduct(spelling, other)
         ? t`"${spelling.name}" and "${other.name}" (${location}) are the same datacenter, because Consul ignores case. Write "${other.name}".`
         : t`"${spelling.name}" and "${other.name}" (${location}) are two different ${noun}s, but one joins the other. Write "${other.name}".`;
       for (const setting of spelling.uses) {
@@ -59,7 +59,7 @@ function namesOf({ index }: Fleet): Spelling[] {
 }
 
 function spellingKeys({ product, site, cluster, isDev }: Agent): string[] {
-  if (isDev || cluster.kind !== "named" || (product !== "consul" && product !== "nomad")) return [];
+  if (isDev || cluster.kind !== "named" || !hasRaft(product)) return [];
   return [`${product}|${site}|${cluster.setting.value}`];
 }
 
@@ -79,9 +79,16 @@ function outweighs(one: Spelling, other: Spelling): boolean {
   return one.first.at.path < other.first.at.path;
 }
 
+/** Only Consul ignores case. */
+function areSameToProduct(one: Spelling, other: Spelling): boolean {
+  return one.product === "consul" && one.name.toLowerCase() === other.name.toLowerCase();
+}
+
 function areOne(one: Spelling, other: Spelling, fleet: Fleet): boolean {
-  const isSame = one.product === "consul" && one.name.toLowerCase() === other.name.toLowerCase();
-  return isSame || (isSpellingVariant(one.name, other.name) && areConnected(one, other, fleet));
+  return (
+    areSameToProduct(one, other) ||
+    (isSpellingVariant(one.name, other.name) && areConnected(one, other, fleet))
+  );
 }
 
 /** Whether an agent of one joins an agent of the other, or both name one seed. */

@@ -1,6 +1,7 @@
 /** GM107: a `-dev` agent that joins a real cluster. */
 import { msg, t } from "../../base/message.ts";
-import { agentName, clusterNoun, clusterOf } from "../model/agent.ts";
+import { PRODUCTS } from "../../base/products.ts";
+import { agentName, clusterOf } from "../model/agent.ts";
 import { acceptsJoin } from "../model/gossip.ts";
 import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
 import type { Rule } from "../rule.ts";
@@ -13,12 +14,12 @@ export const devAgentJoinsCluster: Rule = {
   scope: "fleet",
   *check(fleet) {
     for (const { agent, join, other, isDescribed } of fleet.clusters.crossings) {
-      const isOneName = agent.product === "nomad" || clusterOf(agent) === clusterOf(other);
+      const isOneName = PRODUCTS[agent.product].onlyServersGossip || clusterOf(agent) === clusterOf(other);
       if (!agent.isDev || other.isDev || !isDescribed || !isOneName || !acceptsJoin(other, agent)) continue;
       yield {
         at: join.at,
         restsOn: [fleet.reaches(join, [other])],
-        message: t`This \`-dev\` agent is a server. Through \`${join.text}\` it joins the ${clusterNoun(agent.product)} of ${agentName(other)} (${fleet.describe(other.home)}) and votes in its Raft. Remove the join.`,
+        message: t`This \`-dev\` agent is a server. Through \`${join.text}\` it joins the ${PRODUCTS[agent.product].clusterNoun} of ${agentName(other)} (${fleet.describe(other.home)}) and votes in its Raft. Remove the join.`,
         related: [{ at: other.home, message: t`an agent of the real cluster` }],
         ...wrongJoinFixes(join, poolOf(other, fleet), fleet),
       };

@@ -1,7 +1,8 @@
 /** GM303: two agents of one cluster with the same node name or node ID. */
 import { msg, t } from "../../base/message.ts";
-import { clusterNoun, type Agent } from "../model/agent.ts";
+import type { Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, type Known, type Located } from "../model/source.ts";
@@ -26,7 +27,7 @@ export const duplicateNodeIdentity: Rule = {
           at: setting.at,
           ...(mayBeOneAgent(first.agent, agent) ? { severity: "information" as const } : {}),
           restsOn: [fleet.clusters.relation(first.agent, agent)],
-          message: t`Node ${what} "${setting.value}" is also used by ${fleet.describe(first.setting.at)} in the same ${clusterNoun(agent.product)}. Give each agent its own.`,
+          message: t`Node ${what} "${setting.value}" is also used by ${fleet.describe(first.setting.at)} in the same ${PRODUCTS[agent.product].clusterNoun}. Give each agent its own.`,
           related: [{ at: first.setting.at, message: t`the same node ${what}` }],
         };
       }
@@ -51,7 +52,7 @@ function identitiesOf({
     setting: Located<string> | undefined,
   ): (readonly ["name" | "id", Known<string>])[] =>
     setting?.known === true ? [[what, setting] as const] : [];
-  if (product === "memberlist" || (product === "nomad" && isServer !== true)) return [];
+  if (product === "memberlist" || (PRODUCTS[product].onlyServersGossip && isServer !== true)) return [];
   return [...known("name", nodeName), ...known("id", nodeId)];
 }
 

@@ -1,8 +1,9 @@
 /** GM402: agents of one pool with different gossip keys. */
 import { msg, t } from "../../base/message.ts";
 import { copyKey } from "../fixes/edits.ts";
-import { clusterNoun, clusterLocation, type Agent } from "../model/agent.ts";
+import { clusterLocation, gossips, type Agent } from "../model/agent.ts";
 import { majorityOf } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { SettingLocation, Location } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -22,7 +23,7 @@ export const encryptionInconsistentInDatacenter: Rule = {
         ({ identity }) => identity !== use.identity && identity === (majority ?? identity),
       );
       if (other === undefined) continue;
-      const [location, noun] = [fleet.describe(other.at), clusterNoun(lane.product)];
+      const [location, noun] = [fleet.describe(other.at), PRODUCTS[lane.product].clusterNoun];
       const differs =
         use.setting === undefined
           ? t`Gossip key is missing here, but ${location} has one in the same ${noun}.`
@@ -63,8 +64,8 @@ interface KeyUse {
 /**
  * `gossip-key-invalid` reports unusable keys. A missing key counts only if the agent's whole config is known.
  */
-function usesOf({ agents, product }: ConfigLane): KeyUse[] {
-  const members = agents.filter(({ isServer }) => product !== "nomad" || isServer === true);
+function usesOf({ agents }: ConfigLane): KeyUse[] {
+  const members = agents.filter(gossips);
   const uses = members.flatMap((agent) => literalUse(agent) ?? []);
   const withoutKey = members.filter(
     ({ isClosed, key, hasKeyElsewhere }) => isClosed && key === undefined && !hasKeyElsewhere,

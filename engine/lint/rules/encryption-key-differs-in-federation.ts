@@ -1,5 +1,6 @@
 /** GM404: a federation whose datacenters cannot decrypt each other's gossip. */
 import { msg, t } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
 import { copyKey } from "../fixes/edits.ts";
 import { clusterOf, clusterLocation, whyNoWanPool, type Agent } from "../model/agent.ts";
 import { seedOf } from "../model/contacts.ts";
@@ -68,5 +69,5 @@ function keysDiffer({ key: one, ...server }: Agent, { key: other, ...peer }: Age
 }
 
 function joinsWan({ product, isServer, isDev, joins }: Agent): boolean {
-  return product === "consul" && isServer === true && !isDev && joins.some(({ list }) => list === "wan");
+  return hasWanPool(product) && isServer === true && !isDev && joins.some(({ list }) => list === "wan");
 }

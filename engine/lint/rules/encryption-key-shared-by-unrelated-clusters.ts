@@ -1,7 +1,8 @@
 /** GM403: one gossip key in unrelated clusters. */
 import { msg, t } from "../../base/message.ts";
-import { isSerf, clusterNoun, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
+import { isSerf, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
+import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { LiteralKey } from "../model/gossipKey.ts";
 import { usableKey } from "../model/gossip.ts";
@@ -52,7 +53,7 @@ function usesOf(fleet: Fleet): KeyUse[] {
   const named = fleet.lanes.flatMap((lane): KeyUse[] => {
     const { product } = lane;
     const key = keyOf(lane);
-    const name = `${product} ${clusterNoun(product)} "${lane.name}"`;
+    const name = `${product} ${PRODUCTS[product].clusterNoun} "${lane.name}"`;
     return key === undefined ? [] : [{ product, name, lane, site: lane.site, key }];
   });
   const nameless = fleet.index.filter(isSerf).flatMap((agent): KeyUse[] => {
@@ -93,7 +94,7 @@ function isCertain(uses: readonly KeyUse[], fleet: Fleet): boolean {
 /** Whether it WAN-joins an address at which no file describes an agent. */
 function mayBeFederated({ product, servers }: ConfigLane, fleet: Fleet): boolean {
   return (
-    product === "consul" &&
+    hasWanPool(product) &&
     servers.some((server) =>
       server.joins.some((join) => join.list === "wan" && fleet.ownersOf(join, server).length === 0),
     )

@@ -1,9 +1,10 @@
 /** GM605: an advertised gossip address at which peers can't reach the agent. */
 import { msg, t } from "../../base/message.ts";
+import { AGENT_KINDS, hasWanPool } from "../../base/products.ts";
 import { BRIDGED } from "../sources/containers.ts";
 import { setValue } from "../fixes/edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
-import type { Agent } from "../model/agent.ts";
+import { gossips, type Agent } from "../model/agent.ts";
 import { advertisedAddress, boundAddress, ipOfSetting } from "../model/gossip.ts";
 import { isLoopbackHost, isUnspecified } from "../model/host.ts";
 import type { Join, JoinList } from "../model/join.ts";
@@ -16,12 +17,13 @@ export const gossipAdvertiseUnreachable: Rule = {
   summary: msg`The agent advertises an address that other members can't reach`,
   severity: "warning",
   scope: "agent",
+  products: AGENT_KINDS,
   *check(agent, texts) {
     if (!gossips(agent)) return;
     const advertised = advertisedAddress(agent);
     if (advertised === undefined) yield* bridgedReports(agent);
     yield* reportsOf(agent, advertised ?? boundAddress(agent), advertised !== undefined, ["lan"], texts);
-    if (agent.product !== "consul") return;
+    if (!hasWanPool(agent.product)) return;
     const wan =
       agent.settings.scalar("advertise_addr_wan") ?? agent.settings.scalar("advertise_addrs.serf_wan");
     const wanBound = advertised === undefined ? agent.settings.scalar("serf_wan") : undefined;
@@ -47,11 +49,6 @@ function* bridgedReports(agent: Agent): Iterable<Report> {
     at: port.at,
     message: t`${peers} can't reach this agent: it advertises its container's own address. Set \`-advertise\` to the host's address, or use the host's network.`,
   };
-}
-
-/** Clients of Nomad take part in no pool. */
-function gossips({ product, isServer }: Agent): boolean {
-  return product !== "memberlist" && (product !== "nomad" || isServer === true);
 }
 
 function* reportsOf(

@@ -1,10 +1,11 @@
 /** GM401: a cluster without gossip encryption, which any agent can join. */
 import { msg, t } from "../../base/message.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { MISPLACED_KEY } from "../sources/helm.ts";
 import { addBefore } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
-import { clusterNoun, clusterOf, clusterLocation, keyLocation, type Agent } from "../model/agent.ts";
+import { clusterLocation, clusterOf, keyLocation, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
 
@@ -22,7 +23,8 @@ export const gossipEncryptionMissing: Rule = {
       seen.add(clusterKey(agent));
       const isExposed = agent.product === "serf" || (fleet.clusterCount(agent) > 1 && !isInside(agent));
       const name = clusterOf(agent);
-      const cluster = name === undefined ? t`this cluster` : `${clusterNoun(agent.product)} "${name}"`;
+      const cluster =
+        name === undefined ? t`this cluster` : `${PRODUCTS[agent.product].clusterNoun} "${name}"`;
       const [misplaced] = agent.settings.history(MISPLACED_KEY);
       if (misplaced !== undefined) {
         yield {
@@ -45,7 +47,7 @@ export const gossipEncryptionMissing: Rule = {
 /** In Consul and Nomad, the servers' key decides; in Serf, every agent that joins others needs one. */
 function needsKey({ product, isServer, joins, settings }: Agent): boolean {
   if (product === "serf") return joins.length > 0 || settings.has("discover");
-  return product !== "memberlist" && isServer === true;
+  return hasRaft(product) && isServer === true;
 }
 
 function lacksKey(agent: Agent): boolean {

@@ -1,5 +1,6 @@
 /** GM406: a key that no agent can use. */
 import { msg, t } from "../../base/message.ts";
+import { agentProductOf, CONSUL, SERF } from "../../base/products.ts";
 import { rename } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
@@ -23,7 +24,8 @@ export const gossipKeyInvalid: Rule = {
           : t`Gossip key ${key.problem}.`,
       };
     }
-    const { wrong, right } = NAMES[agent.product];
+    const wrong = WRONG_NAMES[agent.product];
+    const right = agentProductOf(agent.product).settings.gossipKey;
     for (const assignment of wrong === undefined ? [] : agent.settings.history(wrong)) {
       yield {
         at: keyLocation(assignment),
@@ -34,19 +36,18 @@ export const gossipKeyInvalid: Rule = {
   },
 };
 
-/** The name of each product's key setting, and the wrong one that people take from another product. */
-const NAMES: Readonly<Record<GossipProduct, { wrong?: string; right: string }>> = {
-  consul: { wrong: "encrypt_key", right: "encrypt" },
-  serf: { wrong: "encrypt", right: "encrypt_key" },
-  nomad: { wrong: "encrypt", right: "server.encrypt" },
-  memberlist: { right: "" },
+/** The name for the key that people take from another product. */
+const WRONG_NAMES: Readonly<Partial<Record<GossipProduct, string>>> = {
+  consul: SERF.settings.gossipKey,
+  serf: CONSUL.settings.gossipKey,
+  nomad: CONSUL.settings.gossipKey,
 };
 
-/** No fix for Nomad: its key must move into another block. */
+/** No fix if the key must move into a block. */
 function fixOf(assignment: Assignment, { product, settings }: Agent, texts: Texts): { fix?: Fix } {
-  const { wrong, right } = NAMES[product];
+  const right = agentProductOf(product).settings.gossipKey;
   // If both keys are set, the later one would win, and it is unknown which one the servers use.
-  if (settings.history(wrong ?? "").length > 1 || product === "nomad") return {};
+  if (settings.history(assignment.key).length > 1 || right.includes(".")) return {};
   const edits = [rename(assignment, right, texts, "encrypt")];
   return { fix: { title: t`Rename it to ${right}`, edits, isSafe: true, reveals: "any" } };
 }

@@ -13,11 +13,12 @@ export const gossipVerificationOff: Rule = {
   summary: msg`Gossip encryption isn't verified`,
   severity: "warning",
   scope: "joins",
+  products: ["consul"],
   check: reportsOf,
 };
 
 function* reportsOf(agent: Agent, fleet: Fleet): Iterable<Report> {
-  if (agent.product !== "consul" || !mayHaveKey(agent)) return;
+  if (!mayHaveKey(agent)) return;
   for (const [key, effect] of EFFECTS) {
     const setting = agent.settings.scalar(key);
     if (setting === undefined || String(known(setting)).toLowerCase() !== "false") continue;

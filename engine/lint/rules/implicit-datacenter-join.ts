@@ -1,8 +1,9 @@
 /** GM103: an agent that joins others with the default datacenter or region name. */
 import { msg, t } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { addBefore } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { keyLocation, type Agent } from "../model/agent.ts";
+import { gossips, keyLocation, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
@@ -15,12 +16,13 @@ export const implicitDatacenterJoin: Rule = {
   summary: msg`An agent that joins others sets no datacenter`,
   severity: "warning",
   scope: "joins",
+  products: ["consul", "nomad"],
   *check(agent, fleet) {
-    if (!agent.isClosed || agent.cluster.kind !== "implicit" || !mayMerge(agent)) return;
+    if (!agent.isClosed || agent.cluster.kind !== "implicit" || !gossips(agent)) return;
     const joins = agent.joins.filter(({ list }) => list === "lan").filter(reachesOthers);
     const [first] = joins;
     if (first === undefined) return;
-    const key = agent.product === "nomad" ? "region" : "datacenter";
+    const key = PRODUCTS[agent.product].clusterNoun;
     yield {
       at: keyLocation(first),
       severity: fleet.clusterCount(agent) > 1 && !staysInside(joins, agent) ? "warning" : "information",
@@ -29,10 +31,6 @@ export const implicitDatacenterJoin: Rule = {
     };
   },
 };
-
-function mayMerge({ product, isServer }: Agent): boolean {
-  return product === "consul" || (product === "nomad" && isServer === true);
-}
 
 function reachesOthers({ target }: Join): boolean {
   // A variable or a selector always refers to other agents.

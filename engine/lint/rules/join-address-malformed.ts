@@ -1,5 +1,6 @@
 /** GM212: a malformed join address. */
 import { msg, series, t } from "../../base/message.ts";
+import { AGENT_KINDS } from "../../base/products.ts";
 import { replaceJoin } from "../fixes/edits.ts";
 import { ipOfHost } from "../model/host.ts";
 import type { Fix } from "../finding.ts";
@@ -12,8 +13,8 @@ export const joinAddressMalformed: Rule = {
   summary: msg`A join address is malformed`,
   severity: "error",
   scope: "agent",
+  products: AGENT_KINDS,
   *check(agent, texts) {
-    if (agent.product === "memberlist") return;
     for (const join of agent.joins) {
       const { target } = join;
       // Consul drops empty entries. Source: agent/config/builder.go, expandOptionalAddrs.

@@ -1,5 +1,6 @@
 /** GM211: a join to a port that serves no gossip. */
 import { msg, t } from "../../base/message.ts";
+import { CONSUL, NOMAD, PRODUCTS } from "../../base/products.ts";
 import { setPort } from "../fixes/edits.ts";
 import type { Agent, GossipProduct } from "../model/agent.ts";
 import { portOf, type Join } from "../model/join.ts";
@@ -35,28 +36,10 @@ export const joinNonGossipPort: Rule = {
   },
 };
 
-/** Stays English: these are the names that the agents have for their ports. */
-const SERVICES: Readonly<Record<GossipProduct, ReadonlyMap<number, string>>> = {
-  consul: new Map([
-    [8300, "server RPC"],
-    [8500, "HTTP"],
-    [8501, "HTTPS"],
-    [8502, "gRPC"],
-    [8503, "gRPC TLS"],
-    [8600, "DNS"],
-  ]),
-  nomad: new Map([
-    [4646, "HTTP"],
-    [4647, "RPC"],
-  ]),
-  serf: new Map([[7373, "RPC"]]),
-  memberlist: new Map(),
-};
-
 /** A Nomad client calls the servers' RPC port; these are wrong ports for it. */
 const NOMAD_CLIENT = new Map([
-  [4646, "HTTP"],
-  [4648, "gossip"],
+  [NOMAD.api.ports.http, "HTTP"],
+  [NOMAD.gossipPort, "gossip"],
 ]);
 
 /**
@@ -74,18 +57,18 @@ function serviceOf(
   }
   if (owners.some(({ ports }) => ports.lan === port || ports.wan === port)) return undefined;
   const own = owners.map(({ ports }) => ports.others.get(port)).find((name) => name !== undefined);
-  return own ?? SERVICES[product].get(port);
+  return own ?? PRODUCTS[product].services[port];
 }
 
 function rightPort({ list }: Join, product: GossipProduct, owners: readonly Agent[]): number {
   const [owner] = owners;
   if (list === "rpc") {
     const rpc = [...(owner?.ports.others ?? [])].find(([, name]) => name === "RPC");
-    return rpc?.[0] ?? 4647;
+    return rpc?.[0] ?? NOMAD.raft.port;
   }
   if (list === "wan") {
-    const wan = owner?.ports.wan ?? 8302;
-    return wan > 0 ? wan : 8302;
+    const wan = owner?.ports.wan ?? CONSUL.wanPort;
+    return wan > 0 ? wan : CONSUL.wanPort;
   }
-  return owner?.ports.lan ?? (product === "consul" ? 8301 : product === "nomad" ? 4648 : 7946);
+  return owner?.ports.lan ?? PRODUCTS[product].gossipPort;
 }

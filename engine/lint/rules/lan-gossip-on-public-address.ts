@@ -21,8 +21,9 @@ export const lanGossipOnPublicAddress: Rule = {
   summary: msg`LAN gossip uses a public address`,
   severity: "warning",
   scope: "agent",
+  products: ["consul"],
   *check(agent, texts) {
-    if (agent.product !== "consul" || agent.settings.has("serf_lan_allowed_cidrs")) return;
+    if (agent.settings.has("serf_lan_allowed_cidrs")) return;
     yield* addressReports(agent, texts);
     for (const { list, target, at } of agent.joins) {
       if (list !== "lan" || target.kind !== "autoJoin") continue;

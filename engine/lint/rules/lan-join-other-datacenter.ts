@@ -1,8 +1,9 @@
 /** GM101: a LAN join that reaches an agent of another datacenter. */
 import { msg, t } from "../../base/message.ts";
+import { CONSUL, hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { listBeside, moveJoin, REVEALED_BY_WAN_JOIN } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
-import { clusterNoun, clusterOf, clusterLocation, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { clusterLocation, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { type Join } from "../model/join.ts";
 import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
@@ -14,14 +15,16 @@ export const lanJoinOtherDatacenter: Rule = {
   summary: msg`A LAN join address belongs to an agent of another datacenter`,
   severity: "error",
   scope: "joins",
+  // Nomad's server lists cross regions on purpose.
+  products: ["consul", "serf"],
   *check(agent, fleet) {
     const own = clusterOf(agent);
-    if (own === undefined || !GUARDED.has(agent.product)) return;
+    if (own === undefined) return;
     for (const { join, owners } of fleet.contacts.of(agent)) {
       const target = foreignOwner(owners, own);
       const other = target === undefined ? datacenterInName(join, agent, own) : clusterOf(target);
       if (other === undefined) continue;
-      const noun = clusterNoun(agent.product);
+      const noun = PRODUCTS[agent.product].clusterNoun;
       const where = target === undefined ? t`by its name` : fleet.describe(clusterLocation(target));
       yield {
         at: join.at,
@@ -36,9 +39,6 @@ export const lanJoinOtherDatacenter: Rule = {
     }
   },
 };
-
-/** Nomad's server lists cross regions on purpose. */
-const GUARDED = new Set(["consul", "serf"]);
 
 /**
  * The first owner, if all owners are in other clusters. An owner in an unknown cluster may be in this one.
@@ -60,19 +60,24 @@ function datacenterInName({ target }: Join, { product }: Agent, own: string): st
 }
 
 function advice({ product, isServer }: Agent, own: string): string {
-  if (product === "serf") return t`Use an agent of "${own}".`;
+  if (!hasRaft(product)) return t`Use an agent of "${own}".`;
   return isServer === true
     ? t`Use \`retry_join_wan\`, or a server of "${own}".`
     : t`Use a server of "${own}".`;
 }
 
 function movesToWan(join: Join, agent: Agent, target: Agent | undefined, fleet: Fleet): Fix[] {
-  if (join.source !== "command" && (agent.product !== "consul" || agent.isServer !== true)) return [];
+  if (join.source !== "command" && (!hasWanPool(agent.product) || agent.isServer !== true)) return [];
   const beside = listBeside(join, "retry_join_wan", agent);
   const port = target?.ports.wan;
   const move = {
     title: t`Join ${join.text} over the WAN pool instead`,
-    edits: moveJoin(join, "retry_join_wan", { port: port === 8302 ? undefined : port, beside }, fleet),
+    edits: moveJoin(
+      join,
+      "retry_join_wan",
+      { port: port === CONSUL.wanPort ? undefined : port, beside },
+      fleet,
+    ),
     isSafe: false,
     reveals: REVEALED_BY_WAN_JOIN,
   };

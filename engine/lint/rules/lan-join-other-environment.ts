@@ -1,6 +1,7 @@
 /** GM106: a LAN join into another environment, which only the network can block. */
 import { joinMessages, msg, t, textOf, type Message } from "../../base/message.ts";
-import { clusterNoun, clusterOf, type Agent } from "../model/agent.ts";
+import { PRODUCTS } from "../../base/products.ts";
+import { clusterOf, type Agent } from "../model/agent.ts";
 import type { Crossing } from "../model/clusters.ts";
 import { copiedSeeds, isLikelyCopy } from "../model/copiedSeeds.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -64,7 +65,7 @@ function consequenceOf(crossing: Crossing, fleet: Fleet): (Message | string)[] |
   if (mayMerge(crossing))
     return [
       whyOne(crossing),
-      agent.product === "nomad"
+      PRODUCTS[agent.product].onlyServersGossip
         ? msg`If ${agent.site} can reach it, the two merge into one pool.`
         : msg`If ${agent.site} can reach it, the two merge into one cluster.`,
     ];
@@ -72,7 +73,7 @@ function consequenceOf(crossing: Crossing, fleet: Fleet): (Message | string)[] |
     return undefined;
   return [
     acceptsJoin(other, agent)
-      ? msg`If ${agent.site} can reach it, at most the name of the ${clusterNoun(agent.product)} keeps the two apart.`
+      ? msg`If ${agent.site} can reach it, at most the name of the ${PRODUCTS[agent.product].clusterNoun} keeps the two apart.`
       : msg`If ${agent.site} can reach it, only the gossip key keeps the two apart.`,
   ];
 }
@@ -110,13 +111,15 @@ function joinsService({ product, joins }: Agent): boolean {
 function mayMerge({ agent, join, other }: Crossing): boolean {
   const isOneName = clusterOf(agent) === clusterOf(other);
   if (join.list !== "lan" || !acceptsJoin(other, agent)) return false;
-  return agent.product === "nomad" ? agent.isServer === true && !isOneName : isOneName;
+  return PRODUCTS[agent.product].onlyServersGossip ? agent.isServer === true && !isOneName : isOneName;
 }
 
 function whyOne({ agent, other }: Crossing): string {
   const name = clusterOf(other);
   if (agent.product === "nomad") return t`Nomad's servers are one pool whatever their regions.`;
-  return name === undefined ? "" : t`The ${clusterNoun(agent.product)} there is called "${name}" too.`;
+  return name === undefined
+    ? ""
+    : t`The ${PRODUCTS[agent.product].clusterNoun} there is called "${name}" too.`;
 }
 
 function locationBehind(

@@ -1,5 +1,6 @@
 /** GM105: a LAN join that links two clusters with no other barrier between them. */
 import { listed, msg, t, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import { expectedServers, type Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -31,8 +32,7 @@ export const lanJoinSecondCluster: Rule = {
           : t`\`${join.text}\` seems to belong to ${called}: ${namesOf(theirs)} ${count}{forms|form} a cluster without ${namesOf(own)}. If these are two clusters, this address merges them, so remove it.`,
         related: (theirs ?? []).map(({ home }) => ({
           at: home,
-          message:
-            agent.product === "serf" ? t`an agent of the other pool` : t`a server of the other cluster`,
+          message: hasRaft(agent.product) ? t`a server of the other cluster` : t`an agent of the other pool`,
         })),
         ...wrongJoinFixes(join, theirs ?? [], fleet),
       };
@@ -53,7 +53,7 @@ function isInScope({ agent, other }: Crossing): boolean {
  * are known only by their folders.
  */
 function isCertain({ agent, other }: Crossing): boolean {
-  if (agent.product === "serf") return false;
+  if (!hasRaft(agent.product)) return false;
   return agent.isServer === false || (expectedServers(agent) === 1 && expectedServers(other) === 1);
 }
 

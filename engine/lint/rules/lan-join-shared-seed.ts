@@ -1,7 +1,8 @@
 /** GM102: one LAN seed for two datacenters. */
 import { msg, t } from "../../base/message.ts";
-import { clusterNoun, clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
+import { clusterOf, isSpellingVariant, type Agent } from "../model/agent.ts";
 import { memoize, addTo } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { seedOf } from "../model/contacts.ts";
 import type { NameRecord } from "../model/facts.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -28,7 +29,7 @@ export const lanJoinSharedSeed: Rule = {
         const others = elsewhere.length > 0 ? elsewhere : uses.filter((use) => use.cluster !== cluster);
         const other = others.find((use) => !isSpellingVariant(use.cluster, cluster));
         if (other === undefined) continue;
-        const noun = clusterNoun(agent.product);
+        const noun = PRODUCTS[agent.product].clusterNoun;
         yield {
           at: join.at,
           message: t`\`${join.text}\` is in the LAN join lists of ${noun} "${cluster}" here and of ${noun} "${other.cluster}" in ${fleet.describe(other.join.at)}. It belongs to only one of them. Remove it from the other.`,
@@ -78,7 +79,7 @@ function* acrossInventories(fleet: Fleet): Iterable<Report> {
         .filter((lane) => lane.site === site && lane.product === agent.product)
         .map(({ name }) => name);
       if (names.length === 0 || names.includes(own)) continue;
-      const noun = clusterNoun(agent.product);
+      const noun = PRODUCTS[agent.product].clusterNoun;
       yield {
         at: join.at,
         message: t`\`${join.text}\` is a machine of ${site} (${fleet.describe(record.at)}), but ${noun} "${own}" of ${agent.site} joins it. Give each ${noun} its own join addresses.`,
@@ -122,7 +123,8 @@ const areOfSeveralClusters = memoize((agents: readonly Agent[]) => new Set(agent
 /** Servers of Nomad's regions share one pool on purpose, so only the clients' lists are compared. */
 function isComparable(join: Join, agent: Agent, fleet: Fleet): boolean {
   const { target, list } = join;
-  if (target.kind !== "host" || list !== (agent.product === "nomad" ? "rpc" : "lan")) return false;
+  if (target.kind !== "host" || list !== (PRODUCTS[agent.product].onlyServersGossip ? "rpc" : "lan"))
+    return false;
   if (isLoopbackHost(target.host) || isAnsweredNearby(target.host)) return false;
   if (fleet.settings.splitHorizonNames.some((name) => name.toLowerCase() === target.host)) return false;
   return fleet.ownersOf(join, agent).length === 0;

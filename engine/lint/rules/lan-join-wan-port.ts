@@ -1,5 +1,6 @@
 /** GM201: a LAN join to the WAN port. */
 import { msg, t } from "../../base/message.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { listBeside, moveJoin, REVEALED_BY_WAN_JOIN, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -13,13 +14,13 @@ export const lanJoinWanPort: Rule = {
   summary: msg`A LAN join address has the WAN gossip port`,
   severity: "error",
   scope: "joins",
+  products: ["consul"],
   *check(agent, fleet) {
-    if (agent.product !== "consul") return;
     for (const join of agent.joins.filter(({ list }) => list === "lan")) {
       const port = portOf(join);
-      const owners = fleet.ownersOf(join, agent).filter(({ product }) => product === "consul");
+      const owners = fleet.ownersOf(join, agent).filter(({ product }) => hasWanPool(product));
       if (port === undefined || !isWanPort(port, owners)) continue;
-      const right = owners[0]?.ports.lan ?? 8301;
+      const right = owners[0]?.ports.lan ?? CONSUL.gossipPort;
       const fix = { title: t`Use the LAN port ${right}`, edits: [setPort(join, right)], isSafe: true };
       const isOwn = areInDatacenterOf(agent, owners);
       yield {
@@ -37,7 +38,7 @@ function advice(right: number, { isServer }: Agent, isOwn: boolean | undefined):
     return isServer === true
       ? t`It belongs to another datacenter. Use \`retry_join_wan\`.`
       : t`It belongs to another datacenter. Use a server of this one.`;
-  const port = right === 8301 ? t`${right} (or none)` : right;
+  const port = right === CONSUL.gossipPort ? t`${right} (or none)` : right;
   return isOwn === true || isServer !== true
     ? t`Use port ${port}.`
     : t`Use port ${port}, or \`retry_join_wan\` if it is a server of another datacenter.`;
@@ -65,5 +66,5 @@ function choicesOf(join: Join, port: number, agent: Agent, fleet: Fleet): Fix[] 
 /** Decides by the target's own ports if they are known, else by the default port. */
 function isWanPort(port: number, owners: readonly Agent[]): boolean {
   if (owners.some(({ ports }) => ports.lan === port || ports.lan === undefined)) return false;
-  return port === 8302 || owners.some(({ ports }) => ports.wan === port);
+  return port === CONSUL.wanPort || owners.some(({ ports }) => ports.wan === port);
 }

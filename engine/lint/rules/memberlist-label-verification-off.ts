@@ -11,10 +11,9 @@ export const memberlistLabelVerificationOff: Rule = {
   summary: msg`Cluster labels aren't verified`,
   severity: "warning",
   scope: "agent",
+  products: ["memberlist"],
   *check(agent, texts) {
-    const { product, settings } = agent;
-    if (product !== "memberlist") return;
-    const setting = settings.scalar("cluster_label_verification_disabled");
+    const setting = agent.settings.scalar("cluster_label_verification_disabled");
     if (setting === undefined || String(known(setting)) !== "true") return;
     yield {
       at: setting.at,

@@ -1,5 +1,6 @@
 /** GM304: node names that look like members of the WAN pool. */
 import { msg, t } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
 import { setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Rule } from "../rule.ts";
@@ -12,7 +13,7 @@ export const nodeNameWithDot: Rule = {
   scope: "fleet",
   *check(fleet) {
     const datacenters = new Set(
-      fleet.lanes.filter(({ product }) => product === "consul").map(({ name }) => name),
+      fleet.lanes.filter(({ product }) => hasWanPool(product)).map(({ name }) => name),
     );
     for (const { nodeName } of fleet.index.filter(hasDot)) {
       if (nodeName?.known !== true) continue;
@@ -36,5 +37,5 @@ export const nodeNameWithDot: Rule = {
 };
 
 function hasDot({ product, isDev, nodeName }: Agent): boolean {
-  return product === "consul" && !isDev && nodeName?.known === true && nodeName.value.includes(".");
+  return hasWanPool(product) && !isDev && nodeName?.known === true && nodeName.value.includes(".");
 }

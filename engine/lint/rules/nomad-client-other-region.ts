@@ -9,9 +9,10 @@ export const nomadClientOtherRegion: Rule = {
   summary: msg`A Nomad client joins servers of another region`,
   severity: "error",
   scope: "joins",
+  products: ["nomad"],
   *check(agent, fleet) {
-    const { product, cluster } = agent;
-    if (product !== "nomad" || cluster.kind === "unknown") return;
+    const { cluster } = agent;
+    if (cluster.kind === "unknown") return;
     for (const join of agent.joins) {
       if (join.list !== "rpc") continue;
       const servers = fleet

@@ -3,6 +3,7 @@ import { msg, t, type Message } from "../../base/message.ts";
 import { setValue } from "../fixes/edits.ts";
 import { clusterLocation, type Agent } from "../model/agent.ts";
 import { memoize, majorityOf } from "../../base/collections.ts";
+import { federationListOf, hasRaft } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Location } from "../model/source.ts";
@@ -74,9 +75,7 @@ function opinionOf(server: Agent, { product, name }: ConfigLane): Opinion | unde
 /** Groups of federated lanes, of those that have servers. */
 function federationsOf(fleet: Fleet): ConfigLane[][] {
   const groups: ConfigLane[][] = [];
-  for (const lane of fleet.lanes.filter(
-    ({ product, servers }) => servers.length > 0 && (product === "consul" || product === "nomad"),
-  )) {
+  for (const lane of fleet.lanes.filter(({ product, servers }) => servers.length > 0 && hasRaft(product))) {
     const group = groups.find(([first]) => first !== undefined && fleet.federates(first, lane));
     if (group === undefined) groups.push([lane]);
     else group.push(lane);
@@ -86,7 +85,7 @@ function federationsOf(fleet: Fleet): ConfigLane[][] {
 
 /** Without a majority, only servers that join a server with another primary are reported. */
 function joinsDissenter({ server, primary }: Opinion, opinions: readonly Opinion[], fleet: Fleet): boolean {
-  const list = server.product === "nomad" ? "lan" : "wan";
+  const list = federationListOf(server.product);
   const targets = server.joins
     .filter((join) => join.list === list)
     .flatMap((join) => fleet.ownersOf(join, server));

@@ -1,5 +1,6 @@
 /** GM702: `rejoin_after_leave`, which makes an agent rejoin its previous cluster. */
 import { msg, t } from "../../base/message.ts";
+import { AGENT_KINDS, agentProductOf } from "../../base/products.ts";
 import { removeEntry } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
@@ -11,8 +12,9 @@ export const rejoinAfterLeave: Rule = {
   summary: msg`The agent rejoins its previous cluster even after it has left`,
   severity: "information",
   scope: "agent",
+  products: AGENT_KINDS,
   *check(agent, texts) {
-    const key = agent.product === "nomad" ? "server.rejoin_after_leave" : "rejoin_after_leave";
+    const key = agentProductOf(agent.product).settings.rejoin;
     const setting = agent.settings.scalar(key);
     if (setting === undefined || String(known(setting)) !== "true") return;
     yield {

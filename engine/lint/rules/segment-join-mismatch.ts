@@ -1,13 +1,12 @@
 /** GM607: a client of a network segment joins another segment's port. */
 import { either, msg, t } from "../../base/message.ts";
+import { CONSUL } from "../../base/products.ts";
 import { setPort } from "../fixes/edits.ts";
 import { segmentsOf, type Agent } from "../model/agent.ts";
 import { agentsOfDatacenter, type Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { known } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
-
-const DEFAULT_PORT = 8301;
 
 export const segmentJoinMismatch: Rule = {
   code: "GM607",
@@ -29,7 +28,7 @@ function* joinReports(agent: Agent, segment: string, fleet: Fleet): Iterable<Rep
     if (join.list !== "lan" || join.target.kind !== "host") continue;
     const servers = serversBehind(join, agent, fleet);
     const ports = portsOf(servers, segment);
-    const port = join.target.port ?? DEFAULT_PORT;
+    const port = join.target.port ?? CONSUL.gossipPort;
     if (ports.size === 0 || ports.has(port)) continue;
     const [right] = ports;
     yield {

@@ -1,18 +1,11 @@
 /** GM803: Serf, Consul and Nomad speak one protocol, so an agent of one can join another's pool. */
 import { msg, t } from "../../base/message.ts";
-import { LAN_PORT, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
+import { productOfPort, PRODUCTS } from "../../base/products.ts";
+import type { Agent, GossipProduct } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
 import type { Report, Rule } from "../rule.ts";
-
-/** Default gossip ports, with their product. */
-const GOSSIP_PORTS: ReadonlyMap<number, GossipProduct> = new Map([
-  [8301, "consul"],
-  [8302, "consul"],
-  [4648, "nomad"],
-  [7946, "serf"],
-]);
 
 export const serfJoinForeignProduct: Rule = {
   code: "GM803",
@@ -42,14 +35,14 @@ function hostsOf({ product, addresses }: Agent): string[] {
 
 function namesForeignPort({ product, joins }: Agent): boolean {
   return joins.some(
-    ({ target }) => target.kind === "host" && (GOSSIP_PORTS.get(target.port ?? 0) ?? product) !== product,
+    ({ target }) => target.kind === "host" && (productOfPort(target.port ?? 0) ?? product) !== product,
   );
 }
 
 function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
   if (join.target.kind !== "host") return;
   const { host, port } = join.target;
-  const called = port ?? (join.list === "wan" ? 8302 : LAN_PORT[agent.product]);
+  const called = port ?? (join.list === "wan" ? 8302 : PRODUCTS[agent.product].gossipPort);
   // The agent at this port is of the same product, whatever the number suggests.
   const owners = fleet.ownersOf(join, agent);
   if (
@@ -57,14 +50,14 @@ function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
   )
     return;
   const foreign = ownerAt(fleet.index.withKey(hostsOf, host), agent, host, called);
-  const product = foreign?.product ?? (port === undefined ? undefined : GOSSIP_PORTS.get(port));
+  const product = foreign?.product ?? (port === undefined ? undefined : productOfPort(port));
   if (product === undefined || product === agent.product) return;
   yield {
     at: join.at,
-    message: t`\`${join.text}\` is a ${PRODUCT_NAME[product]} gossip port. This ${PRODUCT_NAME[agent.product]} agent becomes a member of that pool. Use the address of a ${PRODUCT_NAME[agent.product]} agent.`,
+    message: t`\`${join.text}\` is a ${PRODUCTS[product].name} gossip port. This ${PRODUCTS[agent.product].name} agent becomes a member of that pool. Use the address of a ${PRODUCTS[agent.product].name} agent.`,
     ...(foreign === undefined
       ? {}
-      : { related: [{ at: foreign.home, message: t`the ${PRODUCT_NAME[product]} agent` }] }),
+      : { related: [{ at: foreign.home, message: t`the ${PRODUCTS[product].name} agent` }] }),
     ...wrongJoinFixes(join, poolOf(foreign, fleet), fleet),
   };
 }

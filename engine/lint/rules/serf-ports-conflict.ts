@@ -1,5 +1,6 @@
 /** GM205: gossip ports that conflict with each other. */
 import { msg, t } from "../../base/message.ts";
+import { CONSUL } from "../../base/products.ts";
 import { setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Known, Scalar } from "../model/source.ts";
@@ -11,10 +12,11 @@ export const serfPortsConflict: Rule = {
   summary: msg`The LAN and WAN gossip ports are equal, or one is the other's default`,
   severity: "error",
   scope: "agent",
+  products: ["consul"],
   *check(agent, texts) {
     const { lan, wan } = agent.ports;
-    if (agent.product !== "consul" || lan === undefined || wan === undefined) return;
-    const isConflict = (lan === wan && lan > 0) || lan === 8302 || wan === 8301;
+    if (lan === undefined || wan === undefined) return;
+    const isConflict = (lan === wan && lan > 0) || lan === CONSUL.wanPort || wan === CONSUL.gossipPort;
     const written = portSettings(agent);
     const at = written.wan?.at ?? written.lan?.at;
     if (!isConflict || at === undefined) return;
@@ -24,8 +26,8 @@ export const serfPortsConflict: Rule = {
       fix: {
         title: t`Use the default ports 8301 and 8302`,
         edits: [
-          ...(written.lan === undefined ? [] : [setValue(written.lan, 8301, texts)]),
-          ...(written.wan === undefined ? [] : [setValue(written.wan, 8302, texts)]),
+          ...(written.lan === undefined ? [] : [setValue(written.lan, CONSUL.gossipPort, texts)]),
+          ...(written.wan === undefined ? [] : [setValue(written.wan, CONSUL.wanPort, texts)]),
         ],
         isSafe: false,
       },

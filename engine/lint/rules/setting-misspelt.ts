@@ -3,8 +3,9 @@ import { msg, t } from "../../base/message.ts";
 import { CONSUL, SERF } from "../sources/productKeys.ts";
 import { closestName } from "../config/ruleNames.ts";
 import { rename } from "../fixes/edits.ts";
-import { keyLocation, PRODUCT_NAME, type Agent, type GossipProduct } from "../model/agent.ts";
+import { keyLocation, type Agent, type GossipProduct } from "../model/agent.ts";
 import { memoizeByText } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Rule } from "../rule.ts";
 
 export const settingMisspelt: Rule = {
@@ -24,7 +25,7 @@ export const settingMisspelt: Rule = {
           at: keyLocation(setting),
           // A part of a config may be meant for another program, or be changed before the agent reads it.
           severity: isClosed ? "error" : "warning",
-          message: t`${PRODUCT_NAME[product]} won't start: it has no setting \`${setting.written}\`. Did you mean \`${meant}\`?`,
+          message: t`${PRODUCTS[product].name} won't start: it has no setting \`${setting.written}\`. Did you mean \`${meant}\`?`,
           fix: {
             title: t`Change it to ${meant}`,
             edits: [rename(setting, meant, texts)],

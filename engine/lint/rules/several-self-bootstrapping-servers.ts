@@ -3,8 +3,9 @@ import { msg, t } from "../../base/message.ts";
 import { setValue } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
-import { clusterNoun, type Agent } from "../model/agent.ts";
+import type { Agent } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
@@ -43,7 +44,7 @@ function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iter
       at: setting.at,
       restsOn: servers.slice(1).map((server) => fleet.clusters.relation(servers[0] ?? server, server)),
       ...(isSure ? {} : { severity: "warning" as const }),
-      message: t`${alone.length} servers of ${clusterNoun(lane.product)} "${lane.name}" bootstrap themselves${areShared(alone) ? ` (${fleet.describe(setting.at)})` : ""}. Each starts a cluster of its own before they join. Set \`bootstrap_expect\` to the number of servers.`,
+      message: t`${alone.length} servers of ${PRODUCTS[lane.product].clusterNoun} "${lane.name}" bootstrap themselves${areShared(alone) ? ` (${fleet.describe(setting.at)})` : ""}. Each starts a cluster of its own before they join. Set \`bootstrap_expect\` to the number of servers.`,
       related: servers
         .filter((server) => bootstrapsAlone(server) !== setting)
         .map((server) => ({ at: locationOf(server, setting), message: t`bootstraps itself too` })),

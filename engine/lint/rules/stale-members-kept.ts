@@ -1,5 +1,6 @@
 /** GM703: failed members and their addresses are kept for a long time. */
 import { msg, t } from "../../base/message.ts";
+import { agentProductOf } from "../../base/products.ts";
 import { removeEntry } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { parseGoDurationMs } from "../model/assignments.ts";
@@ -9,8 +10,6 @@ import { known } from "../model/source.ts";
 import type { Report, Rule, Texts } from "../rule.ts";
 
 const HOUR_MS = 3_600_000;
-/** Upstream's defaults: Consul keeps failed members 72 h, Serf 24 h. */
-const KEPT_HOURS = { consul: 72, serf: 24 } as const;
 const TIMEOUTS = ["reconnect_timeout", "reconnect_timeout_wan"];
 
 export const staleMembersKept: Rule = {
@@ -19,10 +18,10 @@ export const staleMembersKept: Rule = {
   summary: msg`Failed members stay in the pool for a long time`,
   severity: "information",
   scope: "agent",
+  products: ["consul", "serf"],
   *check(agent, texts) {
     const { product } = agent;
-    if (product !== "consul" && product !== "serf") return;
-    yield* longTimeouts(agent, KEPT_HOURS[product], texts);
+    yield* longTimeouts(agent, agentProductOf(product).keptHours, texts);
     if (product === "consul" && agent.isServer === false && comesAndGoes(agent))
       yield* silentLeaves(agent, texts);
   },

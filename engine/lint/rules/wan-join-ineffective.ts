@@ -13,9 +13,10 @@ export const wanJoinIneffective: Rule = {
   summary: msg`WAN join addresses have no effect on this agent`,
   severity: "warning",
   scope: "agent",
+  products: ["consul"],
   *check(agent, texts) {
     const reason = whyNoWanPool(agent);
-    if (agent.product !== "consul" || reason === undefined) return;
+    if (reason === undefined) return;
     const seen = new Set<string>();
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
       const key = `${join.written} ${join.at.path}`;

@@ -1,5 +1,6 @@
 /** GM202: a WAN join to the LAN port. */
 import { msg, t } from "../../base/message.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { listBeside, moveJoin, setPort } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import { whyNoWanPool, type Agent } from "../model/agent.ts";
@@ -13,17 +14,17 @@ export const wanJoinLanPort: Rule = {
   summary: msg`A WAN join address has the LAN gossip port`,
   severity: "error",
   scope: "joins",
+  products: ["consul"],
   *check(agent, fleet) {
-    if (agent.product !== "consul") return;
     // Without a WAN pool the list has no effect, and `wan-join-ineffective` reports that.
     if (whyNoWanPool(agent) !== undefined) return;
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
       const port = portOf(join);
-      const owners = fleet.ownersOf(join, agent).filter(({ product }) => product === "consul");
+      const owners = fleet.ownersOf(join, agent).filter(({ product }) => hasWanPool(product));
       if (port === undefined || !isLanPort(port, owners)) continue;
-      const wan = owners[0]?.ports.wan ?? 8302;
-      const right = wan > 0 ? wan : 8302;
-      const wanted = right === 8302 ? t`${right} (or no port)` : right;
+      const wan = owners[0]?.ports.wan ?? CONSUL.wanPort;
+      const right = wan > 0 ? wan : CONSUL.wanPort;
+      const wanted = right === CONSUL.wanPort ? t`${right} (or no port)` : right;
       const fix = { title: t`Use the WAN port ${right}`, edits: [setPort(join, right)], isSafe: true };
       const isOther = areInDatacenterOf(agent, owners) === false;
       yield {
@@ -56,5 +57,5 @@ function choicesOf(join: Join, port: number, agent: Agent, fleet: Fleet): Fix[] 
 /** Decides by the target's own ports if they are known, else by the default port. */
 function isLanPort(port: number, owners: readonly Agent[]): boolean {
   if (owners.some(({ ports }) => ports.wan === port || ports.wan === undefined)) return false;
-  return port === 8301 || owners.some(({ ports }) => ports.lan === port);
+  return port === CONSUL.gossipPort || owners.some(({ ports }) => ports.lan === port);
 }

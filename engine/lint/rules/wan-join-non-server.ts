@@ -1,5 +1,6 @@
 /** GM204: a WAN join that names a client. */
 import { msg, t } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { known } from "../model/source.ts";
@@ -11,10 +12,10 @@ export const wanJoinNonServer: Rule = {
   summary: msg`A WAN join address belongs to a client`,
   severity: "error",
   scope: "joins",
+  products: ["consul"],
   *check(agent, fleet) {
-    if (agent.product !== "consul") return;
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
-      const owners = fleet.ownersOf(join, agent).filter(({ product }) => product === "consul");
+      const owners = fleet.ownersOf(join, agent).filter(({ product }) => hasWanPool(product));
       const [client] = owners;
       if (client === undefined || client === agent || owners.some(({ isServer }) => isServer !== false))
         continue;

@@ -12,12 +12,13 @@ export const wanJoinOtherEnvironment: Rule = {
   summary: msg`A WAN join address belongs to another environment, and federates the two`,
   severity: "warning",
   scope: "joins",
+  products: ["consul"],
   *check(agent, fleet) {
-    if (agent.product !== "consul" || whyNoWanPool(agent) !== undefined) return;
+    if (whyNoWanPool(agent) !== undefined) return;
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
       const other = fleet.ownersOf(join, agent).find((owner) => whyNoWanPool(owner) === undefined);
       // `datacenter-name-reused` reports two environments with one name.
-      if (other?.product !== "consul" || clusterOf(agent) === clusterOf(other)) continue;
+      if (other?.product !== agent.product || clusterOf(agent) === clusterOf(other)) continue;
       if (!isStrayWanJoin(agent, other, fleet) || !acceptsJoin(other, agent)) continue;
       yield {
         at: join.at,

@@ -11,9 +11,10 @@ export const wanJoinOwnDatacenterOnly: Rule = {
   summary: msg`All WAN join addresses are in this agent's own datacenter`,
   severity: "warning",
   scope: "joins",
+  products: ["consul"],
   *check(agent, fleet) {
     const own = clusterOf(agent);
-    if (agent.product !== "consul" || whyNoWanPool(agent) !== undefined) return;
+    if (whyNoWanPool(agent) !== undefined) return;
     const wan = agent.joins.filter(({ list }) => list === "wan");
     const [first] = wan;
     if (first === undefined || !wan.every((join) => isOwn(join, agent, own, fleet))) return;

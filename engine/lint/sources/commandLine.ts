@@ -2,6 +2,7 @@
  * Reads the settings in an agent's command line (`consul agent -server …`) or in a join command (`consul join
  * …`).
  */
+import { AGENT_KINDS, RAFT_KINDS } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
@@ -119,8 +120,8 @@ function readUnnamed(words: readonly Word[], whole: readonly Word[]): CommandLin
     .slice(0, -words.length)
     .map(({ text }) => text.toLowerCase())
     .join(" ");
-  const named = (["consul", "nomad", "serf"] as const).filter((product) => before.includes(product));
-  return (named.length > 0 ? named : (["consul", "nomad"] as const))
+  const named = AGENT_KINDS.filter((product) => before.includes(product));
+  return (named.length > 0 ? named : RAFT_KINDS)
     .filter((product) => isWholly(product, words.slice(1)))
     .map((product) => readAgentFlags(product, words.slice(1), whole))
     .find((line) => [...line.lists, ...line.scalars].some(({ key }) => IDENTIFYING.test(key)));

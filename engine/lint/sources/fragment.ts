@@ -1,4 +1,5 @@
 /** Recognizes an agent's config, and its product, by its keys. Many other files look similar. */
+import { AGENT_KINDS } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { readAssignments, type Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
@@ -29,7 +30,7 @@ export function readFragment(
   return {
     path: source.path,
     id: source.path,
-    products: isPart ? ["consul", "nomad", "serf"] : products,
+    products: isPart ? AGENT_KINDS : products,
     system: products[0] ?? "consul",
     assignments: readAssignments(document),
     home: source.firstLine(),

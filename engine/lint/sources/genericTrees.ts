@@ -2,6 +2,7 @@
  * Finds agents anywhere in a generic tree: Hiera, Salt and Ansible data, Nomad jobs, Terraform, Puppet and
  * Nix. Containers, flags and settings are recognized by their content, not by their path.
  */
+import { AGENT_KINDS, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { readAssignments, type Assignment, type Document } from "../model/assignments.ts";
 import { launchOf, type Fragment, type Launch } from "../model/facts.ts";
@@ -129,7 +130,7 @@ class PieceReader implements Pieces {
 
   /** `consul_datacenter`, `consul_join`: the variables of a role. */
   private readVariables(object: ObjectNode, path: readonly string[]): void {
-    for (const product of ["consul", "nomad"] as const) {
+    for (const product of RAFT_KINDS) {
       const entries = object.entries.flatMap((entry) => settingOf(entry, product));
       if (!entries.some(({ keys }) => /join/.test(keys[0]?.text ?? ""))) continue;
       const assignments = readAssignments({ ...this.document, root: { ...object, entries } });
@@ -171,7 +172,7 @@ class PieceReader implements Pieces {
 
 function productIn(path: readonly string[]): GossipProduct | undefined {
   const words = path.flatMap((name) => name.toLowerCase().split(/[^a-z]+/));
-  return (["consul", "nomad", "serf"] as const).find((product) => words.includes(product));
+  return AGENT_KINDS.find((product) => words.includes(product));
 }
 
 /** Role variables whose names differ from the setting's. */
@@ -195,7 +196,7 @@ const NOMAD_NAMES: ReadonlyMap<string, string> = new Map([
 const SETTINGS =
   /^(?:datacenter|region|node_name|encrypt|bind_addr|advertise_addr|bootstrap_expect|(?:retry|start)_join(?:_wan)?|server\..*)$/;
 
-function settingOf(entry: ConfigEntry, product: "consul" | "nomad"): ConfigEntry[] {
+function settingOf(entry: ConfigEntry, product: RaftKind): ConfigEntry[] {
   const [key] = entry.keys;
   const own =
     key?.text.toLowerCase().startsWith(`${product}_`) === true ? key.text.slice(product.length + 1) : "";

@@ -1,6 +1,7 @@
 /** Turns a draft's settings into an `Agent`, with the defaults of its product. */
 import { unreachable } from "../../base/assert.ts";
-import { LAN_PORT, type Agent, type AgentAddress, type AgentPorts } from "../model/agent.ts";
+import { CONSUL, NOMAD, PRODUCTS, SERF } from "../../base/products.ts";
+import type { Agent, AgentAddress, AgentPorts } from "../model/agent.ts";
 import { Assignments, type Assignment } from "../model/assignments.ts";
 import { autoJoinOf } from "../model/autoJoin.ts";
 import type { AgentDraft } from "../model/draft.ts";
@@ -107,9 +108,9 @@ function hasKeyring({ mounts }: AgentDraft): boolean {
 }
 
 const OTHER_PORTS = [
-  ["RPC", "ports.server", 8300],
-  ["HTTP", "ports.http", 8500],
-  ["HTTPS", "ports.https", 8501],
+  ["RPC", "ports.server", CONSUL.raft.port],
+  ["HTTP", "ports.http", CONSUL.api.ports.http],
+  ["HTTPS", "ports.https", CONSUL.api.ports.https],
   ["gRPC", "ports.grpc", 8502],
   ["gRPC TLS", "ports.grpc_tls", 8503],
   ["DNS", "ports.dns", 8600],
@@ -123,7 +124,11 @@ function portsOf(settings: Assignments): AgentPorts {
     const number = port(key, usual);
     if (number !== undefined) others.set(number, name);
   }
-  return { lan: port("ports.serf_lan", 8301), wan: port("ports.serf_wan", 8302), others };
+  return {
+    lan: port("ports.serf_lan", CONSUL.gossipPort),
+    wan: port("ports.serf_wan", CONSUL.wanPort),
+    others,
+  };
 }
 
 const ADDRESS_KEYS: readonly (readonly [string, AgentAddress["poolType"]])[] = [
@@ -210,12 +215,15 @@ function readNomad(draft: AgentDraft, site: string): Agent {
     ports: {
       lan: effective(
         numberSetting(settings, "ports.serf"),
-        portBehind(settings.scalar("advertise.serf")) ?? 4648,
+        portBehind(settings.scalar("advertise.serf")) ?? NOMAD.gossipPort,
       ),
       wan: undefined,
       others: new Map([
-        [effective(numberSetting(settings, "ports.http"), 4646) ?? 4646, "HTTP"],
-        [effective(numberSetting(settings, "ports.rpc"), 4647) ?? 4647, "RPC"],
+        [
+          effective(numberSetting(settings, "ports.http"), NOMAD.api.ports.http) ?? NOMAD.api.ports.http,
+          "HTTP",
+        ],
+        [effective(numberSetting(settings, "ports.rpc"), NOMAD.raft.port) ?? NOMAD.raft.port, "RPC"],
       ]),
     },
     addresses: [...nomadAddresses(settings, draft), ...nameAddress(name, draft.nameScope)],
@@ -278,9 +286,9 @@ function readSerf(draft: AgentDraft, site: string): Agent {
       lan:
         portBehind(settings.scalar("advertise")) ??
         portBehind(settings.scalar("bind")) ??
-        LAN_PORT[draft.product],
+        PRODUCTS[draft.product].gossipPort,
       wan: undefined,
-      others: new Map([[portBehind(settings.scalar("rpc_addr")) ?? 7373, "RPC"]]),
+      others: new Map([[portBehind(settings.scalar("rpc_addr")) ?? SERF.rpcPort, "RPC"]]),
     },
     addresses: [
       ...literalAddress(settings.scalar("advertise"), "both"),
@@ -314,7 +322,7 @@ function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
     nodeName,
     joins: ["join_members", "rejoin_seed_nodes"].flatMap((key) => ringJoinsOf(settings, key)),
     ports: {
-      lan: effective(numberSetting(settings, "bind_port"), LAN_PORT[draft.product]),
+      lan: effective(numberSetting(settings, "bind_port"), PRODUCTS[draft.product].gossipPort),
       wan: undefined,
       others: new Map(),
     },

@@ -3,6 +3,7 @@
  * that embed one.
  */
 import { groupBy } from "../../base/collections.ts";
+import { AGENT_KINDS } from "../../base/products.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Mount, GossipProduct } from "../model/agent.ts";
 import { fileDocument, readAssignments, type Assignment } from "../model/assignments.ts";
@@ -54,7 +55,7 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
  */
 export function readLooseFlags(source: Source, commands: readonly Command[]): Launch[] {
   const named = (within: string): GossipProduct[] =>
-    (["consul", "nomad", "serf"] as const).filter((product) => within.toLowerCase().includes(product));
+    AGENT_KINDS.filter((product) => within.toLowerCase().includes(product));
   const [product] =
     [named(withoutCommentLines(source.text)), named(source.path.replace(".nomad", ""))].find(
       ({ length }) => length === 1,

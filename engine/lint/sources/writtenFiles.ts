@@ -2,6 +2,7 @@
  * Finds config files that provisioning writes to a machine: heredocs in shell scripts, Terraform or
  * CloudFormation, and file contents in cloud-init, Ansible or Butane.
  */
+import { AGENT_KINDS } from "../../base/products.ts";
 import type { Document } from "../model/assignments.ts";
 import type { Fragment } from "../model/facts.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
@@ -37,7 +38,7 @@ function rendered(source: Source): Fragment[] {
   return [...targets].map(({ 0: whole, 1: target = "", index }) => ({
     path: source.path,
     id: `${source.path}#${target}@${index}`,
-    products: ["consul", "nomad", "serf"],
+    products: AGENT_KINDS,
     system: "consul",
     assignments: [],
     home: source.where(index, index + whole.length),

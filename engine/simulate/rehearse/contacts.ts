@@ -1,10 +1,11 @@
 /** Finds whom each agent would contact by its join lists, and which of these contacts lead out of its pool. */
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
-import { clusterOf, LAN_PORT, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
+import { clusterOf, type Agent } from "../../lint/model/agent.ts";
 import { dependsOnHost, isIncomparable } from "../../lint/model/autoJoin.ts";
 import { expectedServers } from "../../lint/model/clusters.ts";
 import { addTo } from "../../base/collections.ts";
+import { CONSUL, productOfPort, PRODUCTS } from "../../base/products.ts";
 import { seedOf } from "../../lint/model/contacts.ts";
 import { selects } from "../../lint/model/facts.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
@@ -20,19 +21,9 @@ import { snapshotPaths, snapshotsOf } from "../../lint/model/snapshot.ts";
 import { known } from "../../lint/model/source.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { writtenGossipSettings } from "./agentConfig.ts";
-import { SimulatedMembers, WAN_PORT } from "./members.ts";
+import { SimulatedMembers } from "./members.ts";
 import type { PlannedContact, PlannedPool, RehearsalPlan, SimulatedMember, SkippedJoin } from "./plan.ts";
-import { splitWanPools, PlannedPools, PRODUCT_NAMES } from "./pools.ts";
-
-/** The product that a port implies, for an address that no file describes. */
-const PRODUCT_OF_PORT: ReadonlyMap<number, GossipProduct> = new Map([
-  [8301, "consul"],
-  [8302, "consul"],
-  [4648, "nomad"],
-  [7946, "serf"],
-]);
-/** Ports without gossip: RPC, HTTP, gRPC, DNS. */
-const OTHER_PORTS = new Set([8300, 8500, 8501, 8502, 8503, 8600, 4646, 4647, 7373]);
+import { PlannedPools, splitWanPools } from "./pools.ts";
 
 interface AgentJoin {
   readonly agent: Agent;
@@ -152,7 +143,8 @@ class Planner {
     }
     if (isLoopbackHost(host) || isUnspecified(host))
       return this.leaveOut(join, t`it is a loopback address, which no file describes`);
-    if (OTHER_PORTS.has(port)) return this.leaveOut(join, t`port ${port} isn't a gossip port`);
+    if (Object.values(PRODUCTS).some(({ services }) => port in services))
+      return this.leaveOut(join, t`port ${port} isn't a gossip port`);
     if (agent.isDev)
       return this.leaveOut(join, t`no file shows which cluster an agent with -dev finds there`);
     const behind = this.unknownSeedAt(agent, from, join, host, port);
@@ -184,7 +176,7 @@ class Planner {
     const members = this.members.addUnknownSeed(host, {
       pool,
       datacenter: datacenterOf(agent, pool, lan),
-      lanPort: isRemote || port === WAN_PORT ? LAN_PORT[pool.product] : port,
+      lanPort: isRemote || port === CONSUL.wanPort ? PRODUCTS[pool.product].gossipPort : port,
       seal:
         foreign === undefined || from.seal.kind === "none"
           ? encryptionOf(agent, this.fleet.clusters.of(agent).agents)
@@ -202,7 +194,7 @@ class Planner {
     if (this.pools.of(one) === this.pools.of(other)) return true;
     const isShort = join.target.kind === "host" && join.target.isName && isShortName(join.target.host);
     if (other.product === "memberlist" && isShort) return false;
-    const areAlike = other.product === "nomad" || clusterOf(one) === clusterOf(other);
+    const areAlike = PRODUCTS[other.product].onlyServersGossip || clusterOf(one) === clusterOf(other);
     return this.fleet.contacts.meansOneMachine(join, one, other) && (one.site === other.site || areAlike);
   }
 
@@ -224,12 +216,12 @@ class Planner {
         return undefined;
       return this.systemPool(named, agent.site);
     }
-    const product = port === undefined ? undefined : PRODUCT_OF_PORT.get(port);
+    const product = port === undefined ? undefined : productOfPort(port);
     if (product === undefined || product === agent.product) return undefined;
     return this.pools.foreign(
       `port|${product}|${host}`,
       product,
-      t`${PRODUCT_NAMES[product]} pool behind ${host}`,
+      t`${PRODUCTS[product].name} pool behind ${host}`,
     );
   }
 
@@ -324,7 +316,7 @@ class Planner {
     const pool = this.systemPool(system, "");
     const place = {
       datacenter: "",
-      lanPort: LAN_PORT.memberlist,
+      lanPort: PRODUCTS.memberlist.gossipPort,
       seal: { kind: "none" },
       label: "",
     } as const;

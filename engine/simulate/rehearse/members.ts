@@ -1,8 +1,16 @@
 /** The agents of a fleet as gossip members: one in the LAN pool, another in the WAN pool, and one for each segment. */
 import type { Address } from "../../base/address.ts";
+import { CONSUL, NOMAD } from "../../base/products.ts";
 import { lanGuard, nomadGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../../protocol/products/tags.ts";
-import { agentName, lanPortOf, segmentsOf, whyNoWanPool, type Agent } from "../../lint/model/agent.ts";
+import {
+  agentName,
+  gossips,
+  lanPortOf,
+  segmentsOf,
+  whyNoWanPool,
+  type Agent,
+} from "../../lint/model/agent.ts";
 import { allowListOf, allows } from "../../lint/model/allowList.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
 import { reachableIp, encryptionOf, type GossipEncryption } from "../../lint/model/gossip.ts";
@@ -13,8 +21,6 @@ import type { Tags } from "../../protocol/serf/tags.ts";
 import type { PlannedPool, SimulatedMember } from "./plan.ts";
 import { WAN, type PlannedPools } from "./pools.ts";
 
-export const WAN_PORT = 8302;
-const RPC_PORT = 8300;
 /** A current version. Merge guards use it only to decide whether node ids count. */
 const BUILD = "1.21.0:";
 
@@ -71,9 +77,9 @@ export class SimulatedMembers {
         }),
       ];
     }
-    const server = { ...identity(name, datacenter, this.hosts), port: RPC_PORT };
+    const server = { ...identity(name, datacenter, this.hosts), port: CONSUL.raft.port };
     const lan = this.consulLan(shared, server, pool, { ip, port: lanPort }, serverLanTags(server), "");
-    return [lan, this.consulWan(shared, server, { ip, port: WAN_PORT })];
+    return [lan, this.consulWan(shared, server, { ip, port: CONSUL.wanPort })];
   }
 
   private enter(agent: Agent): void {
@@ -95,7 +101,7 @@ export class SimulatedMembers {
       const tags = clientTags({ ...who, segment });
       return void this.consulLan(shared, who, this.pools.segment(pool, segment), address, tags, segment);
     }
-    this.server(agent, shared, { ...who, port: RPC_PORT }, pool, address);
+    this.server(agent, shared, { ...who, port: CONSUL.raft.port }, pool, address);
   }
 
   private server(
@@ -115,7 +121,7 @@ export class SimulatedMembers {
       const listener = { ...shared, bind: isOwnAddress ? bind : undefined };
       this.consulLan(listener, inside, this.pools.segment(pool, name), place, serverLanTags(inside), name);
     }
-    const wanPort = agent.ports.wan ?? WAN_PORT;
+    const wanPort = agent.ports.wan ?? CONSUL.wanPort;
     const isFree = this.at(agent, wanPort) === undefined;
     if (whyNoWanPool(agent) === undefined && isFree)
       this.consulWan(shared, server, { ip: address.ip, port: wanPort });
@@ -174,7 +180,7 @@ function admission({ agent, pool }: Pick<SimulatedMember, "agent" | "pool">): Si
 }
 
 const NOMAD_SERVER: Pick<SimulatedMember, "tags" | "guard"> = {
-  tags: [["role", "nomad"]],
+  tags: [["role", NOMAD.roles.server]],
   guard: nomadGuard(),
 };
 
@@ -191,12 +197,7 @@ const TAG_CHARS_MAX = 48;
 
 type Shared = Pick<SimulatedMember, "agent" | "seal" | "label" | "bind">;
 
-/** Nomad's clients speak only RPC. */
-function gossips({ product, isServer }: Agent): boolean {
-  return product !== "nomad" || isServer === true;
-}
-
 function identity(node: string, datacenter: string, host: number): ConsulServer {
   const id = `00000000-0000-4000-8000-${host.toString(16).padStart(12, "0")}`;
-  return { node, datacenter, id, build: BUILD, port: RPC_PORT };
+  return { node, datacenter, id, build: BUILD, port: CONSUL.raft.port };
 }

@@ -5,19 +5,12 @@ import { series, t } from "../../base/message.ts";
 import { agentName, clusterOf, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
 import type { AgentCluster } from "../../lint/model/clusters.ts";
 import { addTo, UnionFind } from "../../base/collections.ts";
+import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { isStrayWanJoin, type Fleet } from "../../lint/model/fleet.ts";
 import { canGossipTogether } from "../../lint/model/gossip.ts";
 import { areTwoSystems, systemName } from "../../lint/model/memberlistSystem.ts";
 import { tagValue } from "../../protocol/serf/tags.ts";
 import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
-
-/** Product names for people. */
-export const PRODUCT_NAMES: Readonly<Record<GossipProduct, string>> = {
-  consul: "Consul",
-  nomad: "Nomad",
-  serf: "Serf",
-  memberlist: "memberlist",
-};
 
 /** One WAN pool for all Consul servers; `apartWanPools` splits it later by who joins whom. */
 export const WAN: PlannedPool = {
@@ -63,7 +56,9 @@ export class PlannedPools {
 
   private enter(agent: Agent): void {
     if (agent.product === "memberlist") return void this.byAgent.set(agent, this.system(agent));
-    const clusters = agent.product === "nomad" ? this.federation(agent) : [this.fleet.clusters.of(agent)];
+    const clusters = PRODUCTS[agent.product].onlyServersGossip
+      ? this.federation(agent)
+      : [this.fleet.clusters.of(agent)];
     const agents = clusters.flatMap((cluster) => cluster.agents);
     const pool = this.make(
       `${agent.product}|${agent.id}`,
@@ -79,12 +74,11 @@ export class PlannedPools {
   private titleOf(agent: Agent): string {
     const { product, site, isDev } = agent;
     const name = (isDev ? undefined : clusterOf(agent)) ?? agentName(agent);
-    const pool =
-      product === "consul"
-        ? t`Consul LAN pool of ${name}`
-        : product === "nomad" && !isDev
-          ? t`Nomad pool`
-          : t`${PRODUCT_NAMES[product]} pool of ${name}`;
+    const pool = hasWanPool(product)
+      ? t`${PRODUCTS[product].name} LAN pool of ${name}`
+      : PRODUCTS[product].onlyServersGossip && !isDev
+        ? t`${PRODUCTS[product].name} pool`
+        : t`${PRODUCTS[product].name} pool of ${name}`;
     const title = pool + inSite(site);
     const unique = this.titles.has(title) ? t`${title}, with ${agentName(agent)}` : title;
     this.titles.add(unique);
@@ -113,7 +107,7 @@ export class PlannedPools {
     if (this.regions !== undefined) return this.regions;
     const { agents, clusters, contacts } = this.fleet;
     const regions = new Map<AgentCluster, AgentCluster[]>();
-    for (const agent of agents.filter(({ product }) => product === "nomad"))
+    for (const agent of agents.filter(({ product }) => PRODUCTS[product].onlyServersGossip))
       for (const contact of contacts.of(agent).filter(({ join }) => join.list === "lan"))
         for (const other of [...contact.owners, contacts.firstUser(contact, agent) ?? agent]) {
           addTo(regions, clusters.of(agent), clusters.of(other));
@@ -140,7 +134,7 @@ export class PlannedPools {
   }
 
   private alone(agent: Agent): PlannedPool {
-    const title = t`${PRODUCT_NAMES[agent.product]} pool of ${agentName(agent)}`;
+    const title = t`${PRODUCTS[agent.product].name} pool of ${agentName(agent)}`;
     return this.make(`alone|${agent.id}`, { product: agent.product, poolType: "lan" }, title);
   }
 
@@ -218,7 +212,8 @@ function linksOf(
     else links.join(mate, at);
   });
   for (const { from, to } of contacts) {
-    const [a, b] = [index.get(from), index.get(to)];
+    const a = index.get(from);
+    const b = index.get(to);
     if (a !== undefined && b !== undefined && !cannotBeFederated(from, to, lanPools, fleet)) links.join(a, b);
   }
   // Settings or a shared primary datacenter may show that two LAN pools are federated by hand.

@@ -1,6 +1,6 @@
 /** One agent of a cluster: its plan, its state, and its nodes while it runs. */
 import { formatAddress, type Address } from "../../base/address.ts";
-import { CONSUL } from "../../base/products.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { lanGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
@@ -94,7 +94,7 @@ function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
 }
 
 function wanOptions(plan: AgentPlan, spec: ClusterSpec): Options | undefined {
-  if (plan.wan === undefined || spec.product !== "consul") return undefined;
+  if (plan.wan === undefined || !hasWanPool(spec.product)) return undefined;
   const config = consulWan({
     swim: wan({ gossipNodes: 3, ...SWIM }),
     timeoutOverride: reconnectTimeoutMs,

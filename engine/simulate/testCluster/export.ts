@@ -3,6 +3,7 @@ import { stringify } from "yaml";
 import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
+import { agentProductOf, PRODUCTS } from "../../base/products.ts";
 import { planTopology, type AgentPlan, type Topology } from "./topology.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";
 
@@ -89,7 +90,7 @@ interface Advice {
 function exportHeader(spec: ClusterSpec, { tried, notTried, steps }: Advice): string {
   const agent = { consul: "Consul 1.8.7", serf: "Serf 0.9.4" }[spec.product];
   const lines = [
-    `${spec.name}: ${spec.datacenters.map(({ name, servers, clients }) => `${name}=${servers}+${clients}`).join(",")} as real ${spec.product === "consul" ? "Consul" : "Serf"} agents, for tests: nothing is kept.`,
+    `${spec.name}: ${spec.datacenters.map(({ name, servers, clients }) => `${name}=${servers}+${clients}`).join(",")} as real ${PRODUCTS[spec.product].name} agents, for tests: nothing is kept.`,
     `Tried: ${tried}, and its command lines with ${agent}. Not tried: ${notTried}.`,
     ...(spec.product === "serf"
       ? ["There is no official image of Serf: name your own, with serf as its entry point."]
@@ -104,10 +105,10 @@ function exportHeader(spec: ClusterSpec, { tried, notTried, steps }: Advice): st
 }
 
 function keyAdvice({ product }: ClusterSpec): string[] {
-  const setting = product === "consul" ? "encrypt" : "encrypt_key";
+  const { commands, settings } = agentProductOf(product);
   return [
-    `The gossip key is in no file that is written here. Make one: ${product} keygen, and write`,
-    `{"${setting}": "…"} into gossip.json.`,
+    `The gossip key is in no file that is written here. Make one: ${commands.keygen}, and write`,
+    `{"${settings.gossipKey}": "…"} into gossip.json.`,
   ];
 }
 

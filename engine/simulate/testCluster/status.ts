@@ -3,9 +3,10 @@ import { formatAddress } from "../../base/address.ts";
 import { base64FromBytes } from "../../base/bytes.ts";
 import type { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
+import { agentProductOf, SERF } from "../../base/products.ts";
 import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";
 import type { Cluster } from "./cluster.ts";
-import { SERF_PORT, type Addressing } from "./topology.ts";
+import type { Addressing } from "./topology.ts";
 
 /** On a machine with one loopback address, real agents get ports from this far below those of members. */
 const GUEST_PORTS = 200;
@@ -51,7 +52,7 @@ export interface AttachCommand {
 /** The text of the configuration file with the cluster's key, which the commands name. */
 export function keyFileText(program: AttachCommand["program"], key: Secret): string {
   const text = base64FromBytes(key.reveal());
-  return `${JSON.stringify(program === "serf" ? { encrypt_key: text } : { encrypt: text })}\n`;
+  return `${JSON.stringify({ [agentProductOf(program).settings.gossipKey]: text })}\n`;
 }
 
 /** Commands by which a real agent joins the LAN pool of a datacenter at a free address. `keyFile` has `keyFileText`. */
@@ -70,7 +71,8 @@ export function attachCommands(
   const own = hasPorts ? ip : `${ip.split(".").slice(0, 3).join(".")}.250`;
   const guestPort = hasPorts ? addressing.firstPort - GUEST_PORTS : 0;
   const ownPort = guestPort + 4 * datacenters.findIndex(({ name }) => name === datacenter);
-  const [serfPort, rpcPort] = hasPorts ? [ownPort, ownPort + 1] : [SERF_PORT, 7373];
+  const serfPort = hasPorts ? ownPort : SERF.gossipPort;
+  const rpcPort = hasPorts ? ownPort + 1 : SERF.rpcPort;
   const consulPorts = hasPorts ? [`-serf-lan-port=${ownPort + 2}`, `-http-port=${ownPort + 3}`] : [];
   const seed = formatAddress({ ip, port });
   const file = keyFile === undefined ? [] : [`-config-file=${keyFile}`];

@@ -18,8 +18,6 @@ import { CONSUL, hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
 import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
 
-/** The port of a plain Serf agent. Source: serf cmd/serf/command/agent/config.go. */
-export const SERF_PORT = 7946;
 /** The most agents in one cluster. On sockets, each node needs a UDP and a TCP socket. */
 export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {
   sockets: 1_000,

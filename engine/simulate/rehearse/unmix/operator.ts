@@ -1,6 +1,7 @@
 /** Does to the rehearsed pool what the runbook asks people to do, with the effect of the real commands. */
 import { unreachable } from "../../../base/assert.ts";
 import { listed, t } from "../../../base/message.ts";
+import { hasRaft } from "../../../base/products.ts";
 import { lanWanMerge } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import { caseRoster, caseSplit, type CaseMember } from "../../../remediate/runbook/case.ts";
@@ -33,7 +34,7 @@ export class RunbookOperator {
     this.pool = new SimulatedPool(own, seed, addresses);
     this.duplicates = new Set(lanWanMerge(caseRoster(own))?.members.map(({ id }) => id) ?? []);
     const servers = own.members.filter(({ isServer, id }) => isServer && !this.duplicates.has(id));
-    this.rafts = new Rafts(own.poolKind === "serf" ? [] : servers, own, this.pool);
+    this.rafts = new Rafts(hasRaft(own.poolKind) ? servers : [], own, this.pool);
   }
 
   get members(): readonly CaseMember[] {

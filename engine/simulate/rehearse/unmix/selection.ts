@@ -5,13 +5,13 @@
 import { parseIp, type Address } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
+import { federationListOf, hasForceLeave, hasRaft, isWanPool, PRODUCTS } from "../../../base/products.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import type { SideKey } from "../../../remediate/firewall/sides.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
 import type { Agent } from "../../../lint/model/agent.ts";
 import type { Fleet } from "../../../lint/model/fleet.ts";
 import { known } from "../../../lint/model/source.ts";
-import { PRODUCT_NAMES } from "../pools.ts";
 import {
   hasSharedRaft,
   ambiguousMembers,
@@ -69,7 +69,7 @@ function refusalOf(whole: RunbookCase): string | undefined {
   if (kind === "bridge")
     return t`There is nothing to simulate: the only step that can fail is that the agent in both pools starts again.`;
   if (poolKind === "ring") return t`This runbook can't be simulated: Lanekeeper's own members keep no rings.`;
-  if (poolKind === "memberlist")
+  if (!hasForceLeave(poolKind))
     return t`This runbook can't be simulated: it is for Serf, and this pool has no force-leave.`;
   const twice = ambiguousMembers(whole);
   const isTwice = twice.size > 0 && kind !== "lan-wan";
@@ -124,7 +124,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
     profileText(poolKind),
     t`Gossip keys and datacenter names don't keep the sides apart, since they didn't before.`,
     t`The network loses no packets and takes 0.2 to 2 ms. Each step is done as soon as the runbook allows it.`,
-    ...(poolKind === "nomad" || (poolKind === "consul" && poolType === "lan")
+    ...(hasRaft(poolKind) && !isWanPool(poolKind, poolType)
       ? [
           t`Raft is simulated without its log. With merged Raft, all servers of both sides vote.`,
           t`This plays the runbook with a firewall. The short one, which is the default, depends on the servers' data and can't be rehearsed.`,
@@ -134,9 +134,8 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
 }
 
 function profileText(kind: PoolKind): string {
-  if (kind !== "consul" && kind !== "nomad")
-    return t`Every agent keeps a snapshot file and has Serf's default profile.`;
-  const product = PRODUCT_NAMES[kind];
+  if (!hasRaft(kind)) return t`Every agent keeps a snapshot file and has Serf's default profile.`;
+  const product = PRODUCTS[kind].name;
   return t`Every agent keeps a Serf snapshot, as ${product}'s do, and its list has the defaults of ${product}'s profile.`;
 }
 
@@ -183,8 +182,7 @@ export function retryLoopsOf(
   fleet: Fleet,
   { members, poolType, poolKind }: RunbookCase,
 ): { readonly loops: readonly RetryLoop[]; readonly strangers: number } {
-  // Nomad has one pool, across regions, and its config has one join list for it.
-  const list = poolKind === "nomad" ? "lan" : poolType;
+  const list = poolType === "wan" ? federationListOf(poolKind) : "lan";
   const agents = fleet.agents.filter(({ isDev }) => !isDev);
   const loops: RetryLoop[] = [];
   let strangers = 0;
