@@ -9,6 +9,9 @@ export type PoolKind = (typeof POOL_KINDS)[number];
 /** Those that are programs of their own, built on Serf. `serf` also stands for an agent of unknown product. */
 export const AGENT_KINDS = ["consul", "nomad", "serf"] as const;
 export type Product = (typeof AGENT_KINDS)[number];
+/** Those whose servers keep data in Raft. */
+export const RAFT_KINDS = ["consul", "nomad"] as const;
+export type RaftKind = (typeof RAFT_KINDS)[number];
 export type PoolType = "lan" | "wan";
 
 // Names and commands have literal types, so that `term` accepts them as texts that need no redaction.
@@ -30,8 +33,6 @@ interface ProductFacts {
   readonly onlyServersGossip: boolean;
   /** Members gossip over TCP only, and so can't probe each other on request. */
   readonly isTcpOnly: boolean;
-  /** Members keep hash rings in the pool's state. */
-  readonly hasRings: boolean;
   /** The values of the tag `role`, if the product sets it. */
   readonly roles?: Roles;
   readonly settings: Settings;
@@ -131,7 +132,6 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   services: { 8300: "server RPC", 8500: "HTTP", 8501: "HTTPS", 8502: "gRPC", 8503: "gRPC TLS", 8600: "DNS" },
   onlyServersGossip: false,
   isTcpOnly: false,
-  hasRings: false,
   roles: { server: "consul", client: "node" },
   settings: {
     advertise: ["advertise_addr", "advertise_addr_ipv4", "advertise_addr_ipv6", "advertise_addrs.serf_lan"],
@@ -179,7 +179,6 @@ export const NOMAD: RaftProduct = {
   services: { 4646: "HTTP", 4647: "RPC" },
   onlyServersGossip: true,
   isTcpOnly: false,
-  hasRings: false,
   roles: { server: "nomad" },
   settings: {
     advertise: ["advertise.serf"],
@@ -228,7 +227,6 @@ export const SERF: AgentProduct & { readonly rpcPort: number } = {
   services: { 7373: "RPC" },
   onlyServersGossip: false,
   isTcpOnly: false,
-  hasRings: false,
   settings: {
     advertise: ["advertise"],
     bind: ["bind"],
@@ -255,12 +253,11 @@ const MEMBERLIST: ProductFacts = {
   services: {},
   onlyServersGossip: false,
   isTcpOnly: false,
-  hasRings: false,
   settings: { advertise: ["advertise_addr"], bind: ["bind_addr"] },
 };
 
 /** Source: dskit kv/memberlist/tcp_transport.go. */
-const RING: ProductFacts = { ...MEMBERLIST, name: "Loki, Tempo, or Mimir", isTcpOnly: true, hasRings: true };
+const RING: ProductFacts = { ...MEMBERLIST, name: "Loki, Tempo, or Mimir", isTcpOnly: true };
 
 export const PRODUCTS: Readonly<Record<PoolKind, ProductFacts>> = {
   consul: CONSUL,
@@ -269,10 +266,6 @@ export const PRODUCTS: Readonly<Record<PoolKind, ProductFacts>> = {
   memberlist: MEMBERLIST,
   ring: RING,
 };
-
-/** The products whose servers keep data in Raft. */
-export const RAFT_KINDS = ["consul", "nomad"] as const;
-export type RaftKind = (typeof RAFT_KINDS)[number];
 
 export function hasRaft(kind: PoolKind): kind is RaftKind {
   return PRODUCTS[kind].raft !== undefined;

@@ -3,6 +3,7 @@
  * message can name a second one. Structured-clone safe; keys travel as bytes, and only to the worker.
  */
 import type { Address } from "../base/address.ts";
+import type { RaftKind } from "../base/products.ts";
 import type { Via } from "../base/via.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
@@ -26,7 +27,7 @@ export interface TlsIdentity {
 /** Credentials for an HTTP API, as UTF-8 bytes. */
 export interface HttpLogin {
   /** The product that the token is for; absent if it is for any. */
-  readonly product?: "consul" | "nomad";
+  readonly product?: RaftKind;
   readonly token?: Uint8Array;
   /** `name:password` of HTTP's basic authentication, for a proxy in front of the agent. */
   readonly basicAuth?: Uint8Array;

@@ -1,4 +1,5 @@
 /** What a line of an agent's log says about who is in which pool. */
+import type { RaftKind } from "../../base/products.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import type { PoolType } from "../../view/view.ts";
 
@@ -78,7 +79,7 @@ export type LogFact = At &
     /** A client found a server of another datacenter in its LAN pool. */
     | { readonly kind: "serverElsewhere"; readonly server: string; readonly datacenter: string }
     /** A member of a pool of servers, Consul's WAN pool or Nomad's, whose tags are no server's. */
-    | { readonly kind: "nonServer"; readonly member: string; readonly pool: "consul" | "nomad" }
+    | { readonly kind: "nonServer"; readonly member: string; readonly pool: RaftKind }
     /** Members of the pool have a new leader; `name` is its name. */
     | { readonly kind: "leaderElected"; readonly leader: string }
     /** Raft follows a leader that is no live server of the LAN pool; `leader` is its address, "" if not said. */

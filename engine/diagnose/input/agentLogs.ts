@@ -1,5 +1,6 @@
 /** Sorts log messages into the logs of their agents, and bounds what is kept of them. */
 import { copyText, memoize } from "../../base/collections.ts";
+import { hasRaft } from "../../base/products.ts";
 import type { BareFact } from "../catalog/entry.ts";
 import type { BareSymptom } from "../catalog/symptoms.ts";
 import type { TextLine } from "../evidence/evidence.ts";
@@ -205,7 +206,7 @@ const PROGRAMS: readonly (readonly [Program, RegExp])[] = [
 ];
 
 function programOf(product: AgentLog["product"], line: string): Program {
-  if (product === "consul" || product === "nomad") return "serf";
+  if (hasRaft(product)) return "serf";
   return PROGRAMS.find(([, words]) => words.test(line))?.[0];
 }
 

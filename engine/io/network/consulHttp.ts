@@ -7,6 +7,7 @@ import { hideSecrets } from "../../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { msg, textOf } from "../../base/message.ts";
+import type { RaftKind } from "../../base/products.ts";
 import {
   readCoordinates,
   readHasRaftData,
@@ -101,7 +102,7 @@ export class ConsulHttp {
    * empty one. Nomad may refuse its list, but never its regions. An error means that the API can't be asked
    * now.
    */
-  async product(): Promise<Result<"consul" | "nomad" | undefined, PoolProblem>> {
+  async product(): Promise<Result<RaftKind | undefined, PoolProblem>> {
     const list = await this.members(false);
     if (list.ok) return ok("consul");
     if (this.isNomad) return ok("nomad");

@@ -3,6 +3,7 @@ import { formatAddress } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
+import { isLabelRunbook } from "../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../remediate/runbook/checks.ts";
 import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
 import { observeView } from "../../remediate/runbook/observation.ts";
@@ -73,7 +74,7 @@ function withSeedMember(view: PoolView, { seedMember }: AttachRequest): PoolView
 }
 
 function isEveryAgentRead(journal: Journal, readings: readonly SourceReading[]): boolean {
-  if (journal.case.poolKind === "ring") {
+  if (isLabelRunbook(journal.case)) {
     const lists = readings.flatMap(({ seen }) => seen.rings ?? []);
     const asked = new Set(lists.map(({ from }) => from));
     return lists.every(({ members }) => members.every((member) => asked.has(formatAddress(member))));
@@ -97,7 +98,7 @@ async function attach(journal: Journal, request: AttachRequest): Promise<Result<
  * log.
  */
 function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
-  if (journal.case.poolKind !== "ring") return [label];
+  if (!isLabelRunbook(journal.case)) return [label];
   const { a, b } = labelsOf(journal.case.names);
   const side = sideFinder(journal.case)({ name: "", ip: seed.host, port: seed.port });
   const own = side === "b" ? [b, a] : [a, b];

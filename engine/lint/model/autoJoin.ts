@@ -2,6 +2,7 @@
  * Parses a cloud auto-join string of go-discover into a form that can be compared. Source:
  * hashicorp/go-discover config.go.
  */
+import type { PoolKind } from "../../base/products.ts";
 import { hasPlaceholder } from "./placeholder.ts";
 
 export interface AutoJoin {
@@ -134,7 +135,7 @@ const SCOPING = new Set([
  */
 const OF_CONSUL = new Set(["k8s", "hcp"]);
 
-export function isKnownProvider(provider: string, product: string): boolean {
+export function isKnownProvider(provider: string, product: PoolKind): boolean {
   return SELECTORS.has(provider) && (product !== "nomad" || !OF_CONSUL.has(provider));
 }
 

@@ -154,6 +154,11 @@ export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "
   return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
 }
 
+/** Rings are separated by labels: their runbook reads members' pages, and has no firewall rules. */
+export function isLabelRunbook({ poolKind }: RunbookCase): boolean {
+  return poolKind === "ring";
+}
+
 export function isShortCure({ kind, edition, firewallReason }: RunbookCase): boolean {
   return kind === "raft" && edition === 3 && firewallReason === undefined;
 }

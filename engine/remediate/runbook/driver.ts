@@ -6,7 +6,7 @@ import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
 import type { Answer } from "../../view/remediation.ts";
-import { isShortCure, withKind, type RunbookCase } from "./case.ts";
+import { isLabelRunbook, isShortCure, withKind, type RunbookCase } from "./case.ts";
 import { correctClockSetback } from "./clockSetback.ts";
 import { commandsId, commandsOf, type ShownCommands } from "./commands.ts";
 import type { RoundResult } from "./isolation.ts";
@@ -219,8 +219,8 @@ function hasReadings({ lists, raft, rings = [] }: Observation): boolean {
   return lists.length + raft.length + rings.length > 0;
 }
 
-function whatCounts({ poolKind }: RunbookCase): string {
-  return poolKind === "ring"
+function whatCounts(runbookCase: RunbookCase): string {
+  return isLabelRunbook(runbookCase)
     ? t`This runbook needs the whole page /memberlist, or Alertmanager's /api/v2/status.`
     : t`A runbook needs the complete output of one agent's members or Raft command, pasted only once, and that agent's name.`;
 }

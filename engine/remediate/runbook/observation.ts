@@ -11,7 +11,7 @@ import type { SideKey, Split } from "../firewall/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { reportedState } from "../../view/remediation.ts";
 import type { MemberState, PoolView, RaftPeer, Reporter } from "../../view/view.ts";
-import { addressesOf, wanAliases, type CaseMember, type RunbookCase } from "./case.ts";
+import { addressesOf, isLabelRunbook, wanAliases, type CaseMember, type RunbookCase } from "./case.ts";
 import type { AgentList } from "./forceLeave.ts";
 import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
 
@@ -99,7 +99,7 @@ export function observeView(
   aheadMs = 0,
   reporters: readonly Reporter[] = view.reporters,
 ): Observation {
-  if (runbookCase.poolKind === "ring")
+  if (isLabelRunbook(runbookCase))
     return {
       ...NOTHING_SEEN,
       atMs: view.atMs - aheadMs,
@@ -155,7 +155,7 @@ export function observeEvidence(
   runbookCase: RunbookCase,
   nowMs: number,
 ): Observation {
-  if (runbookCase.poolKind !== "ring") return observeAgents(parts, runbookCase, nowMs);
+  if (!isLabelRunbook(runbookCase)) return observeAgents(parts, runbookCase, nowMs);
   const rings = parts.flatMap(({ evidence }) => ringListsOfText(evidence, runbookCase, nowMs));
   return { ...NOTHING_SEEN, atMs: nowMs, rings };
 }

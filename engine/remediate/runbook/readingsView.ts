@@ -7,7 +7,7 @@ import { t } from "../../base/message.ts";
 import { agentProductOf, isWanPool } from "../../base/products.ts";
 import type { ReadingCount, ReadingsView } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
-import { hasSharedRaft, type CaseMember } from "./case.ts";
+import { hasSharedRaft, isLabelRunbook, type CaseMember } from "./case.ts";
 import { agentsToRead, readingsSince } from "./checks.ts";
 import { raftSince, serversOf } from "./raftChecks.ts";
 import type { Context } from "./step.ts";
@@ -36,7 +36,7 @@ export function readingsView(
   problems: ReadonlyMap<number, string>,
 ): ReadingsView | undefined {
   const { names, poolKind, poolType } = context.journal.case;
-  if (poolKind === "ring") return undefined;
+  if (isLabelRunbook(context.journal.case)) return undefined;
   const lists = readingsSince(context, 0);
   const raft = raftSince(context, 0);
   const servers = new Set(raftServers(context));

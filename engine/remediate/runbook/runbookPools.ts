@@ -10,7 +10,7 @@ import { lineText } from "../firewall/plainText.ts";
 
 import { isRingView } from "../../view/ring.ts";
 import type { PoolView, Reporter } from "../../view/view.ts";
-import type { RunbookCase } from "./case.ts";
+import { isLabelRunbook, type RunbookCase } from "./case.ts";
 import { combineObservations, memberIdLookup, observeView, type Observation } from "./observation.ts";
 import { sideFinder } from "./ringLists.ts";
 
@@ -101,7 +101,7 @@ function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefin
  */
 function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Reporter[] {
   const reader = new ViewReader();
-  if (runbookCase.poolKind === "ring" && view.info.id !== own.id) {
+  if (isLabelRunbook(runbookCase) && view.info.id !== own.id) {
     const sideOf = sideFinder(runbookCase);
     return view.reporters.filter(
       ({ member }) =>

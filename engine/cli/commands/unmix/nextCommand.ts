@@ -16,7 +16,7 @@ import {
   withoutLoopback,
 } from "../../../remediate/runbook/access.ts";
 import { onEach } from "../../../remediate/runbook/agentText.ts";
-import { isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
+import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../../remediate/runbook/checks.ts";
 import type { RunbookState } from "../../../remediate/runbook/driver.ts";
 import type { Journal } from "../../../remediate/runbook/journal.ts";
@@ -144,7 +144,7 @@ function pastTunnels(journal: Journal, tunnels: readonly string[], readLive: str
       t`${listed(tunnels)} ${tunnels.length}{looks like a tunnel|look like tunnels}. A tunnel gives the list of one agent, and by gossip it doesn't say whose. To read every agent through your bastion instead:`,
       viaSsh,
     ],
-    ...(agents.length > NAMED_TUNNELS_MAX || journal.case.poolKind === "ring"
+    ...(agents.length > NAMED_TUNNELS_MAX || isLabelRunbook(journal.case)
       ? []
       : [
           [
@@ -170,7 +170,7 @@ function outputToCollect(
     isConfirming && step !== undefined ? recordStatement(before, { step, what: "done" }, nowMs) : before;
   const remembered = recallReadings(journal, nowMs);
   if (status.alarm === "" && runbookStatus(journal, remembered, nowMs).check.isDone) return undefined;
-  if (journal.case.poolKind === "ring")
+  if (isLabelRunbook(journal.case))
     return (live.rings ?? []).length > 0
       ? undefined
       : [t`Save the member page of each side as a .txt file in the folder ${lists}.`];

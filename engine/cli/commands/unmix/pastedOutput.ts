@@ -9,7 +9,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { splitMember } from "../../../observe/client/tunnels.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
-import { isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
+import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import type { Pasted } from "../../../remediate/runbook/driver.ts";
 import { readWhole } from "../../input/rosterSource.ts";
 
@@ -59,7 +59,7 @@ function agentFiles(runbookCase: RunbookCase, source: string): Result<AgentFile[
     .map((name) => ({ agent: path.basename(name, ".txt"), file: path.join(source, name) }));
   if (files.length === 0) return fail(t`${source} has no files named AGENT.txt`);
   // A ring's pages, and the reports of the short cure, say whose they are.
-  const needsNames = runbookCase.poolKind !== "ring" && !isShortCure(runbookCase);
+  const needsNames = !isLabelRunbook(runbookCase) && !isShortCure(runbookCase);
   return needsNames ? checkAgents(runbookCase, files) : ok(files);
 }
 

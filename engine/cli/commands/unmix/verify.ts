@@ -31,6 +31,7 @@ import { attachGuest, waitUntil } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
+import { isLabelRunbook } from "../../../remediate/runbook/case.ts";
 import { readSides } from "../../input/rosterSource.ts";
 import { confirmedAccess } from "./access.ts";
 import { screenOf } from "./screen.ts";
@@ -71,7 +72,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
   const { a, b } = options;
   const journal = options.record === undefined ? undefined : readJournal(options.record);
   if (journal?.ok === false) return exitWith(2, journal.error);
-  if (journal?.value.case.poolKind === "ring")
+  if (journal !== undefined && isLabelRunbook(journal.value.case))
     return exitWith(
       2,
       "this runbook has no firewall rules to verify; `lanekeeper unmix next` checks its steps",

@@ -3,7 +3,7 @@ import { memoize } from "../../../base/collections.ts";
 import { PRODUCTS } from "../../../base/products.ts";
 import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
-import { isShortCure, type RunbookCase } from "../case.ts";
+import { isLabelRunbook, isShortCure, type RunbookCase } from "../case.ts";
 import { shortCure } from "../shortCure/steps.ts";
 import type { Runbook } from "../step.ts";
 import { bridgeRunbook } from "./bridge.ts";
@@ -33,7 +33,7 @@ export const runbookOf = memoize((runbookCase: RunbookCase): Runbook => {
 
 function withAllSteps(runbookCase: RunbookCase): Runbook {
   const { kind, poolKind, members } = runbookCase;
-  if (poolKind === "ring") return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
+  if (isLabelRunbook(runbookCase)) return isAlertmanager(members) ? alertmanagerLabels : ringLabels;
   if (isShortCure(runbookCase)) return shortCure(runbookCase);
   // Where the servers of all regions share the only pool, regions are separated like any two pools.
   if (PRODUCTS[poolKind].onlyServersGossip && kind === "federation") return poolsRunbook(runbookCase);
