@@ -9,16 +9,18 @@ export { series } from "./base/message.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";
 export { parseApiUrl } from "./protocol/products/apiUrl.ts";
 export type { FirewallFormat, RuleFile } from "./remediate/firewall/format.ts";
-export { rosterOfView, type Roster, type RosterMember } from "./remediate/firewall/roster.ts";
+export { rosterOfView, type Roster } from "./remediate/firewall/roster.ts";
+export { clusterName, isServer, type RosterMember } from "./diagnose/evidence/member.ts";
 export {
   assign,
+  clusterSides,
   membersAgainstRest,
   splitMembers,
   type SideKey,
   type SideRule,
   type SidesRule,
   type Split,
-} from "./remediate/firewall/sides.ts";
+} from "./diagnose/census/sides.ts";
 export { sidesOfEdge, sidesOfMembers } from "./remediate/firewall/viewSides.ts";
 export type { SideChoice } from "./remediate/firewall/sideChoices.ts";
 export type { Policy, PolicyOptions } from "./remediate/firewall/policy.ts";

@@ -5,8 +5,10 @@
 import { listed, msg, t, textOf } from "../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../base/products.ts";
 import { lineText } from "../remediate/firewall/plainText.ts";
-import type { Roster, RosterMember } from "../remediate/firewall/roster.ts";
-import type { SideRule, SidesRule } from "../remediate/firewall/sides.ts";
+import type { Roster } from "../remediate/firewall/roster.ts";
+import { agentIn, type RosterMember } from "../diagnose/evidence/member.ts";
+import { NO_FACTS, type AgentFacts } from "../protocol/products/agentFacts.ts";
+import { sideOfMembers, type SideRule, type SidesRule } from "../diagnose/census/sides.ts";
 import { agentName, lanPortOf, whyNoWanPool, type Agent } from "./model/agent.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { isLinkLocal, isLoopbackHost, isUnspecified } from "./model/host.ts";
@@ -42,12 +44,11 @@ export function rosterOfLanes(
   ];
   const seeds = unownedSeeds(configs, lanes);
   const assigned = [...known, ...seeds.members];
-  const side = (of: readonly ConfigLane[]): SideRule => ({
-    name: [...new Set(of.map(({ name }) => name))].join("+"),
-    datacenters: [],
-    ranges: [],
-    members: assigned.flatMap(({ lane }, id) => (lane !== undefined && of.includes(lane) ? [id] : [])),
-  });
+  const side = (of: readonly ConfigLane[]): SideRule =>
+    sideOfMembers(
+      [...new Set(of.map(({ name }) => name))].join("+"),
+      assigned.flatMap(({ lane }, id) => (lane !== undefined && of.includes(lane) ? [id] : [])),
+    );
   const memberIps = new Set(assigned.map(({ member }) => member.ip));
   const others = configs.agents.filter(({ isDev }) => !isDev).flatMap(literalIps);
   return {
@@ -85,18 +86,21 @@ function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
   const isServer = agent.isServer !== false && hasRaft(agent.product);
   const hasWan = hasWanPool(agent.product) && whyNoWanPool(agent) === undefined;
   const rpc = [...agent.ports.others].find(([, purpose]) => purpose === "RPC")?.[0];
+  const facts: AgentFacts = {
+    ...agentIn(agent.product, lane?.name ?? ""),
+    role: isServer ? "server" : "unknown",
+    wanJoinPort: hasWan ? (agent.ports.wan ?? 0) : 0,
+    rpcPort: isServer ? (rpc ?? 0) : 0,
+  };
   return (ips.length === 0 ? [""] : ips).map((ip) => ({
     lane,
     member: {
       name: agentName(agent),
       ip,
       port: lanPortOf(agent),
-      datacenter: lane?.name ?? "",
-      isServer,
       state: "unknown",
-      wanPort: hasWan ? (agent.ports.wan ?? 0) : 0,
-      rpcPort: isServer ? (rpc ?? 0) : 0,
-      build: "",
+      agent: facts,
+      known: "type",
     },
   }));
 }
@@ -137,13 +141,10 @@ function unownedSeeds(
         name: ip,
         ip,
         port,
-        datacenter: "",
         clue: t`joined by ${listed([...by].map((name) => lineText(name, 40)))}`,
-        isServer: false,
         state: "unknown",
-        wanPort: 0,
-        rpcPort: 0,
-        build: "",
+        agent: NO_FACTS,
+        known: "nothing",
       },
     })),
     notes: [

@@ -3,6 +3,7 @@
  * Code here.
  */
 import {
+  clusterSides,
   memberDatacenter,
   rosterOfView,
   sidesOfEdge,
@@ -12,7 +13,6 @@ import {
   type EdgeRow,
   type MemberId,
   type PoolView,
-  type SideRule,
   type SidesRule,
 } from "../../engine/index.ts";
 
@@ -99,11 +99,5 @@ function datacentersOf(view: PoolView): string[] {
 /** One datacenter against all others. Members without a datacenter get no side, so the user is asked. */
 function datacenterAgainstOthers(view: PoolView, datacenter: string): SidesRule {
   const others = datacentersOf(view).filter((name) => name !== datacenter);
-  const side = (datacenters: readonly string[]): SideRule => ({
-    name: datacenters.join("+"),
-    datacenters,
-    ranges: [],
-    members: [],
-  });
-  return { a: side(others), b: side([datacenter]), apart: [] };
+  return clusterSides(others, [datacenter]);
 }

@@ -3,7 +3,7 @@
  */
 import * as vscode from "vscode";
 import { raftProductOf } from "../../engine/base/products.ts";
-import { missingRanges, rosterOfView, type RunbookCase, type SideKey } from "../../engine/index.ts";
+import { isServer, missingRanges, rosterOfView, type RunbookCase, type SideKey } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { setSource, startDraft } from "../observe/observeDraft.ts";
@@ -98,7 +98,7 @@ function endpointItems(
   known: Endpoint | undefined,
 ): (Endpoint & vscode.QuickPickItem)[] {
   if (typed !== "" && !(/^[1-9]\d*$/.test(typed) && Number(typed) < 65_536)) return [];
-  const servers = namesText(members.filter(({ isServer, side }) => isServer && side !== "apart"));
+  const servers = namesText(members.filter(isServer).filter(({ side }) => side !== "apart"));
   const schemes = known?.scheme === "https" ? (["https", "http"] as const) : (["http", "https"] as const);
   return schemes.map((scheme) => {
     const usual = raftProductOf(poolKind).api.ports[scheme];

@@ -4,6 +4,7 @@
  */
 import * as vscode from "vscode";
 import {
+  clusterName,
   isTest,
   type JoinLine,
   type MergedPool,
@@ -125,7 +126,9 @@ export class MergeCauses implements vscode.Disposable {
       return view.edges.every(({ expected }) => expected) ? undefined : (await loadTools()).mergedPool(view);
     const sides = (["a", "b"] as const).map((key) => ({
       name: open.names[key],
-      members: open.members.filter(({ side }) => side === key),
+      members: open.members
+        .filter(({ side }) => side === key)
+        .map((member) => ({ ...member, datacenter: clusterName(member) })),
     }));
     return sides.some(({ members }) => members.length === 0) ? undefined : { kind: open.poolKind, sides };
   }

@@ -3,17 +3,18 @@
  * restart. A runbook advances by what is read from its pool, from its servers' APIs, and from pasted output.
  */
 import * as vscode from "vscode";
-import type {
-  AllowedCommands,
-  IsolationRow,
-  Journal,
-  MissingAccess,
-  PoolsRead,
-  RunbookCase,
-  RunbookDriver,
-  RunbookState,
-  ShownCommands,
-  StoredJournal,
+import {
+  isServer,
+  type AllowedCommands,
+  type IsolationRow,
+  type Journal,
+  type MissingAccess,
+  type PoolsRead,
+  type RunbookCase,
+  type RunbookDriver,
+  type RunbookState,
+  type ShownCommands,
+  type StoredJournal,
 } from "../../engine/index.ts";
 import { formatAddress } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -151,7 +152,7 @@ export class Runbooks implements vscode.Disposable {
   async setApi(id: string, api: ServerApi): Promise<void> {
     await this.update(id, (entry) => {
       this.stopReaders(id);
-      const { ip = "" } = entry.journal.case.members.find(({ isServer }) => isServer) ?? {};
+      const { ip = "" } = entry.journal.case.members.find(isServer) ?? {};
       const url = `${api.scheme}://${formatAddress({ ip, port: api.port })}`;
       return { ...entry, api, journal: withApi(entry.journal, url, api.tls) };
     });

@@ -5,8 +5,9 @@
 import type * as vscode from "vscode";
 import {
   assign,
-  splitMembers,
+  clusterName,
   rosterOfView,
+  splitMembers,
   type MemberId,
   type PoolView,
   type Roster,
@@ -91,7 +92,7 @@ export async function askForSides(
         value: "",
         whyNone: t`Enter what matches some members, but not all. Separate several entries with commas.`,
         items: (text) => {
-          const side = parseSide(roster, text);
+          const side = parseSide(roster.members, text);
           return typedOptions(roster, side.ok ? side.value : undefined, a);
         },
       },
@@ -126,7 +127,7 @@ export function undecided(roster: Roster, rule: SidesRule): readonly (readonly R
   const { unassigned, contested } = splitMembers(roster.members, rule);
   const groups = new Map<string, RosterMember[]>();
   for (const member of [...unassigned, ...contested]) {
-    const key = `${member.datacenter}\n${member.clue ?? ""}`;
+    const key = `${clusterName(member)}\n${member.clue ?? ""}`;
     groups.set(key, [...(groups.get(key) ?? []), member]);
   }
   return [...groups.values()];
@@ -141,7 +142,8 @@ export function sideQuestion(
   members: readonly RosterMember[],
   { a, b }: SidesRule,
 ): { readonly title: string; readonly placeHolder: string; readonly items: readonly Placement[] } {
-  const { datacenter = "", clue = "" } = members[0] ?? {};
+  const [cluster = ""] = members.map(clusterName);
+  const { clue = "" } = members[0] ?? {};
   const who = clue === "" ? namesText(members) : `${namesText(members)} (${clue})`;
   const items = [
     { label: t`Side A: ${a.name}`, to: "a" as const },
@@ -153,6 +155,6 @@ export function sideQuestion(
     },
   ];
   const title =
-    datacenter === "" ? t`The datacenter of ${who} is unknown` : t`${datacenter} is on neither side: ${who}`;
+    cluster === "" ? t`The datacenter of ${who} is unknown` : t`${cluster} is on neither side: ${who}`;
   return { title, placeHolder: t`Choose a side`, items };
 }

@@ -6,7 +6,7 @@ import { ENGLISH, textOf, setBundle } from "../../engine/base/message.ts";
 import { explain } from "../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../engine/diagnose/explain/explainText.ts";
 import { FIREWALL_FORMAT_IDS } from "../../engine/remediate/firewall/format.ts";
-import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisMarkdown } from "../../engine/diagnose/verdict/diagnosisText.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
@@ -88,7 +88,7 @@ it.each(FIREWALL_FORMAT_IDS)(
   (firewallFormat) => {
     const withoutComments = (lines: readonly string[]) => lines.filter((line) => !/^\s*#/.test(line));
     const commands = () => {
-      const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
+      const opened = openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), {
         firewallFormat,
         findings: [],
         kind: "raft",

@@ -14,6 +14,7 @@ import {
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
+import { lanesOf } from "../engine/diagnose/verdict/lists.ts";
 
 /** From when a foreign member is first seen to the finding. */
 const NAMED_MS_MAX = 2_000;
@@ -118,7 +119,7 @@ describe("Consul datacenters", () => {
       [s1, "members"],
     ]);
     expect(diagnose([{ name: "W", text }]).findings).toEqual([]);
-    const lanes = ["dc1", "dc2"].map((dc) => ({ name: dc, ranges: [], datacenters: [dc], names: [] }));
+    const lanes = lanesOf("dc1", "dc2");
     expect(diagnose([{ name: "W", text }], lanes).findings).toMatchObject([
       { kind: "federation", certainty: "certain" },
     ]);

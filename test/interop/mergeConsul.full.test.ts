@@ -5,6 +5,7 @@ import { eventually, findAgent, skip, startConsul, type ConsulOptions } from "..
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
+import { lanesOf } from "../engine/diagnose/verdict/lists.ts";
 
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
 const NAMED_MS_MAX = 2_000;
@@ -118,12 +119,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
       [bs1, "operator", "raft", "list-peers", "-stale"],
     ]);
     expect(diagnose([{ name: "R", text }]).findings).toMatchObject([{ kind: "raft", certainty: "possible" }]);
-    const lanes = [`${LOOPBACK}.23.0`, `${LOOPBACK}.33.0`].map((base) => ({
-      name: base,
-      ranges: [{ base, prefixBits: 24 }],
-      datacenters: [],
-      names: [],
-    }));
+    const lanes = lanesOf(`${LOOPBACK}.23.0/24`, `${LOOPBACK}.33.0/24`);
     const told = diagnose([{ name: "R", text }], lanes);
     expect(told.findings[0]).toMatchObject({ kind: "raft", certainty: "certain" });
     for (const agent of [...a, ...b].slice(0, 6)) {

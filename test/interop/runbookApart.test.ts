@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { askAgents, openSources } from "../../engine/cli/commands/unmix/sources.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
-import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../engine/remediate/runbook/journal.ts";
 import { findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
@@ -48,7 +48,7 @@ async function openedJournal(agents: readonly RunningAgent[]): Promise<Journal> 
   if (found === undefined) throw new Error(`no list in: ${text}`);
   const nowMs = Date.now();
   const options = { firewallFormat: "nftables", findings: [], kind: "pools", nowMs } as const;
-  const opened = openCase(found.roster, datacenterSides("dc1", "dc2"), options);
+  const opened = openCase(found.roster, clusterSides(["dc1"], ["dc2"]), options);
   if (!opened.ok) throw new Error(opened.error);
   return openJournal(opened.value, nowMs);
 }

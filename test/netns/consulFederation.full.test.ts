@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
-import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Drive } from "./drive.ts";
@@ -74,7 +74,7 @@ describe.skipIf(isSkipped)("two federated datacenters that should not be", () =>
     const drive = new Drive(
       await consul.driven(SERVERS, "wan"),
       found.roster,
-      datacenterSides("dc1", "dc2"),
+      clusterSides(["dc1"], ["dc2"]),
       {
         firewallFormat: "nftables",
         findings: [],

@@ -8,10 +8,11 @@ import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/r
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import {
   assign,
-  datacenterSides,
+  clusterSides,
+  sideOfMembers,
   splitMembers,
   type SidesRule,
-} from "../../engine/remediate/firewall/sides.ts";
+} from "../../engine/diagnose/census/sides.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
 import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
 import { eventually, findAgent, skip } from "../support/agents/agents.ts";
@@ -35,8 +36,8 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
   const cut = ["a1", "a2", "b2"];
   const subnet = parseCidr("10.77.2.0/24");
   const sides: SidesRule = {
-    ...datacenterSides("dc1", "the others"),
-    b: { name: "the others", datacenters: ["dc2"], ranges: subnet.ok ? [subnet.value] : [], members: [] },
+    ...clusterSides(["dc1"], ["the others"]),
+    b: { ...sideOfMembers("the others", []), clusters: ["dc2"], ranges: subnet.ok ? [subnet.value] : [] },
   };
 
   beforeAll(async () => {
@@ -66,12 +67,12 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
 
   it("has no side until somebody says which", async () => {
     const roster = await fleetSeenBy(consul, "a1");
-    const refused = buildPolicy(roster, datacenterSides("dc1", "dc2"), CAREFUL);
+    const refused = buildPolicy(roster, clusterSides(["dc1"], ["dc2"]), CAREFUL);
     expect(refused.ok ? [] : refused.error.members.map(({ name }) => name)).toEqual(["b2"]);
     expect(
       buildPolicy(
         roster,
-        assign(datacenterSides("dc1", "dc2"), [roster.members.findIndex(({ name }) => name === "b2")], "b"),
+        assign(clusterSides(["dc1"], ["dc2"]), [roster.members.findIndex(({ name }) => name === "b2")], "b"),
         CAREFUL,
       ).ok,
     ).toBe(true);
@@ -98,7 +99,7 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
 
   it("gets no force-leave commands for the WAN pool, since these servers don't know how (W1)", async () => {
     const roster = await fleetSeenBy(consul, "a1", "-wan");
-    const split = splitMembers(roster.members, datacenterSides("dc1", "dc2"));
+    const split = splitMembers(roster.members, clusterSides(["dc1"], ["dc2"]));
     const plan = planForceLeave(roster, split, { a: "dc1", b: "dc2" }, LEAVE_DEFAULTS);
     expect(plan.poolType).toBe("wan");
     expect(plan.sets.map(({ targets, refused }) => [targets.length, refused[0]?.reason])).toEqual([

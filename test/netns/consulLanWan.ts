@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
-import { datacenterSides, splitMembers } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
 import { findMerges } from "../../engine/diagnose/verdict/findMerges.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
@@ -64,10 +64,10 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
       "is refused a cut and every force-leave, from the $pool list too, with the way that is safe",
       async ({ host, flags }) => {
         const roster = await fleetOf(host, ...flags);
-        const policy = buildPolicy(roster, datacenterSides("dc1", "dc2"), CAREFUL);
+        const policy = buildPolicy(roster, clusterSides(["dc1"], ["dc2"]), CAREFUL);
         expect(policy).toMatchObject({ ok: false, error: { kind: "lanWanMerge" } });
         expect(worded(policy.ok ? "" : policy.error.advice)).toContain("Stop all agents of the datacenter");
-        const split = { ...splitMembers(roster.members, datacenterSides("dc2", "dc1")), apart: [] };
+        const split = { ...splitMembers(roster.members, clusterSides(["dc2"], ["dc1"])), apart: [] };
         const plan = planForceLeave(roster, split, { a: "dc2", b: "dc1" }, LEAVE_DEFAULTS);
         expect(plan.sets.flatMap(({ targets }) => targets)).toEqual([]);
       },
@@ -77,7 +77,7 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
       const drive = new Drive(
         await consul.driven(HOSTS),
         await fleetOf("a4"),
-        datacenterSides("dc1", "dc2"),
+        clusterSides(["dc1"], ["dc2"]),
         {
           firewallFormat: "nftables",
           findings: [],

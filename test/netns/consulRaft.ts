@@ -5,7 +5,7 @@ import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import type { PolicyRefusal } from "../../engine/remediate/firewall/refusal.ts";
-import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
+import { sideOfMembers, type SidesRule } from "../../engine/diagnose/census/sides.ts";
 import type { PolicyOptions } from "../../engine/remediate/firewall/policy.ts";
 import { eventually } from "../support/agents/agents.ts";
 import { ConsulLab, type ConsulRole } from "./consulLab.ts";
@@ -15,8 +15,8 @@ export const SERVERS = ["a1", "a2", "a3", "b1", "b2", "b3"] as const;
 
 /** Sides by subnet, since both sites have the same datacenter name. */
 export const SITES: SidesRule = {
-  a: { name: "site A", datacenters: [], ranges: cidr("10.77.1.0/24"), members: [] },
-  b: { name: "site B", datacenters: [], ranges: cidr("10.77.2.0/24"), members: [] },
+  a: { ...sideOfMembers("site A", []), ranges: cidr("10.77.1.0/24") },
+  b: { ...sideOfMembers("site B", []), ranges: cidr("10.77.2.0/24") },
   apart: [],
 };
 

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { textOf, type Message } from "../../engine/base/message.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import type { Roster } from "../../engine/remediate/firewall/roster.ts";
-import type { SidesRule } from "../../engine/remediate/firewall/sides.ts";
+import type { SidesRule } from "../../engine/diagnose/census/sides.ts";
 import { openCase, type CaseOptions } from "../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import {

@@ -6,7 +6,7 @@ import { joinEvidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/roster.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
-import { datacenterSides, splitMembers } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
 import { reportedLists } from "../../engine/remediate/runbook/observation.ts";
 import {
   LEAVE_DEFAULTS,
@@ -17,7 +17,7 @@ import {
 import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
 import type { Outcome, SerfLab } from "./lab.ts";
 
-const SIDES = datacenterSides("dc1", "dc2");
+const SIDES = clusterSides(["dc1"], ["dc2"]);
 
 /** What `serf members` shows on these hosts, as one roster and as single lists. */
 async function seenBy(

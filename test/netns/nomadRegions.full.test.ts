@@ -1,6 +1,6 @@
 /** Two regions of Nomad that should not be federated are taken apart by the runbook of kind W: scenario W2. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";
 import { labObstacle } from "./lab.ts";
@@ -35,7 +35,7 @@ describe.skipIf(isSkipped)("two federated regions of Nomad that should not be", 
       // The runbook has already waited until nobody gossips to dead members.
       await nomad.driven(SERVERS, { LANEKEEPER_SETTLE: "0" }),
       await nomad.roster("a1"),
-      datacenterSides("eu", "us"),
+      clusterSides(["eu"], ["us"]),
       { firewallFormat: "nftables", findings: [] },
     );
     expect(drive.journal.case.kind).toBe("federation");

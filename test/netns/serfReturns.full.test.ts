@@ -6,7 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
-import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { findMerges } from "../../engine/diagnose/verdict/findMerges.ts";
 import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey } from "../../engine/remediate/runbook/step.ts";
@@ -20,7 +20,7 @@ import { worded } from "../support/worded.ts";
 vi.setConfig({ testTimeout: 300_000 });
 
 const HOSTS = ["a1", "a2", "b1", "b2"];
-const SIDES = datacenterSides("dc1", "dc2");
+const SIDES = clusterSides(["dc1"], ["dc2"]);
 const obstacle = labObstacle(["serf"], ["nft"]);
 const isSkipped = skip("netns", obstacle === undefined, obstacle ?? "");
 /** The runbook has already waited, so the scripts need not wait again. */

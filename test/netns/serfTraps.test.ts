@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
-import { datacenterSides } from "../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../engine/remediate/runbook/case.ts";
 import { otherSideSightings } from "../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../engine/remediate/runbook/journal.ts";
@@ -88,7 +88,7 @@ describe.skipIf(isSkipped)("on agents of memberlist before 0.3.0", () => {
 
   /** Agents on which the runbook would ask for the commands again, because they show a foreign member as failed. */
   async function stragglers(): Promise<string[]> {
-    const opened = openCase(await fleetSeenBy(pools, "a1"), datacenterSides("dc1", "dc2"), {
+    const opened = openCase(await fleetSeenBy(pools, "a1"), clusterSides(["dc1"], ["dc2"]), {
       firewallFormat: "nftables",
       findings: [],
       nowMs: Date.now(),

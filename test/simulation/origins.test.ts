@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { likelySideArguments } from "../../engine/cli/input/accessArguments.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { rosterOfView } from "../../engine/remediate/firewall/roster.ts";
-import { splitMembers, type Split } from "../../engine/remediate/firewall/sides.ts";
+import { splitMembers, type Split } from "../../engine/diagnose/census/sides.ts";
 import { sidesOfClick } from "../../extension/unmix/click.ts";
 import { runAlarm, runApiMerge, runMerge, runOrdinary, runPair } from "./meetings.ts";
 import { Watched } from "./watched.ts";

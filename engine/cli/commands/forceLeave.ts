@@ -10,7 +10,7 @@ import {
   splitMembers,
   type SideKey,
   type SidesRule,
-} from "../../remediate/firewall/sides.ts";
+} from "../../diagnose/census/sides.ts";
 import { namesText, unreadRows } from "../../remediate/firewall/refusal.ts";
 import { RING_WAY, RUN } from "../../diagnose/verdict/steps.ts";
 import { forceLeaveFiles } from "../../remediate/runbook/forceLeaveScript.ts";

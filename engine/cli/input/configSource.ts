@@ -1,8 +1,9 @@
 /** `lanekeeper firewall --from DIR`: takes the two sides from two lanes of agent configs. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { listed, t } from "../../base/message.ts";
+import { agentIn } from "../../diagnose/evidence/member.ts";
 import { rosterOfLanes } from "../../lint/laneIsolation.ts";
-import { isAddressInLane, isNamed, parseLane, type Lane } from "../../diagnose/census/sides.ts";
+import { isInLane, parseLane, type Lane } from "../../diagnose/census/sides.ts";
 import { agentName, type GossipProduct } from "../../lint/model/agent.ts";
 import type { Fleet } from "../../lint/model/fleet.ts";
 import type { ConfigLane } from "../../lint/model/lane.ts";
@@ -68,14 +69,12 @@ function lanesOfSides(
   return ok([pair[0] ?? [], pair[1] ?? []]);
 }
 
-function isOfSide({ name, agents }: ConfigLane, { datacenters, ranges, names }: Lane): boolean {
-  return (
-    datacenters.includes(name) ||
-    agents.some((agent) => isNamed(names, agentName(agent))) ||
-    agents.some(({ addresses }) =>
-      addresses.some(({ host, isName }) => !isName && isAddressInLane(ranges, host)),
-    )
-  );
+function isOfSide({ name, product, agents }: ConfigLane, side: Lane): boolean {
+  const facts = agentIn(product, name);
+  return agents.some((agent) => {
+    const ips = agent.addresses.flatMap(({ host, isName }) => (isName ? [] : [host]));
+    return ["", ...ips].some((ip) => isInLane(side, { name: agentName(agent), ip, agent: facts }));
+  });
 }
 
 function lanesText(lanes: readonly ConfigLane[]): string {

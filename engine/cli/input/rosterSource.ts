@@ -18,14 +18,13 @@ import {
   rosterOfEvidence,
   rosterOfView,
   type Roster,
-  type RosterMember,
   type ReportedList,
 } from "../../remediate/firewall/roster.ts";
-import { parseSides, sideChoices } from "../../remediate/firewall/sideChoices.ts";
+import { clusterName, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { sideChoices } from "../../remediate/firewall/sideChoices.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
-import { assign, splitMembers, type SidesRule } from "../../remediate/firewall/sides.ts";
 import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
-import { parseLane } from "../../diagnose/census/sides.ts";
+import { assign, parseLane, parseSides, splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital } from "../../view/formatting.ts";
@@ -171,8 +170,8 @@ const HEARS_LATER =
 /** Reads each side (`dc1`, `10.1.0.0/16`, or several with commas), then the members that were assigned by name. */
 export function readSides(roster: Roster, options: SideOptions): Result<SidesRule, CommandProblem> {
   const wrong = (text: string): Result<never, CommandProblem> => fail({ code: 2, text });
-  const parsed = parseSides(roster, options.a, options.b);
-  if (!parsed.ok) return wrong(textOf(parsed.error));
+  const parsed = parseSides(roster.members, options.a, options.b);
+  if (!parsed.ok) return wrong(parsed.error);
   let rule = parsed.value;
   for (const word of options.assign) {
     const at = word.lastIndexOf("=");
@@ -206,7 +205,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
 
 /** Only members of a live pool have no address and no row either. Source: memberlist config.go, GossipToTheDeadTime. */
 export function forgottenText(members: readonly RosterMember[]): string {
-  const forgotten = members.filter(({ ip, place }) => ip === "" && place === undefined);
+  const forgotten = members.filter(({ ip, row }) => ip === "" && row === undefined);
   return forgotten.length === 0
     ? ""
     : t`Gossip forgets the addresses of the dead within a minute, here of ${namesText(forgotten)}: ask a member of each side (\`force-leave --from HERE --from THERE\`), or the agent itself, which keeps them (\`force-leave --http\` or \`--rpc\`, or a file with what \`consul members\` or \`serf members\` prints). `;
@@ -216,7 +215,7 @@ export function forgottenText(members: readonly RosterMember[]): string {
 function suggestionText(roster: Roster): string {
   const pairs = sideChoices(roster).slice(0, 3).map(sideArguments);
   const places = [
-    ...roster.members.map(({ datacenter }) => datacenter),
+    ...roster.members.map(clusterName),
     ...roster.members.map(({ ip }) => networkOf(ip, PREFIXES[0])),
   ].filter((place) => place !== "");
   return textOf(

@@ -4,13 +4,13 @@
  * are also the sides that firewall rules and runbooks offer.
  */
 import { groupBy } from "../../base/collections.ts";
+import { expectedServers, isServer, type Member } from "../evidence/member.ts";
 import type { RaftPeer } from "../../view/view.ts";
-import type { CensusMember } from "./member.ts";
 import { isIngester } from "./names.ts";
 import { selectorFor } from "./selectorFor.ts";
 import { groupKeys, type GroupKey, type Trait } from "./traits.ts";
 
-export interface Group<Member> {
+export interface Group {
   /** Selects exactly these members as `--a` or `--b`: `dc1`, `prod-*`, `10.1.0.0/24`, or a list. */
   readonly selector: string;
   readonly members: readonly Member[];
@@ -18,11 +18,11 @@ export interface Group<Member> {
   readonly isWhole: boolean;
 }
 
-export interface Grouping<Member> {
+export interface Grouping {
   /** Every trait that tells these groups apart, the strongest first. */
   readonly by: readonly Trait[];
   /** At least two, none of them empty; the largest first. */
-  readonly groups: readonly Group<Member>[];
+  readonly groups: readonly Group[];
   /** Members that the trait says nothing about, such as clients in a grouping by Raft. */
   readonly unplaced: readonly Member[];
 }
@@ -35,16 +35,16 @@ const REPORTED: readonly Trait[] = ["origin", "datacenter", "release", "raft"];
 
 const NEVER_EXTENDED: readonly Trait[] = ["origin", "release"];
 
-interface Partition<Member> {
+interface Partition {
   readonly by: Trait[];
   readonly parts: ReadonlyMap<string, readonly Member[]>;
 }
 
 /** Every way to divide the members, the most telling first. Empty if nothing tells them apart. */
-export function takeCensus<Member extends CensusMember>(
+export function takeCensus(
   members: readonly Member[],
   raft: readonly { readonly peers: readonly RaftPeer[] }[] = [],
-): Grouping<Member>[] {
+): Grouping[] {
   const partitions = groupKeys(members, raft)
     .map((key) => partition(members, key))
     .filter(
@@ -55,20 +55,17 @@ export function takeCensus<Member extends CensusMember>(
     .map((each) => describe(each, members))
     .sort((a, b) => rank(b) - rank(a) || a.groups.length - b.groups.length);
 
-  function isListOfHosts(parts: Partition<Member>["parts"]): boolean {
-    return parts.size > 2 && parts.size === members.length && members.every(({ isServer }) => !isServer);
+  function isListOfHosts(parts: Partition["parts"]): boolean {
+    return parts.size > 2 && parts.size === members.length && members.every((member) => !isServer(member));
   }
 }
 
-function partition<Member extends CensusMember>(
-  members: readonly Member[],
-  { trait, keyOf }: GroupKey,
-): Partition<Member> {
+function partition(members: readonly Member[], { trait, keyOf }: GroupKey): Partition {
   const parts = groupBy(members, keyOf);
   parts.delete("");
   // Clients may have any number of names and networks. Then only the groups with servers count.
   const isTooMany = parts.size > GROUPS_MAX;
-  const kept = [...parts].filter(([, part]) => !isTooMany || part.some(({ isServer }) => isServer));
+  const kept = [...parts].filter(([, part]) => !isTooMany || part.some(isServer));
   return { by: [trait], parts: new Map(kept) };
 }
 
@@ -78,8 +75,8 @@ function partition<Member extends CensusMember>(
  * after the merge may belong to either side, whatever its name or address. Neither are releases: the pod that
  * has a failed member's address may be of the other side, and named like it.
  */
-function mergeAgreeing<Member>(partitions: readonly Partition<Member>[]): Partition<Member>[] {
-  const merged: Partition<Member>[] = [];
+function mergeAgreeing(partitions: readonly Partition[]): Partition[] {
+  const merged: Partition[] = [];
   for (const next of partitions) {
     const index = merged.findIndex(
       (known) =>
@@ -97,7 +94,7 @@ function mergeAgreeing<Member>(partitions: readonly Partition<Member>[]): Partit
 }
 
 /** Whether `larger` has the groups of `smaller`, perhaps with more members in them. */
-function includesGroups<Member>(larger: Partition<Member>, smaller: Partition<Member>): boolean {
+function includesGroups(larger: Partition, smaller: Partition): boolean {
   if (larger.parts.size !== smaller.parts.size) return false;
   const keys = new Map([...larger.parts].flatMap(([key, part]) => part.map((member) => [member, key])));
   const matched = [...smaller.parts.values()].map((part) => {
@@ -107,10 +104,7 @@ function includesGroups<Member>(larger: Partition<Member>, smaller: Partition<Me
   return !matched.includes(undefined) && new Set(matched).size === matched.length;
 }
 
-function describe<Member extends CensusMember>(
-  { by, parts }: Partition<Member>,
-  all: readonly Member[],
-): Grouping<Member> {
+function describe({ by, parts }: Partition, all: readonly Member[]): Grouping {
   const groups = [...parts.values()].map((members) => {
     let selector: string | undefined;
     return {
@@ -122,8 +116,7 @@ function describe<Member extends CensusMember>(
       isWhole: by.includes("raft") || isWhole(members, all),
     };
   });
-  const firstName = ({ members }: Group<Member>): string =>
-    members.reduce((a, b) => (a.name < b.name ? a : b)).name;
+  const firstName = ({ members }: Group): string => members.reduce((a, b) => (a.name < b.name ? a : b)).name;
   const placed = new Set(groups.flatMap(({ members }) => members));
   return {
     by,
@@ -138,15 +131,15 @@ function describe<Member extends CensusMember>(
 const USUAL_SERVERS = 3;
 
 /** A whole group has a full set of servers, a ring's ingesters, or any two plain Serf agents. */
-export function isWhole(group: readonly CensusMember[], all: readonly CensusMember[]): boolean {
-  if (all.some(({ isServer }) => isServer)) {
-    const servers = group.filter(({ isServer }) => isServer);
-    return servers.some(({ expect = 0 }) => servers.length >= (expect > 0 ? expect : USUAL_SERVERS));
+export function isWhole(group: readonly Member[], all: readonly Member[]): boolean {
+  if (all.some(isServer)) {
+    const servers = group.filter(isServer);
+    return servers.some((server) => servers.length >= (expectedServers(server) || USUAL_SERVERS));
   }
   return all.some(isIngester) ? group.some(isIngester) : group.length > 1;
 }
 
-function rank({ by, groups }: Grouping<CensusMember>): number {
+function rank({ by, groups }: Grouping): number {
   const reported = REPORTED.findIndex((trait) => by.includes(trait));
   if (reported >= 0) return 100 - reported;
   const isAllWhole = groups.every((group) => group.isWhole);

@@ -6,21 +6,21 @@
 import { groupBy } from "../../base/collections.ts";
 import { isNamedAtStart, startOfPeer } from "../../view/ring.ts";
 import { NO_POD } from "../evidence/pods.ts";
+import { isServer, type Member } from "../evidence/member.ts";
 import { isWhole, takeCensus, type Group, type Grouping } from "./census.ts";
-import type { CensusMember } from "./member.ts";
 import { isIngester, stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 
-export interface Clusters<Member> extends Grouping<Member> {
+export interface Clusters extends Grouping {
   /** At least two of the groups. */
-  readonly clusters: readonly Group<Member>[];
+  readonly clusters: readonly Group[];
 }
 
-export function findClusters<Member extends CensusMember>(
+export function findClusters(
   members: readonly Member[],
-  census: readonly Grouping<Member>[] = takeCensus(members),
-): Clusters<Member> | undefined {
-  const isCluster = members.some(({ isServer }) => isServer) ? isServerCluster : isPeerCluster;
+  census: readonly Grouping[] = takeCensus(members),
+): Clusters | undefined {
+  const isCluster = members.some(isServer) ? isServerCluster : isPeerCluster;
   for (const grouping of census) {
     const clusters = grouping.groups.filter(
       // A group that has failed completely was replaced, or is already cut off.
@@ -32,11 +32,11 @@ export function findClusters<Member extends CensusMember>(
 }
 
 /** The Kubernetes releases that are each a whole installation: `own` first, then by size. */
-export function wholeInstallations<Member extends CensusMember>(
+export function wholeInstallations(
   members: readonly Member[],
   own = "",
 ): [release: string, members: Member[]][] {
-  const arePeers = !members.some((member) => member.isServer || isIngester(member));
+  const arePeers = !members.some((member) => isServer(member) || isIngester(member));
   return [...groupBy(members, ({ release = "" }) => release)]
     .filter(([release, group]) => !["", NO_POD].includes(release) && (arePeers || isWhole(group, members)))
     .sort(
@@ -45,18 +45,18 @@ export function wholeInstallations<Member extends CensusMember>(
     );
 }
 
-type Members = readonly CensusMember[];
+type Members = readonly Member[];
 
-function isBy({ by }: Grouping<unknown>, ...traits: Trait[]): boolean {
+function isBy({ by }: Grouping, ...traits: Trait[]): boolean {
   return traits.some((trait) => by.includes(trait));
 }
 
 function countServers(members: Members): number {
-  return members.filter(({ isServer }) => isServer).length;
+  return members.filter(isServer).length;
 }
 
 /** Consul and Nomad. An upgrade divides a cluster by version, so that trait is never enough. */
-function isServerCluster(group: Group<CensusMember>, grouping: Grouping<CensusMember>, all: Members) {
+function isServerCluster(group: Group, grouping: Grouping, all: Members) {
   const { members } = group;
   const servers = countServers(members);
   // One set of servers may be spread over releases. Clients are a group only if their release has other servers.
@@ -72,11 +72,7 @@ function isServerCluster(group: Group<CensusMember>, grouping: Grouping<CensusMe
 }
 
 /** Rings, Alertmanager and plain Serf, whose members are peers. */
-function isPeerCluster(
-  { members }: Group<CensusMember>,
-  grouping: Grouping<CensusMember>,
-  all: Members,
-): boolean {
+function isPeerCluster({ members }: Group, grouping: Grouping, all: Members): boolean {
   if (isBy(grouping, "datacenter", "release", "tag")) return true;
   if (isBy(grouping, "environment")) return members.length > 1 || grouping.unplaced.length === 0;
   if (members.length < 2) return false;
@@ -88,14 +84,14 @@ function isPeerCluster(
 }
 
 /** Whether each group has the same roles, as with `shop-web`, `shop-db`, `mail-web` and `mail-db`. */
-function haveSameRoles({ groups }: Grouping<CensusMember>): boolean {
+function haveSameRoles({ groups }: Grouping): boolean {
   const [first = [], ...others] = groups.map(({ members }) =>
     members.flatMap(({ name }) => stemWords(name).slice(-1)),
   );
   return new Set(first.filter((role) => others.every((roles) => roles.includes(role)))).size > 1;
 }
 
-function areTwoSites({ groups }: Grouping<CensusMember>): boolean {
+function areTwoSites({ groups }: Grouping): boolean {
   const sites = groups.flatMap(({ members }) => [
     ...new Set(members.map(({ ip }) => networkOf(ip, PREFIXES[1]))),
   ]);

@@ -4,15 +4,15 @@
  */
 import { systemOfName } from "../../view/ring.ts";
 import { NO_POD } from "../evidence/pods.ts";
+import { clusterName, isServer, type Member } from "../evidence/member.ts";
 import { isWhole } from "./census.ts";
 import { findClusters } from "./clusters.ts";
-import type { CensusMember } from "./member.ts";
 import { environmentOf, isIngester, stemWords } from "./names.ts";
 
-type Members = readonly CensusMember[];
+type Members = readonly Member[];
 
 /** The members that one side takes from a cluster of the other. */
-export interface Torn<Member> {
+export interface Torn {
   readonly kind: "clients" | "server";
   readonly members: readonly Member[];
 }
@@ -22,19 +22,18 @@ export interface Torn<Member> {
  * Clients may be strays if the servers keep other clients, and no second cluster in the pool has them. For a
  * guess, it is enough that nothing shows them to be strays.
  */
-export function tornBy<Member extends CensusMember>(
+export function tornBy(
   sides: readonly [readonly Member[], readonly Member[]],
   isGuess = false,
-): Torn<Member> | undefined {
+): Torn | undefined {
   const [a = [], b = []] = sides.map((side) => side.filter(({ state }) => state !== "left"));
   const all = [...a, ...b];
-  const isServer = all.some((member) => member.isServer)
-    ? (member: CensusMember) => member.isServer
-    : isIngester;
+  const isCore = all.some(isServer) ? isServer : isIngester;
   return takenBy(a, b) ?? takenBy(b, a);
 
-  function takenBy(side: readonly Member[], other: readonly Member[]): Torn<Member> | undefined {
-    const [servers, otherServers] = [side.filter(isServer), other.filter(isServer)];
+  function takenBy(side: readonly Member[], other: readonly Member[]): Torn | undefined {
+    const servers = side.filter(isCore);
+    const otherServers = other.filter(isCore);
     if (servers.length > 1 || otherServers.length === 0) return undefined;
     const mayBeOwn = ownedBy(otherServers);
     const [server] = servers;
@@ -45,35 +44,35 @@ export function tornBy<Member extends CensusMember>(
     }
     const clients = side.filter(mayBeOwn);
     if (clients.length === 0) return undefined;
-    const keepsClients = other.some((member) => !isServer(member) && mayBeOwn(member));
+    const keepsClients = other.some((member) => !isCore(member) && mayBeOwn(member));
     const members = isGuess || !keepsClients ? clients : inClusters(clients);
     return members.length === 0 ? undefined : { kind: "clients", members };
   }
 
   function inClusters(clients: readonly Member[]): Member[] {
-    const clusters = findClusters(all)?.clusters.filter(({ members }) => members.some(isServer));
+    const clusters = findClusters(all)?.clusters.filter(({ members }) => members.some(isCore));
     const placed = new Set(clusters?.[1] === undefined ? [] : clusters.flatMap(({ members }) => members));
     return clients.filter((client) => placed.has(client));
   }
 }
 
-/** Tests whether a member may belong to these servers: it has the datacenter of one, and no mark that differs. */
-function ownedBy(servers: Members): (member: CensusMember) => boolean {
-  const owners = servers.map((server) => ({ datacenter: server.datacenter, marks: marksOf(server) }));
+/** Tests whether a member may belong to these servers: it has the cluster name of one, and no mark that differs. */
+function ownedBy(servers: Members): (member: Member) => boolean {
+  const owners = servers.map((server) => ({ cluster: clusterName(server), marks: marksOf(server) }));
   return (member) => {
     const own = marksOf(member);
     return owners.some(
-      ({ datacenter, marks }) =>
-        datacenter === member.datacenter &&
+      ({ cluster, marks }) =>
+        cluster === clusterName(member) &&
         marks.every((mark, at) => mark === "" || own[at] === "" || mark === own[at]),
     );
   };
 }
 
-function marksOf({ name, release = "" }: CensusMember): string[] {
+function marksOf({ name, release = "" }: Member): string[] {
   return [environmentOf(name), systemOfName(name), release === NO_POD ? "" : release];
 }
 
-function stemOf({ name }: CensusMember): string {
+function stemOf({ name }: Member): string {
   return stemWords(name).join();
 }

@@ -1,9 +1,9 @@
 /** Names a group of members in the syntax of `--a`, `--b` and `--lane`, as briefly as is still exact. */
 import { startOfPeer } from "../../view/ring.ts";
-import { isInLane, parseLane } from "./sides.ts";
-import type { CensusMember } from "./member.ts";
+import { isInLane, laneAmong, parseLane } from "./sides.ts";
 import { stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";
+import { clusterName, type Member } from "../evidence/member.ts";
 
 /** A longer list of datacenters, patterns or networks is no easier to read than the addresses. */
 const TERMS_MAX = 4;
@@ -13,16 +13,12 @@ const TERMS_MAX = 4;
  * only names tell the groups apart, because firewall rules are about addresses. The last resort is to list
  * the members.
  */
-export function selectorFor(
-  group: readonly CensusMember[],
-  all: readonly CensusMember[],
-  by: readonly Trait[],
-): string {
+export function selectorFor(group: readonly Member[], all: readonly Member[], by: readonly Trait[]): string {
   const networks = PREFIXES.map((bits) => group.map(({ ip }) => networkOf(ip, bits)));
   const patterns = namePatterns(group);
   const short = [
-    group.map(({ datacenter }) => datacenter),
-    group.map(({ tags }) => tags?.[0] ?? ""),
+    group.map(clusterName),
+    group.map(({ agent }) => agent.datacenter),
     ...(by.includes("network") ? [...networks, ...patterns] : [...patterns, ...networks]),
   ]
     .map(distinct)
@@ -30,18 +26,16 @@ export function selectorFor(
     .sort((a, b) => a.length - b.length);
   const members = new Set(group);
   const exact = [...short, distinct(group.map(({ ip }) => ip))].find((terms) => {
-    const lane = parseLane(terms.join());
-    return (
-      lane.ok &&
-      !terms.includes("") &&
-      all.every((member) => isInLane(lane.value, member) === members.has(member))
-    );
+    const parsed = parseLane(terms.join());
+    if (!parsed.ok || terms.includes("")) return false;
+    const lane = laneAmong(parsed.value, all);
+    return all.every((member) => isInLane(lane, member) === members.has(member));
   });
   return (exact ?? distinct(group.map(({ name }) => name))).join();
 }
 
 /** `prod-*` by the names' common start, `*prod*` by a common word, and one pattern for each first word. */
-function namePatterns(group: readonly CensusMember[]): string[][] {
+function namePatterns(group: readonly Member[]): string[][] {
   const names = group.map(({ name }) => name);
   // The names of Alertmanagers are random.
   if (names.some((name) => startOfPeer(name) !== undefined)) return [];

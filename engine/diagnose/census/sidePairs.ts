@@ -1,15 +1,15 @@
 /** The pairs of sides that a pool's census suggests. */
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { isServer, type Member } from "../evidence/member.ts";
 import { takeCensus, type Group, type Grouping } from "./census.ts";
 import { findClusters } from "./clusters.ts";
-import type { CensusMember } from "./member.ts";
 import { tornBy } from "./oneCluster.ts";
 import { selectorFor } from "./selectorFor.ts";
 import type { Trait } from "./traits.ts";
 
-export interface SidePair<Member> extends Pick<Grouping<Member>, "by" | "unplaced"> {
-  readonly a: Group<Member>;
-  readonly b: Group<Member>;
+export interface SidePair extends Pick<Grouping, "by" | "unplaced"> {
+  readonly a: Group;
+  readonly b: Group;
 }
 
 /** Traits that divide one cluster too: by role, by zone, or during an upgrade. */
@@ -19,17 +19,15 @@ const WITHIN_CLUSTERS: readonly Trait[] = ["tag", "name", "network", "version"];
  * The most telling first. Of more than two groups, each is paired with all the others together. No pair tears a
  * cluster apart.
  */
-export function sidePairs<Member extends CensusMember>(
-  members: readonly Member[],
-  raft?: Parameters<typeof takeCensus>[1],
-): SidePair<Member>[] {
+export function sidePairs(members: readonly Member[], raft?: Parameters<typeof takeCensus>[1]): SidePair[] {
   const census = takeCensus(members, raft);
   const clusters = findClusters(members, census)?.clusters ?? [];
   const leavesClients = (side: readonly Member[]): boolean =>
-    side.every(({ isServer }) => isServer) &&
+    side.every(isServer) &&
     clusters.some(
       (one) =>
-        one.members.some(({ isServer }) => !isServer) && side.some((server) => one.members.includes(server)),
+        one.members.some((member) => !isServer(member)) &&
+        side.some((server) => one.members.includes(server)),
     );
   const pairs = census.flatMap(({ by, groups, unplaced }) =>
     groups.slice(groups.length === 2 ? 1 : 0).flatMap((b) => {
@@ -42,12 +40,12 @@ export function sidePairs<Member extends CensusMember>(
       return { by, unplaced, a: { selector: selectorFor(rest, members, by), members: rest, isWhole }, b };
     }),
   );
-  const key = ({ a, b }: SidePair<Member>): string => [a.selector, b.selector].sort().join("\n");
+  const key = ({ a, b }: SidePair): string => [a.selector, b.selector].sort().join("\n");
   return pairs.filter((pair, index) => pairs.findIndex((other) => key(other) === key(pair)) === index);
 }
 
 /** `--a dc1 --b 'qa-*'`, ready for a shell. */
-export function sideArguments({ a, b }: SidePair<unknown>): string {
+export function sideArguments({ a, b }: SidePair): string {
   return `--a ${quoteIfNeeded(a.selector)} --b ${quoteIfNeeded(b.selector)}`;
 }
 
@@ -56,10 +54,10 @@ export function sideArguments({ a, b }: SidePair<unknown>): string {
  * Sides that couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups
  * fit.
  */
-export function sidesOfMerge<Member>(
-  pairs: readonly SidePair<Member>[],
+export function sidesOfMerge(
+  pairs: readonly SidePair[],
   isNamed: (member: Member) => boolean,
-): SidePair<Member> | undefined {
+): SidePair | undefined {
   return (
     pairs
       .flatMap((pair) => [pair, { ...pair, a: pair.b, b: pair.a }])

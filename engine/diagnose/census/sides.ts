@@ -1,91 +1,115 @@
-/** A lane: the members that the user declares to be one pool, by range, datacenter or name. */
+/**
+ * Who is on which side. A lane is what a selector such as `dc1,10.1.0.0/16,dev-*` stands for, in `--lane`, `--a`,
+ * `--b` and the editor alike. A side is a lane, plus the members that somebody put there by hand.
+ */
 import { cidrContains, parseCidr, parseIp, type Cidr } from "../../base/address.ts";
-import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import type { RaftPeer } from "../../view/view.ts";
+import { clusterName, type Member, type RosterMember } from "../evidence/member.ts";
 import { ipOf } from "../evidence/raft.ts";
 
+/** A member is in the lane if any one entry fits it. */
 export interface Lane {
   readonly name: string;
   readonly ranges: readonly Cidr[];
-  /** Datacenters of Consul and Nomad, regions of Nomad, or exact names of members. */
+  /** As `clusterName` gives them. */
+  readonly clusters: readonly string[];
+  /** For Nomad, these are parts of a region. */
   readonly datacenters: readonly string[];
-  /** Patterns of members' names, such as `dev-*`. */
-  readonly names: readonly RegExp[];
+  readonly names: readonly string[];
+  /** Of names, such as `dev-*`. */
+  readonly patterns: readonly RegExp[];
   /** This lane has every member that isn't in that one. */
   readonly allBut?: Lane;
 }
 
-/** A member, a Raft peer, or an agent that a log names. What isn't known is "" or absent. */
-export interface Placed {
-  readonly name?: string;
-  readonly ip: string;
-  readonly datacenter?: string;
-  /** Product of a member of a ring. */
-  readonly system?: string;
-  readonly agent?: { readonly datacenter: string; readonly region: string };
-}
-
-export function peerPlace({ node, address }: RaftPeer): Placed & { readonly name: string } {
-  const ip = parseIp(ipOf(address));
-  return { name: node, ip: ip.ok ? ip.value : "" };
-}
-
-/** A single lane implies a second one: all other members. */
-export function withOthers(lanes: readonly Lane[]): readonly Lane[] {
-  const [only] = lanes;
-  if (only === undefined || lanes.length > 1) return lanes;
-  return [only, { name: t`outside ${only.name}`, ranges: [], datacenters: [], names: [], allBut: only }];
-}
+const NOBODY = { ranges: [], clusters: [], datacenters: [], names: [], patterns: [] };
 
 /** A datacenter may be called `eu/west`, but hardly like an address. */
 const LIKE_RANGE = /^(?:\d[\d.]*(?:\/|\.\d+$)|[\da-f]*:[\da-f:.]*(?:\/|$))/i;
 
-/** Reads `10.1.0.0/16,10.2.0.0/16`, `dc1,dc2` or `dev-*`; the whole text is the lane's name. */
+/** The whole text is the lane's name. A plain word has all its meanings, until `laneAmong` chooses. */
 export function parseLane(text: string): Result<Lane, string> {
   const ranges: Cidr[] = [];
-  const datacenters: string[] = [];
-  const names: RegExp[] = [];
+  const words: string[] = [];
+  const patterns: RegExp[] = [];
   for (const word of text.split(",").map((part) => part.trim())) {
     if (word === "") continue;
     if (LIKE_RANGE.test(word)) {
       const range = parseCidr(word);
       if (!range.ok) return range;
       ranges.push(range.value);
-    } else if (/[*?]/.test(word)) names.push(patternOf(word));
-    else datacenters.push(word);
+    } else if (/[*?]/.test(word)) patterns.push(patternOf(word));
+    else words.push(word);
   }
-  if (ranges.length + datacenters.length + names.length === 0) {
+  if (ranges.length + words.length + patterns.length === 0) {
     return fail(
-      t`"${text}" names no lane; write ranges such as 10.1.0.0/16, datacenters such as dc1, or names such as 'dev-*'`,
+      t`"${text}" names nobody; write ranges such as 10.1.0.0/16, datacenters such as dc1, or names such as 'dev-*'`,
     );
   }
-  return ok({ name: text.trim(), ranges, datacenters, names });
+  return ok({ name: text.trim(), ranges, clusters: words, datacenters: words, names: words, patterns });
 }
 
-export function isInLane(
-  lane: Lane,
-  { name = "", ip, datacenter = "", system = "", agent }: Placed,
-): boolean {
-  const { allBut, ranges, datacenters, names } = lane;
-  const places = [datacenter, system, agent?.datacenter ?? "", agent?.region ?? ""].filter(
-    (place) => place !== "",
-  );
+/** `*` stands for any text and `?` for one character. */
+function patternOf(word: string): RegExp {
+  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
+  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
+}
+
+/** A word that names a cluster of these members means only that: not a member, nor a datacenter in another region. */
+export function laneAmong(lane: Lane, members: readonly Member[]): Lane {
+  const clusters = new Set(members.map(clusterName));
+  const regions = new Set(members.map(({ agent }) => agent.region));
+  return {
+    ...lane,
+    datacenters: lane.datacenters.filter((word) => !regions.has(word)),
+    names: lane.names.filter((word) => !clusters.has(word)),
+  };
+}
+
+/** A single lane implies a second one: all other members. */
+export function withOthers(lanes: readonly Lane[]): readonly Lane[] {
+  const [only] = lanes;
+  if (only === undefined || lanes.length > 1) return lanes;
+  return [only, { ...NOBODY, name: t`outside ${only.name}`, allBut: only }];
+}
+
+/** A member, or as much of one as a Raft peer, a log line or a data folder shows. */
+export interface Placed extends Pick<Member, "ip">, Partial<Pick<Member, "name" | "agent" | "system">> {
+  /** As a log line or a data folder has it, in place of tags. */
+  readonly datacenter?: string;
+}
+
+export function peerPlace({ node, address }: RaftPeer): Pick<Member, "name" | "ip"> {
+  const ip = parseIp(ipOf(address));
+  return { name: node, ip: ip.ok ? ip.value : "" };
+}
+
+export function isInLane(lane: Lane, member: Placed): boolean {
+  const { name = "", ip, agent = NO_FACTS } = member;
+  const cluster = member.datacenter ?? clusterName({ ...member, agent });
+  const { allBut } = lane;
   if (allBut !== undefined) {
     const isKnown =
       (allBut.ranges.length === 0 || ip !== "") &&
-      (allBut.datacenters.length === 0 || places.length > 0) &&
-      (allBut.names.length === 0 || name !== "");
-    return (
-      isKnown &&
-      !isInLane(allBut, { name, ip, datacenter, system, ...(agent === undefined ? {} : { agent }) })
-    );
+      (allBut.clusters.length === 0 || cluster !== "" || agent.datacenter !== "") &&
+      (allBut.patterns.length === 0 || name !== "");
+    return isKnown && !isInLane(allBut, member);
   }
   return (
-    [...places, name].some((place) => datacenters.includes(place)) ||
-    isAddressInLane(ranges, ip) ||
-    isNamed(names, name)
+    lane.clusters.includes(cluster) ||
+    lane.datacenters.includes(agent.datacenter) ||
+    (ip !== "" && lane.ranges.some((range) => cidrContains(range, ip))) ||
+    isNamedBy(lane, name)
   );
+}
+
+/** A pattern may also fit the part of the name before its first dot. */
+function isNamedBy({ names, patterns }: Lane, name: string): boolean {
+  const fits = (pattern: RegExp): boolean => pattern.test(name) || pattern.test(name.replace(/\..*/s, ""));
+  return name !== "" && (names.includes(name) || patterns.some(fits));
 }
 
 /** Whether the user has declared that all these members belong to one pool. */
@@ -93,18 +117,99 @@ export function areInOneLane(lanes: readonly Lane[], members: readonly Placed[])
   return lanes.some((lane) => lane.allBut === undefined && members.every((member) => isInLane(lane, member)));
 }
 
-export function isAddressInLane(ranges: readonly Cidr[], ip: string): boolean {
-  return ip !== "" && ranges.some((range) => cidrContains(range, ip));
+export type SideKey = "a" | "b";
+
+export interface SideRule extends Lane {
+  /** Ids of the members that are on this side, whatever lane they are in. */
+  readonly members: readonly number[];
 }
 
-/** Whether one of the patterns fits a member's name, or the part of it before the first dot. */
-export function isNamed(patterns: readonly RegExp[], name: string): boolean {
-  const host = name.split(".", 1)[0] ?? "";
-  return name !== "" && patterns.some((pattern) => pattern.test(name) || pattern.test(host));
+export interface SidesRule {
+  readonly a: SideRule;
+  readonly b: SideRule;
+  /** The side of all other members, if the user chose one ("these and the rest"). */
+  readonly rest?: SideKey;
+  /** Ids that somebody left out by hand: on neither side, and not blocked. */
+  readonly apart: readonly number[];
 }
 
-/** `*` stands for any text and `?` for one character. */
-function patternOf(word: string): RegExp {
-  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
-  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
+export interface Split {
+  readonly a: readonly RosterMember[];
+  readonly b: readonly RosterMember[];
+  readonly apart: readonly RosterMember[];
+  /** On neither side, and nobody decided about them. */
+  readonly unassigned: readonly RosterMember[];
+  /** On both sides, according to the rules. */
+  readonly contested: readonly RosterMember[];
+}
+
+/** The members that it names count as put there by hand, so that `dev-*` can be taken out of a range. */
+export function parseSide(members: readonly RosterMember[], text: string): Result<SideRule, string> {
+  const parsed = parseLane(text);
+  if (!parsed.ok) return parsed;
+  const lane = laneAmong(parsed.value, members);
+  return ok({ ...lane, members: members.filter(({ name }) => isNamedBy(lane, name)).map(({ id }) => id) });
+}
+
+/** A side may match nobody: `splitMembers` shows that. */
+export function parseSides(
+  members: readonly RosterMember[],
+  a: string,
+  b: string,
+): Result<SidesRule, string> {
+  const sideA = parseSide(members, a);
+  if (!sideA.ok) return sideA;
+  const sideB = parseSide(members, b);
+  return sideB.ok ? ok({ a: sideA.value, b: sideB.value, apart: [] }) : sideB;
+}
+
+export function sideOfMembers(name: string, members: readonly number[]): SideRule {
+  return { ...NOBODY, name, members };
+}
+
+/** These clusters against those. */
+export function clusterSides(a: readonly string[], b: readonly string[]): SidesRule {
+  const side = (clusters: readonly string[]): SideRule => ({
+    ...sideOfMembers(clusters.join("+"), []),
+    clusters,
+  });
+  return { a: side(a), b: side(b), apart: [] };
+}
+
+export function membersAgainstRest(name: string, members: readonly number[]): SidesRule {
+  // Stays English: the id of a rule set follows from the names of its sides.
+  return { a: sideOfMembers("the rest", []), b: sideOfMembers(name, members), rest: "a", apart: [] };
+}
+
+/** Puts members on a side by hand, or apart. This replaces earlier choices for them. */
+export function assign(rule: SidesRule, ids: readonly number[], to: SideKey | "apart"): SidesRule {
+  const moved = new Set(ids);
+  const listed = (place: SideKey | "apart", before: readonly number[]): number[] => [
+    ...before.filter((id) => !moved.has(id)),
+    ...(place === to ? ids : []),
+  ];
+  return {
+    ...rule,
+    a: { ...rule.a, members: listed("a", rule.a.members) },
+    b: { ...rule.b, members: listed("b", rule.b.members) },
+    apart: listed("apart", rule.apart),
+  };
+}
+
+export function splitMembers(members: readonly RosterMember[], rule: SidesRule): Split {
+  const byHand = { a: new Set(rule.a.members), b: new Set(rule.b.members), apart: new Set(rule.apart) };
+  const split: Record<keyof Split, RosterMember[]> = {
+    a: [],
+    b: [],
+    apart: [],
+    unassigned: [],
+    contested: [],
+  };
+  for (const member of members) {
+    const chosen = (["a", "b", "apart"] as const).filter((place) => byHand[place].has(member.id));
+    const places =
+      chosen.length > 0 ? chosen : (["a", "b"] as const).filter((side) => isInLane(rule[side], member));
+    split[places.length > 1 ? "contested" : (places[0] ?? rule.rest ?? "unassigned")].push(member);
+  }
+  return split;
 }

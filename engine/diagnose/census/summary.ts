@@ -1,10 +1,10 @@
 /** Sums up a pool's census for people: its main groups, and the question that they may raise. */
-import { addTo } from "../../base/collections.ts";
+import { groupBy } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
-import type { Member } from "../evidence/member.ts";
+import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { stateBetween } from "../evidence/raft.ts";
 import { areInOneLane, type Lane } from "./sides.ts";
@@ -13,10 +13,7 @@ import { copyAdvice } from "../verdict/raftGroups.ts";
 import { FIRST } from "../verdict/steps.ts";
 import { takeCensus, type Group } from "./census.ts";
 import { findClusters, type Clusters } from "./clusters.ts";
-import { censusMember, type CensusMember } from "./member.ts";
-import { networkOf, PREFIXES } from "./traits.ts";
-
-type Counted = Member & CensusMember;
+import { networkOf, PREFIXES, tagsOf } from "./traits.ts";
 
 const SHOWN_MAX = 5;
 
@@ -26,9 +23,7 @@ export function summarizeCensus(
   raft: readonly RaftConfiguration[],
   lanes: readonly Lane[] = [],
 ): CensusView {
-  const members = pool.members
-    .filter(({ state, known }) => state !== "left" && known !== "nothing")
-    .map(censusMember);
+  const members = pool.members.filter(({ state, known }) => state !== "left" && known !== "nothing");
   const census = takeCensus(members, raft);
   const found = pool.poolType === "wan" ? findInOneDatacenter(members, raft) : findClusters(members, census);
   const isOpen =
@@ -55,17 +50,17 @@ export function summarizeCensus(
 
 /** Datacenters and regions are meant to share a WAN pool, but each is one cluster. */
 function findInOneDatacenter(
-  members: readonly Counted[],
+  members: readonly Member[],
   raft: readonly RaftConfiguration[],
-): Clusters<Counted> | undefined {
-  const datacenters = new Map<string, Counted[]>();
-  for (const member of members) addTo(datacenters, member.datacenter, member);
-  return [...datacenters.values()].flatMap((own) => findClusters(own, takeCensus(own, raft)) ?? [])[0];
+): Clusters | undefined {
+  return [...groupBy(members, clusterName).values()].flatMap(
+    (own) => findClusters(own, takeCensus(own, raft)) ?? [],
+  )[0];
 }
 
 function ask(
-  clusters: readonly Group<Counted>[],
-  labelOf: (group: Group<Counted>) => Message,
+  clusters: readonly Group[],
+  labelOf: (group: Group) => Message,
 ): Omit<CensusQuestion, "caution"> {
   const sides = clusters.map(({ selector }) => selector);
   return {
@@ -75,11 +70,7 @@ function ask(
   };
 }
 
-function cautionFor(
-  pool: Pool,
-  clusters: readonly Group<Counted>[],
-  raft: readonly RaftConfiguration[],
-): Message {
+function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftConfiguration[]): Message {
   if (isRing(pool)) return msg`Two installations stay separate only if each has its own cluster label.`;
   const [a = [], ...others] = clusters.map(({ members }) => members);
   const b = others.flat();
@@ -89,24 +80,23 @@ function cautionFor(
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
 }
 
-function releaseLabel(group: Group<Counted>): Message {
+function releaseLabel(group: Group): Message {
   const release = group.members.find((member) => (member.release ?? "") !== "")?.release ?? "";
   return release === NO_POD ? msg`${selectorLabel(group)} (no pod seen)` : escapeControlChars(release);
 }
 
-function selectorLabel({ selector }: Group<Counted>): Message {
+function selectorLabel({ selector }: Group): Message {
   const terms = escapeControlChars(selector).split(",");
   return terms.length > 3 ? `${terms.slice(0, 2).join()},…` : terms.join();
 }
 
-function describe(selector: string, label: Message, members: readonly Counted[]): CensusGroup {
-  const count = (isCounted: (member: Counted) => boolean): number => members.filter(isCounted).length;
-  const [servers, clients] = [
-    count(({ isServer }) => isServer),
-    count(({ agent }) => agent.role === "client"),
-  ];
-  const [peers, failed] = [members.length - servers - clients, count(({ state }) => state === "failed")];
-  const distinct = (valueOf: (member: Counted) => string): string[] =>
+function describe(selector: string, label: Message, members: readonly Member[]): CensusGroup {
+  const count = (isCounted: (member: Member) => boolean): number => members.filter(isCounted).length;
+  const servers = count(isServer);
+  const clients = count(isClient);
+  const peers = members.length - servers - clients;
+  const failed = count(({ state }) => state === "failed");
+  const distinct = (valueOf: (member: Member) => string): string[] =>
     [...new Set(members.map(valueOf))].filter((value) => value !== "").sort();
   const networks = PREFIXES.map((bits) => distinct(({ ip }) => networkOf(ip, bits)));
   const counts = [
@@ -116,11 +106,11 @@ function describe(selector: string, label: Message, members: readonly Counted[])
     failed === 0 ? "" : msg`${failed} failed`,
   ];
   const values = [
-    distinct(({ datacenter, tags = [] }) =>
-      escapeControlChars([datacenter, ...tags].filter(Boolean).join("/")),
+    distinct((member) =>
+      escapeControlChars([clusterName(member), ...tagsOf(member)].filter(Boolean).join("/")),
     ),
     networks.find(({ length }) => length <= 2) ?? [],
-    distinct(({ build }) => escapeControlChars(build)),
+    distinct(({ agent }) => escapeControlChars(agent.build)),
   ];
   const parts = [
     joinMessages(counts, ", "),

@@ -2,8 +2,8 @@
 import { networkBase } from "../../base/address.ts";
 import { UnionFind } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/view.ts";
-import { sidesByOrigin } from "../evidence/member.ts";
-import type { CensusMember } from "./member.ts";
+import { clusterName, sidesByOrigin, type Member } from "../evidence/member.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { environmentOf, stemWords } from "./names.ts";
 
 /** `origin` is the pool that a member joined first, which Serf's clock shows when two pools have merged. */
@@ -21,7 +21,7 @@ export type Trait =
 export interface GroupKey {
   readonly trait: Trait;
   /** "" if the trait says nothing about the member. */
-  readonly keyOf: (member: CensusMember) => string;
+  readonly keyOf: (member: Member) => string;
 }
 
 /** Prefix lengths at which networks are compared, for IPv4 and IPv6, the narrowest first. */
@@ -33,20 +33,28 @@ export const PREFIXES = [
 
 /** The strongest first. A trait may have several keys: a name has a first and a last word. */
 export function groupKeys(
-  members: readonly CensusMember[],
+  members: readonly Member[],
   raft: readonly { readonly peers: readonly RaftPeer[] }[],
 ): GroupKey[] {
   return [
     byOrigin(members),
-    { trait: "datacenter", keyOf: ({ datacenter }) => datacenter },
+    { trait: "datacenter", keyOf: clusterName },
     { trait: "release", keyOf: ({ release = "" }) => release },
     byRaft(raft.map(({ peers }) => peers)),
-    ...[0, 1].map((index): GroupKey => ({ trait: "tag", keyOf: ({ tags }) => tags?.[index] ?? "" })),
+    ...[0, 1].map((index): GroupKey => ({ trait: "tag", keyOf: (member) => tagsOf(member)[index] ?? "" })),
     { trait: "environment", keyOf: ({ name }) => environmentOf(name) },
     ...byName(members),
     ...PREFIXES.map((bits): GroupKey => ({ trait: "network", keyOf: ({ ip }) => networkOf(ip, bits) })),
-    { trait: "version", keyOf: ({ build }) => build.split(":", 1)[0] ?? "" },
+    { trait: "version", keyOf: ({ agent }) => agent.build.split(":", 1)[0] ?? "" },
   ];
+}
+
+/** What its tags say about a member's place within its cluster: a region's datacenter, or Serf's `env` and `cluster`. */
+export function tagsOf({ agent }: Member): string[] {
+  const { product, datacenter, environment = "", cluster = "" } = agent;
+  return PRODUCTS[product].clusterNoun === "region"
+    ? [datacenter]
+    : [environmentOf(environment) || environment, cluster];
 }
 
 export function networkOf(ip: string, [ipv4, ipv6]: (typeof PREFIXES)[number]): string {
@@ -54,9 +62,10 @@ export function networkOf(ip: string, [ipv4, ipv6]: (typeof PREFIXES)[number]): 
   return ip === "" ? "" : `${ip.split(".", ipv4 / 8).join(".")}${".0".repeat(4 - ipv4 / 8)}/${ipv4}`;
 }
 
-function byOrigin(members: readonly CensusMember[]): GroupKey {
+function byOrigin(members: readonly Member[]): GroupKey {
   const sides = sidesByOrigin(members);
-  const [own, joined] = [new Set(sides?.own), new Set(sides?.came)];
+  const own = new Set(sides?.own);
+  const joined = new Set(sides?.came);
   return {
     trait: "origin",
     keyOf: (member) => (own.has(member) ? "own" : joined.has(member) ? "joined" : ""),
@@ -73,21 +82,21 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
       sets.join(indexes.get(first?.address ?? "") ?? 0, indexes.get(address) ?? 0);
   return {
     trait: "raft",
-    keyOf: ({ name, nodeId, isServer }) => {
-      if (!isServer) return "";
-      const peer = peers.find(({ id }) => id === nodeId) ?? peers.find(({ node }) => node === name);
+    keyOf: ({ name, agent }) => {
+      if (agent.role !== "server") return "";
+      const peer = peers.find(({ id }) => id === agent.nodeId) ?? peers.find(({ node }) => node === name);
       return peer === undefined ? "" : String(sets.find(indexes.get(peer.address) ?? 0));
     },
   };
 }
 
 /** Names are compared by their first, their last and all of the words that not every member has. */
-function byName(members: readonly CensusMember[]): GroupKey[] {
+function byName(members: readonly Member[]): GroupKey[] {
   const stems = new Map(members.map((member) => [member, stemWords(member.name)]));
   const [first = [], ...others] = stems.values();
   const common = first.filter((word) => others.every((stem) => stem.includes(word)));
   // Members without a word of their own are a group too: `consul-1` beside `staging-consul-1`.
-  const words = (start: number, end?: number) => (member: CensusMember) =>
+  const words = (start: number, end?: number) => (member: Member) =>
     `-${String(
       stems
         .get(member)

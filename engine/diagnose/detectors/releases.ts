@@ -3,7 +3,6 @@ import { joinMessages, msg } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { systemOfName } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
-import { censusMember } from "../census/member.ts";
 import type { Member } from "../evidence/member.ts";
 import { podName } from "../evidence/pods.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
@@ -15,7 +14,7 @@ import { namedAll } from "../verdict/words.ts";
 export const twoReleases: Detector = {
   *inPool({ from, product, program, present, reused }, { lanes }) {
     if (reused === undefined || product !== "serf" || areInOneLane(lanes, present)) return;
-    const [first, ...others] = wholeInstallations(present.map(censusMember), from);
+    const [first, ...others] = wholeInstallations(present, from);
     if (first === undefined) return;
     const [own, ownMembers] = first;
     for (const [other, members] of others) {

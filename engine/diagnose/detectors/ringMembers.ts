@@ -6,7 +6,6 @@ import { listed, msg } from "../../base/message.ts";
 import { capital } from "../../view/formatting.ts";
 import { hostOf, isAlertmanager, ringBit, systemOfName, systemOfRings } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
-import { censusMember } from "../census/member.ts";
 import { environmentOf } from "../census/names.ts";
 import type { SeenStore } from "../evidence/evidence.ts";
 import { sidesByOrigin, type Member } from "../evidence/member.ts";
@@ -22,7 +21,7 @@ export const ringMembers: Detector = {
     yield* products;
     if (products.length > 0 || areInOneLane(all.lanes, pool.present)) return;
     // Pods show the sides better than names and times do.
-    if (wholeInstallations(pool.present.map(censusMember)).length > 1) return;
+    if (wholeInstallations(pool.present).length > 1) return;
     if (pool.isWatched && pool.program !== "serf") yield* twoEnvironments(pool);
     if (pool.ring === "members") yield* twoClusters(pool);
     if (pool.program === "alertmanager" && all.lanes.length === 0) yield* morePeersThanDeployed(pool, all);

@@ -5,12 +5,12 @@
 import { subnetOf } from "../../base/address.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
-import { censusMember } from "../census/member.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { firstSeen, joinedHere, largestWave } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isPeer, isSameServer, stateBetween, type RaftState } from "../evidence/raft.ts";
+import { tagsOf } from "../census/traits.ts";
 import { counterparts, missingFrom } from "../verdict/comparison.ts";
 import {
   compareCertainty,
@@ -93,7 +93,7 @@ function twoRafts({ servers }: RaftGroup, _: Pool, { evidence }: Pools): Sign | 
 
 /** Each of two Kubernetes releases has a full set of servers. One may be about to replace the other. */
 function twoReleases({ servers }: RaftGroup, { from }: Pool): Sign | undefined {
-  const sets = wholeInstallations(servers.map(censusMember), from);
+  const sets = wholeInstallations(servers, from);
   if (sets.length < 2) return undefined;
   return {
     certainty: "likely",
@@ -191,10 +191,7 @@ function differentExpectations({ servers }: RaftGroup): Sign | undefined {
 function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): Sign | undefined {
   const servers = raftGroups(pool, pool.members).find((group) => group.name === name)?.servers ?? [];
   const sets = [
-    ...grouped(
-      servers,
-      (server) => environmentOf(`${server.name} ${String(censusMember(server).tags)}`) || "?",
-    ),
+    ...grouped(servers, (server) => environmentOf(`${server.name} ${String(tagsOf(server))}`) || "?"),
   ].sort(([, one], [, other]) => other.length - one.length);
   const isSet = ([word, set]: [string, Member[]]): boolean =>
     word !== "?" && set.length % 2 === 1 && set.some(isPresent);
@@ -213,7 +210,7 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
  * unrelated names or two subnets are enough.
  */
 function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined {
-  const found = findClusters(servers.map(censusMember));
+  const found = findClusters(servers);
   if (found?.clusters.every(({ isWhole }) => isWhole) !== true) return undefined;
   const sets = found.clusters.map(({ members }) => members);
   const subnets = [...new Set(sets.flat().map(({ ip }) => subnetOf(ip)))];

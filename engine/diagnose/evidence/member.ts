@@ -1,5 +1,6 @@
 /** A member of a pool, in the one form that it has from a list to a firewall rule. */
-import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
+import { hasRaft, PRODUCTS, type PoolKind } from "../../base/products.ts";
+import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { Origin } from "../../view/columns.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { TextLine } from "./logFact.ts";
@@ -30,6 +31,45 @@ export interface Member {
   readonly release?: string;
   /** Its row in the view; undefined in pasted text. */
   readonly id?: MemberId | undefined;
+}
+
+/** A member that firewall rules or a runbook can refer to. */
+export interface RosterMember extends Member {
+  /** Its row in the view, or its position in the list. */
+  readonly id: number;
+  /** A hint at its side, such as `joined by dc1`. */
+  readonly clue?: string;
+}
+
+/**
+ * The name of the member's cluster: Consul's datacenter, Nomad's region, a ring's product; "" if unknown. Servers
+ * that have the same one and meet in a pool form one Raft.
+ */
+export function clusterName({ agent, system }: Pick<Member, "agent" | "system">): string {
+  return PRODUCTS[agent.product].clusterNoun === "region" ? agent.region : (system ?? agent.datacenter);
+}
+
+/** An agent of which only the product and the `clusterName` are known. */
+export function agentIn(kind: PoolKind, cluster: string): AgentFacts {
+  const agent = hasRaft(kind) ? { ...NO_FACTS, product: kind } : NO_FACTS;
+  return PRODUCTS[kind].clusterNoun === "region"
+    ? { ...agent, region: cluster }
+    : { ...agent, datacenter: cluster };
+}
+
+/**
+ * Gossip soon has only the names of the dead. In a WAN pool, a name tells where its server was: `srv-1.dc2`.
+ * Neither datacenters nor regions have dots in their names.
+ */
+export function placedByName(member: Member, kind: PoolKind): Member {
+  const dot = member.name.lastIndexOf(".");
+  if (member.ip !== "" || clusterName(member) !== "" || dot < 1) return member;
+  return { ...member, agent: { ...agentIn(kind, member.name.slice(dot + 1)), role: "server" } };
+}
+
+/** How many servers a server waits for before the first election; 0 if its tags don't say. */
+export function expectedServers({ agent }: Pick<Member, "agent">): number {
+  return agent.isBootstrap ? 1 : agent.expect;
 }
 
 export function isServer({ agent }: Pick<Member, "agent">): boolean {

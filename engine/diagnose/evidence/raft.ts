@@ -1,6 +1,5 @@
 /** Matches Raft's peers with members, and finds out whether two groups of servers share a Raft. */
 import { NOMAD } from "../../base/products.ts";
-import type { AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration } from "./evidence.ts";
@@ -11,14 +10,11 @@ export type RaftState = "unread" | "oneSide" | "apart" | "merged";
 
 type Peers = Pick<RaftConfiguration, "peers">;
 type Reading = Pick<RaftConfiguration, "peers" | "coverage">;
-type Server = Pick<Member, "name" | "ip"> & {
-  readonly agent: Pick<AgentFacts, "role" | "datacenter" | "nodeId">;
-};
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** Node IDs decide where both have one, because two sites may use the same private addresses. */
-export function isSameServer({ id, node, address }: RaftPeer, { name, ip, agent }: Server): boolean {
+export function isSameServer({ id, node, address }: RaftPeer, { name, ip, agent }: Member): boolean {
   if (agent.nodeId !== "" && (agent.nodeId === id || UUID.test(id))) return agent.nodeId === id;
   if (ip === "") return node === name;
   return (
@@ -26,7 +22,7 @@ export function isSameServer({ id, node, address }: RaftPeer, { name, ip, agent 
   );
 }
 
-export function isPeer(member: Server, { peers }: Peers): boolean {
+export function isPeer(member: Member, { peers }: Peers): boolean {
   return peers.some((peer) => isSameServer(peer, member));
 }
 
@@ -48,11 +44,11 @@ export function stateBetween(
  * Whether firewall rules between the sides leave every Raft its quorum: all peers of each configuration are
  * on one side, and each side with servers has a configuration. An unread row may be a peer of the other side.
  */
-export function isSafeToIsolate(sides: readonly (readonly Server[])[], raft: readonly Reading[]): boolean {
+export function isSafeToIsolate(sides: readonly (readonly Member[])[], raft: readonly Reading[]): boolean {
   const read = raft.filter(({ peers }) => peers.length > 0);
   const isOnOneSide = ({ peers }: Peers): boolean =>
     sides.some((side) => peers.every((peer) => side.some((member) => isSameServer(peer, member))));
-  const isRead = (side: readonly Server[]): boolean =>
+  const isRead = (side: readonly Member[]): boolean =>
     side.every(({ agent }) => agent.role !== "server") ||
     side.some((member) => read.some((configuration) => isPeer(member, configuration)));
   return read.length > 0 && raft.every(isComplete) && read.every(isOnOneSide) && sides.every(isRead);

@@ -1,6 +1,5 @@
 /** Judges pasted text from one side or both. Needs no gossip key and no network. */
 import type { Message } from "../../base/message.ts";
-import { censusMember } from "../census/member.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidePairs, sidesOfMerge } from "../census/sidePairs.ts";
 import { joinEvidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
@@ -96,14 +95,12 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
   const members = pools.flatMap(({ present }) => present);
   if (merge === undefined || members.some(({ ip }) => ip === "")) return undefined;
   const named = new Set(merge.members.map(({ name }) => name));
-  const distinct = [...new Map(members.map((member) => [memberKey(member), member])).values()].map(
-    censusMember,
-  );
+  const distinct = [...new Map(members.map((member) => [memberKey(member), member])).values()];
   const [a, b, ...others] = lanes;
   if (a !== undefined && b !== undefined && b.allBut === undefined && others.length === 0) {
     const [inA = [], inB = []] = [a, b].map((lane) => members.filter((member) => isInLane(lane, member)));
     if (inA.length === 0 || inB.length === 0 || inA.length + inB.length !== members.length) return undefined;
-    if (tornBy([inA.map(censusMember), inB.map(censusMember)]) === undefined)
+    if (tornBy([inA, inB]) === undefined)
       return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }
   const pair = sidesOfMerge(sidePairs(distinct, evidence.raft), ({ name }) => named.has(name));

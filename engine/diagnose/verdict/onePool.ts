@@ -2,8 +2,8 @@
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
 import { memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
-import { censusMember } from "../census/member.ts";
 import { ViewReader } from "../evidence/fromView.ts";
+import { clusterName } from "../evidence/member.ts";
 import { toPool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
 import { copyFirst, FIRST } from "./steps.ts";
@@ -53,13 +53,10 @@ export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined 
 function copyAdviceFor(a: PoolView, b: PoolView): Message {
   const pool = toPool(new ViewReader().list(a));
   const asked = [a, b].flatMap((view) =>
-    new ViewReader()
-      .list(view)
-      .members.filter(({ id }) => id === view.reporters[0]?.member)
-      .map(censusMember),
+    new ViewReader().list(view).members.filter(({ id }) => id === view.reporters[0]?.member),
   );
   const isAtRisk = raftGroups(pool, pool.present).some(
-    ({ name, servers }) => servers.length > 1 && asked.every(({ datacenter }) => datacenter === name),
+    ({ name, servers }) => servers.length > 1 && asked.every((member) => clusterName(member) === name),
   );
   return isAtRisk ? copyFirst(pool.product) : "";
 }

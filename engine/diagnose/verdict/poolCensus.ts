@@ -74,7 +74,7 @@ function poolOfLog(log: AgentLog): Pool {
 }
 
 function toMember(name: string, ip: string, state: Member["state"], agent: AgentFacts): Member {
-  return { name, ip, port: 0, state, agent, known: "type", firstSeenMs: undefined, id: undefined };
+  return { name, ip, port: 0, state, agent, known: "type" };
 }
 
 function toPartialPool(from: string, members: readonly Member[]): Pool {

@@ -10,7 +10,7 @@ import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";
-import { withOthers, type Lane } from "../census/sides.ts";
+import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
 
 export type { Program };
 
@@ -38,7 +38,8 @@ export interface Pools {
 
 export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
   const pools = evidence.lists.map((list) => withReleases(toPool(list), evidence));
-  return { evidence, lanes: withOthers(lanes), pools };
+  const members = pools.flatMap((pool) => pool.members);
+  return { evidence, lanes: withOthers(lanes.map((lane) => laneAmong(lane, members))), pools };
 }
 
 function withReleases(pool: Pool, { pods }: Evidence): Pool {

@@ -3,9 +3,8 @@
  * pool, and the members of its groups.
  */
 import { formatAddress } from "../../base/address.ts";
-import { censusMember } from "../../diagnose/census/member.ts";
 import { isPresent, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
-import { isInLane, parseLane } from "../../diagnose/census/sides.ts";
+import { isInLane, laneAmong, parseLane } from "../../diagnose/census/sides.ts";
 import {
   byDatacenter,
   byRegion,
@@ -42,9 +41,10 @@ export function edgesOf(pool: Pool): EdgeRow[] {
 /** Adds to each group the members that its selector selects, as firewall rules for that side would. */
 export function withMemberIds(census: CensusView, pool: Pool): CensusView {
   const groups = census.groups.map((group) => {
-    const lane = parseLane(group.selector);
-    if (!lane.ok) return group;
-    const selected = pool.members.filter((member) => isInLane(lane.value, censusMember(member)));
+    const parsed = parseLane(group.selector);
+    if (!parsed.ok) return group;
+    const lane = laneAmong(parsed.value, pool.members);
+    const selected = pool.members.filter((member) => isInLane(lane, member));
     return { ...group, ids: selected.flatMap(({ id }) => id ?? []) };
   });
   return { ...census, groups };

@@ -10,7 +10,7 @@ import type { Roster } from "./roster.ts";
 import { fingerprint, lineText, slug } from "./plainText.ts";
 import { GOSSIP_ONLY, portGroups } from "./ports.ts";
 import { refusalOf, type PolicyRefusal } from "./refusal.ts";
-import { splitMembers, type SideKey, type SidesRule } from "./sides.ts";
+import { splitMembers, type SideKey, type SidesRule } from "../../diagnose/census/sides.ts";
 import type { Policy, PolicyOptions, Side, Statement } from "./policy.ts";
 import { warningsOf } from "./warnings.ts";
 

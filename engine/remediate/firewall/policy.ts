@@ -3,8 +3,8 @@ import { cidrContains, type Cidr } from "../../base/address.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 import type { Widening } from "./cidrs.ts";
 import type { PortChoice, PortGroup, Traffic } from "./ports.ts";
-import type { RosterMember } from "./roster.ts";
-import type { SideKey } from "./sides.ts";
+import type { RosterMember } from "../../diagnose/evidence/member.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 
 export interface PolicyOptions {
   readonly ports: PortChoice;

@@ -1,7 +1,7 @@
 /** The ports that a side listens on, from its members' tags, or else the product's defaults. */
 import { CONSUL, PRODUCTS } from "../../base/products.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
-import type { RosterMember } from "./roster.ts";
+import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 
 /** Ports to close besides the gossip port of the pool that was read. All are off by default. */
 export interface PortChoice {
@@ -41,7 +41,7 @@ export function portGroups(
   choice: PortChoice,
 ): PortGroup[] {
   if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
-  const servers = members.filter(({ isServer }) => isServer);
+  const servers = members.filter(isServer);
   const groups = [
     group(
       `${gossipWord(kind, poolType)} gossip`,
@@ -54,7 +54,7 @@ export function portGroups(
       group(
         "WAN gossip",
         GOSSIP,
-        servers.map(({ wanPort }) => wanPort),
+        servers.map(({ agent }) => agent.wanJoinPort),
         CONSUL.wanPort,
       ),
     );
@@ -65,7 +65,7 @@ export function portGroups(
       group(
         "server RPC",
         ["tcp"],
-        servers.map(({ rpcPort }) => rpcPort),
+        servers.map(({ agent }) => agent.rpcPort),
         rpcDefault,
       ),
     );

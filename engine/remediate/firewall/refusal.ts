@@ -8,10 +8,11 @@ import { tornBy } from "../../diagnose/census/oneCluster.ts";
 import { ipOf, isSafeToIsolate } from "../../diagnose/evidence/raft.ts";
 import { copyFirst, FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
-import type { Roster, RosterMember } from "./roster.ts";
+import type { Roster } from "./roster.ts";
+import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { lineText } from "./plainText.ts";
 import { sideChoices } from "./sideChoices.ts";
-import type { SideKey, SideRule, SidesRule, Split } from "./sides.ts";
+import type { SideKey, SideRule, SidesRule, Split } from "../../diagnose/census/sides.ts";
 import type { PolicyOptions } from "./policy.ts";
 
 export interface PolicyRefusal {
@@ -58,7 +59,7 @@ export function refusalOf(
 }
 
 /** `web-7, 10.1.0.4 (joined by dc1) and 3 more`. */
-export function namesText(members: readonly RosterMember[], shown = 5): Message {
+export function namesText(members: readonly Pick<RosterMember, "name" | "clue">[], shown = 5): Message {
   const names = members.map(
     ({ name, clue = "" }) => `${lineText(name, 40)}${clue === "" ? "" : ` (${clue})`}`,
   );
@@ -72,8 +73,8 @@ export function namesText(members: readonly RosterMember[], shown = 5): Message 
 export function lanWanMerge({ members, kind }: Roster): PolicyRefusal | undefined {
   if (kind !== "consul") return undefined;
   const places = new Set(members.map(({ ip, name }) => `${ip} ${name}`));
-  const twice = members.filter(({ name, ip, datacenter }) => {
-    const node = nodeOfWanName(name, datacenter);
+  const twice = members.filter(({ name, ip, agent }) => {
+    const node = nodeOfWanName(name, agent.datacenter);
     return ip !== "" && node !== undefined && places.has(`${ip} ${node}`);
   });
   if (twice.length === 0) return undefined;
@@ -123,11 +124,12 @@ export function unreadRows({ unread }: Pick<Roster, "unread">): PolicyRefusal | 
 /** Refuses members whose address was masked in a pasted list, unless they have left. */
 function maskedAddress({ a, b }: Split): PolicyRefusal | undefined {
   const masked = [...a, ...b].filter(
-    ({ place, ip, state }) => ip === "" && place !== undefined && state !== "left",
+    ({ row, ip, state }) => ip === "" && row !== undefined && state !== "left",
   );
   if (masked.length === 0) return undefined;
-  const names = masked.map(({ name, place = "" }) => `${lineText(name, 40)} (${lineText(place)})`);
-
+  const names = masked.map(
+    ({ name, row }) => msg`${lineText(name, 40)} (${lineText(row?.from ?? "")}, line ${row?.line ?? 0})`,
+  );
   return {
     kind: "noAddress",
     message: msg`The list shows no address for ${series(names, 5)}. Rules need the address of each member.`,
@@ -213,14 +215,19 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
   };
 }
 
-/**
- * Whether both sides have servers with the same datacenter name, or of the same region of Nomad. Only then
- * can they share a Raft.
- */
-export function mayShareRaft({ kind, poolType }: Roster, { a, b }: Pick<Split, "a" | "b">): boolean {
+/** Only servers with the same `clusterName` can share a Raft. */
+export function mayShareRaft({ kind, poolType }: Roster, split: Pick<Split, "a" | "b">): boolean {
   if (kind !== "nomad" && (kind !== "consul" || poolType !== "lan")) return false;
-  const datacenters = new Set(a.filter(({ isServer }) => isServer).map(({ datacenter }) => datacenter));
-  return b.some(({ isServer, datacenter }) => isServer && datacenters.has(datacenter));
+  return sharedCluster(split) !== undefined;
+}
+
+/** The datacenter, or Nomad's region, in which both sides have servers. */
+export function sharedCluster({ a, b }: Pick<Split, "a" | "b">): string | undefined {
+  const ofA = new Set(a.filter(isServer).map(clusterName));
+  return b
+    .filter(isServer)
+    .map(clusterName)
+    .find((name) => ofA.has(name));
 }
 
 /**
@@ -295,15 +302,7 @@ function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRef
 }
 
 function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
-  const sides = [split.a, split.b].map((side) =>
-    side
-      .filter(({ isServer }) => isServer)
-      .map(({ name, ip, datacenter, nodeId = "" }) => ({
-        name,
-        ip,
-        agent: { role: "server", datacenter, nodeId } as const,
-      })),
-  );
+  const sides = [split.a.filter(isServer), split.b.filter(isServer)];
   if (!mayShareRaft(roster, split) || isSafeToIsolate(sides, roster.raft ?? [])) return undefined;
   return {
     kind: "raftUnread",

@@ -7,48 +7,11 @@ import {
   type RaftConfiguration,
   type TextLine,
 } from "../../diagnose/evidence/evidence.ts";
-import type { Member } from "../../diagnose/evidence/member.ts";
-import { censusMember } from "../../diagnose/census/member.ts";
+import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isPartialView } from "../../view/remediation.ts";
 import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
-
-/** One member. Names are foreign text; `ip` is canonical, "" when unknown. */
-export interface RosterMember {
-  /** Row of the view, or position in the list. */
-  readonly id: number;
-  readonly name: string;
-  readonly ip: string;
-  /** Gossip port of the pool that was read. */
-  readonly port: number;
-  /** For Nomad, the region: that is what its pools consist of. For a ring, the product. */
-  readonly datacenter: string;
-  /** A hint at the side of a member without a datacenter, such as `joined by dc1`; "" if there is none. */
-  readonly clue?: string;
-  readonly isServer: boolean;
-  readonly state: MemberState;
-  /** Ports for WAN gossip (Consul servers) and for RPC (all servers); 0 if the member does not name them. */
-  readonly wanPort: number;
-  readonly rpcPort: number;
-  /** Release of the agent, "" if not known. */
-  readonly build: string;
-  /** How many servers a server waits for; absent if its tags don't say. */
-  readonly expect?: number;
-  /** Consul Enterprise's admin partition; absent for the default one. */
-  readonly partition?: string;
-  /** Consul's or Nomad's node id, if the member names one. */
-  readonly nodeId?: string;
-  /** Product and roles of a member of a ring, if they are known. */
-  readonly system?: string;
-  readonly roles?: string;
-  /** Its installation in Kubernetes, if pods were read. */
-  readonly release?: string;
-  /** Which pool it joined first, where a watched pool's clock tells. */
-  readonly origin?: NonNullable<Member["origin"]>;
-  /** Its row in pasted text, if that shows no address: `a.txt, line 5`. */
-  readonly place?: string;
-}
 
 export interface Roster {
   /** Shown name of the pool. */
@@ -89,8 +52,8 @@ export function rosterOfView(view: PoolView): Roster {
   const poolType = pool?.poolType ?? view.info.poolType;
   // Gossip lists members in any order, but people look for a name in rules and tables.
   const members = (pool?.members ?? [])
-    .map((member) => memberOf(member, member.id ?? 0))
-    .map((member) => (poolType === "wan" && kind !== "serf" ? placedByName(member) : member))
+    .map((member) => (poolType === "wan" && kind !== "serf" ? placedByName(member, kind) : member))
+    .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = (view.raft ?? []).map(({ reporter, peers }) => ({
     from: t`Raft (${reporter})`,
@@ -98,18 +61,6 @@ export function rosterOfView(view: PoolView): Roster {
     coverage: ALL_READ,
   }));
   return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
-}
-
-/**
- * Gossip soon has only the names of the dead. Between datacenters and regions a name tells where its server was:
- * `srv-1.dc2`. Neither datacenters nor regions have dots in their names.
- */
-function placedByName(member: RosterMember): RosterMember {
-  const { name, ip, datacenter } = member;
-  const at = name.lastIndexOf(".");
-  return ip !== "" || datacenter !== "" || at < 1
-    ? member
-    : { ...member, datacenter: name.slice(at + 1), isServer: true };
 }
 
 /** Once the sides are isolated, gossip soon keeps only the names of the other side. Its own lists have the rest. */
@@ -181,26 +132,22 @@ function reportedList(
     const known = members.get(key);
     const id = known?.id ?? members.size;
     states.set(id, seen.state);
-    if (known === undefined) members.set(key, memberOf(seen, id));
+    if (known === undefined) members.set(key, { ...seen, id });
     else if (seen.state === "alive") members.set(key, { ...known, state: "alive" });
   }
   return { reporter: pool.reporter, stateOf: (id) => states.get(id) };
 }
 
-function memberOf(seen: Member, id: number): RosterMember {
-  const { name, ip, port, state, agent, row, origin, system, roles, release } = seen;
-  const { datacenter, isServer, build, expect = 0 } = censusMember(seen);
-  const { wanJoinPort: wanPort, rpcPort } = agent;
-  const known = { id, name, ip, port, state, datacenter, isServer, wanPort, rpcPort, build };
-  return {
-    ...known,
-    ...(expect === 0 ? {} : { expect }),
-    ...(agent.partition === "" ? {} : { partition: agent.partition }),
-    ...(agent.nodeId === "" ? {} : { nodeId: agent.nodeId }),
-    ...(system === undefined ? {} : { system }),
-    ...(roles === undefined ? {} : { roles }),
-    ...(release === undefined ? {} : { release }),
-    ...(origin === undefined ? {} : { origin }),
-    ...(row === undefined ? {} : { place: t`${row.from}, line ${row.line}` }),
-  };
+/**
+ * The members of a side that may run. Who left does not; but if all of them left, they were forced out, and may run on
+ * behind the firewall rules.
+ */
+export function mayRun<Item extends Pick<Member, "state">>(side: readonly Item[]): readonly Item[] {
+  const staying = side.filter(({ state }) => state !== "left");
+  return staying.length === 0 ? side : staying;
+}
+
+/** How many agents of a side may run. One that is listed at several addresses counts once. */
+export function agentCount(side: readonly Pick<Member, "name" | "state">[]): number {
+  return new Set(mayRun(side).map(({ name }) => name)).size;
 }

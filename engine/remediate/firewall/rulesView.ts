@@ -2,6 +2,7 @@
 import { formatCidr } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { series, t, textOf } from "../../base/message.ts";
+import { clusterName } from "../../diagnose/evidence/member.ts";
 import { isOver } from "../../view/poolStatus.ts";
 import { isIsolationNext } from "../../view/remediation.ts";
 import type { RuleScope, RulesAnswers, RulesQuestion, RulesSide, RulesView } from "../../view/rules.ts";
@@ -14,7 +15,7 @@ import type { Policy, PolicyOptions } from "./policy.ts";
 import { trafficText, type PortChoice } from "./ports.ts";
 import { namesText, type PolicyRefusal } from "./refusal.ts";
 import { rosterOfView } from "./roster.ts";
-import { assign, splitMembers, type SideKey, type SidesRule } from "./sides.ts";
+import { assign, splitMembers, type SideKey, type SidesRule } from "../../diagnose/census/sides.ts";
 import { sidesOfEdge, sidesOfMembers } from "./viewSides.ts";
 
 const NAMED_MAX = 6;
@@ -101,7 +102,7 @@ function questionOf({ kind, message, advice, members }: PolicyRefusal, { a, b }:
   if (kind === "raftUnread")
     return { text, answers: [{ label: t`I Checked Every Server: Raft Is Separate`, raftIsApart: true }] };
   if (kind !== "unassigned" && kind !== "contested") return { text, answers: [] };
-  const [group = []] = groupBy(members, ({ datacenter, clue = "" }) => `${datacenter}\n${clue}`).values();
+  const [group = []] = groupBy(members, (member) => `${clusterName(member)}\n${member.clue ?? ""}`).values();
   return {
     text: t`Choose the side of ${namesText(group)}. A member that gossips with both sides keeps them connected.`,
     answers: [

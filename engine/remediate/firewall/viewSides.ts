@@ -1,15 +1,40 @@
 /** The two sides that an edge or a selection of a live view stands for. */
 import { memberName, type EdgeRow, type MemberId, type PoolView } from "../../view/view.ts";
 import { rosterOfView } from "./roster.ts";
-import { datacenterSides, membersAgainstRest, originSides, type SideRule, type SidesRule } from "./sides.ts";
+import {
+  clusterSides,
+  membersAgainstRest,
+  sideOfMembers,
+  type SideRule,
+  type SidesRule,
+} from "../../diagnose/census/sides.ts";
+import { sidesByOrigin, type RosterMember } from "../../diagnose/evidence/member.ts";
 
 /**
  * If both ends have the same datacenter name, only the pool's clock or the members of the edge tell the sides
  * apart.
  */
 export function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
-  if (from !== to) return datacenterSides(from, to);
+  if (from !== to) return clusterSides([from], [to]);
   return originSides(rosterOfView(view).members) ?? sidesOfMembers(view, members);
+}
+
+/**
+ * The two pools that met while they were watched; undefined if none did. Who joined later may belong to either, and gets no
+ * side.
+ */
+function originSides(members: readonly RosterMember[]): SidesRule | undefined {
+  const met = sidesByOrigin(members);
+  if (met === undefined) return undefined;
+  const side = (of: readonly RosterMember[]): SideRule => {
+    const [first = ""] = of.map(({ name }) => name).sort();
+    // Stays English, as "the rest" does.
+    return sideOfMembers(
+      `pool of ${first}`,
+      of.map(({ id }) => id),
+    );
+  };
+  return { a: side(met.own), b: side(met.came), apart: [] };
 }
 
 /** These members against all others. Their side's name stays English, like the documents that contain it. */
@@ -24,7 +49,7 @@ export function sidesOfMembers(view: PoolView, members: readonly MemberId[]): Si
 /** If the members are one of the pool's two groups: both by their names. Members of neither get no side. */
 function censusSides({ census }: PoolView, members: ReadonlySet<MemberId>): SidesRule | undefined {
   const sides = (census?.groups ?? []).flatMap(({ selector, ids }): SideRule[] =>
-    ids === undefined ? [] : [{ name: selector, datacenters: [], ranges: [], members: ids }],
+    ids === undefined ? [] : [sideOfMembers(selector, ids)],
   );
   const b = sides.find(
     (side) => side.members.length === members.size && side.members.every((id) => members.has(id)),

@@ -2,12 +2,13 @@
 import { cidrContains } from "../../base/address.ts";
 import { joinMessages, listed, t, textOf } from "../../base/message.ts";
 import { isAlertmanager } from "../../view/ring.ts";
-import type { Roster, RosterMember } from "./roster.ts";
+import type { Roster } from "./roster.ts";
+import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import { lineText } from "./plainText.ts";
 import { portsOf } from "./ports.ts";
 import type { PolicyOptions, Side } from "./policy.ts";
 import { isFederation, NAME_OTHER_ADDRESSES, namesText } from "./refusal.ts";
-import type { Split } from "./sides.ts";
+import type { Split } from "../../diagnose/census/sides.ts";
 
 /** With more ranges than this, a chain that is checked rule by rule slows down every packet. */
 const RANGES_MAX = 500;
@@ -136,7 +137,7 @@ function addressless({ members, name }: Side): string[] {
 function wanPortInGossip({ poolType }: Roster, side: Side, { ports }: PolicyOptions): string[] {
   if (poolType !== "lan" || ports.wan) return [];
   const closed = new Set(side.ports.flatMap(({ traffic }) => portsOf(traffic)));
-  const both = side.members.filter(({ wanPort }) => closed.has(wanPort));
+  const both = side.members.filter(({ agent }) => closed.has(agent.wanJoinPort));
   if (both.length === 0) return [];
   return [
     t`These rules also block WAN gossip to ${namesText(both)}, because other members of ${side.name} use the same port for LAN gossip.`,

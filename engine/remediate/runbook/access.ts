@@ -7,6 +7,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { coveringRanges, missingRanges } from "../../observe/client/admission.ts";
 import { looksLikeTunnel, splitMember } from "../../observe/client/tunnels.ts";
 import { parseApiUrl } from "../../protocol/products/apiUrl.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
 import { commandBlocks } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { hasSharedRaft, type CaseMember } from "./case.ts";
@@ -115,7 +116,7 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
 export function serverApis(journal: Journal, knownUrl = ""): string[] {
   const { scheme, port } = likelyApi(journal, knownUrl);
   return agentsToRead(journal)
-    .filter(({ isServer, ip }) => isServer && ip !== "")
+    .filter((member) => isServer(member) && member.ip !== "")
     .map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
 }
 

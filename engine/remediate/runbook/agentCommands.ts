@@ -7,7 +7,8 @@ import { unreachable } from "../../base/assert.ts";
 import { t } from "../../base/message.ts";
 import { agentProductOf, hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { shellWord } from "../../base/shell.ts";
-import type { SideKey } from "../firewall/sides.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import {
   DATA_DIR,
   DATA_DIR_NOTE,
@@ -97,7 +98,7 @@ function stopCommands({ case: runbookCase }: Journal): ActionCommands {
     files: [],
     lines: [
       ...onEach(
-        all.filter((member) => !member.isServer),
+        all.filter((member) => !isServer(member)),
         t`first the clients`,
       ),
       `systemctl kill --signal=SIGKILL ${unit}; ${stopLine(runbookCase.poolKind)}`,
@@ -127,7 +128,7 @@ function cleanCommands({ case: runbookCase }: Journal): ActionCommands {
 }
 
 function startCommands({ case: runbookCase }: Journal, servers: boolean): ActionCommands {
-  const which = hostsOf(runbookCase, "a").filter((member) => member.isServer === servers);
+  const which = hostsOf(runbookCase, "a").filter((member) => isServer(member) === servers);
   return {
     title: servers ? t`Start the servers` : t`Start the clients`,
     where:
@@ -217,8 +218,4 @@ export function hostsOf({ members }: RunbookCase, side: SideKey): CaseMember[] {
     seen.add(address);
     return true;
   });
-}
-
-function isServer(member: CaseMember): boolean {
-  return member.isServer;
 }

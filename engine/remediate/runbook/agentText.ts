@@ -39,6 +39,6 @@ export function serverFolder(kind: PoolKind): string {
 }
 
 /** The port that the server advertises, or else its product's usual one. */
-export function rpcPortOf(server: Pick<CaseMember, "rpcPort"> | undefined, kind: PoolKind): number {
-  return server?.rpcPort || raftProductOf(kind).raft.port;
+export function rpcPortOf(server: CaseMember | undefined, kind: PoolKind): number {
+  return server?.agent.rpcPort || raftProductOf(kind).raft.port;
 }

@@ -3,19 +3,21 @@ import type { Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
 import type { FirewallFormatId } from "../firewall/format.ts";
-import type { Roster, RosterMember } from "../firewall/roster.ts";
+import { agentCount, type Roster } from "../firewall/roster.ts";
+import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
   isFederation,
-  mayShareRaft,
   lanWanMerge,
+  mayShareRaft,
   namesText,
   oneCluster,
+  sharedCluster,
   sharedRaft,
   sharedRaftText,
   unreadRows,
 } from "../firewall/refusal.ts";
-import { agentCount, splitMembers, type SideKey, type SidesRule, type Split } from "../firewall/sides.ts";
+import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
 import { type Certainty, type MergeKind } from "../../diagnose/verdict/finding.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
@@ -130,18 +132,12 @@ function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
   const ambiguous = ambiguousMembers(runbookCase);
   const namesakes = members.filter(({ id }) => ambiguous.has(id));
   if (namesakes.length > 0) return t`A force-leave could hit either side: ${namesText(namesakes)}.`;
-  const shared = sharedDatacenter(runbookCase);
-  const unplaced = caseSplit(runbookCase).apart.filter(
-    ({ isServer, datacenter, state }) => isServer && datacenter === shared && state === "alive",
+  const split = caseSplit(runbookCase);
+  const shared = sharedCluster(split);
+  const unplaced = split.apart.filter(
+    (member) => isServer(member) && clusterName(member) === shared && member.state === "alive",
   );
   return unplaced.length === 0 ? undefined : t`These servers are on neither side: ${namesText(unplaced)}.`;
-}
-
-/** The datacenter, or Nomad's region, in which both sides have servers. */
-export function sharedDatacenter({ members }: RunbookCase): string | undefined {
-  const servers = members.filter(({ isServer }) => isServer);
-  const ofA = new Set(servers.filter(({ side }) => side === "a").map(({ datacenter }) => datacenter));
-  return servers.find(({ side, datacenter }) => side === "b" && ofA.has(datacenter))?.datacenter;
 }
 
 /**

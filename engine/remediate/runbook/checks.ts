@@ -2,7 +2,8 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 
 import { lineText } from "../firewall/plainText.ts";
-import { mayRun, type SideKey } from "../firewall/sides.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
+import { mayRun } from "../firewall/roster.ts";
 import type { MemberState } from "../../view/view.ts";
 import { otherSide, wanAliases, type CaseMember } from "./case.ts";
 import { downMembers, type Journal } from "./journal.ts";

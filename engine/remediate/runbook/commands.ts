@@ -7,7 +7,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, t, textOf } from "../../base/message.ts";
 import { setWarnings, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
 import { fingerprint, lineText } from "../firewall/plainText.ts";
-import { mayRun } from "../firewall/sides.ts";
+import { mayRun } from "../firewall/roster.ts";
 import { withApiSettings } from "./access.ts";
 import { agentCommands } from "./agentCommands.ts";
 import { hostNames } from "./agentText.ts";

@@ -6,11 +6,12 @@
 import { msg, series, t, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
-import type { Roster, RosterMember } from "../firewall/roster.ts";
+import { agentCount, type Roster } from "../firewall/roster.ts";
+import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { copyFirst, listPeers, RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { lanWanMerge, mayShareRaft } from "../firewall/refusal.ts";
-import { agentCount, type SideKey, type Split } from "../firewall/sides.ts";
+import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import type { MemberState, PoolType, PoolKind } from "../../view/view.ts";
 import { settleMs } from "./windows.ts";
 
@@ -147,7 +148,7 @@ export function planForceLeave(
  * own.
  */
 export function partitionsOf({ members, poolType }: Pick<Roster, "members" | "poolType">): string[] {
-  return poolType === "wan" ? [] : [...new Set(members.flatMap(({ partition }) => partition ?? []))];
+  return poolType === "wan" ? [] : [...new Set(members.flatMap(({ agent }) => agent.partition || []))];
 }
 
 const SEVERAL_PARTITIONS = {
@@ -244,8 +245,9 @@ export function ambiguousNames(
     if ((sides.get(name) ?? side) !== side) ambiguous.add(name);
     sides.set(name, side);
   }
-  for (const { name, datacenter } of members) {
-    const bare = nodeOfWanName(name, datacenter);
+  for (const member of members) {
+    const { name } = member;
+    const bare = nodeOfWanName(name, clusterName(member));
     if (bare !== undefined && sides.has(bare)) ambiguous.add(name).add(bare);
   }
   return ambiguous;
@@ -276,14 +278,14 @@ function wanRefusal({ kind, poolType, members }: Roster): Refusal | undefined {
     : undefined;
   if (old === undefined) return undefined;
   return {
-    reason: t`${lineText(old.name, 40)} (${old.build === "" ? t`version unknown` : old.build}) does not know force-leave -wan`,
+    reason: t`${lineText(old.name, 40)} (${old.agent.build || t`version unknown`}) does not know force-leave -wan`,
     advice: t`Keep the firewall rules in place. Restart the servers one by one, and delete serf/remote.snapshot while each is stopped. Wait for a leader and all healthy peers in between.`,
   };
 }
 
 /** Whether the server has `force-leave -wan`, which removes a member from the WAN pool only. */
-export function knowsWanFlag({ build }: Pick<RosterMember, "build">): boolean {
-  const parts = build.split(/[.+-]/).slice(0, 3).map(Number);
+export function knowsWanFlag({ agent }: RosterMember): boolean {
+  const parts = agent.build.split(/[.+-]/).slice(0, 3).map(Number);
   if (parts.length < 3 || parts.some(Number.isNaN)) return false;
   const at = WAN_SINCE.findIndex((since, index) => parts[index] !== since);
   return at === -1 || (parts[at] ?? 0) > (WAN_SINCE[at] ?? 0);
@@ -312,9 +314,9 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
     notes.push(
       t`\`consul force-leave -wan\` needs Consul 1.11 or later. It removes the names from the WAN pool only: LAN pools and gossip keys stay as they are.`,
     );
-  const servers = members.filter(({ isServer, datacenter }) => isServer && datacenter !== "");
+  const servers = members.filter((member) => isServer(member) && member.agent.datacenter !== "");
   if (hasWanPool(kind) && poolType === "lan" && servers.length > 0) {
-    const wanNames = servers.map(({ name, datacenter }) => lineText(wanName(name, datacenter), 60));
+    const wanNames = servers.map(({ name, agent }) => lineText(wanName(name, agent.datacenter), 60));
     notes.push(
       t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,
     );

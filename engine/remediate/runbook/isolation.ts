@@ -11,8 +11,8 @@
 import type { Address } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
-import type { RosterMember } from "../firewall/roster.ts";
-import type { SideKey, Split } from "../firewall/sides.ts";
+import type { RosterMember } from "../../diagnose/evidence/member.ts";
+import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 
 /** So many pings to the other side must fail before a pair counts as blocked. */

@@ -6,8 +6,8 @@
  */
 import { msg, t, textOf, type Sentence, type Message } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
-import type { RosterMember } from "../firewall/roster.ts";
-import type { SideKey } from "../firewall/sides.ts";
+import type { RosterMember } from "../../diagnose/evidence/member.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import type { PairResult } from "./isolation.ts";
 
 export const ISOLATION_FAULTS = [

@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import { ALERTMANAGER_NOTES, CHARTS, labelsOf } from "../firewall/formats/clusterLabels.ts";
 import { shellWord } from "../../base/shell.ts";
 import { lineText } from "../firewall/plainText.ts";
-import type { SideKey } from "../firewall/sides.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import { isAlertmanager, RING_PAGES } from "../../view/ring.ts";
 import { otherSide, type RunbookCase } from "./case.ts";
 import type { ActionCommands, RestartRound } from "./step.ts";

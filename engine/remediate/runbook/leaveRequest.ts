@@ -2,7 +2,7 @@
 import { forceLeaveObstacle } from "../../view/remediation.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ReportedList, Roster } from "../firewall/roster.ts";
-import { splitMembers, type SidesRule } from "../firewall/sides.ts";
+import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,

@@ -4,10 +4,10 @@
  */
 import { t, type Message } from "../../base/message.ts";
 import type { Evidence, MemberList } from "../../diagnose/evidence/evidence.ts";
-import { isPresent } from "../../diagnose/evidence/member.ts";
+import { isPresent, isServer } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import type { ReportedList } from "../firewall/roster.ts";
-import type { SideKey, Split } from "../firewall/sides.ts";
+import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { reportedState } from "../../view/remediation.ts";
 import type { MemberState, PoolView, RaftPeer, Reporter } from "../../view/view.ts";
@@ -301,7 +301,7 @@ export function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]
   return peers.map((peer) => {
     const host = peer.address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
     const at = members.filter(
-      (member) => member.isServer && addressesOf(member).some(({ ip }) => ip !== "" && ip === host),
+      (member) => isServer(member) && addressesOf(member).some(({ ip }) => ip !== "" && ip === host),
     );
     const found = at.length === 1 ? at[0] : at.find(({ name }) => name === peer.node);
     return { id: found?.id, raftId: peer.id, voter: peer.voter, leader: peer.leader };

@@ -4,7 +4,7 @@
  */
 import { t } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { mayRun } from "../firewall/sides.ts";
+import { mayRun } from "../firewall/roster.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
 import type { Action, ActionCommands } from "./step.ts";
 

@@ -3,7 +3,8 @@
  * majority.
  */
 import { msg } from "../../base/message.ts";
-import type { SideKey } from "../firewall/sides.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import { otherSide, type CaseMember } from "./case.ts";
 import type { RaftMember, RaftReading } from "./observation.ts";
 import type { Check, Context } from "./step.ts";
@@ -11,7 +12,7 @@ import { agentsToRead, memberNames } from "./checks.ts";
 
 export function serversOf({ journal }: Pick<Context, "journal">, side?: SideKey): CaseMember[] {
   return agentsToRead(journal).filter(
-    ({ isServer, side: at }) => isServer && (side === undefined || at === side),
+    (member) => isServer(member) && (side === undefined || member.side === side),
   );
 }
 

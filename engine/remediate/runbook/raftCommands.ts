@@ -6,9 +6,10 @@ import { formatAddress } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
 import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../diagnose/verdict/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
-import type { SideKey } from "../firewall/sides.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import {
   DATA_DIR_NOTE,
   hostNames,
@@ -197,7 +198,7 @@ export function undoRestoreCommand({ id, poolKind }: RunbookCase): string {
 
 function runningServers(journal: Journal, side: SideKey): CaseMember[] {
   const down = downMembers(journal);
-  return hostsOf(journal.case, side).filter(({ isServer, id }) => isServer && !down.has(id));
+  return hostsOf(journal.case, side).filter((member) => isServer(member) && !down.has(member.id));
 }
 
 function snapshotName(runbookCase: RunbookCase, side: SideKey, suffix = ""): string {
@@ -222,7 +223,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const down = downMembers(journal);
   const { snapshot, port: usualPort } = raftProductOf(poolKind).raft;
   const folder = serverFolder(poolKind);
-  const servers = members.filter(({ side, isServer, id }) => side === on && isServer && !down.has(id));
+  const servers = members.filter(isServer).filter(({ side, id }) => side === on && !down.has(id));
   const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
   const unknown = servers.filter((server) => !NODE_ID.test(idOf(server)) || server.ip === "");
   const isKnown = servers.length > 0 && unknown.length === 0;
@@ -231,7 +232,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
     address: formatAddress({ ip: server.ip, port: rpcPortOf(server, poolKind) }),
     non_voter: false,
   }));
-  const byDefault = servers.filter(({ rpcPort }) => rpcPort === 0);
+  const byDefault = servers.filter(({ agent }) => agent.rpcPort === 0);
   return {
     title: t`Recover Raft of ${names[on]}`,
     where: t`Root on every server of ${names[on]}: ${hostNames(servers)}. The same file goes to each.`,

@@ -20,7 +20,8 @@ import { firewallFormatOf } from "../firewall/formats/index.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { Policy, Side } from "../firewall/policy.ts";
 import { trafficText } from "../firewall/ports.ts";
-import { agentCount, type SideRule, type SidesRule } from "../firewall/sides.ts";
+import { sideOfMembers, type SidesRule } from "../../diagnose/census/sides.ts";
+import { agentCount } from "../firewall/roster.ts";
 import { addressesOf, caseRoster, type CaseMember, type RunbookCase } from "./case.ts";
 import { failureWindow, waitText } from "./windows.ts";
 
@@ -81,13 +82,7 @@ export function blocksRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
 function caseSides({ members, names }: RunbookCase): SidesRule {
   const on = (side: CaseMember["side"]): number[] =>
     members.filter((member) => member.side === side).map(({ id }) => id);
-  const rule = (side: "a" | "b"): SideRule => ({
-    name: names[side],
-    datacenters: [],
-    ranges: [],
-    members: on(side),
-  });
-  return { a: rule("a"), b: rule("b"), apart: on("apart") };
+  return { a: sideOfMembers(names.a, on("a")), b: sideOfMembers(names.b, on("b")), apart: on("apart") };
 }
 
 /** The README that is saved with a rule set. */

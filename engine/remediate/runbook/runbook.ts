@@ -8,6 +8,7 @@
  */
 import { assert } from "../../base/assert.ts";
 import { msg, t, textOf, type Message } from "../../base/message.ts";
+import { isServer } from "../../diagnose/evidence/member.ts";
 import type { CaseMember } from "./case.ts";
 import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./checks.ts";
 import { lastChangeMs, addToLog, withOffer, type Journal, type Statement, type StepId } from "./journal.ts";
@@ -320,7 +321,7 @@ export function neededReadings(
   const agents = agentsToRead(journal);
   return {
     lists: uses.lists ? agents.filter(({ id }) => !lists.has(id)) : [],
-    raft: uses.raft ? agents.filter(({ id, isServer }) => isServer && !raft.has(id)) : [],
+    raft: uses.raft ? agents.filter((member) => isServer(member) && !raft.has(member.id)) : [],
   };
 }
 

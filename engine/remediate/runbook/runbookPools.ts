@@ -74,11 +74,11 @@ export function observePools(
  */
 export function testClusterOf({ info, columns }: PoolView): string | undefined {
   const isTest = info.attach === "cluster" || info.attach === "simulation";
-  return isTest ? `${clusterName(info.id)} ${columns.firstSeenMs[0] ?? 0}` : undefined;
+  return isTest ? `${testClusterName(info.id)} ${columns.firstSeenMs[0] ?? 0}` : undefined;
 }
 
 /** The pools of a cluster are called `NAME/lan/DATACENTER` and `NAME/wan`. */
-function clusterName(poolId: string): string {
+function testClusterName(poolId: string): string {
   return poolId.replace(/\/(lan\/[^/]*|wan)$/, "");
 }
 
@@ -90,7 +90,7 @@ function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefin
     ownView !== undefined &&
     testClusterOf(ownView) !== undefined &&
     isSameNetwork(ownView, own, ownView) &&
-    clusterName(view.info.id) === clusterName(own.id)
+    testClusterName(view.info.id) === testClusterName(own.id)
   );
 }
 
@@ -112,7 +112,7 @@ function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase):
   const agents = reader.list(view).members.flatMap(({ id, name, ip, port, agent: { nodeId } }) => {
     const known = runbookCase.members[idOf(name, ip) ?? -1];
     if (id === undefined || known === undefined) return [];
-    const isSameId = nodeId === "" || known.nodeId === undefined ? undefined : nodeId === known.nodeId;
+    const isSameId = nodeId === "" || known.agent.nodeId === "" ? undefined : nodeId === known.agent.nodeId;
     return [{ id, isSameId, ip, address: formatAddress({ ip, port }) }];
   });
   const compared = agents.filter(({ isSameId }) => isSameId !== undefined);

@@ -1,7 +1,7 @@
 /** A step of a runbook: what it asks people to run, and how to see that it is done. */
 import { msg, type Message } from "../../base/message.ts";
 import type { RuleFile } from "../firewall/format.ts";
-import type { SideKey } from "../firewall/sides.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
 import { hasStatement, type Journal, type StepId } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import type { Window } from "./windows.ts";

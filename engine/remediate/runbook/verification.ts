@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readScale } from "../../observe/client/budget.ts";
 import type { PoolType, PoolView } from "../../view/view.ts";
-import type { Split } from "../firewall/sides.ts";
+import type { Split } from "../../diagnose/census/sides.ts";
 import { caseSplit } from "./case.ts";
 import {
   planIsolation,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { splitMembers } from "../../../engine/remediate/firewall/sides.ts";
+import { splitMembers } from "../../../engine/diagnose/census/sides.ts";
 import { rosterOfLanes, type LaneIsolation } from "../../../engine/lint/laneIsolation.ts";
 import { FleetSession } from "../../../engine/lint/session.ts";
 
@@ -31,7 +31,7 @@ describe("two lanes of agent configs as the sides of a cut", () => {
       "dc2/b.hcl": server("dc2", "10.2.0.1", "ports { serf_lan = 9301 }\n"),
     });
     expect(places(cut)).toEqual({ a: ["10.1.0.1:8301"], b: ["10.2.0.1:9301"], unassigned: [] });
-    expect(cut.roster.members[0]).toMatchObject({ isServer: true, wanPort: 8302, rpcPort: 9300 });
+    expect(cut.roster.members[0]?.agent).toMatchObject({ role: "server", wanJoinPort: 8302, rpcPort: 9300 });
   });
 
   it("give no side to a seed that no file describes, nor to an agent without a datacenter", () => {

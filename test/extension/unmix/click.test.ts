@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseClick, sidesOfClick } from "../../../extension/unmix/click.ts";
 import { childRows, poolRow, type PoolFacts } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
-import { splitMembers, type SidesRule } from "../../../engine/remediate/firewall/sides.ts";
+import { splitMembers, type SidesRule } from "../../../engine/diagnose/census/sides.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { KNOWN_POOL } from "../samplePool.ts";

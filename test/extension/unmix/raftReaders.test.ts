@@ -5,15 +5,19 @@ import type { KnownPool } from "../../../extension/pools/pool.ts";
 import type { Sessions } from "../../../extension/pools/sessions.ts";
 import { RaftReaders, tokenId } from "../../../extension/unmix/raftReaders.ts";
 import { sampleJournal } from "./sampleJournal.ts";
+import { isServer } from "../../../engine/diagnose/evidence/member.ts";
 
 const opened = sampleJournal();
 const members = opened.case.members.map((member) => ({
   ...member,
   state: "alive" as const,
-  isServer: ["srv-1", "edge-1"].includes(member.name),
+  agent: {
+    ...member.agent,
+    role: ["srv-1", "edge-1"].includes(member.name) ? ("server" as const) : ("client" as const),
+  },
 }));
 const journal = { ...opened, case: { ...opened.case, members } };
-const servers = members.filter(({ isServer }) => isServer);
+const servers = members.filter(isServer);
 const REFUSED: PoolProblem = { kind: "refused", message: "Refused.", advice: "" };
 
 /** Readers whose sessions send nothing, and have `problem` from the start. */

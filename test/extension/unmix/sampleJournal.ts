@@ -6,7 +6,7 @@ import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { openCase } from "../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../engine/remediate/runbook/journal.ts";
 import { onlyMerge } from "../../../extension/unmix/click.ts";
-import { assign, splitMembers } from "../../../engine/remediate/firewall/sides.ts";
+import { assign, splitMembers } from "../../../engine/diagnose/census/sides.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 export const OPENED_AT_MS = 1_000_000;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
-import { parseSide, sideChoices } from "../../../engine/remediate/firewall/sideChoices.ts";
-import type { SideRule } from "../../../engine/remediate/firewall/sides.ts";
+import { sideChoices } from "../../../engine/remediate/firewall/sideChoices.ts";
+import { parseSide, type SideRule } from "../../../engine/diagnose/census/sides.ts";
 import { sideOptions, typedOptions } from "../../../extension/unmix/sideOptions.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
@@ -10,7 +10,7 @@ const roster = rosterOfView(view);
 const census = sideChoices(roster);
 
 function side(text: string): SideRule {
-  const parsed = parseSide(roster, text);
+  const parsed = parseSide(roster.members, text);
   if (!parsed.ok) throw new Error(`not a side: ${text}`);
   return parsed.value;
 }

@@ -12,7 +12,7 @@ import { ruleFileName } from "../../../remediate/runbook/ruleSet.ts";
 import { hasRuleScripts } from "../../../remediate/runbook/steps/productText.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
-import { splitMembers } from "../../../remediate/firewall/sides.ts";
+import { splitMembers } from "../../../diagnose/census/sides.ts";
 import type { GuestPool } from "../../../io/network/guestPool.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";

@@ -7,7 +7,8 @@
 import { chunks } from "../../../base/collections.ts";
 import { t } from "../../../base/message.ts";
 import { isAlertmanager, RING_PAGES } from "../../../view/ring.ts";
-import { mayRun, type SideKey } from "../sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { mayRun } from "../roster.ts";
 import { lineText } from "../plainText.ts";
 import type { RuleFile } from "../format.ts";
 import type { Policy, Side } from "../policy.ts";

@@ -1,6 +1,7 @@
 /** What each step of the short cure asks the user to run, and on which hosts. */
 import { t } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/verdict/steps.ts";
 import { onEach, startLine, stopLine } from "../agentText.ts";
 import { otherSide, type CaseMember } from "../case.ts";
@@ -45,12 +46,12 @@ function curingBlocks(
   const staying = runningServers(journal, stays);
   const one = staying.slice(0, 1);
   const servers = runningServers(journal, leaves).sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id));
-  const clients = runningMembers(journal, leaves).filter(({ isServer }) => !isServer);
+  const clients = runningMembers(journal, leaves).filter((member) => !isServer(member));
   const withFile = members.filter(({ id }) => id === file.agent);
   switch (task) {
     case "stop": {
       // A server that is down still counts for the quorum, until it is forced out.
-      const isAnyDown = stoppedMembers(journal, leaves).some(({ isServer }) => isServer);
+      const isAnyDown = stoppedMembers(journal, leaves).some(isServer);
       // A lone server that Raft has removed would elect itself. The quorum holds without it.
       const isJustStopped = servers.length === 1 && staying.length > 1;
       const leave = isJustStopped ? "" : `sh cure.sh leave ${leaves} && `;

@@ -4,8 +4,10 @@
  */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import type { SideKey } from "../../firewall/sides.ts";
-import { otherSide, sharedDatacenter, type CaseMember } from "../case.ts";
+import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
+import { sharedCluster } from "../../firewall/refusal.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { caseSplit, otherSide, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Decision, Journal } from "../journal.ts";
 import { runningServers } from "./members.ts";
@@ -120,12 +122,12 @@ class Sides {
   }
 
   whyNotLeave(side: SideKey): Message | undefined {
-    const shared = sharedDatacenter(this.journal.case);
+    const shared = sharedCluster(caseSplit(this.journal.case));
     const regions = this.members.filter(
-      (member) => member.side === side && member.isServer && member.datacenter !== shared,
+      (member) => member.side === side && isServer(member) && clusterName(member) !== shared,
     );
     if (regions.length > 0)
-      return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(({ datacenter }) => datacenter))])}.`;
+      return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(clusterName))])}.`;
     // It must run until Raft has removed it, and could elect itself meanwhile.
     const isOneOnOne = SIDES.every((each) => runningServers(this.journal, each).length === 1);
     const hasOwnRaft = this.of(side).some(

@@ -1,15 +1,17 @@
 /** Who takes part in the short cure. */
-import type { SideKey } from "../../firewall/sides.ts";
-import { sharedDatacenter, type CaseMember, type RunbookCase } from "../case.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { caseSplit, type CaseMember, type RunbookCase } from "../case.ts";
 import { downMembers, type Journal } from "../journal.ts";
+import { sharedCluster } from "../../firewall/refusal.ts";
+import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */
 export function cureMembers(runbookCase: RunbookCase, side?: SideKey): CaseMember[] {
-  const shared = sharedDatacenter(runbookCase);
+  const shared = sharedCluster(caseSplit(runbookCase));
   return runbookCase.members.filter(
     (member) =>
       (side === undefined ? member.side !== "apart" : member.side === side) &&
-      (!member.isServer || member.datacenter === shared),
+      (!isServer(member) || clusterName(member) === shared),
   );
 }
 
@@ -22,7 +24,7 @@ export function runningMembers(journal: Journal, side?: SideKey): CaseMember[] {
 }
 
 export function runningServers(journal: Journal, side?: SideKey): CaseMember[] {
-  return runningMembers(journal, side).filter(({ isServer }) => isServer);
+  return runningMembers(journal, side).filter(isServer);
 }
 
 /** Those that may start again, with the other side in their files. Autopilot marks a crashed server as left. */

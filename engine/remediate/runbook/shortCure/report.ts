@@ -6,11 +6,12 @@ import { t } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { MemberList } from "../../../diagnose/evidence/evidence.ts";
-import { isPresent } from "../../../diagnose/evidence/member.ts";
+import { clusterName, isPresent, isServer } from "../../../diagnose/evidence/member.ts";
+import { sharedCluster } from "../../firewall/refusal.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { lineText } from "../../firewall/plainText.ts";
-import type { SideKey } from "../../firewall/sides.ts";
-import { sharedDatacenter, type RunbookCase } from "../case.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { caseSplit, type RunbookCase } from "../case.ts";
 import { memberIdLookup, raftMembers, type RaftMember } from "../observation.ts";
 
 /** A snapshot on a server, which the product's `snapshot inspect` has accepted. */
@@ -64,7 +65,7 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Repo
   for (let at = 0; at < parts.length; at += 4) {
     const [task, runbook, agent, rest = ""] = parts.slice(at, at + 4);
     const server = runbookCase.members[Number(agent)];
-    if (runbook !== runbookCase.id || server?.isServer !== true)
+    if (runbook !== runbookCase.id || server === undefined || !isServer(server))
       return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
     const [body = "", after] = rest.split(END);
     const report = readBody(body, server.id, task === "save" ? "save" : "check", runbookCase);
@@ -122,7 +123,7 @@ function readMembers(
   lists: readonly MemberList[],
   runbookCase: RunbookCase,
 ): Pick<Report, "alive" | "listed" | "unknownMembers" | "datacenters"> {
-  const shared = sharedDatacenter(runbookCase) ?? "";
+  const shared = sharedCluster(caseSplit(runbookCase)) ?? "";
   const idOf = memberIdLookup(runbookCase);
   const rows = lists.flatMap(({ members, poolType }) =>
     members
@@ -132,19 +133,19 @@ function readMembers(
         return {
           name,
           id: idOf(isSecondPool ? name.slice(0, -`.${shared}`.length) : name, ip),
-          datacenter: agent.product === "nomad" ? agent.region : agent.datacenter,
+          cluster: clusterName({ agent }),
           isAlive: !isSecondPool && isPresent({ state }),
         };
       }),
   );
-  const own = rows.filter(({ datacenter }) => datacenter === shared);
-  const others = rows.filter(({ datacenter }) => datacenter !== shared);
+  const own = rows.filter(({ cluster }) => cluster === shared);
+  const others = rows.filter(({ cluster }) => cluster !== shared);
   return {
     alive: own.flatMap(({ id, isAlive }) => (isAlive ? (id ?? []) : [])),
     listed: [...new Set(own.flatMap(({ id }) => id ?? []))],
     unknownMembers: own
       .flatMap(({ id, name, isAlive }) => (id === undefined && isAlive ? [lineText(name, 40)] : []))
       .slice(0, NAMES_MAX),
-    datacenters: [...new Set(others.map(({ datacenter }) => lineText(datacenter, 40)))].slice(0, NAMES_MAX),
+    datacenters: [...new Set(others.map(({ cluster }) => lineText(cluster, 40)))].slice(0, NAMES_MAX),
   };
 }

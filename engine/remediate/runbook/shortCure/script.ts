@@ -11,6 +11,7 @@ import {
   type RaftKind,
   type RaftProduct,
 } from "../../../base/products.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { RuleFile } from "../../firewall/format.ts";
 import { rpcPortOf, serverFolder } from "../agentText.ts";
 import type { RunbookCase } from "../case.ts";
@@ -353,9 +354,11 @@ function memberTable(runbookCase: RunbookCase): string {
   const inUse = new Set(members.filter(({ state }) => state === "alive").map(({ ip }) => ip));
   return members
     .map((member) => {
-      const { side, id, name, isServer } = member;
+      const { side, id, name } = member;
       const ip = /^[\da-f.:]+$/i.test(member.ip) ? member.ip : "?";
-      const rpc = isServer ? formatAddress({ ip, port: rpcPortOf(member, runbookCase.poolKind) }) : "-";
+      const rpc = isServer(member)
+        ? formatAddress({ ip, port: rpcPortOf(member, runbookCase.poolKind) })
+        : "-";
       const safeName = /^\w[\w.-]*$/.test(name) ? name : `member-${id}?`;
       // A host finds itself by its address, which a member that is gone may have had before.
       const own = member.state !== "alive" && inUse.has(ip) ? "?" : ip;

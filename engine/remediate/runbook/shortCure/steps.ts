@@ -11,8 +11,9 @@ import { joinMessages, listed, msg, t, textOf, type Message } from "../../../bas
 import { raftProductOf } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import { namesText } from "../../firewall/refusal.ts";
-import type { SideKey } from "../../firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
@@ -306,7 +307,7 @@ const NAMED_MAX = 20;
 function remainingNotes(journal: Journal): Message[] {
   const { stays, leaves, staying, leaving, file, isOverwritten } = decided(journal);
   const down = stoppedMembers(journal, leaves);
-  const downServers = stoppedMembers(journal, stays).filter(({ isServer }) => isServer);
+  const downServers = stoppedMembers(journal, stays).filter(isServer);
   const unknown = checkReportsOn(journal, stays).flatMap(({ unknownMembers }) => unknownMembers);
   return [
     isOverwritten

@@ -1,6 +1,6 @@
 /** The step that applies the firewall rules, and the problems that show that they block too little or too much. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import type { SideKey } from "../../firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import type { RunbookCase } from "../case.ts";
 import { otherSideSightings, isActive, memberNames, ownSideSightings, sightingText } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";

@@ -6,7 +6,7 @@
 import { distinct, either, listed, msg, type Message } from "../../../base/message.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { lineText } from "../../firewall/plainText.ts";
-import type { SideKey } from "../../firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 
 import { hostOf, isNamedAtStart } from "../../../view/ring.ts";
 import type { StrayInstance } from "../../../view/view.ts";

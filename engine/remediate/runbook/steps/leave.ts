@@ -3,7 +3,7 @@
  * left.
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import type { SideKey } from "../../firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { largerFirst, ambiguousMembers } from "../case.ts";
 import {
   everyAgentShows,

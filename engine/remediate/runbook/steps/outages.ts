@@ -1,5 +1,6 @@
 /** The warnings about which side loses service during a step. */
 import { listed, msg, type Message } from "../../../base/message.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import { otherSide } from "../case.ts";
 import type { Journal } from "../journal.ts";
 import { serversOf } from "../raftChecks.ts";
@@ -16,7 +17,7 @@ export function isolationOutage({ case: runbookCase, survivor }: Journal): Messa
     return msg`Requests from ${names.a} to ${names.b}, and back, fail from this step on.`;
   if (poolKind !== "consul") return undefined;
   const [served, ...others] = new Set(
-    members.flatMap(({ side, isServer }) => (isServer && side !== "apart" ? [side] : [])),
+    members.filter(isServer).flatMap(({ side }) => (side === "apart" ? [] : [side])),
   );
   return served === undefined || others.length > 0
     ? undefined

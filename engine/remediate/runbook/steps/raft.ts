@@ -6,7 +6,7 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
-import type { SideKey } from "../../firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
 import { otherSideSightings, isActive } from "../checks.ts";
 import { hasStatement, type Journal } from "../journal.ts";

@@ -3,7 +3,7 @@
  * stalled, the step also protects the leader's side from it.
  */
 import { msg } from "../../../base/message.ts";
-import type { SideKey } from "../../firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";

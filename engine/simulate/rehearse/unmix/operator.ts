@@ -2,8 +2,9 @@
 import { unreachable } from "../../../base/assert.ts";
 import { listed, t } from "../../../base/message.ts";
 import { hasRaft } from "../../../base/products.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import { lanWanMerge } from "../../../remediate/firewall/refusal.ts";
-import type { SideKey } from "../../../remediate/firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseRoster, caseSplit, type CaseMember } from "../../../remediate/runbook/case.ts";
 import { planIsolation, type Round } from "../../../remediate/runbook/isolation.ts";
 import type { IsolationRow, Observation } from "../../../remediate/runbook/observation.ts";
@@ -33,7 +34,7 @@ export class RunbookOperator {
     const { case: own, addresses } = selection;
     this.pool = new SimulatedPool(own, seed, addresses);
     this.duplicates = new Set(lanWanMerge(caseRoster(own))?.members.map(({ id }) => id) ?? []);
-    const servers = own.members.filter(({ isServer, id }) => isServer && !this.duplicates.has(id));
+    const servers = own.members.filter((member) => isServer(member) && !this.duplicates.has(member.id));
     this.rafts = new Rafts(hasRaft(own.poolKind) ? servers : [], own, this.pool);
   }
 
@@ -87,9 +88,9 @@ export class RunbookOperator {
         this.isCleaned = true;
         return;
       case "startServers":
-        return this.startMembers((member) => member.isServer);
+        return this.startMembers(isServer);
       case "startClients":
-        return this.startMembers((member) => !member.isServer);
+        return this.startMembers((member) => !isServer(member));
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
         return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
@@ -214,7 +215,7 @@ export class RunbookOperator {
   }
 
   private recover(side: SideKey): void {
-    const servers = this.members.filter((member) => member.side === side && member.isServer);
+    const servers = this.members.filter((member) => member.side === side && isServer(member));
     for (const { id } of servers) this.pool.stop(id);
     this.pass(RESTART_MS);
     this.rafts.recover(side);

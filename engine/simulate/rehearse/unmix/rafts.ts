@@ -5,11 +5,12 @@
  * reconcile. Source: consul leader.go, shouldHandleMember, handleLeftMember, joinConsulServer; nomad
  * leader.go, reconcileMember.
  */
-import type { SideKey } from "../../../remediate/firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
 import type { RaftReading } from "../../../remediate/runbook/observation.ts";
 import { rpcPortOf } from "../../../remediate/runbook/agentText.ts";
 import type { SimulatedPool } from "./simulatedPool.ts";
+import { clusterName } from "../../../diagnose/evidence/member.ts";
 
 /** Time between two checks of a leader's list for servers to add, ms. */
 const RECONCILE_MS = 60_000;
@@ -39,11 +40,12 @@ export class Rafts {
     for (const leader of new Set(this.servers.map(({ id }) => this.leaderFor(id)))) {
       if (leader === undefined) continue;
       const before = this.voters.get(leader) ?? new Set<number>();
-      const home = this.servers.find(({ id }) => id === leader)?.datacenter;
-      const after = this.servers.filter(({ id, datacenter }) => {
+      const [home] = this.servers.filter(({ id }) => id === leader).map(clusterName);
+      const after = this.servers.filter((server) => {
+        const { id } = server;
         const state = this.pool.stateOn(leader, id);
         if (before.has(id)) return state !== "left" || id === leader;
-        return isReconciling && datacenter === home && state === "alive" && this.hasRpc(leader, id);
+        return isReconciling && clusterName(server) === home && state === "alive" && this.hasRpc(leader, id);
       });
       this.replicate(leader, new Set(after.map(({ id }) => id)));
     }

@@ -6,8 +6,9 @@ import { parseIp, type Address } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
 import { federationListOf, hasForceLeave, hasRaft, isWanPool, PRODUCTS } from "../../../base/products.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
-import type { SideKey } from "../../../remediate/firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { listPeers } from "../../../diagnose/verdict/steps.ts";
 import type { Agent } from "../../../lint/model/agent.ts";
 import type { Fleet } from "../../../lint/model/fleet.ts";
@@ -86,7 +87,7 @@ function isListed({ state }: CaseMember): boolean {
 /** Whether a member is among the first of its side, servers before clients. */
 function isAmongFirst(member: CaseMember, all: readonly CaseMember[]): boolean {
   const own = all.filter((other) => other.side === member.side && isListed(other));
-  const ordered = [...own.filter(({ isServer }) => isServer), ...own.filter(({ isServer }) => !isServer)];
+  const ordered = [...own.filter(isServer), ...own.filter((member) => !isServer(member))];
   return ordered.indexOf(member) < SIDE_MAX;
 }
 

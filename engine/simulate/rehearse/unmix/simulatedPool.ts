@@ -4,9 +4,10 @@
 import type { Address } from "../../../base/address.ts";
 import { SeededRandom, type Random } from "../../../base/random.ts";
 import { droppedBy, type Policy } from "../../../remediate/firewall/policy.ts";
-import type { SideKey } from "../../../remediate/firewall/sides.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { agentConfig } from "../agentConfig.ts";
 import type { Tags } from "../../../protocol/serf/tags.ts";
+import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { Network, plainLink, type Delivery, type NetworkEnd, type NetworkLink } from "../../world/network.ts";
 import { SerfWorld, type SerfProcess } from "../../world/serfWorld.ts";
 import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
@@ -124,9 +125,10 @@ export class SimulatedPool {
 }
 
 /** Merge guards are not simulated, so role and datacenter are enough. */
-function tagsOf({ isServer, datacenter }: CaseMember, { poolKind }: RunbookCase): Tags {
-  const role = poolKind === "consul" ? [["role", isServer ? "consul" : "node"] as const] : [];
-  return [...role, ...(datacenter === "" ? [] : [["dc", datacenter] as const])];
+function tagsOf(member: CaseMember, { poolKind }: RunbookCase): Tags {
+  const cluster = clusterName(member);
+  const role = poolKind === "consul" ? [["role", isServer(member) ? "consul" : "node"] as const] : [];
+  return [...role, ...(cluster === "" ? [] : [["dc", cluster] as const])];
 }
 
 // The network between the members of a rehearsed pool, with the generated rules on their hosts. Each host

@@ -1,16 +1,23 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { takeCensus } from "../../../../engine/diagnose/census/census.ts";
-import type { CensusMember } from "../../../../engine/diagnose/census/member.ts";
 import { sideChoices } from "../../../../engine/remediate/firewall/sideChoices.ts";
-import { splitMembers } from "../../../../engine/remediate/firewall/sides.ts";
-import { someRoster } from "../../remediate/firewall/rosters.ts";
+import { splitMembers } from "../../../../engine/diagnose/census/sides.ts";
+import { member, someRoster } from "../../remediate/firewall/rosters.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 
 /** Members from `name=ip` words. Names that end in `s1`, `consul-1` or the like are servers. */
-function pool(words: string, datacenter = "dc1"): CensusMember[] {
+function pool(words: string, datacenter = "dc1"): Member[] {
   return words.split(/\s+/).map((word) => {
     const [name = "", ip = ""] = word.split("=");
-    return { name, ip, datacenter, build: "", isServer: datacenter !== "" && /(\bs|consul-)\d/.test(name) };
+    return member({
+      id: 0,
+      name,
+      ip,
+      datacenter,
+      build: "",
+      isServer: datacenter !== "" && /(\bs|consul-)\d/.test(name),
+    });
   });
 }
 
@@ -71,7 +78,7 @@ it("divides servers by their Raft configurations where nothing else differs, and
 it("lists names where members share an address", () => {
   const members = pool("n1=127.0.0.1 n2=127.0.0.1 n3=127.0.0.1", "").map((member, index) => ({
     ...member,
-    build: index === 1 ? "1.9.0" : "1.8.7",
+    agent: { ...member.agent, build: index === 1 ? "1.9.0" : "1.8.7" },
   }));
   expect(firstGrouping(members)).toBe("version: n1,n3 2 whole | n2 1");
 });

@@ -1,18 +1,22 @@
 import { expect, it } from "vitest";
-import type { CensusMember } from "../../../../engine/diagnose/census/member.ts";
 import { tornBy } from "../../../../engine/diagnose/census/oneCluster.ts";
 import { sideArguments, sidePairs, sidesOfMerge } from "../../../../engine/diagnose/census/sidePairs.ts";
+import { member, withFacts, type MemberPart } from "../../remediate/firewall/rosters.ts";
+import { isServer, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 
 /** Members `NAME-1` and on, in 10.SUBNET.0.0/24. */
-function some(name: string, count: number, subnet: number, more: Partial<CensusMember> = {}): CensusMember[] {
-  return Array.from({ length: count }, (_, at) => ({
-    name: `${name}-${subnet}${at + 1}`,
-    ip: `10.${subnet}.0.${name.length * 10 + at}`,
-    datacenter: "dc1",
-    isServer: false,
-    build: "1.16.4",
-    ...more,
-  }));
+function some(name: string, count: number, subnet: number, more: MemberPart = {}): Member[] {
+  return Array.from({ length: count }, (_, at) =>
+    member({
+      id: at,
+      name: `${name}-${subnet}${at + 1}`,
+      ip: `10.${subnet}.0.${name.length * 10 + at}`,
+      datacenter: "dc1",
+      isServer: false,
+      build: "1.16.4",
+      ...more,
+    }),
+  );
 }
 
 const SERVER = { isServer: true, expect: 3 };
@@ -23,7 +27,7 @@ const NETWORKS = "--a 10.1.0.0/24 --b 10.2.0.0/24";
 
 it("a finding that names all servers gets the two clusters as its sides", () => {
   const pairs = sidePairs([...SERVERS, ...CLIENTS, ...OTHER_SERVERS, ...OTHER_CLIENTS]);
-  const pair = sidesOfMerge(pairs, ({ isServer }) => isServer);
+  const pair = sidesOfMerge(pairs, isServer);
   expect(pair && sideArguments(pair)).toBe(NETWORKS);
   expect(pairs.map(sideArguments)).toEqual([NETWORKS]);
 });
@@ -46,7 +50,11 @@ it.each([
   ],
   [
     "a Nomad server in each datacenter",
-    [1, 2, 3].flatMap((zone) => some("nomad", 1, zone, { ...SERVER, tags: [`dc${zone}`] })),
+    [1, 2, 3].flatMap((zone) =>
+      some("nomad", 1, zone, SERVER).map((server) =>
+        withFacts(server, { product: "nomad", region: "global", datacenter: `dc${zone}` }),
+      ),
+    ),
   ],
   [
     "a ring's queriers in their own network",

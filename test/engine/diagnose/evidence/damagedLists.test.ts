@@ -7,7 +7,7 @@ import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { everyAgentShows, isGone } from "../../../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../../../engine/remediate/runbook/journal.ts";
@@ -16,7 +16,7 @@ import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
 
 const NOW = 1_790_000_000_000;
-const SIDES = datacenterSides("dc1", "dc2");
+const SIDES = clusterSides(["dc1"], ["dc2"]);
 const PRODUCTS = ["consul", "serf", "nomad"] as const;
 
 interface Printed {

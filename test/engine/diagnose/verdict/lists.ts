@@ -8,6 +8,7 @@ import {
   type RaftConfiguration,
 } from "../../../../engine/diagnose/evidence/evidence.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 
 export interface MemberOptions {
   readonly port?: number;
@@ -87,4 +88,13 @@ export function raftOf(members: readonly Member[]): RaftConfiguration {
     leader: index === 0,
   }));
   return { from: `raft of ${members[0]?.name ?? ""}`, peers, coverage: ALL_READ };
+}
+
+/** The lanes that `--lane` makes of these selectors. */
+export function lanesOf(...selectors: string[]): Lane[] {
+  return selectors.map((selector) => {
+    const lane = parseLane(selector);
+    if (!lane.ok) throw new Error(lane.error);
+    return lane.value;
+  });
 }

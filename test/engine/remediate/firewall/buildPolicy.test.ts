@@ -4,14 +4,15 @@ import { formatCidr } from "../../../../engine/base/address.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 import { ALL_READ } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
-import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
+import type { Roster } from "../../../../engine/remediate/firewall/roster.ts";
+import type { RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import { GOSSIP_ONLY, trafficText } from "../../../../engine/remediate/firewall/ports.ts";
-import { assign, datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
+import { assign, clusterSides, membersAgainstRest } from "../../../../engine/diagnose/census/sides.ts";
 import { droppedBy, type Policy, type PolicyOptions } from "../../../../engine/remediate/firewall/policy.ts";
 import { roster, member, mergedRoster, someRoster, someIp } from "./rosters.ts";
 
-const SIDES = datacenterSides("dc1", "dc2");
+const SIDES = clusterSides(["dc1"], ["dc2"]);
 
 function policyOf(of: Roster, options: Partial<PolicyOptions> = {}, sides = SIDES): Policy {
   const policy = buildPolicy(of, sides, { ...CAREFUL, ...options });
@@ -74,12 +75,12 @@ describe("a cut between two datacenters", () => {
         for (const to of random.members) {
           for (const from of random.members) {
             const packet = {
-              at: side(to.datacenter),
+              at: side(to.agent.datacenter),
               from: from.ip,
               protocol: "udp",
               port: to.port,
             } as const;
-            const isOwn = from.datacenter === to.datacenter;
+            const isOwn = from.agent.datacenter === to.agent.datacenter;
             const isSameFamily = from.ip.includes(":") === to.ip.includes(":");
             if (isOwn) expect(droppedBy(policy, packet)).toBeUndefined();
             else if (isSameFamily) expect(droppedBy(policy, packet)).toBeDefined();
@@ -154,11 +155,11 @@ describe("a cut is refused, and nothing guessed,", () => {
   });
 
   it("when a side is empty", () => {
-    expect(refusal(mergedRoster(), datacenterSides("dc1", "dc9"))).toEqual({
+    expect(refusal(mergedRoster(), clusterSides(["dc1"], ["dc9"]))).toEqual({
       kind: "unassigned",
       members: ["srv-9", "edge-1", "edge-6"],
     });
-    expect(refusal(mergedRoster(), { ...datacenterSides("dc1", "dc9"), rest: "a" })).toEqual({
+    expect(refusal(mergedRoster(), { ...clusterSides(["dc1"], ["dc9"]), rest: "a" })).toEqual({
       kind: "emptySide",
       members: [],
     });

@@ -206,7 +206,7 @@ describe("hostile names stay harmless", () => {
   const of = (name: string): Policy =>
     policyOf(
       roster(
-        members.filter(({ datacenter }) => datacenter === name || datacenter === "dc2"),
+        members.filter(({ agent }) => agent.datacenter === name || agent.datacenter === "dc2"),
         { name },
       ),
       {},
@@ -282,7 +282,7 @@ it.each([
 ])("the sides %s and %s of a ring get two labels, which YAML reads as text", (a, b) => {
   const sides = mergedRoster().members.map((each) => ({
     ...each,
-    datacenter: each.datacenter === "dc1" ? a : b,
+    agent: { ...each.agent, datacenter: each.agent.datacenter === "dc1" ? a : b },
   }));
   const [file] = filesOf("gossip-keys", policyOf(roster(sides, { kind: "ring" }), {}, [a, b]));
   const labels = [...(file?.text ?? "").matchAll(/cluster_label: .+$/gmu)].map(

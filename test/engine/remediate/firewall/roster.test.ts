@@ -8,6 +8,7 @@ import {
 } from "../../../../engine/remediate/firewall/roster.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
+import { clusterName, isServer } from "../../../../engine/diagnose/evidence/member.ts";
 import type { PoolType } from "../../../../engine/view/view.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 
@@ -17,8 +18,15 @@ const read = (text: string, poolType?: PoolType) =>
 const short = (roster: Roster | undefined): unknown => ({
   kind: roster?.kind,
   poolType: roster?.poolType,
-  members: roster?.members.map(({ name, ip, port, state, datacenter, isServer, build }) =>
-    [name, `${ip} ${port}`, state, datacenter, isServer ? "server" : "", build].join("|"),
+  members: roster?.members.map(({ name, ip, port, state, agent }) =>
+    [
+      name,
+      `${ip} ${port}`,
+      state,
+      clusterName({ agent }),
+      isServer({ agent }) ? "server" : "",
+      agent.build,
+    ].join("|"),
   ),
 });
 
@@ -75,9 +83,7 @@ describe("a roster", () => {
     );
     expect(found?.roster.members[0]).toMatchObject({
       state: "failed",
-      rpcPort: 8300,
-      wanPort: 8302,
-      build: "1.8.7",
+      agent: { rpcPort: 8300, wanJoinPort: 8302, build: "1.8.7" },
     });
   });
 
@@ -146,7 +152,7 @@ it("knows by its name where a server of another region was, of which gossip has 
     coordinates: [],
   });
   const { members } = rosterOfView(observer.viewBuilder.snapshot(1));
-  expect(members.map(({ name, datacenter }) => [name, datacenter])).toEqual([
+  expect(members.map((member) => [member.name, clusterName(member)])).toEqual([
     ["a.b.global", "global"],
     ["c.d.eu", "eu"],
   ]);

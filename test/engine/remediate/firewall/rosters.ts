@@ -3,20 +3,47 @@ import fc from "fast-check";
 import { textOf } from "../../../../engine/base/message.ts";
 import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buildPolicy.ts";
 import type { Policy, PolicyOptions } from "../../../../engine/remediate/firewall/policy.ts";
-import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import type { Roster } from "../../../../engine/remediate/firewall/roster.ts";
+import type { Member, RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
+import { NO_FACTS, type AgentFacts } from "../../../../engine/protocol/products/agentFacts.ts";
+import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 
-export function member(part: Partial<RosterMember> & Pick<RosterMember, "id" | "name" | "ip">): RosterMember {
-  return {
-    port: 8301,
-    datacenter: "",
-    isServer: false,
-    state: "alive",
-    wanPort: 0,
-    rpcPort: 0,
-    build: "1.8.7",
-    ...part,
+/** The fields of a member, and beside them those of its agent that tests vary. */
+export interface MemberPart
+  extends
+    Partial<RosterMember>,
+    Partial<Pick<AgentFacts, "datacenter" | "build" | "partition" | "expect" | "rpcPort">> {
+  readonly isServer?: boolean;
+  readonly wanPort?: number;
+}
+
+export function member(part: MemberPart & Pick<RosterMember, "id" | "name" | "ip">): RosterMember {
+  const {
+    datacenter = "",
+    build = "1.8.7",
+    partition = "",
+    expect = 0,
+    isServer = false,
+    wanPort = 0,
+    rpcPort = 0,
+    ...own
+  } = part;
+  const role = isServer ? "server" : "unknown";
+  const agent: AgentFacts = {
+    ...NO_FACTS,
+    role,
+    datacenter,
+    build,
+    partition,
+    expect,
+    wanJoinPort: wanPort,
+    rpcPort,
   };
+  return { port: 8301, state: "alive", known: "type", agent, ...own };
+}
+
+export function withFacts<Item extends Member>(of: Item, facts: Partial<AgentFacts>): Item {
+  return { ...of, agent: { ...of.agent, ...facts } };
 }
 
 export function roster(members: readonly RosterMember[], part: Partial<Roster> = {}): Roster {
@@ -28,7 +55,7 @@ export function policyOf(
   options: Partial<PolicyOptions> = {},
   names: [string, string] = ["dc1", "dc2"],
 ): Policy {
-  const policy = buildPolicy(of, datacenterSides(...names), { ...CAREFUL, ...options });
+  const policy = buildPolicy(of, clusterSides([names[0]], [names[1]]), { ...CAREFUL, ...options });
   if (!policy.ok) throw new Error(textOf(policy.error.message));
   return policy.value;
 }
@@ -75,6 +102,6 @@ export const someRoster: fc.Arbitrary<Roster> = fc
   )
   .filter(({ members }) => {
     const families = (datacenter: string): boolean[] =>
-      members.filter((each) => each.datacenter === datacenter).map(({ ip }) => ip.includes(":"));
+      members.filter((each) => each.agent.datacenter === datacenter).map(({ ip }) => ip.includes(":"));
     return families("dc1").some((family) => families("dc2").includes(family));
   });

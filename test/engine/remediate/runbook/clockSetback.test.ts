@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import {
   isFileTimeReliable,
@@ -16,7 +16,7 @@ const NOW = 1_790_000_000_000;
 const HOUR = 3_600_000;
 
 function opened(): Journal {
-  const found = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), {
+  const found = openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), {
     firewallFormat: "nftables",
     findings: [],
     kind: "pools",

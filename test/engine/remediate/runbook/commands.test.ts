@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { jsonText } from "../../../../engine/base/json.ts";
-import { datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
+import { isServer } from "../../../../engine/diagnose/evidence/member.ts";
+import { clusterSides, membersAgainstRest } from "../../../../engine/diagnose/census/sides.ts";
 import type { Roster } from "../../../../engine/remediate/firewall/roster.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
@@ -14,7 +15,7 @@ import type { ListReading, Observation } from "../../../../engine/remediate/runb
 import type { Action, ActionCommands } from "../../../../engine/remediate/runbook/step.ts";
 import type { MergeKind } from "../../../../engine/diagnose/verdict/finding.ts";
 import type { MemberState } from "../../../../engine/view/view.ts";
-import { roster, member, mergedRoster } from "../firewall/rosters.ts";
+import { member, mergedRoster, roster, withFacts } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";
 
 const NOW = 1_790_000_000_000;
@@ -25,7 +26,7 @@ const NOTHING: Observation = { atMs: LATER, lists: [], raft: [], unknownMembers:
 function journalOf(
   kind: MergeKind,
   of: Roster = mergedRoster(),
-  sides = datacenterSides("dc1", "dc2"),
+  sides = clusterSides(["dc1"], ["dc2"]),
 ): Journal {
   const opened = openCase(of, sides, { firewallFormat: "nftables", findings: [], kind, nowMs: NOW });
   if (!opened.ok) throw new Error(opened.error);
@@ -154,7 +155,7 @@ describe("a force-leave", () => {
 
   it("names the admin partition of its pool, and so does the join that helps a stuck agent", () => {
     const members = mergedRoster().members.map((each) =>
-      each.isServer ? each : { ...each, partition: "team-a" },
+      isServer(each) ? each : withFacts(each, { partition: "team-a" }),
     );
     const journal = journalOf("pools", { ...mergedRoster(), members });
     const seen = { ...NOTHING, lists: [0, 1, 2, 3].map((agent) => reading(agent, "failed")) };

@@ -22,6 +22,7 @@ import {
   SERVERS,
   WINNER,
 } from "./shortCure/outputs.ts";
+import { isServer } from "../../../../engine/diagnose/evidence/member.ts";
 
 const runbookCase = caseOf();
 const AGED = saveOutputs(runbookCase, WINNER, OVERWRITTEN);
@@ -146,7 +147,7 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
       survivor,
       case: { members },
     } = stored.value;
-    const own = members.filter(({ side, isServer }) => side === survivor && isServer);
+    const own = members.filter(isServer).filter(({ side }) => side === survivor);
     const rows = own.map(
       ({ name, ip }, at) =>
         `${name}  00000000-0000-4000-8000-00000000000${at}  ${ip}:8300  follower  true  3\n`,

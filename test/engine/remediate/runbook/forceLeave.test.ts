@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import type { Roster, RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides, splitMembers, type SideKey } from "../../../../engine/remediate/firewall/sides.ts";
+import type { Roster } from "../../../../engine/remediate/firewall/roster.ts";
+import type { RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
+import { clusterSides, splitMembers, type SideKey } from "../../../../engine/diagnose/census/sides.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,
@@ -11,15 +12,15 @@ import {
   type LeavePlan,
 } from "../../../../engine/remediate/runbook/forceLeave.ts";
 import { MEMBER_STATES, type MemberState } from "../../../../engine/view/view.ts";
-import { roster, member } from "../firewall/rosters.ts";
+import { member, roster, type MemberPart } from "../firewall/rosters.ts";
 
-const ofA = (id: number, part: Partial<RosterMember> = {}): RosterMember =>
+const ofA = (id: number, part: MemberPart = {}): RosterMember =>
   member({ id, name: `a${id}`, ip: `10.1.0.${id}`, datacenter: "dc1", ...part });
-const ofB = (id: number, part: Partial<RosterMember> = {}): RosterMember =>
+const ofB = (id: number, part: MemberPart = {}): RosterMember =>
   member({ id, name: `b${id}`, ip: `10.2.0.${id}`, datacenter: "dc2", state: "failed", ...part });
 
 function plan(of: Roster, options: Partial<LeaveOptions> = {}): LeavePlan {
-  const split = splitMembers(of.members, datacenterSides("dc1", "dc2"));
+  const split = splitMembers(of.members, clusterSides(["dc1"], ["dc2"]));
   return planForceLeave(of, split, { a: "dc1", b: "dc2" }, { ...LEAVE_DEFAULTS, ...options });
 }
 

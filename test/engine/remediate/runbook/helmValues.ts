@@ -1,4 +1,4 @@
-import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { restartCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";
 import type { RestartRound } from "../../../../engine/remediate/runbook/step.ts";
@@ -10,7 +10,7 @@ export function helmValuesOf(system: string, round: RestartRound): string {
     member({ id, name: `${datacenter}-0`, ip: `10.1.0.${id + 1}`, port: 7946, datacenter, system }),
   );
   const options = { firewallFormat: "nftables", findings: [], nowMs: 1 } as const;
-  const opened = openCase(roster(members, { kind: "ring" }), datacenterSides("prod", "dev"), options);
+  const opened = openCase(roster(members, { kind: "ring" }), clusterSides(["prod"], ["dev"]), options);
   if (!opened.ok) throw new Error(opened.error);
   const blocks = restartCommands(opened.value, round)
     .lines.join("\n")

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
-import type { Split } from "../../../../engine/remediate/firewall/sides.ts";
+import type { RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
+import type { Split } from "../../../../engine/diagnose/census/sides.ts";
 import {
   judgeRound,
   planIsolation,

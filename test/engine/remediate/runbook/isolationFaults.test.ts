@@ -1,6 +1,6 @@
 /** Plays each of the nine broken cuts in a simple network, and checks what a verification says about it. */
 import { describe, expect, it } from "vitest";
-import type { Split } from "../../../../engine/remediate/firewall/sides.ts";
+import type { Split } from "../../../../engine/diagnose/census/sides.ts";
 import {
   ISOLATION_FAULTS,
   isolationFaults,

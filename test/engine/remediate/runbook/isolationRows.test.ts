@@ -1,13 +1,13 @@
 /** A verification counts for a runbook only if every member took part. */
 import { expect, it } from "vitest";
 import { rowsOf } from "../../../../engine/remediate/runbook/isolationReport.ts";
-import { datacenterSides, splitMembers } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides, splitMembers } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { planIsolation, type RoundResult } from "../../../../engine/remediate/runbook/isolation.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { mergedRoster } from "../firewall/rosters.ts";
 
-const SIDES = datacenterSides("dc1", "dc2");
+const SIDES = clusterSides(["dc1"], ["dc2"]);
 
 function opened(): Journal {
   const found = openCase(mergedRoster(), SIDES, {

@@ -6,7 +6,7 @@ import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts"
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { placeInsteadOf } from "../../../../engine/lint/sources/charts.ts";
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
-import { membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
+import { membersAgainstRest } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { toStoredJournal, openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { forgetCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 import { agentCommands } from "../../../../engine/remediate/runbook/agentCommands.ts";
 import { openCase, type RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
@@ -50,7 +50,7 @@ function lanWanMergedCase(): RunbookCase {
   const found = rosterOfEvidence(readPaste(membersText(AGENTS, SERVERS), "web-1").evidence, "web-1");
   if (found === undefined) throw new Error("it is a list");
   const options = { firewallFormat: "nftables", findings: [], nowMs: START_MS } as const;
-  const opened = openCase(found.roster, datacenterSides("dc1", "dc2"), options);
+  const opened = openCase(found.roster, clusterSides(["dc1"], ["dc2"]), options);
   if (!opened.ok) throw new Error(opened.error);
   return opened.value;
 }

@@ -1,8 +1,9 @@
 /** Which kind of runbook a mix gets, which readings count, and what the first steps offer. */
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
-import { rosterOfView, type RosterMember } from "../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
+import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
+import { isServer, type RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
+import { clusterSides, membersAgainstRest } from "../../../../engine/diagnose/census/sides.ts";
 import { largerFirst, openCase, type RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
 import { agentsToRead } from "../../../../engine/remediate/runbook/checks.ts";
 import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
@@ -25,7 +26,7 @@ import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed
 import { failureLimitMs, failureWindow } from "../../../../engine/remediate/runbook/windows.ts";
 import { OPENED_AT_MS, sampleJournal } from "../../../extension/unmix/sampleJournal.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
-import { roster, member, mergedRoster } from "../firewall/rosters.ts";
+import { member, mergedRoster, roster, withFacts } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";
 
 const NOW = 1_790_000_000_000;
@@ -41,7 +42,7 @@ describe("a case", () => {
     const stray = member({ id: 7, name: "stray", ip: "10.3.0.1" });
     const found = openCase(
       roster([...mergedRoster().members, stray]),
-      datacenterSides("dc1", "dc2"),
+      clusterSides(["dc1"], ["dc2"]),
       OPTIONS,
     );
     expect(found.ok ? "" : found.error).toContain("stray");
@@ -50,13 +51,13 @@ describe("a case", () => {
   it("takes the kind that forbids more when findings are equally sure", () => {
     const finding = (kind: string) => ({ kind, certainty: "likely" as const, sentence: kind });
     const findings = [finding("pools"), finding("raft")];
-    const opened = openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, findings });
+    const opened = openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, findings });
     expect(caseOf(opened)).toMatchObject({ kind: "raft", certainty: "likely" });
   });
 
   it("of Nomad's merged Raft has no WAN lists to clean, and Nomad's own commands", () => {
     const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
-    const opened = caseOf(openCase(nomad, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "raft" }));
+    const opened = caseOf(openCase(nomad, clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "raft" }));
     const journal = openJournal(opened, NOW);
     const { steps } = runbookStatus(journal, observeEvidence([], opened, NOW), NOW);
     expect(steps.map(({ step }) => step.id)).not.toContain("rollingRestart");
@@ -72,9 +73,11 @@ describe("a case", () => {
 
   it("of two regions of Nomad is kind W, unless both have servers of one region", () => {
     const nomad = { ...mergedRoster(), kind: "nomad" as const, poolType: "wan" as const };
-    const sides = datacenterSides("dc1", "dc2");
+    const sides = clusterSides(["dc1"], ["dc2"]);
     expect(caseOf(openCase(nomad, sides, OPTIONS)).kind).toBe("federation");
-    const members = nomad.members.map((each) => ({ ...each, datacenter: "global", isServer: true }));
+    const members = nomad.members.map((each) =>
+      withFacts(each, { product: "nomad", region: "global", role: "server" }),
+    );
     const blended = membersAgainstRest("one server", [members[0]?.id ?? -1]);
     expect(caseOf(openCase({ ...nomad, members }, blended, OPTIONS)).kind).toBe("raft");
   });
@@ -87,7 +90,7 @@ describe("a case", () => {
       member({ id: 2, name: "web-1", ip: "10.1.0.11", datacenter: "dc1" }),
     ]);
     const opened = caseOf(
-      openCase(lanWanMerge, datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+      openCase(lanWanMerge, clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
     );
     expect(opened.kind).toBe("lan-wan");
     const { steps } = runbookStatus(openJournal(opened, NOW), observeEvidence([], opened, NOW), NOW);
@@ -97,7 +100,7 @@ describe("a case", () => {
 });
 
 describe("what was read", () => {
-  const opened = caseOf(openCase(mergedRoster(), datacenterSides("dc1", "dc2"), OPTIONS));
+  const opened = caseOf(openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), OPTIONS));
   const table = [
     "Node    Address         Status  Type    Build  Protocol  DC   Segment",
     "srv-1   10.1.0.10:8301  alive   server  1.8.7  2         dc1  <all>",
@@ -178,10 +181,10 @@ describe("what was read", () => {
 
 it("a member that had left is read as soon as a list hears it, and all of a side that was forced out", () => {
   const members = mergedRoster().members.map((each): RosterMember =>
-    each.name === "web-2" || each.datacenter === "dc2" ? { ...each, state: "left" } : each,
+    each.name === "web-2" || each.agent.datacenter === "dc2" ? { ...each, state: "left" } : each,
   );
   const opened = caseOf(
-    openCase(roster(members), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    openCase(roster(members), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
   );
   const toRead = (journal: Journal): string[] => agentsToRead(journal).map(({ name }) => name);
   const journal = openJournal(opened, NOW);
@@ -194,7 +197,7 @@ it("a member that had left is read as soon as a list hears it, and all of a side
 
 it("whom ACLs may hide counts as gone only after everybody was seen to fail", () => {
   const opened = caseOf(
-    openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+    openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
   );
   const lists = opened.members.map(({ id, side }) => ({
     agent: id,
@@ -213,7 +216,7 @@ it("whom ACLs may hide counts as gone only after everybody was seen to fail", ()
 describe("the first steps", () => {
   it("go on by a reading of every agent and stop at the cut, which alone is offered", () => {
     const opened = caseOf(
-      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+      openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
     );
     const everybody = opened.members.map(({ id }) => ({
       agent: id,
@@ -231,9 +234,9 @@ describe("the first steps", () => {
 
   it("of kind P offer no cut while Raft holds servers of both sides, whenever that is read", () => {
     const opened = caseOf(
-      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+      openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
     );
-    const servers = opened.members.filter(({ isServer }) => isServer);
+    const servers = opened.members.filter(isServer);
     const peers = servers.map(({ id, name }, at) => ({ id, raftId: name, voter: true, leader: at === 0 }));
     const read = (atMs: number, of: typeof peers) => ({
       atMs,
@@ -261,7 +264,7 @@ describe("the first steps", () => {
 describe("an own member that is stuck leaving", () => {
   it("stops the force-leave, and after a second reading, its join to an own member is what is offered", () => {
     const opened = caseOf(
-      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+      openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
     );
     const [reader, stuck] = opened.members.filter(({ side }) => side === "a");
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW, waitFailed: NOW };
@@ -287,7 +290,7 @@ describe("an own member that is stuck leaving", () => {
 describe("the wait for failures", () => {
   it("reports no hole while slow agents may be the reason", () => {
     const opened = caseOf(
-      openCase(mergedRoster(), datacenterSides("dc1", "dc2"), { ...OPTIONS, kind: "pools" }),
+      openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
     );
     const verified = { freeze: NOW, evidence: NOW, lanes: NOW, isolate: NOW };
     const journal = { ...openJournal(opened, NOW), verified, stepSinceMs: NOW };

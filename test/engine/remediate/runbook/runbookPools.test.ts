@@ -5,7 +5,7 @@ import {
   type SimulatedCluster,
 } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides, membersAgainstRest } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides, membersAgainstRest } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase, type RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { runbookStatus, observe, type RunbookStatus } from "../../../../engine/remediate/runbook/runbook.ts";
@@ -17,6 +17,7 @@ import {
 import type { PoolView } from "../../../../engine/view/view.ts";
 import { specOf } from "../../simulate/testCluster/clusters.ts";
 import { worded } from "../../../support/worded.ts";
+import { withFacts } from "../firewall/rosters.ts";
 
 const START_MS = 1_790_000_000_000;
 
@@ -60,7 +61,7 @@ function cut(made: SimulatedCluster): void {
   made.cluster.inject({ fault: { kind: "partition", from: ["dc1"], to: ["dc2"], isOneWay: false } });
 }
 
-function caseOf(view: PoolView, sides = datacenterSides("dc1", "dc2")): RunbookCase {
+function caseOf(view: PoolView, sides = clusterSides(["dc1"], ["dc2"])): RunbookCase {
   const opened = openCase(rosterOfView(view), sides, {
     firewallFormat: "nftables",
     findings: [],
@@ -192,9 +193,8 @@ it("agents with node ids are known through a tunnel too, and others not even at 
   const stored = {
     ...runbookCase,
     members: runbookCase.members.map((member) => {
-      const { nodeId, ...others } = member;
-      expect(nodeId).not.toBe("");
-      return others;
+      expect(member.agent.nodeId).not.toBe("");
+      return withFacts(member, { nodeId: "" });
     }),
   };
   expect(read([here, there], stored)).toBe(6);

@@ -1,6 +1,6 @@
 /** The record that people read: what is to be done now, what was seen, and no markup from foreign names. */
 import { describe, expect, it } from "vitest";
-import { datacenterSides } from "../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
@@ -13,7 +13,7 @@ import { roster, member, mergedRoster } from "../firewall/rosters.ts";
 const NOW = Date.UTC(2026, 10, 25, 7);
 
 function opened(of = mergedRoster()): Journal {
-  const found = openCase(of, datacenterSides("dc1", "dc2"), {
+  const found = openCase(of, clusterSides(["dc1"], ["dc2"]), {
     firewallFormat: "nftables",
     findings: [{ kind: "pools", certainty: "certain", sentence: "dc2 is alive in the list of dc1" }],
     nowMs: NOW,

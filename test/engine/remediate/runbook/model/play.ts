@@ -1,6 +1,7 @@
 /** One random order of steps and faults: a person runs some actions that the board allows, and faults come between. */
 import { SeededRandom } from "../../../../../engine/base/random.ts";
-import type { SideKey } from "../../../../../engine/remediate/firewall/sides.ts";
+import { member } from "../../firewall/rosters.ts";
+import type { SideKey } from "../../../../../engine/diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
 import type { IsolationRow, Observation } from "../../../../../engine/remediate/runbook/observation.ts";
@@ -237,17 +238,7 @@ function caseOf(world: World, kind: "pools" | "raft", raft: "none" | "apart" | "
       const ports = { port: 8301, wanPort: 8302, rpcPort: 8300 };
       const name = `${side}${id}`;
       const ip = `10.0.0.${id + 1}`;
-      return {
-        id,
-        side,
-        name,
-        ip,
-        ...ports,
-        datacenter: "dc1",
-        isServer: raft !== "none",
-        state: "alive",
-        build: "1.8.7",
-      };
+      return { ...member({ id, name, ip, ...ports, datacenter: "dc1", isServer: raft !== "none" }), side };
     }),
     firewallFormat: "nftables",
     findings: [],

@@ -4,7 +4,7 @@
  * see `TRANSITIONS`.
  */
 import type { SeededRandom } from "../../../../../engine/base/random.ts";
-import type { SideKey } from "../../../../../engine/remediate/firewall/sides.ts";
+import type { SideKey } from "../../../../../engine/diagnose/census/sides.ts";
 import type { MemberState } from "../../../../../engine/view/view.ts";
 
 /** What may happen in the model, and the scenario in test/netns that shows it on real agents. */

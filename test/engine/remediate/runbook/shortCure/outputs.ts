@@ -1,8 +1,9 @@
 /** Two merged clusters, and what `cure.sh` prints on their servers. test/netns has the same from real agents. */
 import { readPaste } from "../../../../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../../../../engine/remediate/firewall/roster.ts";
-import { parseSides } from "../../../../../engine/remediate/firewall/sideChoices.ts";
+import { parseSides } from "../../../../../engine/diagnose/census/sides.ts";
 import { openCase, type RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { isServer } from "../../../../../engine/diagnose/evidence/member.ts";
 
 export const NOW = 1_790_000_000_000;
 export const A = ["a1", "a2", "a3"];
@@ -40,7 +41,7 @@ export function peersTable({ peers, leader, nonVoters = [] }: Raft): string {
 
 export function caseOf(agents: readonly string[] = AGENTS): RunbookCase {
   const { roster } = rosterOfEvidence(readPaste(membersTable(agents), "list").evidence, "list") ?? {};
-  const sides = roster && parseSides(roster, "a*", "b*");
+  const sides = roster && parseSides(roster.members, "a*", "b*");
   if (roster === undefined || sides?.ok !== true) throw new Error("the list has two sides");
   const opened = openCase(roster, sides.value, { firewallFormat: "nftables", findings: [], nowMs: NOW });
   if (!opened.ok) throw new Error(opened.error);
@@ -83,7 +84,7 @@ export function saveOutputs(
   others: Readonly<Record<string, Saved>> = {},
 ): string {
   return runbookCase.members
-    .filter(({ isServer, state }) => isServer && state === "alive")
+    .filter((member) => isServer(member) && member.state === "alive")
     .map(({ name, side }) => saveOutput(runbookCase, name, others[name] ?? (side === "a" ? a : b)))
     .join("");
 }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { joinMessages, textOf } from "../../../../../engine/base/message.ts";
 import type { MergeKind } from "../../../../../engine/diagnose/verdict/finding.ts";
 import type { Roster } from "../../../../../engine/remediate/firewall/roster.ts";
-import { datacenterSides } from "../../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, type Journal, type StepId } from "../../../../../engine/remediate/runbook/journal.ts";
@@ -16,13 +16,13 @@ import {
   type Step,
 } from "../../../../../engine/remediate/runbook/step.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
-import { mergedRoster } from "../../firewall/rosters.ts";
+import { mergedRoster, withFacts } from "../../firewall/rosters.ts";
 
 const NOW = 1_790_000_000_000;
 
 function journalOf(kind: MergeKind, part: Partial<Roster> = {}): Journal {
   const options = { firewallFormat: "nftables", findings: [], kind, nowMs: NOW } as const;
-  const opened = openCase({ ...mergedRoster(), ...part }, datacenterSides("dc1", "dc2"), options);
+  const opened = openCase({ ...mergedRoster(), ...part }, clusterSides(["dc1"], ["dc2"]), options);
   if (!opened.ok) throw new Error(opened.error);
   return openJournal(opened.value, NOW);
 }
@@ -67,7 +67,7 @@ describe("a runbook", () => {
   });
 
   it("of new Consul servers has no step for old ones", () => {
-    const members = mergedRoster().members.map((each) => ({ ...each, build: "1.16.4" }));
+    const members = mergedRoster().members.map((each) => withFacts(each, { build: "1.16.4" }));
     expect(idsOf(journalOf("federation", { members, poolType: "wan" }))).not.toContain("rollingRestart");
     expect(idsOf(journalOf("federation", { poolType: "wan" }))).toContain("rollingRestart");
   });
@@ -95,7 +95,7 @@ describe("a stored runbook of the first edition", () => {
     ],
     ["federation", "freeze evidence lanes isolate waitFailed rollingRestart forceLeave cause watch"],
   ] as const)("of kind %s keeps its steps", (kind, ids) => {
-    const members = mergedRoster().members.map((each) => ({ ...each, build: "1.16.4" }));
+    const members = mergedRoster().members.map((each) => withFacts(each, { build: "1.16.4" }));
     expect(idsOf(ofFirstEdition(journalOf(kind, { members })))).toBe(ids);
   });
 

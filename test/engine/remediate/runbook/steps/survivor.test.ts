@@ -1,6 +1,6 @@
 /** Two sides of three servers, of which b1 leads. test/netns/consulRaftRunbook has real ones. */
 import { expect, it } from "vitest";
-import { datacenterSides } from "../../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides } from "../../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer } from "../../../../../engine/remediate/runbook/journal.ts";
@@ -17,7 +17,7 @@ const servers = NAMES.map((name, id) =>
   member({ id, name, ip: `10.1.0.${1 + id}`, datacenter: name.charAt(0), isServer: true }),
 );
 const options = { firewallFormat: "nftables", findings: [], kind: "raft", nowMs: NOW } as const;
-const opened = openCase(roster(servers), datacenterSides("a", "b"), options);
+const opened = openCase(roster(servers), clusterSides(["a"], ["b"]), options);
 if (!opened.ok) throw new Error(opened.error);
 const journal = openJournal(opened.value, NOW);
 const confirmed = recordStatement(journal, { step: "survivor", what: "done" }, NOW + 1);

@@ -1,5 +1,5 @@
 /** Cases for rehearsals: two pools that became one, as member lists show them. */
-import { datacenterSides, membersAgainstRest } from "../../../../../engine/remediate/firewall/sides.ts";
+import { clusterSides, membersAgainstRest } from "../../../../../engine/diagnose/census/sides.ts";
 import { openCase, type RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { roster, member } from "../../../remediate/firewall/rosters.ts";
 
@@ -27,7 +27,7 @@ export function serfCase(): RunbookCase {
     ),
   );
   return opened(
-    openCase(roster(members, { kind: "serf", name: "mixed" }), datacenterSides("site-a", "site-b"), OPTIONS),
+    openCase(roster(members, { kind: "serf", name: "mixed" }), clusterSides(["site-a"], ["site-b"]), OPTIONS),
   );
 }
 
@@ -78,7 +78,7 @@ export function lanWanCase(): RunbookCase {
   const clients = [1, 2].map((n) =>
     member({ id: 5 + n, name: `c${n}`, ip: `10.77.1.${20 + n}`, datacenter: "dc1" }),
   );
-  return opened(openCase(roster([...servers, ...clients]), datacenterSides("dc1", "dc2"), OPTIONS));
+  return opened(openCase(roster([...servers, ...clients]), clusterSides(["dc1"], ["dc2"]), OPTIONS));
 }
 
 /** Two federated datacenters' servers in one WAN pool. */
@@ -96,7 +96,7 @@ export function federationCase(build: string): RunbookCase {
       }),
     ),
   );
-  const found = openCase(roster(members, { poolType: "wan" }), datacenterSides("dc1", "dc2"), {
+  const found = openCase(roster(members, { poolType: "wan" }), clusterSides(["dc1"], ["dc2"]), {
     ...OPTIONS,
     kind: "federation",
   });
