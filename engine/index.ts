@@ -37,7 +37,7 @@ export type {
 } from "./observe/recording/recordingProtocol.ts";
 export { coveringRanges, MEMBER_NAME, missingRanges, refusalOfPool } from "./observe/client/admission.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
-export type { Confirmation } from "./diagnose/verdict/steps.ts";
+export type { Confirmation } from "./diagnose/verdict/checks.ts";
 export { areOnePool } from "./diagnose/verdict/onePool.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";

@@ -1,6 +1,7 @@
 /**
  * The kinds of finding, one row each: title, severity, what it supersedes, and what to do first. A detector
- * reports a kind and its `Facts`. The words of each step are in `diagnose/verdict/firstStep.ts`.
+ * reports a kind and its `Facts`. `diagnose/verdict/firstStep.ts` looks up the step, and `steps.ts` beside it
+ * has its words.
  */
 import { msg, type Message, type Sentence } from "../base/message.ts";
 
@@ -30,7 +31,8 @@ export interface Facts {
   readonly raft?:
     | "apart" //      each side has its own, or one has none
     | "otherNames" // not read, but no datacenter name has servers on both sides
-    | "unread" //     not read on each side
+    | "unread"
+    | "oneSide" //    read on one side only
     | "split" //      several, whose servers may be of one cluster
     | "merged"
     | undefined;
@@ -194,8 +196,9 @@ export const KINDS = {
     severity: "trouble",
     when: [
       { mayBe: "scraper", step: "findSender" },
-      { program: "ring", step: "removeRingJoin" },
       { mayBe: "otherKey", step: "compareKeys" },
+      { program: "ring", step: "removeRingJoin" },
+      { program: "alertmanager", step: "removeRingJoin" },
     ],
     step: "removeJoin",
   },
@@ -232,7 +235,7 @@ export const KINDS = {
   largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped` },
   linkCut: { ...HEALTH, title: msg`Broken link` },
   flapping: { ...HEALTH, title: msg`Flapping` },
-  thisMachine: { ...HEALTH, title: msg`Unreachable from this machine` },
+  thisMachine: { ...HEALTH, title: msg`Unreachable from this machine`, severity: "information" },
 
   loggedError: {
     title: msg`An error in the log`,
@@ -243,7 +246,10 @@ export const KINDS = {
 } as const satisfies Readonly<Record<string, KindRow>>;
 
 export type FindingKind = keyof typeof KINDS;
+type StepsOf<Row> = Row extends KindRow<string, infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
+/** Released: JSON output has these words. */
+export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
 export type MergeKind = KindsWith<{ severity: "merge" }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
 

@@ -2,6 +2,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
+import { chooseStep } from "../../engine/diagnose/verdict/firstStep.ts";
+import { CERTAINTIES } from "../../engine/view/findingKinds.ts";
 import { copyFirst, copyRaft, FIRST } from "../../engine/diagnose/verdict/steps.ts";
 
 const FILES = [
@@ -59,13 +61,15 @@ it("no text advises saving a snapshot before the copy", () => {
   expect(texts.filter(savesBeforeCopy)).toEqual([]);
 });
 
-it.each([
-  ["readRaft", "consul"],
-  ["saveRaft", "consul"],
-  ["keepOneRaft", "consul"],
-  ["saveNomadRaft", "nomad"],
-  ["keepOneNomadRaft", "nomad"],
-] as const)("the step %s begins with the copy for %s", (step, kind) => {
-  const copy = textOf(copyFirst(kind));
-  expect(textOf(FIRST[step]).slice(0, copy.length)).toBe(copy);
-});
+it.each(["consul", "nomad"] as const)(
+  "where servers of %s may share Raft, each step begins with the copy",
+  (program) => {
+    const copy = textOf(copyFirst(program));
+    for (const kind of ["pools", "raft", "one-sided", "splitRaft"] as const)
+      for (const raft of ["unread", "oneSide", "split", "merged"] as const)
+        for (const certainty of CERTAINTIES) {
+          const { firstStep } = chooseStep({ kind, raft, certainty, program, platform: "unknown" });
+          expect(textOf(firstStep).slice(0, copy.length), `${kind} ${raft} ${certainty}`).toBe(copy);
+        }
+  },
+);

@@ -17,8 +17,7 @@ import {
 import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
 import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
 import { parseLane, type Lane } from "../../diagnose/census/sides.ts";
-import { firstStepText } from "../../diagnose/verdict/finding.ts";
-import { checksText, checkText, inWords } from "../../diagnose/verdict/steps.ts";
+import { checksText, checkText, inWords } from "../../diagnose/verdict/checks.ts";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { readStartFiles } from "../../io/files/startFiles.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
@@ -147,11 +146,10 @@ function diagnosisJson(diagnosis: Diagnosis): object {
     version: 1,
     verdict,
     allClear: diagnosis.allClear ?? null,
-    findings: findings.map(({ members, sinceMs, checks, advice, ...rest }) => ({
+    findings: findings.map(({ members, sinceMs, checks, ...rest }) => ({
       ...rest,
       kind: toPublicKind(rest.kind),
       toBeCertain: checksText(checks),
-      firstStep: firstStepText({ step: rest.step, advice }),
       members: members.map(({ name, ip, port, state, agent }) => ({
         name,
         ip,

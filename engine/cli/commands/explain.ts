@@ -18,7 +18,6 @@ import { speakerOf } from "../../diagnose/catalog/entry.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { readPaste } from "../../diagnose/input/paste.ts";
 import { diagnosisText, firstAnswer } from "../../diagnose/verdict/diagnosisText.ts";
-import { firstStepText } from "../../diagnose/verdict/finding.ts";
 import { tooLong } from "../../diagnose/verdict/gaps.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
@@ -138,7 +137,7 @@ function explainJson(
       kind: toPublicKind(finding.kind),
       certainty: finding.certainty,
       sentence: finding.sentence,
-      firstStep: firstStepText(finding),
+      firstStep: finding.firstStep,
     })),
     messages,
     unknown,

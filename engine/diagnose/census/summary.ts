@@ -10,7 +10,7 @@ import { stateBetween } from "../evidence/raft.ts";
 import { areInOneLane, type Lane } from "./sides.ts";
 import { isRing, type Pool } from "../verdict/pools.ts";
 import { copyAdvice } from "../verdict/raftGroups.ts";
-import { FIRST } from "../verdict/steps.ts";
+import { stepForMergedRaft } from "../verdict/firstStep.ts";
 import { takeCensus, type Group } from "./census.ts";
 import { findClusters, type Clusters } from "./clusters.ts";
 import { networkOf, PREFIXES, tagsOf } from "./traits.ts";
@@ -75,7 +75,7 @@ function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftC
   const [a = [], ...others] = clusters.map(({ members }) => members);
   const b = others.flat();
   if (stateBetween(a, b, raft) === "merged")
-    return msg`One Raft cluster has servers of both groups. ${pool.product === "nomad" ? FIRST.saveNomadRaft : FIRST.saveRaft}`;
+    return msg`One Raft cluster has servers of both groups. ${stepForMergedRaft(pool.product)}`;
   const copy = copyAdvice(pool, a, b, raft);
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
 }

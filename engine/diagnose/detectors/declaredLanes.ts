@@ -6,11 +6,9 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
 import { ipOf, isSafeToIsolate, type RaftState } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
 import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
 import { haveOneRaftName } from "../verdict/raftGroups.ts";
-import { READ_RAFT_ONLY } from "../verdict/steps.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 interface Side<Item> {
@@ -54,8 +52,8 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
   const mayBeConsul = pool.product === "consul" || pool.members.some(({ port }) => port === 8301);
   const sides = sidesOf(all.lanes, pool.members).map(({ members }) => members);
   const isRaftAtRisk = kind === "raft" || (mayBeConsul && !isSafeToIsolate(sides, all.evidence.raft));
-  const step = isFederation ? "removeWanJoins" : isRaftAtRisk ? STEP_BY_RAFT[raft] : "cut";
   const areRolesKnown = pool.present.every(({ agent }) => agent.role !== "unknown");
+  const haveOtherNames = raft === "unread" && !mayShareRaft && areRolesKnown;
   return {
     ...merge(kind, own.lane.name, other.lane.name),
     certainty: isRaftUnread ? "likely" : "certain",
@@ -69,8 +67,7 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
       raft === "apart" ? msg`each side's Raft names its own servers only` : "",
     ],
     checks: ["raftBothSides"],
-    step,
-    advice: step === "readRaft" && !mayShareRaft && areRolesKnown ? READ_RAFT_ONLY : undefined,
+    raft: isFederation || !isRaftAtRisk ? "apart" : haveOtherNames ? "otherNames" : raft,
     members: other.members,
   };
 }
@@ -123,7 +120,7 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType):
         hasRaft ? RAFT_UNREAD : "",
       ],
       checks: ["someMembers"],
-      step: poolType === "wan" ? "removeWanJoins" : hasRaft ? "readRaft" : "cut",
+      raft: hasRaft ? "unread" : "apart",
       sinceMs: first.atMs,
     };
   }
@@ -143,7 +140,7 @@ function* addedToRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Detectio
     certainty: "certain",
     sentence: msg`Servers of lane ${other.lane.name} were added to the Raft cluster of lane ${own.lane.name}.`,
     evidence: [msg`${log.from}, line ${first.line}: ${first.address}`],
-    step: "saveRaft",
+    raft: "merged",
     sinceMs: first.atMs,
   };
 }

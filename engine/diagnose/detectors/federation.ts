@@ -26,7 +26,6 @@ export const federation: Detector = {
           sentence: msg`${datacenter} was federated with ${own} while the pool was observed. If that was intended, nothing is wrong.`,
           evidence: [msg`${pool.from}: ${namedAll(members)}`],
           checks: ["lanes", "wanLists"],
-          step: "removeWanJoins",
           members,
         };
   },

@@ -6,7 +6,6 @@ import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { byDatacenter, isWanSelf, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
-import { READ_RAFT_ONLY } from "../verdict/steps.ts";
 import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 export const foreignDatacenter: Detector = {
@@ -41,8 +40,7 @@ export const foreignDatacenter: Detector = {
           RAFT_UNREAD,
         ],
         checks: [msg`run \`consul members -detailed\` on this agent`],
-        step: "readRaft",
-        advice: READ_RAFT_ONLY,
+        raft: "otherNames",
         sinceMs: foreign.atMs,
       };
     for (const { server, datacenter, line, atMs } of factsOf(log, "serverElsewhere"))
@@ -52,8 +50,7 @@ export const foreignDatacenter: Detector = {
         sentence: msg`${server}, a server of ${datacenter}, is in the LAN pool of another datacenter.`,
         evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
         checks: ["membersBothSides"],
-        step: "readRaft",
-        advice: READ_RAFT_ONLY,
+        raft: "otherNames",
         sinceMs: atMs,
       };
   },
@@ -95,8 +92,7 @@ function inList(
       isRaftSafe ? "" : RAFT_UNREAD_ON_A_SIDE,
     ],
     checks: isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"],
-    step: isRaftSafe ? "cut" : "readRaft",
-    advice: isRaftSafe ? undefined : READ_RAFT_ONLY,
+    raft: isRaftSafe ? "apart" : "otherNames",
     members,
   };
 }

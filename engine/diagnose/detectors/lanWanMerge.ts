@@ -25,7 +25,7 @@ export const lanWanMerge: Detector = {
           ...likelyMerge(log.from),
           sentence: msg`${member} isn't a server, but is in a WAN pool, where only servers belong.`,
           evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
-          step: "readWan",
+          mayBe: "oneAgent",
           sinceMs: atMs,
         };
   },
@@ -36,7 +36,6 @@ function likelyMerge(datacenter: string): Omit<Detection, "sentence" | "evidence
     ...merge("lan-wan", datacenter),
     certainty: "likely",
     checks: ["membersDetailed"],
-    step: "stopTogether",
   };
 }
 
@@ -97,7 +96,6 @@ function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Gener
         checks: [
           msg`run \`consul members\` and \`consul members -wan\` on a server of ${datacenter}: this is a one-sided merge if its LAN pool has no members of ${own}`,
         ],
-        step: "correctSetting",
       };
     // Consul refuses such members, so the text may be two lists without a header between them.
     else if (!pool.isLoose)
@@ -105,7 +103,7 @@ function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Gener
         ...found,
         certainty: "possible",
         sentence: msg`WAN names of ${datacenter} are in the LAN pool of ${own}.`,
-        step: "readWan",
+        mayBe: "oneAgent",
       };
   }
 }

@@ -13,8 +13,7 @@ export const loggedError: Detector = {
       certainty: "certain",
       sentence: means,
       evidence: [msg`${first.from}, line ${first.line}: ${first.text}, ${count}{once|# times}`],
-      step: "readLogLine",
-      advice: todo,
+      todo,
     };
   },
 };

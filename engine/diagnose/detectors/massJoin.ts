@@ -16,8 +16,8 @@ import {
 import { ipOf } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
-import type { Pools } from "../verdict/pools.ts";
-import { askStartTime } from "../verdict/steps.ts";
+import { isRing, type Pools } from "../verdict/pools.ts";
+import { askStartTime } from "../verdict/checks.ts";
 import { namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 
 /** Fewer newcomers than this share of the pool are normal growth. */
@@ -42,8 +42,8 @@ export const massJoin: Detector = {
         msg`first seen within seconds of each other: ${namesOf(newcomers)}`,
         msg`no member of ${listed(subnets)} was in the pool of ${earlier.length} before`,
       ],
-      checks: askStartTime(pool.product, newcomers),
-      step: "cut",
+      checks: isRing(pool) ? ["ringPages"] : askStartTime(pool.product, newcomers),
+      raft: "apart",
       members: newcomers,
     };
   },
@@ -103,7 +103,7 @@ function poolJoined(log: AgentLog, { newcomers, before }: MassJoin, { evidence }
       isSerf ? "" : aboutRaft,
     ],
     checks: [isSerf ? "serfBothSides" : "raftBothSides", "lanes"],
-    step: isSerf ? "cut" : shared === undefined ? "readRaft" : "saveRaft",
+    raft: isSerf ? "apart" : shared === undefined ? "unread" : "merged",
     sinceMs: newcomers[0]?.atMs,
   };
 }
@@ -128,7 +128,7 @@ function* serverSetJoined(log: AgentLog): Generator<Detection> {
       RAFT_UNREAD,
     ],
     checks: ["raftBothSides", "lanes"],
-    step: "readRaft",
+    raft: "unread",
     sinceMs: first.atMs,
   };
 }

@@ -58,7 +58,6 @@ function conflict(name: string, addresses: readonly string[]): Omit<Detection, "
     checks: [
       msg`look for \`Conflicting address for\` in the logs, or ask both addresses for their node name`,
     ],
-    step: "renameOne",
   };
 }
 
@@ -82,7 +81,6 @@ export const deadNameReturns: Detector = {
           checks: [
             msg`look for EventMember lines about ${name} in the log of ${by}, and read its member list`,
           ],
-          step: "askKeepers",
           members: pool.members.filter((member) => member.id === id),
           sinceMs: atMs,
         };

@@ -1,5 +1,5 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
-import { ENGLISH, joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
+import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
@@ -7,8 +7,7 @@ import { stateBetween } from "../evidence/raft.ts";
 import { areTwoViews, counterparts, membersByName, missingFrom } from "../verdict/comparison.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
-import { copyAdvice } from "../verdict/raftGroups.ts";
-import { FIRST } from "../verdict/steps.ts";
+import { raftBetween } from "../verdict/raftGroups.ts";
 import { namesOf } from "../verdict/words.ts";
 
 /** An agent that doesn't list a living member after this time refuses it, ms. */
@@ -28,7 +27,7 @@ export const oneSidedMerge: Detector = {
   },
 };
 
-function oneSided(listers: readonly Member[], members: readonly Member[], copy: Message) {
+function oneSided(listers: readonly Member[], members: readonly Member[]) {
   const [from, to] = [namesOf(listers), namesOf(members)];
   return {
     ...merge("one-sided", textOf(from, ENGLISH), textOf(to, ENGLISH)),
@@ -36,8 +35,6 @@ function oneSided(listers: readonly Member[], members: readonly Member[], copy: 
     checks: [
       msg`run \`consul members\` (or \`serf members\`) on both again after two minutes, and look for refusals in the log of the side that does not list the other`,
     ],
-    step: "correctSetting",
-    advice: joinMessages([copy, FIRST.correctSetting]),
     members,
   } as const;
 }
@@ -51,8 +48,9 @@ function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection
   const listers = pairs.map(({ lister }) => lister);
   const others = [...new Map(pairs.map(({ unlisting }) => [unlisting.name, unlisting])).values()];
   yield {
-    ...oneSided(listers, others, copyAdvice(pool, listers, others, evidence.raft)),
+    ...oneSided(listers, others),
     ...merge("one-sided", from),
+    raft: raftBetween(pool, listers, others, evidence.raft),
     certainty: pairs.some(({ forMs }) => forMs >= 2 * LAG_MS_MAX[poolType]) ? "certain" : "likely",
     evidence: [
       msg`${first.lister.name} lists ${first.unlisting.name} as alive`,
@@ -78,7 +76,8 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
   const isRefused = refusals.length >= REFUSALS_MIN && !smaller.isLoose;
   const lacksReporter = missing.some(({ name }) => name === larger.reporter);
   yield {
-    ...oneSided(missing, shared, copyAdvice(larger, missing, shared, evidence.raft)),
+    ...oneSided(missing, shared),
+    raft: raftBetween(larger, missing, shared, evidence.raft),
     certainty: isRefused ? "certain" : lacksReporter || refusal !== undefined ? "likely" : "possible",
     evidence: [
       msg`${larger.from} names both ${namesOf(missing)} and ${namesOf(shared)}`,
@@ -114,7 +113,6 @@ function* refusedGossip(log: AgentLog): Generator<Detection> {
           : msg`it cannot be read: one side is encrypted, the other not, or the keys differ`,
       ],
       checks: [msg`run \`consul members\` (or \`serf members\`) on ${ip}: certain if it lists this agent`],
-      step: "correctSetting",
       sinceMs: first.atMs,
     };
   }
@@ -136,7 +134,6 @@ function* foreignGossip(log: AgentLog): Generator<Detection> {
     checks: [
       msg`run \`consul members\` here and look for Type unknown (a bridging agent). Run \`consul members -wan\` in the other datacenter (a one-sided merge if it lists this one)`,
     ],
-    step: "correctSetting",
     sinceMs: first.atMs,
   };
 }

@@ -26,7 +26,6 @@ export const otherProduct: Detector = {
           ? msg`the same list names members of ${listed(datacenters)}, which do not list each other`
           : "",
       ],
-      step: "stopBridge",
       members,
     };
   },
@@ -48,7 +47,6 @@ export const otherProduct: Detector = {
               ? msg`${log.from}, line ${line}: the leader skips it, its role is not set`
               : msg`${log.from}, line ${line}: the leader skips it, its role is ${role}`,
           ],
-          step: "stopBridge",
           sinceMs: atMs,
         };
     for (const { member, pool, line, atMs } of factsOf(log, "nonServer"))
@@ -59,7 +57,6 @@ export const otherProduct: Detector = {
           sentence: msg`${member} in this Nomad pool isn't a Nomad server.`,
           evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
           checks: ["nomadBothSides"],
-          step: "stopBridge",
           sinceMs: atMs,
         };
   },

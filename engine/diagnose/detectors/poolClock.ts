@@ -4,9 +4,8 @@ import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
 import { byDatacenter, byRegion, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
-import { askStartTime } from "../verdict/steps.ts";
+import { askStartTime } from "../verdict/checks.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 export const poolClock: Detector = {
@@ -26,7 +25,7 @@ function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<Member>, all: Pools):
   const { own, came, either } = sides;
   const found = classify(pool, sides, all);
   if (found === undefined) return;
-  const { name, isRaftUnread, ...rest } = found;
+  const { name, ...rest } = found;
   const joiners = [...came, ...own].filter(({ origin }) => origin === "bridge" || origin === "inviter");
   // An API shows only a jump of the clock, and agents in a crash loop move it too.
   const isJump = came.some(({ origin }) => origin === "ahead");
@@ -46,7 +45,7 @@ function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<Member>, all: Pools):
       either.length === 0
         ? ""
         : msg`${namedAll(either)} joined while the pools were merged, so only you know which side that belongs to`,
-      isRaftUnread ? RAFT_UNREAD_ON_A_SIDE : "",
+      found.raft === "unread" || found.raft === "oneSide" ? RAFT_UNREAD_ON_A_SIDE : "",
     ],
     checks: askStartTime(pool.product, came),
     members: came,
@@ -65,11 +64,11 @@ function* broughtAlong(pool: Pool, present: readonly Member[], all: Pools): Gene
   const own = present.filter((member) => !came.includes(member));
   const found = classify(pool, { own, came, either: [] }, all);
   if (found === undefined || joiners.length === 0) return;
-  const { id, kind, step } = found;
+  const { id, kind, raft } = found;
   yield {
     id,
     kind,
-    step,
+    raft,
     certainty: "possible",
     sentence: msg`${namesOf(came)} came into this pool of ${own.length} together, and only ${namesOf(joiners)} joined it. Two pools may have merged.`,
     evidence: [
@@ -94,11 +93,5 @@ function classify({ product }: Pool, { own, came, either }: SidesByOrigin<Member
   // Clients that found each other before they found a server weren't a cluster.
   if (name === undefined || (product === "consul" && hasOwnServer && !hasOtherServer)) return undefined;
   const raft = hasOwnServer && hasOtherServer ? stateBetween(own, came, evidence.raft) : "apart";
-  const step = STEP_BY_RAFT[raft];
-  return {
-    ...merge(raft === "apart" ? "pools" : "raft", name),
-    step,
-    name,
-    isRaftUnread: step === "readRaft",
-  };
+  return { ...merge(raft === "apart" ? "pools" : "raft", name), raft, name };
 }

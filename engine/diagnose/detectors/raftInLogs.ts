@@ -17,14 +17,14 @@ export const raftInLogs: Detector = {
 
 function mergedRaft({ from }: AgentLog, { atMs }: LogFact): Omit<Detection, "sentence" | "evidence"> {
   const checks = ["raftBothSides", "lanes"] as const;
-  return { ...merge("raft", from), certainty: "likely", checks, step: "saveRaft", sinceMs: atMs };
+  return { ...merge("raft", from), certainty: "likely", checks, raft: "merged", sinceMs: atMs };
 }
 
 function twoRafts(log: AgentLog, fact: LogFact, servers: string[]): Omit<Detection, "sentence" | "evidence"> {
   return {
     ...mergedRaft(log, fact),
     ...merge("pools", `bootstrap/${servers.sort().join("/")}`),
-    step: "readRaft",
+    raft: "unread",
   };
 }
 
@@ -79,7 +79,7 @@ function bootstrapConflict(log: AgentLog): Detection | undefined {
       sentence: msg`${listed(servers)} all run in bootstrap mode, so each elected itself instead of joining the others.`,
       evidence: [msg`${log.from}, line ${first.line}: two nodes are in bootstrap mode`],
       checks: ["raftEach"],
-      step: "keepOneRaft",
+      raft: "split",
     };
   return {
     ...twoRafts(log, first, [first.node, first.other]),
@@ -207,7 +207,6 @@ export const quorumLost: Detector = {
           msg`line ${line}: no leader`,
         ],
         checks: ["raftBothSides"],
-        step: "reopenRpc",
         sinceMs: atMs,
       };
       return;

@@ -26,7 +26,7 @@ export const sharedRaft: Detector = {
         certainty: "certain",
         sentence: msg`One Raft cluster has servers of ${own.name} and of ${name}.`,
         evidence: [msg`${raft.from}: ${listed(own.servers)} of ${own.name}, ${listed(servers)} of ${name}`],
-        step: "saveRaft",
+        raft: "merged",
         members,
       };
   },
@@ -98,5 +98,5 @@ export const strayRaftPeer: Detector = {
 
 function strayPeer(addresses: readonly string[]): Omit<Detection, "sentence" | "evidence"> {
   const id = `raft/stranger/${[...addresses].sort().join("/")}`;
-  return { id, kind: "raftStranger", certainty: "likely", step: "askRaftPeer" };
+  return { id, kind: "raftStranger", certainty: "likely" };
 }

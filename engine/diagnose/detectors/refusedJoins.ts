@@ -42,7 +42,7 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
       certainty: "possible",
       sentence: msg`Unencrypted connections from ${listed(senders)} reach the gossip port. They come from an agent without the key, or from a health check or scraper.`,
       checks: [msg`run \`ss -tnp\` on ${senders[0] ?? ""} to see which program connects`],
-      step: "findSender",
+      mayBe: "scraper",
     };
   return {
     ...refusedJoin(log, refused, senders),
@@ -75,7 +75,7 @@ function refusedJoin(
           ? msg`compare the gossip keys of both`
           : msg`look at retry_join, start_join and \`-join\` of the agent that asks, and compare the gossip keys of both`,
     ],
-    step: product === "ring" ? "removeRingJoin" : isAboutKeys ? "compareKeys" : "removeJoin",
+    mayBe: isAboutKeys ? "otherKey" : undefined,
     sinceMs: refused[0]?.atMs,
   };
 }

@@ -1,18 +1,16 @@
 /** What Kubernetes pods show about a pool: two releases in one ring, and addresses that were reused. */
 import { joinMessages, msg } from "../../base/message.ts";
-import { quoteIfNeeded } from "../../base/shell.ts";
 import { systemOfName } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import type { Member } from "../evidence/member.ts";
 import { podName } from "../evidence/pods.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
-import { forgetAddress } from "../verdict/steps.ts";
 import { namedAll } from "../verdict/words.ts";
 
 /** Only likely, because the zones of one ring may be releases of their own. For Consul, see `serverSets.ts`. */
 export const twoReleases: Detector = {
-  *inPool({ from, product, program, present, reused }, { lanes }) {
+  *inPool({ from, product, present, reused }, { lanes }) {
     if (reused === undefined || product !== "serf" || areInOneLane(lanes, present)) return;
     const [first, ...others] = wholeInstallations(present, from);
     if (first === undefined) return;
@@ -30,7 +28,7 @@ export const twoReleases: Detector = {
           msg`${from}: ${namedAll(members)} in pods of ${other}`,
         ],
         checks: ["lanes"],
-        step: program === "alertmanager" ? "labelAlertmanagers" : program === "ring" ? "labelRings" : "cut",
+        raft: "apart",
         members,
       };
     }
@@ -43,7 +41,7 @@ function productOf([member]: readonly Member[]): string {
 
 /** The warning before a merge: the pool still sends gossip to an address that another release has now. */
 export const reusedAddress: Detector = {
-  *inPool({ from, product, members, reused = [] }) {
+  *inPool({ from, members, reused = [] }) {
     for (const { member, pod, canMerge } of reused) {
       if (!canMerge && !members.some(({ name }) => name === member.name)) continue;
       yield {
@@ -58,8 +56,6 @@ export const reusedAddress: Detector = {
         ]),
         evidence: [msg`${from}: ${namedAll([member])}`],
         checks: [msg`check whether the two releases have the same gossip key or label, or none`],
-        step: product === "consul" ? "forgetAddress" : "compareLabels",
-        advice: product === "consul" ? forgetAddress(quoteIfNeeded(member.name)) : undefined,
         members: [member],
         sinceMs: pod.createdAtMs,
       };

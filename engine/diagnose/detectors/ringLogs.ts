@@ -8,7 +8,7 @@ import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
 import { grouped, RING_PORT, type Pools } from "../verdict/pools.ts";
-import { ASK, inWords } from "../verdict/steps.ts";
+import { ASK, inWords } from "../verdict/checks.ts";
 import { namesOf } from "../verdict/words.ts";
 
 export const ringLogs: Detector = {
@@ -35,7 +35,7 @@ function* warningsOfOtherProduct(log: AgentLog): Generator<Detection> {
       ...sign,
       evidence: [msg`${log.from}, line ${fact.line}: the agent warns of it`],
       checks: [msg`${inWords(ASK.ringMembers)}, and look for names of another system`],
-      step: sign.certainty === "likely" ? "labelRings" : "readRings",
+      program: "ring",
       sinceMs: fact.atMs,
     };
     if (sign.certainty === "likely") return;
@@ -44,7 +44,7 @@ function* warningsOfOtherProduct(log: AgentLog): Generator<Detection> {
 
 function readSign(
   fact: FactOf<"otherSystem" | "unknownCodec" | "ringInstance">,
-): Omit<Detection, "evidence" | "step"> | undefined {
+): Omit<Detection, "evidence"> | undefined {
   if (fact.kind === "otherSystem") {
     const sentence = msg`An instance in this ring doesn't know ${fact.service}. It is of another system, or has entered the ring with a wrong address.`;
     return { ...merge("pools", fact.service), certainty: "possible", sentence };
@@ -69,7 +69,7 @@ function* joinedAlertmanager(log: AgentLog): Generator<Detection> {
       certainty: "likely",
       sentence: msg`Members of ${capital(system)}, by name, joined this pool of Alertmanager.`,
       evidence: [msg`${log.from}, line ${members[0]?.line ?? 0}: ${namesOf(members)}`],
-      step: "readRings",
+      mayBe: "misnamed",
       sinceMs: members[0]?.atMs,
     };
 }
@@ -88,7 +88,7 @@ function* namesTwoProducts(log: AgentLog): Generator<Detection> {
       .flatMap((facts) => facts.slice(-1))
       .map(({ line, member }) => msg`${log.from}, line ${line}: ${member}`),
     checks: ["ringLive"],
-    step: "readRings",
+    program: "ring",
   };
 }
 
@@ -171,7 +171,7 @@ function joined(sides: readonly string[], starts: readonly Start[], sentence: Me
       ({ from, member, join }) => msg`${from}, line ${join.line}: ${member} joins ${join.addresses.join()}`,
     ),
     checks: ["ringLive"],
-    step: hasNames ? "readRings" : "labelRings",
+    program: "ring",
     sinceMs: starts.at(-1)?.join.atMs,
   };
 }

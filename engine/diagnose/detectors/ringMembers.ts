@@ -63,7 +63,7 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
       sentence: isProven ? proven : byName,
       evidence: [msg`${from}: ${namedAll(members)}`, ...proofs],
       checks: ["lanes"],
-      step: "labelRings",
+      program: "ring",
       members,
     };
   });
@@ -82,7 +82,7 @@ function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
     sentence: msg`Members of ${listed(names)} are in one pool.`,
     evidence: sides.map(([name, members]) => msg`${from}: ${namedAll(members)} of ${name}`),
     checks: ["lanes"],
-    step: "askOwners",
+    mayBe: "intended",
     members: sides.slice(1).flatMap(([, members]) => members),
   };
 }
@@ -104,7 +104,6 @@ function* twoClusters({ from, present }: Pool): Generator<Detection> {
         : msg`${came.length}{One member|# members} of another cluster joined this pool of ${own.length}: two pools merged.`,
       evidence: [msg`${from}: ${namedAll(came)} came together, and had been running long before`],
       checks: [msg`check whose members these are: two parts of one cluster that reconnect look the same`],
-      step: isAlertmanager(present) ? "labelAlertmanagers" : "labelRings",
       members: came,
     };
   // One repeated name may be a pod that crashed and started elsewhere.
@@ -115,7 +114,6 @@ function* twoClusters({ from, present }: Pool): Generator<Detection> {
       sentence: msg`${listed(repeated.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
       evidence: [msg`${from}: ${namedAll(twins)}`],
       checks: [msg`read the members again in two minutes: after a crash, the old address is gone by then`],
-      step: "readRings",
       members: twins,
     };
 }
@@ -130,7 +128,7 @@ function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): G
     sentence: msg`This Alertmanager has ${present.length} peers, more than the text shows to be running or configured.`,
     evidence: [msg`${most.from}: at most ${most.members} are expected`, msg`${from}: ${namedAll(present)}`],
     checks: ["lanes"],
-    step: "askOwners",
+    mayBe: "intended",
   };
 }
 
@@ -157,7 +155,7 @@ function* keysOfTwoProducts(
       ([owner, own]) => msg`${from}: ${own.at(-1) ?? ""} is a key of ${capital(owner)}`,
     ),
     checks: [isLive ? "ringPages" : "ringLive"],
-    step: isLive ? "labelRings" : "readRings",
+    program: "ring",
   };
 }
 
@@ -183,7 +181,6 @@ export const strayInstances: Detector = {
       certainty: "certain",
       sentence: msg`A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
       evidence: found.slice(0, 10).map(({ id, ip, from }) => msg`${from}: ${id} ${ip}`),
-      step: "forgetInstances",
     };
   },
 };

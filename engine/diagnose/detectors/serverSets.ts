@@ -19,11 +19,10 @@ import {
   type Detection,
   type Detector,
 } from "../verdict/finding.ts";
-import { STEP_BY_RAFT } from "../verdict/firstStep.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
 import { raftGroups, selfElected, type RaftGroup } from "../verdict/raftGroups.ts";
-import { askStartTime } from "../verdict/steps.ts";
+import { askStartTime } from "../verdict/checks.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 
 /** A sign that the servers are two sets. */
@@ -270,7 +269,7 @@ function toDetection(
       state === "unread" ? RAFT_UNREAD : "",
     ],
     checks: isRaftUnread ? ["raftBothSides", question] : [question],
-    step: isDoubtful ? "saveRaft" : STEP_BY_RAFT[state],
+    raft: isDoubtful ? "split" : state,
     // If both sets were there when observing began, nothing shows which of them is the foreign one.
     members: state === "unread" && pool.isWatched && arrived.length === 0 ? servers : foreign,
   };

@@ -86,7 +86,6 @@ function badAddress(ip: string, from: string): Omit<Detection, "sentence"> {
     kind: "sharedAddress",
     certainty: "likely",
     evidence: [from],
-    step: "ownAddress",
   };
 }
 

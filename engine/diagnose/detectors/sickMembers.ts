@@ -9,13 +9,12 @@ import { listingInLog, listingOf, onePoolHint, signalsOf } from "../health/fromE
 import type { HealthFinding, Signal } from "../health/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
-import { grouped, isComplete, mainProgram, type Pool, type Pools } from "../verdict/pools.ts";
+import { grouped, isComplete, mainProgram, poolKindOf, type Pool, type Pools } from "../verdict/pools.ts";
 
 export const sickMembers: Detector = {
   *inAll(all) {
     if (all.pools.some(({ isWatched }) => isWatched)) return;
-    const program = mainProgram(all);
-    const kind = program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
+    const kind = poolKindOf(mainProgram(all));
     const inLan = [...inPoolType(all, kind, "lan")];
     // A sick server is sick in both pools: `flapping:s1.dc1` repeats `flapping:s1`.
     const isNew = ({ id }: Detection): boolean => !inLan.some((each) => id.startsWith(`${each.id}.`));
@@ -75,8 +74,7 @@ function toDetection(finding: HealthFinding, lists: readonly Pool[]): Detection 
   const listed = lists.flatMap((list) => list.members.filter(({ name }) => members.includes(name)));
   return {
     ...rest,
-    step: "checkHealth",
-    advice: firstStep,
+    todo: firstStep,
     checks: typeof toBeCertain === "string" ? [] : [toBeCertain],
     members: [...new Map(listed.map((member) => [member.name, member])).values()],
   };

@@ -26,7 +26,7 @@ export const splitRaft: Detector = {
             : msg`${namesOf(alone)} each have a Raft of their own: they elected themselves instead of joining the other servers of ${name}.`,
         evidence: [msg`Raft was read as ${listed(rafts)}`],
         checks: ["raftEach"],
-        step: "keepOneRaft",
+        raft: "split",
         members: alone,
       };
     }

@@ -9,7 +9,7 @@ import { readPaste } from "../input/paste.ts";
 import { proveAllClear, type Proof } from "./allClear.ts";
 import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
-import { isMerge, type Finding } from "./finding.ts";
+import { isMerge, surestMerge, type Finding } from "./finding.ts";
 import { findMergesIn } from "./findMerges.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
@@ -30,7 +30,7 @@ export interface Diagnosis {
   readonly verdict: Verdict;
   /** What was established, if the verdict is `apart`. */
   readonly allClear: Message | undefined;
-  /** The most certain first. */
+  /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
   readonly censuses: readonly PoolCensus[];
   /** The two pools that merged, as `--lane`, `--a` and `--b` take them, if the texts show them. */
@@ -89,9 +89,9 @@ function verdictOf(findings: readonly Finding[], { allClear }: Proof): Verdict {
   return findings.some(isMerge) ? "mix" : findings.length > 0 ? "problem" : "unknown";
 }
 
-/** The sides of the first merge: the two declared lanes unless they tear a cluster apart, or the census's groups that fit it. */
+/** The sides of the surest merge: the two declared lanes unless they tear a cluster apart, or the census's groups that fit it. */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
-  const merge = findings.find(isMerge);
+  const merge = surestMerge(findings);
   const members = pools.flatMap(({ present }) => present);
   if (merge === undefined || members.some(({ ip }) => ip === "")) return undefined;
   const named = new Set(merge.members.map(({ name }) => name));

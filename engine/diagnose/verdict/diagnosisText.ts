@@ -21,9 +21,9 @@ import { titleOf } from "../../view/findingKinds.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis } from "./diagnosis.ts";
-import { firstStepText, isMerge, type Finding } from "./finding.ts";
+import { isMerge, surestMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-import { ASK, CHECKED_BY, checkText, isCollected } from "./steps.ts";
+import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 
 export function findingTitle({
   kind,
@@ -61,7 +61,7 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Docu
   const checks = unknowns
     .filter(({ check }) => !asked.has(check))
     .map(({ what, check }) => t`${what} To find out: ${checkText(check)}.`);
-  const first = findings.find(isMerge);
+  const first = surestMerge(findings);
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
   return [
     ...findings.flatMap((finding) => findingBlocks(finding, finding === first ? confirm : [])),
@@ -180,7 +180,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
       ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),
       ...run(t`If not, run:`, withLanes(question.sides, files)),
     ];
-  const merge = findings.find(isMerge);
+  const merge = surestMerge(findings);
   if (sides !== undefined && files.length > 0 && (merge?.kind === "pools" || merge?.kind === "raft")) {
     const [a = "", b = "", ...from] = [...sides, ...files].map(quoteIfNeeded);
     const ring = merge.step === "labelRings" ? "--ring " : "";
@@ -211,7 +211,7 @@ function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
   return [
     title(findingTitle(finding)),
     rows([
-      [t`Do first`, firstStepText(finding)],
+      [t`Do first`, finding.firstStep],
       [t`Confirm`, ...confirmations],
       [t`Evidence`, ...evidence],
     ]),

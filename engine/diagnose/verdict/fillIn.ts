@@ -3,6 +3,7 @@ import { msg, type Message, type Sentence } from "../../base/message.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
 import type { LogMessage, MessageGroup } from "../input/messageGroups.ts";
+import { stepForMergedRaft } from "./firstStep.ts";
 import { copyIfSo, FIRST } from "./steps.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
@@ -27,9 +28,10 @@ function fillIn<Of extends CatalogEntry | Cause>(
   { product, logger }: LogMessage,
 ): Filled<Of> {
   const isNomad = product === "nomad" || /^nomad\b/.test(logger) || ("saidBy" in of && of.saidBy === "Nomad");
+  const kind = isNomad ? "nomad" : "consul";
   const valueOf = (name: string): Message => {
-    if (name === "copyRaft") return copyIfSo(isNomad ? "nomad" : "consul");
-    if (name === "saveRaft") return FIRST[isNomad ? "saveNomadRaft" : "saveRaft"];
+    if (name === "copyRaft") return copyIfSo(kind);
+    if (name === "saveRaft") return stepForMergedRaft(kind);
     if (name === "ownAddress") return FIRST.ownAddress;
     const found = names[name]?.trim() ?? "";
     return name.startsWith("url") ? addressInUrl(found) : found;

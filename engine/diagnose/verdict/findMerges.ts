@@ -1,4 +1,4 @@
-/** Runs every detector on the evidence. `precedence.ts` resolves their overlaps. */
+/** Runs every detector on the evidence. */
 import { distinct } from "../../base/message.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { federation } from "../detectors/federation.ts";
@@ -23,11 +23,18 @@ import { splitRaft } from "../detectors/splitRaft.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { isOfNomad } from "../evidence/raft.ts";
-import { compareCertainty, isMerge, type Detection, type Detector, type Finding } from "./finding.ts";
-import { adaptToProgram, withSafeStep } from "./firstStep.ts";
+import { checkFor } from "./checks.ts";
+import {
+  compareCertainty,
+  isMerge,
+  type Detection,
+  type Detector,
+  type Finding,
+  type Report,
+} from "./finding.ts";
+import { leadsToCut, withFirstSteps } from "./firstStep.ts";
 import type { Lane } from "../census/sides.ts";
 import { mainProgram, poolsOf, programOfLog, type Pool, type Pools, type Program } from "./pools.ts";
-import { isSuperseded } from "./precedence.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 const MERGE_DETECTORS: readonly Detector[] = [
@@ -64,34 +71,33 @@ const PROBLEM_DETECTORS: readonly Detector[] = [
 
 const FINDINGS_MAX = 200;
 
-/** All findings that the evidence supports, the most certain first. */
+/** All findings that the evidence supports, in the order in which to act on them. */
 export function findMerges(evidence: Evidence, lanes: readonly Lane[] = []): Finding[] {
   return findMergesIn(poolsOf(evidence, lanes));
 }
 
 export function findMergesIn(all: Pools): Finding[] {
-  const byId = new Map<string, Finding>();
+  const byId = new Map<string, Report>();
   for (const detector of [...MERGE_DETECTORS, ...PROBLEM_DETECTORS]) {
-    for (const finding of runDetector(detector, all)) {
-      const known = byId.get(finding.id);
+    for (const report of runDetector(detector, all)) {
+      const known = byId.get(report.id);
       if (known === undefined && byId.size >= FINDINGS_MAX) break;
-      byId.set(finding.id, known === undefined ? finding : combine(known, finding));
+      byId.set(report.id, known === undefined ? report : combine(known, report));
     }
   }
-  const found = [...byId.values()];
-  const kept = found.filter((finding) => !isSuperseded(finding, found));
-  return kept.map((finding) => withSafeStep(finding, kept)).sort(compareCertainty);
+  return withFirstSteps([...byId.values()]);
 }
 
-function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): Generator<Finding> {
+function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): Generator<Report> {
   for (const pool of all.pools)
-    for (const found of inPool?.(pool, all) ?? []) yield complete(limitCertainty(found, pool), pool.program);
+    for (const found of inPool?.(pool, all) ?? [])
+      yield complete(limitCertainty(found, pool), pool.program, all);
   for (const raft of all.evidence.raft)
     for (const found of inRaft?.(raft, all) ?? [])
-      yield complete(found, isOfNomad(raft) ? "nomad" : "consul");
+      yield complete(found, isOfNomad(raft) ? "nomad" : "consul", all);
   for (const log of all.evidence.logs)
-    for (const found of inLog?.(log, all) ?? []) yield complete(found, programOfLog(log, all.pools));
-  for (const found of inAll?.(all) ?? []) yield complete(found, mainProgram(all));
+    for (const found of inLog?.(log, all) ?? []) yield complete(found, programOfLog(log, all.pools), all);
+  for (const found of inAll?.(all) ?? []) yield complete(found, mainProgram(all), all);
 }
 
 /** A loose list may have rows of several agents, and a catalog has nodes that aren't members. */
@@ -100,24 +106,37 @@ function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool):
   return { ...found, certainty: "likely", checks: [isCatalog ? "membersBothSides" : "oneList"] };
 }
 
-function complete(found: Detection, program: Program): Finding {
-  const { certainty, checks = [], members = [], sinceMs = firstSeen(members) } = found;
-  const evidence = found.evidence.filter((line) => line !== "");
-  return adaptToProgram(
-    { ...found, evidence, checks: certainty === "certain" ? [] : checks, members, sinceMs },
+function complete(found: Detection, ofSource: Program, { evidence }: Pools): Report {
+  const {
+    kind,
+    certainty,
+    program = ofSource,
+    checks = [],
+    members = [],
+    sinceMs = firstSeen(members),
+  } = found;
+  return {
+    ...found,
     program,
-  );
+    platform: evidence.pods.length > 0 ? "kubernetes" : "unknown",
+    evidence: found.evidence.filter((line) => line !== ""),
+    checks: certainty === "certain" ? [] : checks.map((check) => checkFor(program, kind, check)),
+    members,
+    sinceMs,
+  };
 }
 
-/** Of two findings with one id, the more certain one, with the evidence of both. */
-function combine(one: Finding, other: Finding): Finding {
-  const [first, second] = compareCertainty(one, other) <= 0 ? [one, other] : [other, one];
-  // Firewall rules come first only if both findings allow them.
-  const { step, advice } = first.step === "cut" ? second : first;
+/** Of two reports with one id, the more certain one, with the evidence of both. */
+function combine(one: Report, other: Report): Report {
+  const first = compareCertainty(one, other) <= 0 ? one : other;
+  const second = first === one ? other : one;
+  // Firewall rules come first only if the facts of both allow them.
+  const { program, raft, mayBe } = leadsToCut(first) ? second : first;
   return {
     ...first,
-    step,
-    advice,
+    program,
+    raft,
+    mayBe,
     evidence: distinct([...first.evidence, ...second.evidence]).slice(0, EVIDENCE_MAX),
     members: first.members.length > 0 ? first.members : second.members,
   };

@@ -1,12 +1,20 @@
-/** What detectors report: a sentence, how certain it is and why, and the first safe step. */
+/** A finding: a sentence, how certain it is and why, and the first safe step. */
 import type { Message } from "../../base/message.ts";
-import { CERTAINTIES, type Certainty, type FindingKind, type MergeKind } from "../../view/findingKinds.ts";
+import {
+  CERTAINTIES,
+  isMerge,
+  type Certainty,
+  type Facts,
+  type FindingKind,
+  type FirstStep,
+  type MergeKind,
+} from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { Pool, Pools } from "./pools.ts";
-import { FIRST, type Confirmation, type FirstStep } from "./steps.ts";
+import type { Confirmation } from "./checks.ts";
 
 export { isMerge, type Certainty, type MergeKind } from "../../view/findingKinds.ts";
 
@@ -19,24 +27,33 @@ export interface Finding {
   readonly evidence: readonly Message[];
   /** What would make the finding certain; nothing if it already is. */
   readonly checks: readonly Confirmation[];
-  /** The first safe step; `FIRST` of `steps.ts` has its words. */
+  /** The first safe step, and its words for this case. */
   readonly step: FirstStep;
-  /** Replaces the words of `step`, with the names of this case. */
-  readonly advice?: Message | undefined;
+  readonly firstStep: Message;
   /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
   readonly members: readonly Member[];
   /** ms since 1970; undefined when the evidence has no times. */
   readonly sinceMs: number | undefined;
 }
 
-type Optional = "checks" | "members" | "sinceMs";
+/** What a first step is chosen from, and worded with. */
+export interface Situation extends Facts {
+  readonly kind: FindingKind;
+  readonly members?: readonly Member[];
+  /** What the catalog of log lines, or the table of causes, says to do. */
+  readonly todo?: Message;
+}
+
+/** A finding before its step is chosen. */
+export type Report = Omit<Finding, "step" | "firstStep"> & Situation;
+
+type Optional = "checks" | "members" | "sinceMs" | "program";
 
 /**
- * A finding as its detector reports it. Its step and checks are those for Consul or Serf: `firstStep.ts`
- * adapts them to other programs. Empty lines of evidence are dropped. Without `sinceMs`, it began when the
- * first of its members was seen.
+ * What a detector reports. Empty lines of evidence are dropped. Without `sinceMs`, it began when the first of
+ * its members was seen. Without `program`, that of the list or the log counts.
  */
-export type Detection = Omit<Finding, Optional> & Partial<Pick<Finding, Optional>>;
+export type Detection = Omit<Report, Optional | "platform"> & Partial<Pick<Report, Optional>>;
 
 /** A detector looks at each list, each Raft configuration, each log, or once at all the evidence. */
 export interface Detector {
@@ -56,6 +73,11 @@ export function compareCertainty(a: Pick<Finding, "certainty">, b: Pick<Finding,
   return CERTAINTIES.indexOf(a.certainty) - CERTAINTIES.indexOf(b.certainty);
 }
 
-export function firstStepText({ step, advice }: Pick<Finding, "step" | "advice">): Message {
-  return advice ?? FIRST[step];
+/** The merge that names the sides and the runbook. A less certain one may come first, for its advice. */
+export function surestMerge(findings: readonly Finding[]): Finding | undefined {
+  return findings.filter(isMerge).sort(compareCertainty)[0];
+}
+
+export function mayShareRaft({ raft = "apart" }: Pick<Facts, "raft">): boolean {
+  return raft !== "apart" && raft !== "otherNames";
 }

@@ -1,52 +1,58 @@
-/** Chooses the first step of a finding: one that exists for its program, and that can do no harm. */
-import type { RaftState } from "../evidence/raft.ts";
-import type { Finding } from "./finding.ts";
-import type { Program } from "./pools.ts";
-import type { Confirmation, FirstStep } from "./steps.ts";
+/** Decides what to do first: which findings stay, the step of each, and their order. */
+import type { Message } from "../../base/message.ts";
+import { hasRaft, type PoolKind } from "../../base/products.ts";
+import { KINDS, type FindingKind, type FirstStep, type KindRow } from "../../view/findingKinds.ts";
+import { compareCertainty, mayShareRaft, type Finding, type Report, type Situation } from "./finding.ts";
+import { FIRST } from "./steps.ts";
 
-/** Where both sides have servers. Firewall rules through a shared Raft would cost both sides their quorum. */
-export const STEP_BY_RAFT: Readonly<Record<RaftState, FirstStep>> = {
-  unread: "readRaft",
-  oneSide: "readRaft",
-  merged: "saveRaft",
-  apart: "cut",
-};
+const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KINDS;
 
-const RING_STEPS = { correctSetting: "readRings", renameOne: "renameInRing" } as const;
-
-/** Steps that replace those for Consul and Serf. */
-const STEPS: Readonly<Partial<Record<Program, Partial<Record<FirstStep, FirstStep>>>>> = {
-  nomad: {
-    readRaft: "saveNomadRaft",
-    saveRaft: "saveNomadRaft",
-    keepOneRaft: "keepOneNomadRaft",
-    removeWanJoins: "removeNomadJoins",
-  },
-  ring: { ...RING_STEPS, cut: "labelRings" },
-  alertmanager: { ...RING_STEPS, cut: "labelAlertmanagers" },
-  serfOrRing: { cut: "labelOrCut" },
-};
-
-const NOMAD_CHECKS = new Map<Confirmation, Confirmation>([
-  ["raftBothSides", "nomadRaftBothSides"],
-  ["raftEach", "nomadRaftEach"],
-  ["wanLists", "nomadBothSides"],
-  ["membersBothSides", "nomadBothSides"],
-]);
-
-export function adaptToProgram(finding: Finding, program: Program): Finding {
-  const step = STEPS[program]?.[finding.step] ?? finding.step;
-  const isRingStep = step !== finding.step && (program === "ring" || program === "alertmanager");
-  const checks = finding.checks.map((check) =>
-    program === "nomad" ? (NOMAD_CHECKS.get(check) ?? check) : check,
-  );
-  return { ...finding, step, checks: isRingStep && checks.length > 0 ? ["ringPages"] : checks };
+/** The most certain first, but the advice to copy Raft's folder before all other: minutes count. */
+export function withFirstSteps(reports: readonly Report[]): Finding[] {
+  const kept = reports.filter((report) => !reports.some((other) => supersedes(other, report)));
+  // Nothing is cut beside a merged Raft.
+  const mergedRaft = kept.find(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
+  return kept
+    .map((report) => ({ report, reason: leadsToCut(report) ? (mergedRaft ?? report) : report }))
+    .sort(
+      (a, b) =>
+        Number(mayShareRaft(b.reason)) - Number(mayShareRaft(a.reason)) ||
+        compareCertainty(a.report, b.report),
+    )
+    .map(({ report: { id, kind, certainty, sentence, evidence, checks, members, sinceMs }, reason }) => {
+      return { id, kind, certainty, sentence, evidence, checks, members, sinceMs, ...chooseStep(reason) };
+    });
 }
 
-/** No firewall rules beside a merged Raft, and neither rules nor an outage for what is only possible. */
-export function withSafeStep(finding: Finding, all: readonly Finding[]): Finding {
-  const mergedRaft = all.find(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
-  const step = finding.step === "cut" ? (mergedRaft?.step ?? "cut") : finding.step;
-  const isDrastic = step === "cut" || step === "stopTogether";
-  return { ...finding, step: isDrastic && finding.certainty === "possible" ? "confirm" : step };
+export function chooseStep(situation: Situation): Pick<Finding, "step" | "firstStep"> {
+  const row = ROWS[situation.kind];
+  const facts = new Map(Object.entries(situation));
+  const rule = row.when?.find((each) =>
+    Object.entries(each).every(([name, value]) => name === "step" || facts.get(name) === value),
+  );
+  const { step } = rule ?? row;
+  const words = FIRST[step];
+  return { step, firstStep: typeof words === "function" ? words(situation) : words };
+}
+
+/** For texts that are no finding, but know that servers of two sides are in one Raft. */
+export function stepForMergedRaft(kind: PoolKind): Message {
+  const program = hasRaft(kind) ? kind : "consul";
+  return chooseStep({ kind: "raft", raft: "merged", certainty: "certain", program, platform: "unknown" })
+    .firstStep;
+}
+
+/** Whether the sides are to be cut apart: at once, or as soon as the merge is confirmed. */
+export function leadsToCut(report: Report): boolean {
+  return chooseStep({ ...report, certainty: "certain" }).step === "cut";
+}
+
+function supersedes(winner: Report, loser: Report): boolean {
+  if (ROWS[loser.kind].isLastResort === true) return winner.kind !== loser.kind;
+  return (ROWS[winner.kind].supersedes ?? []).some(
+    ({ kinds, atLeast = "possible", atMost = "certain" }) =>
+      kinds.includes(loser.kind) &&
+      compareCertainty(winner, { certainty: atLeast }) <= 0 &&
+      compareCertainty(loser, { certainty: atMost }) >= 0,
+  );
 }

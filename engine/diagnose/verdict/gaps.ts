@@ -10,7 +10,7 @@ import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { PoolCensus } from "./poolCensus.ts";
 import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
 import { isClient, isServer } from "../evidence/member.ts";
-import { ASK, askFor, type Ask } from "./steps.ts";
+import { ASK, askFor, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
 
 /** Why there is no all-clear, and the command that may settle it. */

@@ -8,7 +8,7 @@ import type { Case, Gap, ReadText } from "./gaps.ts";
 import { areInOneLane, isInLane, peerPlace, type Placed } from "../census/sides.ts";
 import { grouped, type Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
-import { askFor, type Ask } from "./steps.ts";
+import { askFor, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
 
 /** The command that diagnoses the same texts with these lanes. */

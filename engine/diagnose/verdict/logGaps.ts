@@ -22,7 +22,7 @@ import type { MessageGroup } from "../input/messageGroups.ts";
 import type { Case, Gap } from "./gaps.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, mainProgram, programOfLog } from "./pools.ts";
-import { askFor } from "./steps.ts";
+import { askFor } from "./checks.ts";
 import { namesOf } from "./words.ts";
 
 /** Warnings in the logs that nothing shows to be harmless or over. */

@@ -5,7 +5,7 @@ import { factsOf } from "../evidence/memberEvents.ts";
 import { isMerge, type Finding } from "./finding.ts";
 import { byDatacenter, grouped, mainProgram, mayHide, type Pools } from "./pools.ts";
 import { isServer } from "../evidence/member.ts";
-import { askFor, inWords, type Confirmation } from "./steps.ts";
+import { askFor, inWords, type Confirmation } from "./checks.ts";
 import { namedAll } from "./words.ts";
 
 export interface Note {

@@ -2,7 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
 import type { Case, Gap } from "./gaps.ts";
-import { askFor, type Ask } from "./steps.ts";
+import { askFor, type Ask } from "./checks.ts";
 
 export function* unusedPods({ texts, pools }: Case): Generator<Gap> {
   if (pools.some(({ members }) => members.some(({ release = "" }) => release !== ""))) return;

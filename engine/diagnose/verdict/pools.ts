@@ -4,7 +4,7 @@ import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Program } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
-import type { PoolType } from "../../view/view.ts";
+import type { PoolKind, PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
@@ -86,7 +86,11 @@ export function mayBeRing({ product, members }: Pick<Pool, "product" | "members"
   return named.length * 2 > members.length;
 }
 
-export function isRing({ program }: Pool): boolean {
+export function poolKindOf(program: Program): PoolKind {
+  return program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
+}
+
+export function isRing({ program }: Pick<Pool, "program">): boolean {
   return program === "ring" || program === "alertmanager";
 }
 

@@ -1,11 +1,13 @@
 /** The servers of a pool that are meant to be one Raft, and those among them that began one alone. */
 import type { Message } from "../../base/message.ts";
+import type { Facts } from "../../view/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { distinctRafts, ipOf, isPeer, stateBetween } from "../evidence/raft.ts";
 import { isInLane } from "../census/sides.ts";
 import { byDatacenter, byRegion, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
+import { mayShareRaft } from "./finding.ts";
 import { copyFirst } from "./steps.ts";
 
 export interface RaftGroup {
@@ -32,6 +34,15 @@ export function haveOneRaftName(pool: Pool, own: readonly Member[], other: reado
   return namesOf(other).some((name) => names.includes(name));
 }
 
+export function raftBetween(
+  pool: Pool,
+  own: readonly Member[],
+  other: readonly Member[],
+  raft: readonly RaftConfiguration[],
+): Facts["raft"] {
+  return haveOneRaftName(pool, own, other) ? stateBetween(own, other, raft) : "otherNames";
+}
+
 /** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */
 export function copyAdvice(
   pool: Pool,
@@ -39,8 +50,7 @@ export function copyAdvice(
   other: readonly Member[],
   raft: readonly RaftConfiguration[] = [],
 ): Message {
-  const isAtRisk = haveOneRaftName(pool, own, other) && stateBetween(own, other, raft) !== "apart";
-  return isAtRisk ? copyFirst(pool.product) : "";
+  return mayShareRaft({ raft: raftBetween(pool, own, other, raft) }) ? copyFirst(pool.product) : "";
 }
 
 /** The servers whose Raft consists of themselves, while the others of their cluster have another one. */

@@ -1,25 +1,24 @@
-/** The checks and first steps that findings name. Source: test/netns, on real agents. */
+/**
+ * The words of each first step. `view/findingKinds.ts` says when it is given. Source: test/netns, on real
+ * agents.
+ */
+import { joinMessages, msg, type Message, type Sentence } from "../../base/message.ts";
+import { NOMAD, raftProductOf, type PoolKind } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import type { FirstStep } from "../../view/findingKinds.ts";
 import { REPLACE_KEY } from "../health/missingKey.ts";
-import { msg, term, type Sentence, type Message } from "../../base/message.ts";
-import { utcText } from "../../base/time.ts";
-import type { Product } from "../../protocol/products/agentFacts.ts";
-import type { PoolKind } from "../../view/view.ts";
-import type { Member } from "../evidence/member.ts";
-import type { Program } from "./pools.ts";
-
-/** Prints Raft's configuration as the asked server has it, with a leader or without. */
-export function listPeers(kind: PoolKind): string {
-  return `${kind === "nomad" ? "nomad" : "consul"} operator raft list-peers -stale`;
-}
+import { listPeers } from "./checks.ts";
+import { mayShareRaft, type Situation } from "./finding.ts";
+import { poolKindOf } from "./pools.ts";
 
 /**
  * Copies Raft's folder, also while the server runs. Once the other side's leader has sent its snapshot, a
  * side's own data is left only in an older snapshot there, which Raft deletes when it takes the next one.
  */
 export function copyRaft(kind: PoolKind): string {
-  const raft = kind === "nomad" ? "server/raft" : "raft";
+  const folder = `${raftProductOf(kind).files.subfolder}/raft`;
   // Stays English: it is a command.
-  return `cp -a "\${DATA_DIR:?}/${raft}" "$DATA_DIR/${raft}.copy-$(date +%s)"`;
+  return `cp -a "\${DATA_DIR:?}${folder}" "$DATA_DIR${folder}.copy-$(date +%s)"`;
 }
 
 /** The first advice wherever servers may share Raft. */
@@ -43,147 +42,34 @@ function howAndWhy(kind: PoolKind): Sentence {
  */
 function saveSnapshot(kind: PoolKind): string {
   // Stays English: it is a command.
-  return `${kind === "nomad" ? "nomad operator" : "consul"} snapshot save -stale saved-$(date +%s).snap`;
-}
-
-/**
- * A write that changes nothing. After servers were added, Raft takes no snapshot until something is written.
- */
-export const NOMAD_WRITE = "nomad system reconcile summaries";
-
-/** What to type to learn what a text lacks. */
-export interface Ask {
-  readonly command: string;
-  /** Such as `on a server of each side`; "" for here. */
-  readonly where: Message;
-}
-
-const EACH_AGENT = msg`on an agent of each side`;
-const EACH_SERVER = msg`on a server of each side`;
-
-export const ASK = {
-  consulMembers: { command: "consul members -detailed", where: EACH_AGENT },
-  allMembers: {
-    command: "consul members -detailed -token-file=FILE",
-    where: msg`with a token that has node_prefix "" { policy = "read" }`,
-  },
-  serfMembers: { command: "serf members", where: EACH_AGENT },
-  nomadMembers: { command: "nomad server members -verbose", where: EACH_SERVER },
-  ringMembers: {
-    command: "curl http://MEMBER/memberlist",
-    where: msg`for one member of each side (Alertmanager: /api/v2/status)`,
-  },
-  alertmanagerPeers: {
-    command: "curl http://MEMBER:9093/api/v2/status",
-    where: msg`for one peer of each side`,
-  },
-  consulLog: { command: "journalctl -u consul --no-pager", where: msg`on that host` },
-  nomadLog: { command: "journalctl -u nomad --no-pager", where: msg`on that host` },
-  swarmLog: { command: "journalctl -u docker --no-pager", where: msg`on a node of each side` },
-  metallbLog: { command: "kubectl -n metallb-system logs SPEAKER", where: msg`for one speaker of each side` },
-  consulRaft: { command: listPeers("consul"), where: EACH_SERVER },
-  nomadRaft: { command: listPeers("nomad"), where: EACH_SERVER },
-  /** What the above show of Consul, Nomad and Serf, and what a token hides. */
-  collect: { command: "lanekeeper collect | ssh HOST sh -s -- -", where: msg`for a server of each side` },
-} as const satisfies Readonly<Record<string, Ask>>;
-
-type Asks = Readonly<Record<"members" | "raft" | "log", Ask>>;
-
-/** The commands that show a program's members, Raft and log. The first stands in for those it lacks. */
-export function askFor(program: Program): Asks {
-  if (program === "consul") return { members: ASK.consulMembers, raft: ASK.consulRaft, log: ASK.consulLog };
-  if (program === "nomad") return { members: ASK.nomadMembers, raft: ASK.nomadRaft, log: ASK.nomadLog };
-  const members = {
-    serf: ASK.serfMembers,
-    serfOrRing: ASK.ringMembers,
-    ring: ASK.ringMembers,
-    alertmanager: ASK.alertmanagerPeers,
-    // No command lists their members, but their logs do, from the start.
-    swarm: ASK.swarmLog,
-    metallb: ASK.metallbLog,
-  }[program];
-  return { members, raft: members, log: members };
-}
-
-/** Whether `lanekeeper collect` runs this command. */
-export function isCollected({ command }: Ask): boolean {
-  return (
-    /^(?:consul|nomad|serf|journalctl -u (?:consul|nomad)) /.test(command) && !command.includes("-token")
-  );
-}
-
-export function inWords({ command, where }: Ask): Sentence {
-  return where === "" ? msg`run \`${command}\`` : msg`run \`${command}\` ${where}`;
-}
-
-/** What answers questions that are still open, in words. */
-export const RUN = {
-  raftBothSides: inWords(ASK.consulRaft),
-  nomadRaftBothSides: inWords(ASK.nomadRaft),
-  raftEach: inWords({ ...ASK.consulRaft, where: msg`on every server` }),
-  nomadRaftEach: inWords({ ...ASK.nomadRaft, where: msg`on every server` }),
-  nomadBothSides: inWords(ASK.nomadMembers),
-  membersBothSides: inWords(ASK.consulMembers),
-  someMembers: msg`run \`consul members -detailed\` (or \`serf members\`) on an agent of each side`,
-  serfBothSides: inWords(ASK.serfMembers),
-  ringPages: msg`open the page /memberlist of one member of each side (\`curl http://MEMBER/memberlist\`); for Alertmanager, open /api/v2/status`,
-  ringLive: msg`run \`lanekeeper observe --ring --once MEMBER:7946\`, which reads the heartbeats in the rings`,
-  wanLists: msg`run \`consul members -wan -detailed\` on a server of each datacenter`,
-  membersDetailed: msg`run \`consul members -detailed\` and \`consul members -wan -detailed\` on one server`,
-  allNames: msg`read the members with a token that has node_prefix "" { policy = "read" }, or compare their number with \`consul info\` (serf_lan: members)`,
-  oneList: msg`run \`consul members -detailed\` or \`serf members -format=json\` once, and paste the output with its command line, because rows of several agents may have run together here`,
-  lanes: msg`name each pool by a datacenter, an IP range, or names, such as \`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE\``,
-} as const;
-
-/** One of these, or a check with the names of its case. */
-export type Confirmation = keyof typeof RUN | Sentence;
-
-export function checkText(check: Confirmation): Sentence {
-  return typeof check === "string" ? RUN[check] : check;
-}
-
-/** As JSON and views have them. */
-export function checksText(checks: readonly Confirmation[]): Message {
-  const [first, ...others] = checks.map(checkText);
-  return first === undefined ? "" : others.reduce((before, next) => msg`${before}; and ${next}`, first);
-}
-
-/** An agent that has just started wasn't in another pool. Empty if the newcomers weren't seen arriving. */
-export function askStartTime(product: Product, [first]: readonly Member[]): Confirmation[] {
-  if (first?.firstSeenMs === undefined) return [];
-  return [
-    msg`run \`ps -o lstart= -C ${term(product)}\` on ${first.name}: if that agent started long before ${utcText(first.firstSeenMs)}, another pool came with it`,
-  ];
+  return `${raftProductOf(kind).raft.snapshot} save -stale saved-$(date +%s).snap`;
 }
 
 /** For users who ask for what only Serf has. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan -o unmix\`, with the same pool and sides.`;
 
-export function forgetAddress(member: string): Sentence {
-  return msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good, run \`consul force-leave ${member}\`: agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`;
-}
-
-/** Replaces the words of `readRaft` where the sides have no servers of one datacenter name. */
-export const READ_RAFT_ONLY = msg`Don't apply firewall rules or force-leave any member yet. First run \`${listPeers("consul")}\` on a server of each side.`;
-
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {
   cut: msg`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
   confirm: msg`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,
-  readRaft: msg`${copyFirst("consul")} Then run \`${listPeers("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
+  readRaft: ({ raft }) =>
+    raft === "otherNames"
+      ? msg`Don't apply firewall rules or force-leave any member yet. First run \`${listPeers("consul")}\` on a server of each side.`
+      : msg`${copyFirst("consul")} Then run \`${listPeers("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   readWan: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
   askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
   saveRaft: msg`${copyFirst("consul")} Only then run \`${saveSnapshot("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
-  saveNomadRaft: msg`${copyFirst("nomad")} Only then run \`${NOMAD_WRITE}; ${saveSnapshot("nomad")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
+  saveNomadRaft: msg`${copyFirst("nomad")} Only then run \`${NOMAD.raft.harmlessWrite}; ${saveSnapshot("nomad")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   keepOneRaft: msg`${copyFirst("consul")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
   keepOneNomadRaft: msg`${copyFirst("nomad")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
-  checkHealth: msg`Run \`lanekeeper check-pool\`, which names sick members and the cause.`,
+  checkHealth: ({ todo = "" }) => todo,
   compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key. If it doesn't, correct the join addresses that connect them, and keep the keys different. ${REPLACE_KEY}`,
   findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
   removeJoin: msg`Check whether the two agents belong to one pool. If not, remove the address from the join list of the agent that asks (retry_join, start_join, \`-join\`). If they do, give them one gossip key and one datacenter name. No firewall rules are needed.`,
   removeRingJoin: msg`Remove the names that lead to this pool from the join addresses (\`join_members\`, Alertmanager's \`--cluster.peer\`) of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
   ownAddress: msg`Give each agent its own address that the others can reach: \`advertise_addr\` (\`-advertise\`), or the host's network for a container. Then restart it. No firewall rules are needed.`,
-  forgetAddress: forgetAddress("NAME"),
+  forgetAddress: ({ members: [member] = [] }) =>
+    msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good, run \`consul force-leave ${quoteIfNeeded(member?.name ?? "NAME")}\`: agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`,
   compareLabels: msg`Check that the two releases have different labels (\`cluster_label\`; Alertmanager: \`--cluster.label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
   askRaftPeer: msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`operator raft remove-peer -id=ID\` of \`consul\` or \`nomad\`.`,
   reopenRpc: msg`If the servers' RPC port was just blocked (Consul 8300, Nomad 4647), open it again and wait for a leader before you do anything else. Don't force-leave any member.`,
@@ -194,20 +80,15 @@ export const FIRST = {
   forgetInstances: msg`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
   renameInRing: msg`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`. If the two belong to different clusters, give each cluster its own label too.`,
   labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
-  correctSetting: msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
+  correctSetting: (situation) =>
+    joinMessages([
+      mayShareRaft(situation) ? copyFirst(poolKindOf(situation.program)) : "",
+      msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
+    ]),
   stopBridge: msg`Stop that agent on its host, and keep it from starting again. Only then can it be removed from each pool. It needs no firewall rules.`,
   removeWanJoins: msg`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,
   removeNomadJoins: msg`If these regions shouldn't be federated, remove the other region's servers from \`server_join\` on the servers of both. Don't do anything else yet.`,
   renameOne: msg`Rename one of the two agents before you force-leave anything. A force-leave of the shared name hits whichever agent the pool knows.`,
-  readLogLine: msg`Follow the advice for this log line. \`lanekeeper explain\` shows the other lines.`,
+  readLogLine: ({ todo = "" }) => todo,
   askKeepers: msg`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
-} as const;
-
-export type FirstStep = keyof typeof FIRST;
-
-/** First steps that are a check themselves. */
-export const CHECKED_BY: Readonly<Partial<Record<FirstStep, Confirmation>>> = {
-  readRaft: "raftBothSides",
-  readWan: "membersDetailed",
-  readRings: "ringPages",
-};
+} as const satisfies Readonly<Record<FirstStep, Sentence | ((situation: Situation) => Message)>>;

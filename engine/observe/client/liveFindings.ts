@@ -9,10 +9,10 @@ import { ALL_READ, NO_EVIDENCE, type SeenStore } from "../../diagnose/evidence/e
 import { summarizeCensus } from "../../diagnose/census/summary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
-import { firstStepText, isMerge, type Finding } from "../../diagnose/verdict/finding.ts";
+import { isMerge, type Finding } from "../../diagnose/verdict/finding.ts";
 import { findMergesIn } from "../../diagnose/verdict/findMerges.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
-import { checksText } from "../../diagnose/verdict/steps.ts";
+import { checksText } from "../../diagnose/verdict/checks.ts";
 import type { FindingRow, MemberId } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { RingTracker, type RingSummary } from "./ringSummary.ts";
@@ -220,7 +220,7 @@ export class LiveFindings {
   }
 }
 
-function findingRow({ members, sinceMs, step, advice, checks, ...rest }: Finding, nowMs: number): FindingRow {
+function findingRow({ members, sinceMs, step: _, checks, ...rest }: Finding, nowMs: number): FindingRow {
   const ids = members.flatMap(({ id }) => (id === undefined ? [] : [id]));
   return {
     ...rest,
@@ -228,7 +228,7 @@ function findingRow({ members, sinceMs, step, advice, checks, ...rest }: Finding
     evidence: rest.evidence.map((each) => mapArguments(each, escapeControlChars)),
     sentence: mapArguments(rest.sentence, escapeControlChars),
     toBeCertain: mapArguments(checksText(checks), escapeControlChars),
-    firstStep: mapArguments(firstStepText({ step, advice }), escapeControlChars),
+    firstStep: mapArguments(rest.firstStep, escapeControlChars),
     members: ids,
     sinceMs: sinceMs ?? nowMs,
   };

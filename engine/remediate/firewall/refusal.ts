@@ -6,7 +6,9 @@ import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { tornBy } from "../../diagnose/census/oneCluster.ts";
 import { ipOf, isSafeToIsolate } from "../../diagnose/evidence/raft.ts";
-import { copyFirst, FIRST, listPeers } from "../../diagnose/verdict/steps.ts";
+import { listPeers } from "../../diagnose/verdict/checks.ts";
+import { stepForMergedRaft } from "../../diagnose/verdict/firstStep.ts";
+import { copyFirst } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster } from "./roster.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
@@ -296,7 +298,7 @@ function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRef
   return {
     kind: "raftHoldsBoth",
     message: msg`${sharedRaftText(shared, rule)} Firewall rules could cost both sides their quorum.`,
-    advice: msg`${FIRST[roster.kind === "nomad" ? "saveNomadRaft" : "saveRaft"]} Then follow \`lanekeeper unmix plan\`, which normally needs no firewall.`,
+    advice: msg`${stepForMergedRaft(roster.kind)} Then follow \`lanekeeper unmix plan\`, which normally needs no firewall.`,
     members: [],
   };
 }

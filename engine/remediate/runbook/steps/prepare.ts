@@ -1,6 +1,7 @@
 /** The steps before anything is blocked: remove the joins, read every agent, and give each a side. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import { copyFirst, listPeers } from "../../../diagnose/verdict/steps.ts";
+import { listPeers } from "../../../diagnose/verdict/checks.ts";
+import { copyFirst } from "../../../diagnose/verdict/steps.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
 import { hasStatement } from "../journal.ts";

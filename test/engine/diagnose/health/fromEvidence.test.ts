@@ -3,7 +3,6 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose, type PastedText } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { firstStepText } from "../../../../engine/diagnose/verdict/finding.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { isAboutHealth } from "../../../../engine/view/health.ts";
 
@@ -112,5 +111,5 @@ it("says that a keyring file overrides the configured key", () => {
     "Error joining address '10.23.0.11': Unexpected response code: 500 (1 error occurred:\n" +
       "\t* Failed to join 10.23.0.11:8301: No installed keys could decrypt the message)\n",
   );
-  expect(findings.map((each) => textOf(firstStepText(each))).join()).toContain("serf/local.keyring");
+  expect(findings.map((each) => textOf(each.firstStep)).join()).toContain("serf/local.keyring");
 });

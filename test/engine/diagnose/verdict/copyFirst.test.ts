@@ -7,7 +7,6 @@ import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { firstStepText } from "../../../../engine/diagnose/verdict/finding.ts";
 import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { checkJoin, type JoinSide } from "../../../../engine/diagnose/verdict/joinCheck.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
@@ -43,7 +42,7 @@ it.each([
   ["a client", [client("web", "10.2.0.9", "dc1")], [], false],
 ])("a pool that has met %s", (_, others, rafts, isCopied) => {
   const findings = findMerges(evidence([[...BLUE, ...others]], { raft: rafts.map(raftOf) }), LANES);
-  expect(new Set(findings.map(firstStepText).map(beginsWithCopy))).toEqual(new Set([isCopied]));
+  expect(new Set(findings.map(({ firstStep }) => beginsWithCopy(firstStep)))).toEqual(new Set([isCopied]));
 });
 
 it.each([
@@ -54,7 +53,9 @@ it.each([
   ["P-serf.txt", false],
 ])("the output %s of real agents", (name, isCopied) => {
   const text = readFileSync(`test/fixtures/outputs/${name}`, "utf8");
-  expect(diagnose([{ name, text }]).findings.map(firstStepText).map(beginsWithCopy)).toEqual([isCopied]);
+  expect(diagnose([{ name, text }]).findings.map(({ firstStep }) => beginsWithCopy(firstStep))).toEqual([
+    isCopied,
+  ]);
 });
 
 it("the question whether two server sets are one pool has it, until Raft shows them apart", () => {

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { isMerge } from "../../../../engine/diagnose/verdict/finding.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
-import { checksText, checkText, FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
+import { checksText, checkText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { worded } from "../../../support/worded.ts";
 
@@ -147,7 +147,7 @@ it.each([
   const text = `2026-12-01T10:00:00.000Z [ERROR] nomad: skipping adding Raft peer because an existing peer is in bootstrap mode and only one server should be in bootstrap mode: existing_peer=${other} joining_peer=n2.eu`;
   const { findings } = diagnose([{ name: "n2.log", text }]);
   expect(findings.map(({ kind, certainty }) => `${kind} ${certainty}`)).toEqual(told);
-  expect(worded(findings.map(({ step }) => FIRST[step])).join()).not.toContain("consul");
+  expect(worded(findings.map(({ firstStep }) => firstStep)).join()).not.toContain("consul");
 });
 
 it("always says that one datacenter name can hide two clusters, until the lanes are told", () => {

@@ -7,7 +7,7 @@ import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import type { Finding } from "../../../../engine/diagnose/verdict/finding.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
-import { checksText } from "../../../../engine/diagnose/verdict/steps.ts";
+import { checksText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { client, evidence, list, member, raftOf, server } from "./lists.ts";
 import { worded } from "../../../support/worded.ts";
