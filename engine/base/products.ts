@@ -284,6 +284,12 @@ export function isWanPool(kind: PoolKind, poolType: PoolType): boolean {
   return poolType === "wan" && hasWanPool(kind);
 }
 
+/** The default gossip port of that pool. */
+export function gossipPortOf(kind: PoolKind, poolType: PoolType): number {
+  const { gossipPort, wanPort = gossipPort } = PRODUCTS[kind];
+  return poolType === "wan" ? wanPort : gossipPort;
+}
+
 /** The list of join addresses that leads to the servers of other clusters. */
 export function federationListOf(kind: PoolKind): PoolType {
   return PRODUCTS[kind].onlyServersGossip ? "lan" : "wan";

@@ -1,5 +1,5 @@
 /** Interprets a typed address, lists the kinds of pool, and finds seeds in the workspace. No VS Code here. */
-import { CONSUL, NOMAD, PRODUCTS, SERF } from "../../engine/base/products.ts";
+import { CONSUL, gossipPortOf, NOMAD, PRODUCTS, SERF } from "../../engine/base/products.ts";
 import {
   coveringRanges,
   formatAddress,
@@ -19,65 +19,36 @@ export interface PoolChoice {
   readonly poolType: PoolType;
   readonly label: string;
   readonly detail: string;
-  /** Upstream's default gossip port. */
-  readonly defaultPort: number;
 }
 
 export const POOL_CHOICES = [
-  {
-    kind: "consul",
-    poolType: "lan",
-    label: t`Consul LAN`,
-    detail: t`servers and clients of one datacenter`,
-    defaultPort: CONSUL.gossipPort,
-  },
-  {
-    kind: "consul",
-    poolType: "wan",
-    label: t`Consul WAN`,
-    detail: t`servers of all datacenters`,
-    defaultPort: CONSUL.wanPort,
-  },
-  {
-    kind: "nomad",
-    poolType: "wan",
-    label: t`Nomad servers`,
-    detail: t`servers of all regions`,
-    defaultPort: NOMAD.gossipPort,
-  },
-  {
-    kind: "serf",
-    poolType: "lan",
-    label: "Serf",
-    detail: t`plain Serf agents, LAN timing`,
-    defaultPort: SERF.gossipPort,
-  },
+  { kind: "consul", poolType: "lan", label: t`Consul LAN`, detail: t`servers and clients of one datacenter` },
+  { kind: "consul", poolType: "wan", label: t`Consul WAN`, detail: t`servers of all datacenters` },
+  { kind: "nomad", poolType: "wan", label: t`Nomad servers`, detail: t`servers of all regions` },
+  { kind: "serf", poolType: "lan", label: "Serf", detail: t`plain Serf agents, LAN timing` },
   {
     kind: "serf",
     poolType: "wan",
     label: t`Serf, WAN profile`,
     detail: t`plain Serf agents started with -profile=wan`,
-    defaultPort: SERF.gossipPort,
   },
   {
     kind: "memberlist",
     poolType: "lan",
     label: "memberlist",
     detail: t`anything else that speaks memberlist, such as Alertmanager`,
-    defaultPort: PRODUCTS.memberlist.gossipPort,
   },
   {
     kind: "ring",
     poolType: "lan",
     label: t`Loki, Tempo, or Mimir`,
     detail: t`the memberlist pool that keeps their rings, over TCP only`,
-    defaultPort: PRODUCTS.ring.gossipPort,
   },
 ] as const satisfies readonly PoolChoice[];
 
 /** Guesses by upstream's default ports; an unknown port counts as plain Serf. */
 export function guessPool(port: number): PoolChoice {
-  return POOL_CHOICES.find(({ defaultPort }) => defaultPort === port) ?? POOL_CHOICES[3];
+  return POOL_CHOICES.find(({ kind, poolType }) => gossipPortOf(kind, poolType) === port) ?? POOL_CHOICES[3];
 }
 
 /** Such as `dc1 LAN`, after the first datacenter in the answer; with the address until there is an answer. */
@@ -154,7 +125,9 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
     const location = url ?? (isPortOpen ? host : seedText(source.value));
     const choice = { kind, label: NAMES[kind], location, detail: DETAILS[kind], source: source.value };
     const isNamed = kind === "gossip" && isPortOpen !== true;
-    const usual = POOL_CHOICES.filter(({ defaultPort }) => isNamed && defaultPort === source.value.port);
+    const usual = POOL_CHOICES.filter(
+      ({ kind, poolType }) => isNamed && gossipPortOf(kind, poolType) === source.value.port,
+    );
     if (usual.length === 0) return [choice];
     return [
       ...usual.map((pool) => ({

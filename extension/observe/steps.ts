@@ -1,6 +1,6 @@
 /** The steps of *Observe Pool…* after the address: for a gossip port, and for the API of an agent. */
 import * as vscode from "vscode";
-import { hasRaft, isWanPool } from "../../engine/base/products.ts";
+import { gossipPortOf, hasRaft, isWanPool } from "../../engine/base/products.ts";
 import {
   formatVia,
   keyFingerprint,
@@ -50,14 +50,15 @@ export const askPoolKind: ObserveStep = async (frame, draft) => {
   const guess = guessPool(port);
   const items = POOL_CHOICES.map((choice) => {
     const reason = choice === guess ? t`guessed from port ${port}` : "";
-    const description = source?.isPortOpen ? t`port ${choice.defaultPort}` : reason;
+    const description = source?.isPortOpen ? t`port ${gossipPortOf(choice.kind, choice.poolType)}` : reason;
     return { label: choice.label, description, detail: choice.detail, choice };
   });
   const active = items.find(({ choice }) => choice === draft.choice);
   const result = await pickStep(frame, t`Which gossip pool uses this port?`, items, active);
   if (result.kind !== "next") return result;
   draft.choice = result.value.choice;
-  if (source?.isPortOpen) draft.source = { ...source, port: draft.choice.defaultPort };
+  if (source?.isPortOpen)
+    draft.source = { ...source, port: gossipPortOf(draft.choice.kind, draft.choice.poolType) };
   return result;
 };
 

@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { gossipPortOf, hasRaft } from "../../base/products.ts";
 import type { MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
@@ -18,14 +19,8 @@ export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
  */
 const STRETCH_MS = 1_800_000;
 
-const DEFAULT_PORTS: Readonly<Partial<Record<string, number>>> = {
-  "consul lan": 8301,
-  "consul wan": 8302,
-  "nomad lan": 4648,
-};
-
 export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSignals {
-  const members = membersOf(lists, logs, DEFAULT_PORTS[`${kind} ${poolType}`] ?? 0);
+  const members = membersOf(lists, logs, hasRaft(kind) ? gossipPortOf(kind, poolType) : 0);
   const byIp = groupBy([...members.values()], ({ ip }) => ip);
   const read = logs.map((log, at) => {
     const writer = writerOf(log, members) ?? unknownWriter(log, at);

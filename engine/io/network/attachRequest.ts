@@ -1,7 +1,7 @@
 /** Turns the options for a live pool into a request to attach to it. */
 import { readFile } from "node:fs/promises";
 import { parseHostPort } from "../../base/address.ts";
-import { CONSUL, PRODUCTS } from "../../base/products.ts";
+import { gossipPortOf } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitMember } from "../../observe/client/tunnels.ts";
 import { parseVia } from "../../base/via.ts";
@@ -62,8 +62,8 @@ async function gossipRequest(
 ): Promise<Result<AttachRequest, string>> {
   if (address === undefined) return fail("give the gossip address of one member, or --http, or --rpc");
   const { member, place } = splitMember(address);
-  const consulPort = options.poolType === "wan" ? CONSUL.wanPort : CONSUL.gossipPort;
-  const seed = parseHostPort(place, options.ring === true ? PRODUCTS.ring.gossipPort : consulPort);
+  const usualPort = gossipPortOf(options.ring === true ? "ring" : "consul", options.poolType);
+  const seed = parseHostPort(place, usualPort);
   if (!seed.ok) return seed;
   const keys = options.keyFile === undefined ? ok([]) : await readKeys(options.keyFile);
   if (!keys.ok) return keys;

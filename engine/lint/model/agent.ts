@@ -149,6 +149,10 @@ export function isNomad({ product }: Agent): boolean {
   return product === "nomad";
 }
 
+export function isNomadServer(agent: Agent): boolean {
+  return isNomad(agent) && agent.isServer === true && !agent.isDev;
+}
+
 export function isSerf({ product }: Agent): boolean {
   return product === "serf";
 }

@@ -3,7 +3,7 @@
  * registers the same service.
  */
 import { folderOf } from "../fileNames.ts";
-import { isNomad, type Agent } from "./agent.ts";
+import { isNomad, isNomadServer, type Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
 import { haveDifferentKeys } from "./gossip.ts";
 import { isLoopbackHost } from "./host.ts";
@@ -25,9 +25,9 @@ export interface Registration {
 }
 
 export function registrationsOf(fleet: Fleet): Registration[] {
-  return fleet.index.filter(isNomad).flatMap((agent) => {
-    const { isServer, isDev, cluster, settings } = agent;
-    if (isServer !== true || isDev || cluster.kind === "unknown") return [];
+  return fleet.index.filter(isNomadServer).flatMap((agent) => {
+    const { cluster, settings } = agent;
+    if (cluster.kind === "unknown") return [];
     const block = settings.history("consul").at(-1);
     const address = settings.scalar("consul.address");
     const autoJoin = settings.scalar("consul.server_auto_join");

@@ -1,6 +1,6 @@
 /** GM905: Nomad servers that wait for each other, but are in different regions. */
 import { msg, t } from "../../base/message.ts";
-import { isNomad, clusterOf, clusterLocation, type Agent } from "../model/agent.ts";
+import { clusterLocation, clusterOf, isNomad, isNomadServer, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Rule } from "../rule.ts";
@@ -43,6 +43,5 @@ function joinedServers(agent: Agent, { contacts }: Fleet): readonly Agent[] {
 }
 
 function isServerOf(one: Agent, agent: Agent): boolean {
-  const isServer = one.product === "nomad" && one.isServer === true && !one.isDev;
-  return isServer && one.site === agent.site && clusterOf(one) === clusterOf(agent);
+  return isNomadServer(one) && one.site === agent.site && clusterOf(one) === clusterOf(agent);
 }

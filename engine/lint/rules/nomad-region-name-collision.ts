@@ -1,6 +1,6 @@
 /** GM902: a join between two Nomad clusters with the same region name. */
 import { msg, t } from "../../base/message.ts";
-import type { Agent } from "../model/agent.ts";
+import { isNomadServer, type Agent } from "../model/agent.ts";
 import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import { isAnsweredNearby } from "../model/host.ts";
@@ -18,7 +18,7 @@ export const nomadRegionNameCollision: Rule = {
   severity: "error",
   scope: "fleet",
   *check(fleet) {
-    const servers = fleet.index.filter(isServer);
+    const servers = fleet.index.filter(isNomadServer);
     if (servers.length < 2) return;
     for (const agent of servers) {
       for (const join of agent.joins) {
@@ -35,10 +35,6 @@ export const nomadRegionNameCollision: Rule = {
   },
 };
 
-function isServer({ product, isServer, isDev }: Agent): boolean {
-  return product === "nomad" && isServer === true && !isDev;
-}
-
 /** A server of another cluster with the same name, reached by its address or by a seed that both name. */
 function foreignServerBehind(
   agent: Agent,
@@ -47,7 +43,7 @@ function foreignServerBehind(
   fleet: Fleet,
 ): Agent | undefined {
   if (list !== "lan" || target.kind !== "host" || !meansOneMachine(target)) return undefined;
-  const owners = agentsAnywhereAt(target.host, fleet).filter(isServer);
+  const owners = agentsAnywhereAt(target.host, fleet).filter(isNomadServer);
   if (owners.length === 0 && isAnsweredNearby(target.host)) return undefined;
   const reached = owners.length > 0 ? owners : servers.filter((server) => namesSeed(server, target.host));
   // If a server of the agent's own cluster has the address too, the join is fine.
