@@ -65,6 +65,8 @@ export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
+export { poolVerdict } from "./view/poolVerdict.ts";
+export { compareReasons, findingsOf, hasReason, outcomeOf, type Outcome } from "./view/verdict.ts";
 export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
 

@@ -95,7 +95,7 @@ async function diagnoseText(
   });
   const needsLanes =
     findings.some(({ checks }) => checks.includes("lanes")) ||
-    (rest.verdict === "unknown" && rest.censuses.some(({ question }) => question !== undefined));
+    (findings.length === 0 && rest.censuses.some(({ question }) => question !== undefined));
   return { markdown: `${t`Source: ${markdownText(source.name)}`}\n\n${page}`, needsLanes };
 }
 

@@ -1,13 +1,14 @@
 /** The status bar item: the worst that the observed pools show, in words. A click opens that pool. */
 import * as vscode from "vscode";
-import { compareNames, type PoolStatus } from "../engine/index.ts";
+import { compareNames, statusText, hasReason, type PoolStatus } from "../engine/index.ts";
 import { t } from "../webview/l10n.ts";
-import { statusText } from "../webview/words.ts";
 import { COMMANDS, STATUS_CLICK } from "./contributions.ts";
 import { onCommand } from "./log.ts";
-import { barSummary } from "./mergeAlarm.ts";
 import type { Services } from "./services.ts";
 import { onSettingsChange, readSettings } from "./settings.ts";
+import { barSummary } from "./statusSummary.ts";
+
+const ICONS = { merged: "warning", trouble: "warning", unknown: "question", well: "broadcast" } as const;
 
 export function registerStatusBar({ sessions, statuses, recordings }: Services): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("status", vscode.StatusBarAlignment.Left, 10);
@@ -35,8 +36,9 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
       return item.hide();
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
-    item.text = `$(${isAllTest ? "beaker" : summary.level === "calm" ? "broadcast" : "warning"}) ${text}`;
-    const isLoud = summary.level === "merge" && !isAllTest;
+    item.text = `$(${isAllTest ? "beaker" : summary.reason?.kind === "silent" ? "warning" : ICONS[summary.outcome]}) ${text}`;
+    const isLoud =
+      summary.outcome === "merged" && summary.reason?.finding?.certainty !== "possible" && !isAllTest;
     item.backgroundColor = isLoud ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
     item.tooltip = [
       ...[...pools].sort((a, b) => compareNames(a.name, b.name)).map(poolText),
@@ -55,10 +57,9 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
 }
 
 function poolText(pool: PoolStatus): string {
-  const how = statusText(pool, Date.now());
-  if (pool.answeredAtMs === 0 || pool.isSilent) return `${pool.name}: ${how === "" ? t`no answer yet` : how}`;
-  const members = t`${pool.alive} alive, ${pool.suspect} suspect, ${pool.failed} failed`;
-  return `${pool.name}: ${how === "" ? members : `${how}; ${members}`}`;
+  const isCurrent = pool.answeredAtMs > 0 && !hasReason(pool, "silent");
+  const members = isCurrent ? t`${pool.alive} alive, ${pool.suspect} suspect, ${pool.failed} failed` : "";
+  return `${pool.name}: ${[statusText(pool), members].filter((part) => part !== "").join("; ")}`;
 }
 
 /**

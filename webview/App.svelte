@@ -1,7 +1,9 @@
 <script lang="ts">
   /** The frame around all pages: tabs, the shared filter, the moment that is shown, and the keyboard shortcuts. */
   import type { Component } from "svelte";
-  import { lastAnswerMs, poolStatus } from "../engine/view/poolStatus.ts";
+  import { poolStatus } from "../engine/view/poolStatus.ts";
+  import { hasReason } from "../engine/view/verdict.ts";
+  import { isOld, lastAnswerMs } from "../engine/view/poolVerdict.ts";
   import type { PoolView } from "../engine/view/view.ts";
   import { clockText, durationText } from "../engine/view/formatting.ts";
   import Button from "./controls/Button.svelte";
@@ -29,8 +31,6 @@
   import { dashboard } from "./state/dashboard.svelte.ts";
   import { keepState, keptState } from "./vscodeApi.ts";
 
-  /** The largest pools are read about once a minute. An answer that is older than this, ms, is stale. */
-  const STALE_AFTER_MS = 150_000;
   const COMPONENTS: Readonly<Record<Page, Component<{ view: PoolView }>>> = {
     overview: Overview,
     members: Members,
@@ -55,14 +55,12 @@
     if (view === undefined) return undefined;
     const { id, name, environment } = view.info;
     const title = pools.find((each) => each.id === id) ?? { id, name, address: "", environment };
-    return poolStatus(title, view, false, pool.isLive ? nowMs : view.atMs);
+    return poolStatus(title, view, pool.lack?.kind === "detached", pool.isLive ? nowMs : view.atMs);
   });
-  /** Only guests and APIs poll. Other sources report changes, so a long silence does not mean that they are stale. */
-  const isAsked = $derived(view?.info.attach === "shadow" || view?.info.attach === "api");
   const ageMs = $derived(Math.max(0, nowMs - (view === undefined ? 0 : lastAnswerMs(view))));
   const isStale = $derived(
-    pool.lack?.kind === "detached" ||
-      (pool.isLive && (status?.isSilent === true || (isAsked && ageMs > STALE_AFTER_MS))),
+    (status !== undefined && hasReason(status, "silent")) ||
+      (pool.isLive && view !== undefined && isOld(view, nowMs)),
   );
   const Shown = $derived(COMPONENTS[page]);
 

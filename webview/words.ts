@@ -1,15 +1,13 @@
 /**
- * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts, times and
- * pool status.
+ * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts and times.
  */
 import { isAboutHealth } from "../engine/view/health.ts";
 import { edgeOfFinding } from "../engine/view/remediation.ts";
-import type { PoolMerge, PoolStatus } from "../engine/view/poolStatus.ts";
 import { isRingView } from "../engine/view/ring.ts";
 import { raftRoleOf, type RaftRole } from "../engine/view/role.ts";
 import type { RuleScope } from "../engine/view/rules.ts";
 import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
-import { durationText, wholeText } from "../engine/view/formatting.ts";
+import { wholeText } from "../engine/view/formatting.ts";
 import { t } from "./l10n.ts";
 import type { Page } from "./protocol.ts";
 
@@ -53,30 +51,6 @@ export function countText(count: number, noun: Noun): string {
       return isOne ? t`1 finding` : t`${many} findings`;
     case "agent":
       return isOne ? t`1 agent` : t`${many} agents`;
-  }
-}
-
-/** `merged with dc2 · no answer for 6 min`; "" if there is nothing to say but the numbers. */
-export function statusText(
-  { merge, health, isSilent, isSplit, answeredAtMs }: PoolStatus,
-  nowMs: number,
-): string {
-  const silence = answeredAtMs === 0 ? t`no answer` : t`no answer for ${durationText(nowMs - answeredAtMs)}`;
-  const answers = isSilent ? [silence] : isSplit ? [t`split in two`] : health === undefined ? [] : [health];
-  return [...(merge === undefined ? [] : [mergeText(merge)]), ...answers].join(" · ");
-}
-
-/** `merged with dc2`, as seen from the pool. */
-function mergeText({ certainty, isOver, sides }: PoolMerge): string {
-  const others = sides.slice(1).join(", ");
-  if (isOver) return others === "" ? t`was merged` : t`was merged with ${others}`;
-  switch (certainty) {
-    case "certain":
-      return others === "" ? t`merged` : t`merged with ${others}`;
-    case "likely":
-      return others === "" ? t`likely merged` : t`likely merged with ${others}`;
-    case "possible":
-      return others === "" ? t`possibly merged` : t`possibly merged with ${others}`;
   }
 }
 

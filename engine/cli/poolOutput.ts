@@ -10,28 +10,22 @@ import {
   type Row,
 } from "../base/document.ts";
 import { jsonText } from "../base/json.ts";
-import { listed, t, textOf, type Message } from "../base/message.ts";
+import { distinct, joinMessages, listed, msg, t, textOf, type Message } from "../base/message.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { censusBlocks, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../view/formatting.ts";
-import { isPartialView } from "../view/remediation.ts";
+import { isIncomplete, poolVerdict } from "../view/poolVerdict.ts";
+import { hasReason, mergesOf, outcomeOf, type ReasonKind, type Verdict } from "../view/verdict.ts";
 import type { CensusView } from "../view/census.ts";
 import type { PoolEvent } from "../view/event.ts";
 import { isAboutHealth } from "../view/health.ts";
 import { isRingView } from "../view/ring.ts";
 import { mayBeOnePool } from "../view/poolStatus.ts";
 import { roleOf } from "../view/role.ts";
-import {
-  isMerge,
-  memberRow,
-  type FindingRow,
-  type MemberId,
-  type MemberRow,
-  type PoolView,
-} from "../view/view.ts";
+import { memberRow, type FindingRow, type MemberId, type MemberRow, type PoolView } from "../view/view.ts";
 import { preflightReport } from "../io/network/attach.ts";
 import { toPublicKind, toPublicFields } from "../view/publicNames.ts";
 
@@ -70,8 +64,9 @@ export function poolJson(view: PoolView): unknown {
       datacenters: report.datacenters,
       attach: view.info.attach,
       // False: members may be missing from the list.
-      isWhole: view.reporters.every(({ partial }) => partial === undefined),
+      isWhole: !isIncomplete(view),
     },
+    verdict: verdictJson(poolVerdict(view)),
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
@@ -84,6 +79,10 @@ export function poolJson(view: PoolView): unknown {
       return { name, address: ip, port, state, incarnation, tags, datacenter, versions, ...ring };
     }),
   };
+}
+
+export function verdictJson({ outcome, reasons }: Verdict): object {
+  return { outcome, reasons: reasons.map(({ kind, sentence }) => ({ kind, sentence })) };
 }
 
 export function censusJson({ by, groups, question }: CensusView): object {
@@ -153,22 +152,30 @@ export function censusPart({ census, info }: PoolView): Block[] {
   return census === undefined ? [] : censusBlocks(census, info.name);
 }
 
-/** The answer for a pool in which no merge was found; nothing if one was. */
+/** The verdict, to be printed before the findings; nothing for a merge, whose finding says it all. */
 export function verdictPart(view: PoolView): Block[] {
-  if (view.findings.some(isMerge)) return [];
+  const verdict = poolVerdict(view);
+  if (mergesOf(verdict).length > 0) return [];
   const states = shownMembers(view).map(({ state }) => state);
   const counts = [...new Set(states)]
     .sort()
     .map((state) => `${states.filter((each) => each === state).length} ${state}`);
-  const asked = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
-  const question = view.census?.question;
-  const verdict =
-    question !== undefined
-      ? t`Can't tell: ${question.sentence} If they are, there is nothing to do.`
-      : isPartialView(view) || view.problems.some(({ kind }) => kind === "tooLarge")
-        ? t`Can't tell whether pools have merged, because members may be missing from this list.`
-        : t`No merged pools seen (${asked}{one member|# members} asked).`;
-  return [title(t`${verdict} Members: ${counts.join(", ")}.`), detail(question?.caution ?? "")];
+  const caution = hasReason(verdict, "question") ? view.census?.question?.caution : undefined;
+  return [title(t`${verdictText(verdict)} Members: ${counts.join(", ")}.`), detail(caution ?? "")];
+}
+
+/** Counts the findings, because each is printed in full below. */
+function verdictText({ reasons, established = "" }: Verdict): Message {
+  const count = (wanted: ReasonKind): number => reasons.filter(({ kind }) => kind === wanted).length;
+  const sentences = reasons.map((reason, at) => {
+    const { kind, sentence } = reason;
+    if (kind === "problem") return msg`Found ${count(kind)}{a problem|# problems} in this pool.`;
+    if (kind === "doubt") return msg`Can't tell whether this pool is healthy.`;
+    if (kind === "question") return msg`Can't tell: ${sentence} If they are, there is nothing to do.`;
+    const isVerdict = at === 0 && outcomeOf(reason) === "unknown" && kind !== "incomplete";
+    return isVerdict ? msg`Can't tell: ${sentence}` : sentence;
+  });
+  return joinMessages([...distinct(sentences), established]);
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

@@ -30,6 +30,8 @@ export const COLUMNS = {
   /** The last round trip. */
   rttMs: { array: Float32Array, holds: "duration" },
   stateSinceMs: { array: Float64Array, holds: "time" },
+  /** When it last came back after it had failed. */
+  returnedAtMs: { array: Float64Array, holds: "time" },
   firstSeenMs: { array: Float64Array, holds: "time" },
   lastSeenMs: { array: Float64Array, holds: "time" },
   /** Index into `ORIGINS`: which pool the member joined first. */

@@ -126,6 +126,7 @@ export const KINDS = {
   federation: {
     title: msg`Federation`,
     severity: "merge",
+    // Most new federations are intended, and an alarm that never ends gets turned off.
     severityIfPossible: "information",
     runbook: {
       title: msg`unwanted federation`,

@@ -1,22 +1,19 @@
-/**
- * The status of a pool at a glance. The status bar, trees, tabs and pages all show this one status, so that
- * they can't contradict each other.
- */
+/** A pool's verdict in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { series, t, textOf } from "../base/message.ts";
-import { isAboutHealth, titleOf } from "./findingKinds.ts";
-import { edgeOfFinding, isPartialView } from "./remediation.ts";
+import { titleOf } from "./findingKinds.ts";
+import { durationText } from "./formatting.ts";
 import { compareNames } from "./nameOrder.ts";
+import { lastAnswerMs, poolVerdict } from "./poolVerdict.ts";
+import { edgeOfFinding } from "./remediation.ts";
+import { compareReasons, hasReason, type Outcome, type Reason, type ReasonKind } from "./verdict.ts";
 import {
   countStates,
   isMerge,
   isTest,
   memberName,
-  stateOf,
   type FindingRow,
-  type MemberId,
   type PoolInfo,
   type PoolView,
-  type Reporter,
 } from "./view.ts";
 
 export interface PoolStatus {
@@ -26,30 +23,28 @@ export interface PoolStatus {
   /** Where the pool is asked. */
   readonly address: string;
   readonly environment: PoolInfo["environment"];
+  /** Merges that the user has marked as intended. */
+  readonly meant?: readonly MeantPool[];
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
-  readonly merge: PoolMerge | undefined;
-  /** The first health finding that is at least likely, in a few words: `UDP blocked: web-3`. */
-  readonly health?: string | undefined;
-  /** No reporter answers anymore, or none ever did, so the view is outdated. */
-  readonly isSilent: boolean;
-  /** Members that answer report each other as failed: the network between them is partitioned. */
-  readonly isSplit: boolean;
+  /** Undefined if it is not known. */
+  readonly isEncrypted: boolean | undefined;
+  readonly outcome: Outcome;
+  /** The first of each kind, the most urgent first. */
+  readonly reasons: readonly BriefReason[];
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
   readonly alive: number;
   readonly suspect: number;
   readonly failed: number;
-  /** The failed and suspect members by name: `web-1 failed · db-1 suspect`. */
-  readonly trouble?: string;
-  /** The number of findings other than the merge. */
-  readonly findings: number;
-  /** Every list was filtered by ACLs, so there may be more members and more findings. */
-  readonly isPartial: boolean;
-  /** Absent if it is not known. */
-  readonly isEncrypted?: boolean | undefined;
-  /** Merges that the user has marked as intended. */
-  readonly meant?: readonly MeantPool[];
+}
+
+export interface BriefReason {
+  readonly kind: ReasonKind;
+  /** Such as `merged with dc2` or `UDP blocked: web-3`. */
+  readonly label: string;
+  readonly sentence: string;
+  readonly finding?: Pick<FindingRow, "certainty">;
 }
 
 /** Two sides that are meant to be one pool. */
@@ -59,28 +54,11 @@ export interface MeantPool {
   readonly sides: readonly string[];
 }
 
-/** The most certain merge that the pool shows. */
-export interface PoolMerge {
-  readonly certainty: FindingRow["certainty"];
-  /** The two sides no longer reach each other, but still list each other's members. */
-  readonly isOver: boolean;
-  /** The datacenters that have merged, the pool's own first; empty if they are unknown. */
-  readonly sides: readonly string[];
-  readonly finding: string;
-  readonly sentence: string;
-  readonly sinceMs: number;
-}
-
 /** The parts of a status that don't come from the view. */
 export type PoolTitle = Pick<PoolStatus, "id" | "name" | "address" | "environment" | "meant">;
 
-/** One lost answer doesn't make a pool silent: the next request follows within this time, ms. */
-const SILENT_AFTER_MS = 15_000;
-/**
- * The largest pools are read about once a minute. A pool whose last answer is older than this, ms, is silent
- * if any request has failed since.
- */
-const OLD_AFTER_MS = 150_000;
+/** The most names that a row or the status bar has room for. */
+export const NAMED_MAX = 2;
 
 /** `view` is undefined before the first answer. `isFailing`: a problem keeps the observer from asking. */
 export function poolStatus(
@@ -89,48 +67,103 @@ export function poolStatus(
   isFailing: boolean,
   nowMs: number,
 ): PoolStatus {
-  if (view === undefined) {
-    const nothing = { alive: 0, suspect: 0, failed: 0, findings: 0, answeredAtMs: 0 };
-    return {
-      ...title,
-      ...nothing,
-      isTest: false,
-      isPartial: false,
-      isSplit: false,
-      isSilent: isFailing,
-      merge: undefined,
-    };
-  }
-  const answeredAtMs = lastAnswerMs(view);
-  const { alive, suspect, failed } = countStates(view);
+  const { outcome, reasons } = poolVerdict(view, { nowMs, isFailing, meant: title.meant ?? [] });
+  const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
   return {
     ...title,
-    isTest: isTest(view),
-    isEncrypted: view.info.encrypted,
-    merge: mergeOf(view),
-    health: healthOf(view),
-    isSilent: isFailing || isSilent(view, answeredAtMs, nowMs),
-    isSplit: opposingReporters(view, nowMs) !== undefined,
-    answeredAtMs,
+    isTest: view !== undefined && isTest(view),
+    isEncrypted: view?.info.encrypted,
+    outcome,
+    reasons: reasons
+      .filter(({ kind }, at) => kind !== reasons[at - 1]?.kind)
+      .map((reason) => ({
+        kind: reason.kind,
+        label: labelOf(reason, view, nowMs),
+        sentence: textOf(reason.sentence),
+        ...(reason.finding && { finding: { certainty: reason.finding.certainty } }),
+      })),
+    answeredAtMs: view === undefined ? 0 : lastAnswerMs(view),
     alive,
     suspect,
     failed,
-    findings: view.findings.filter((finding) => !isAlarm(finding)).length,
-    isPartial: isPartialView(view),
   };
 }
 
-/**
- * Whether a finding means that pools have merged by accident. A merely possible federation may be intended.
- */
-export function isAlarm(finding: FindingRow): boolean {
-  return isMerge(finding) && !(finding.kind === "federation" && finding.certainty === "possible");
+function labelOf(
+  { kind, finding, names = [] }: Reason<FindingRow>,
+  view: PoolView | undefined,
+  nowMs: number,
+): string {
+  if (view === undefined) return kind === "silent" ? t`no answer` : t`no answer yet`;
+  const named = series(names, NAMED_MAX);
+  switch (kind) {
+    case "merge":
+    case "pastMerge":
+      return mergeLabel(
+        kind === "merge" ? finding?.certainty : undefined,
+        mergedSides(view).slice(1).join(", "),
+      );
+    case "problem":
+    case "doubt":
+      return finding === undefined ? "" : findingLabel(view, finding);
+    case "silent":
+    case "waiting":
+      return t`no answer for ${durationText(nowMs - lastAnswerMs(view))}`;
+    case "split":
+      return t`split in two`;
+    case "failed":
+      return t`${named} failed`;
+    case "suspect":
+      return t`${named} suspect`;
+    case "returned":
+      return t`${named} came back`;
+    case "question":
+      return t`one pool or two?`;
+    case "incomplete":
+      return t`members may be missing`;
+    case "gap":
+      return t`not fully checked`;
+  }
 }
 
-/** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */
-export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
-  const isGone = (id: MemberId): boolean => ["failed", "left", "reaped"].includes(stateOf(columns.state[id]));
-  return kind === "pools" && members.length > 0 && members.every(isGone);
+/** Without a certainty, the merge is over. */
+export function mergeLabel(certainty: FindingRow["certainty"] | undefined, others = ""): string {
+  const labels = { certain: t`merged`, likely: t`likely merged`, possible: t`possibly merged` };
+  const label = certainty === undefined ? t`was merged` : labels[certainty];
+  return others === "" ? label : t`${label} with ${others}`;
+}
+
+function findingLabel(view: PoolView, finding: FindingRow): string {
+  const title = titleOf(finding.kind);
+  const names = finding.members.map((id) => memberName(view, id));
+  const label = names.length === 0 ? textOf(title) : t`${title}: ${series(names, NAMED_MAX)}`;
+  return finding.certainty === "possible" ? `${label}?` : label;
+}
+
+/** The datacenters that have merged, the pool's own first; empty if they are unknown. */
+export function mergedSides({ edges }: PoolView): string[] {
+  const ends = edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
+  return [...new Set(ends.filter((name) => name !== ""))];
+}
+
+/** `merged with dc2 · web-1 failed`; "" if the pool is well. What comes after silence is out of date. */
+export function statusText({ reasons }: PoolStatus): string {
+  const current = reasons.slice(0, reasons.findIndex(({ kind }) => kind === "silent") + 1 || undefined);
+  return current.map(({ label }) => label).join(" · ");
+}
+
+/** Whether it is worth a look even while the user is at another pool. */
+export function isUrgent(status: PoolStatus): boolean {
+  return status.outcome === "merged" || hasReason(status, "silent");
+}
+
+/** The worst first; equally bad ones by name. Test clusters come last, whatever happens there. */
+export function byUrgency(a: PoolStatus, b: PoolStatus): number {
+  return (
+    Number(a.isTest) - Number(b.isTest) ||
+    compareReasons(a.reasons[0], b.reasons[0]) ||
+    compareNames(a.name, b.name)
+  );
 }
 
 /** Whether the pool's owners can dismiss a merge as intended. A certain merge can't be dismissed. */
@@ -149,84 +182,4 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
   const edges = new Set(meant.map((finding) => edgeOfFinding(view, finding)));
   for (const finding of findings.filter(isMerge)) edges.delete(edgeOfFinding(view, finding));
   return { findings, edges: view.edges.filter((edge) => !edges.has(edge)) };
-}
-
-/** The worst first; equally bad ones by name. Test clusters come last, whatever happens there. */
-export function byUrgency(a: PoolStatus, b: PoolStatus): number {
-  return Number(a.isTest) - Number(b.isTest) || urgencyOf(a) - urgencyOf(b) || compareNames(a.name, b.name);
-}
-
-const CERTAINTIES: readonly FindingRow["certainty"][] = ["certain", "likely", "possible"];
-
-function urgencyOf({ merge, isSilent, failed, suspect, findings }: PoolStatus): number {
-  if (merge !== undefined && !merge.isOver) return CERTAINTIES.indexOf(merge.certainty);
-  if (isSilent) return 3;
-  if (merge !== undefined) return 4;
-  return findings > 0 ? 5 : failed + suspect > 0 ? 6 : 7;
-}
-
-function healthOf(view: PoolView): string | undefined {
-  const finding = view.findings.filter(isAboutHealth).find(({ certainty }) => certainty !== "possible");
-  if (finding === undefined) return undefined;
-  const names = finding.members.map((id) => memberName(view, id));
-  const title = titleOf(finding.kind);
-  return names.length === 0 ? textOf(title) : t`${title}: ${series(names, 2)}`;
-}
-
-function mergeOf(view: PoolView): PoolMerge | undefined {
-  const alarms = view.findings.filter(isAlarm);
-  const finding = alarms.find((each) => !isOver(view, each)) ?? alarms[0];
-  if (finding === undefined) return undefined;
-  const ends = view.edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
-  const { certainty, id, sentence, sinceMs } = finding;
-  const sides = [...new Set(ends.filter((name) => name !== ""))];
-  return {
-    certainty,
-    isOver: isOver(view, finding),
-    sides,
-    finding: id,
-    sentence: textOf(sentence),
-    sinceMs,
-  };
-}
-
-/** Only guests and API readers poll. Other sources push their changes, so they are never silent. */
-function isAsking({ info }: PoolView): boolean {
-  return info.attach === "shadow" || info.attach === "api";
-}
-
-/** ms since 1970 of the last answer; for a source that isn't asked, of the last change. */
-export function lastAnswerMs(view: PoolView): number {
-  const answers = isAsking(view) ? view.reporters.map(({ answeredAtMs }) => answeredAtMs) : [];
-  return Math.max(0, ...answers) || view.atMs;
-}
-
-function isSilent(view: PoolView, answeredAtMs: number, nowMs: number): boolean {
-  if (!isAsking(view)) return false;
-  const failing = view.reporters.filter(({ problem }) => problem !== undefined).length;
-  const ageMs = nowMs - answeredAtMs;
-  const isAll = failing > 0 && failing === view.reporters.length;
-  return (isAll && ageMs >= SILENT_AFTER_MS) || (failing > 0 && ageMs >= OLD_AFTER_MS);
-}
-
-/** Two members that both answer, and report each other as failed: one of each side of a split. */
-export function opposingReporters(
-  { reporters, columns }: PoolView,
-  nowMs: number,
-): readonly [Reporter, Reporter] | undefined {
-  const answering = reporters.filter(
-    ({ problem, answeredAtMs }) => problem === undefined && nowMs - answeredAtMs < OLD_AFTER_MS,
-  );
-  const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
-    member !== undefined && stateOf(states[member]) === "failed";
-  // An answer from before the member was marked as failed shows no partition: it may have died since.
-  const hasAnsweredSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
-    answeredAtMs > (columns.stateSinceMs[member] ?? 0);
-  const opposes = (one: Reporter, other: Reporter): boolean =>
-    one !== other && holdsFailed(one, other) && hasAnsweredSince(one);
-  for (const one of answering) {
-    const other = answering.find((each) => opposes(one, each) && opposes(each, one));
-    if (other !== undefined) return [one, other];
-  }
-  return undefined;
 }

@@ -2,6 +2,7 @@
  * The names that JSON output, metrics, settings and stored files use where the code uses others. They are
  * released and never change. Whatever writes or reads such data translates with the functions here.
  */
+import { hasReason, type Verdict } from "./verdict.ts";
 import { MERGE_KINDS, type MergeKind } from "./view.ts";
 
 /** Public field names, by the code's. */
@@ -57,4 +58,19 @@ export function fromPublicKind(kind: KindLetter): MergeKind;
 export function fromPublicKind(kind: string): string;
 export function fromPublicKind(kind: string): string {
   return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
+}
+
+export type DiagnoseVerdict = "mix" | "problem" | "apart" | "unknown";
+
+/** The verdict as `diagnose` has it in JSON and its exit code. Only findings count as a problem there. */
+export function toDiagnoseVerdict({ outcome, reasons, established }: Verdict): DiagnoseVerdict {
+  if (outcome === "merged") return "mix";
+  if (reasons.some(({ finding }) => finding !== undefined)) return "problem";
+  return established === undefined ? "unknown" : "apart";
+}
+
+/** The verdict as `check-pool` has it in JSON and its exit code. Only likely findings count as a problem there. */
+export function toCheckVerdict(verdict: Verdict): "healthy" | "problem" | "unknown" {
+  if (verdict.outcome === "well") return "healthy";
+  return hasReason(verdict, "problem") ? "problem" : "unknown";
 }

@@ -22,6 +22,7 @@ import {
   type PoolView,
   type Reporter,
 } from "./view.ts";
+import { isIncomplete } from "./poolVerdict.ts";
 
 /** The runbooks that separate one pool. */
 export interface Remediation {
@@ -307,7 +308,7 @@ const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
  */
 export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
   if (finding.kind !== "pools" || finding.certainty === "possible") return false;
-  return !isPartialView(view) && offersRules(view, finding) && !isRaftUnread(view, finding);
+  return !isIncomplete(view) && offersRules(view, finding) && !isRaftUnread(view, finding);
 }
 
 /**
@@ -323,12 +324,6 @@ function isRaftUnread(view: PoolView, { kind, members }: FindingRow): boolean {
   return (
     kind === "pools" && (view.raft ?? []).length === 0 && members.some((id) => roleOf(view, id) === "server")
   );
-}
-
-/** Whether every answer in the view was filtered, so that members may be missing. */
-export function isPartialView({ reporters, problems }: PoolView): boolean {
-  if (problems.some(({ kind }) => kind === "unlistedPods")) return true;
-  return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
 }
 
 /**

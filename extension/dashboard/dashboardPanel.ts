@@ -10,10 +10,10 @@ import type {
   PoolView,
   RecordingCommand,
 } from "../../engine/index.ts";
+import { isUrgent, statusText } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, type FromExtension, pageOf, type PageTarget, type Push } from "../../webview/protocol.ts";
-import { statusText } from "../../webview/words.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
@@ -186,11 +186,11 @@ export class DashboardPanel {
 
   private showTitle(status: PoolStatus | undefined): void {
     if (status === undefined) return;
-    const { name, environment, merge, isSilent } = status;
+    const { name, environment } = status;
     const badge = environment === "production" ? " [production]" : "";
-    const how = statusText(status, Date.now());
-    const isAlarm = isSilent || (merge !== undefined && !merge.isOver);
-    const title = isAlarm ? `⚠ ${name}${badge}: ${how}` : `${name}${badge} — Lanekeeper`;
+    const title = isUrgent(status)
+      ? `⚠ ${name}${badge}: ${statusText(status)}`
+      : `${name}${badge} — Lanekeeper`;
     // Setting the title redraws the tab, even if it is unchanged.
     if (this.panel.title !== title) this.panel.title = title;
   }

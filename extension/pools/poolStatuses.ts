@@ -8,7 +8,6 @@ import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
-import { troubleText } from "./troubleText.ts";
 
 /** How often ages are renewed, ms. */
 const LOOK_MS = 5_000;
@@ -67,6 +66,5 @@ function statusOf(session: PoolSession, all: readonly PoolSession[]): PoolStatus
     meant: session.meant,
     environment: pool.environment ?? ("unknown" as const),
   };
-  const status = poolStatus(title, view, hasEnded || problem !== undefined, Date.now() + aheadMs);
-  return view === undefined ? status : { ...status, trouble: troubleText([view]) };
+  return poolStatus(title, view, hasEnded || problem !== undefined, Date.now() + aheadMs);
 }

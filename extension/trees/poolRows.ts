@@ -6,7 +6,10 @@ import {
   durationText,
   foreignDatacenters,
   isForeign,
+  hasReason,
   isMerge,
+  statusText,
+  type Outcome,
   offersRules,
   isRingView,
   memberDatacenter,
@@ -23,17 +26,9 @@ import {
   type PoolView,
 } from "../../engine/index.ts";
 import { t, textOf, type Message } from "../../webview/l10n.ts";
-import {
-  CERTAINTY_LABELS,
-  countText,
-  datacenterText,
-  raftText,
-  STATE_WORDS,
-  statusText,
-} from "../../webview/words.ts";
+import { CERTAINTY_LABELS, countText, datacenterText, raftText, STATE_WORDS } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
-import { troubleText } from "../pools/troubleText.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
 import type { RowIcon, TreeRow } from "./treeRow.ts";
 
@@ -76,7 +71,7 @@ export function poolRow(facts: PoolFacts): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: poolText(facts),
-    icon: iconOf(status),
+    icon: status?.reasons[0]?.kind === "silent" ? "silent" : ICONS[status?.outcome ?? "unknown"],
     contextValue: `pool.attached.${way}${recording === undefined ? "" : ".recording"}`,
     expansion: "expanded",
     poolId: pool.id,
@@ -91,8 +86,8 @@ function poolText(facts: PoolFacts): string {
   if (view === undefined) return problem === undefined ? t`asking ${seedText(pool)} …` : t`no answer`;
   const { alive } = countStates(view);
   return joined(
-    status === undefined ? "" : statusText(status, Date.now()),
-    ...(isStale(facts) ? [t`last ${alive} alive`] : [troubleText([view]), t`${alive} alive`]),
+    status === undefined ? "" : statusText(status),
+    isStale(facts) ? t`last ${alive} alive` : t`${alive} alive`,
     WAYS[view.info.attach].word,
     pool.environment === "production" ? t`production` : "",
   );
@@ -100,7 +95,7 @@ function poolText(facts: PoolFacts): string {
 
 /** Whether the view may be out of date. */
 function isStale({ problem, status }: PoolFacts): boolean {
-  return problem !== undefined || status?.isSilent === true;
+  return problem !== undefined || (status !== undefined && hasReason(status, "silent"));
 }
 
 function joined(...parts: readonly string[]): string {
@@ -112,12 +107,12 @@ function openDashboard({ id }: KnownPool, target: object): NonNullable<TreeRow["
 }
 
 /** A collapsed pool has only this row to show that something is wrong with it. */
-function iconOf(status: PoolStatus | undefined): RowIcon {
-  if (status?.merge !== undefined && !status.merge.isOver) return "merge";
-  if (status === undefined) return "pool";
-  const { isSilent, health, failed, suspect } = status;
-  return isSilent || health !== undefined || failed + suspect > 0 ? "problem" : "pool";
-}
+const ICONS: Readonly<Record<Outcome, RowIcon>> = {
+  merged: "merge",
+  trouble: "problem",
+  unknown: "unsure",
+  well: "pool",
+};
 
 /** The short word beside a pool, and what it means. */
 const WAYS: Readonly<Record<PoolInfo["attach"], { readonly word: string; readonly means: string }>> = {

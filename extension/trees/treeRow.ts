@@ -38,6 +38,8 @@ export type RowIcon =
   | "attention"
   | "group"
   | "problem"
+  | "silent"
+  | "unsure"
   | "merge"
   | "note"
   | "cluster"

@@ -139,6 +139,8 @@ const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
   attention: ["bell"],
   group: ["server-environment"],
   problem: ["warning"],
+  silent: ["warning"],
+  unsure: ["question"],
   merge: ["git-merge", COLOURS.foreign],
   note: ["info"],
   cluster: ["beaker"],

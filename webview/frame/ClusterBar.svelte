@@ -18,7 +18,7 @@
     if (cluster.pools.length < 2) return t`There is no other pool to merge with.`;
     if (dashboard.pool.view?.info.kind === "consul")
       return t`Consul refuses to merge datacenters with different names.`;
-    if (status?.merge?.isOver === false) return t`The pools are merged.`;
+    if (status?.outcome === "merged") return t`The pools are merged.`;
     return isPaused ? t`Resume time to merge the pools.` : "";
   });
 

@@ -1,12 +1,12 @@
 <script lang="ts">
-  /** Which pool this is, whether it is merged, how it is watched, and how old the picture is. */
-  import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+  /** Which pool this is, its verdict, how it is watched, and how old the picture is. */
+  import { statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
   import { passFocus } from "../controls/passFocus.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { encryptionText, statusText } from "../words.ts";
+  import { encryptionText } from "../words.ts";
 
   interface Props {
     status: PoolStatus | undefined;
@@ -36,7 +36,7 @@
   };
   const view = $derived(pool.view);
   const playback = $derived(pool.playback);
-  const trouble = $derived(status === undefined ? "" : statusText(status, dashboard.nowMs));
+  const trouble = $derived(status === undefined ? "" : statusText(status));
   const age = $derived.by(() => {
     const { pastMs } = pool;
     const shownMs = playback?.atMs ?? pastMs;
@@ -53,11 +53,12 @@
       <button
         type="button"
         class="trouble"
-        class:is-merged={status?.merge !== undefined}
+        class:is-merged={status?.outcome === "merged"}
         title={t`Show the findings`}
         onclick={() => dashboard.goTo("overview")}
       >
-        ⚠ {trouble}
+        {status?.outcome === "unknown" ? "?" : "⚠"}
+        {trouble}
       </button>
     {/if}
     {#if view.info.environment !== "unknown"}<span class="chip environment-{view.info.environment}">

@@ -1,21 +1,16 @@
 <script lang="ts">
   /** A line for each other pool that is merged or doesn't answer: this page alone would hide it. */
-  import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { isUrgent, statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { ALL_POOLS } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { statusText } from "../words.ts";
 
   /** `pools`: without this page's own, the worst first. */
   let { pools }: { pools: readonly PoolStatus[] } = $props();
 
   const SHOWN_MAX = 2;
-  const troubled = $derived(
-    pools.filter(
-      ({ merge, isSilent, isTest }) => !isTest && (isSilent || (merge !== undefined && !merge.isOver)),
-    ),
-  );
+  const troubled = $derived(pools.filter((pool) => !pool.isTest && isUrgent(pool)));
   const rest = $derived(troubled.length - SHOWN_MAX);
 
   function show(pool: string): void {
@@ -25,7 +20,7 @@
 
 {#each troubled.slice(0, SHOWN_MAX) as pool (pool.id)}
   <p class="message other-pool" role="status">
-    ⚠ <strong>{pool.name}</strong>: {statusText(pool, dashboard.nowMs)}
+    ⚠ <strong>{pool.name}</strong>: {statusText(pool)}
     <Button label={t`Show`} look="link" aria-label={t`Show ${pool.name}`} onclick={() => show(pool.id)} />
   </p>
 {/each}

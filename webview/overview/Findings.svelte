@@ -5,7 +5,7 @@
   import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
   import { isAboutHealth } from "../../engine/view/health.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
-  import { isOver } from "../../engine/view/poolStatus.ts";
+  import { isOver } from "../../engine/view/poolVerdict.ts";
   import { isMerge, memberName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";

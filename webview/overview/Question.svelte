@@ -1,6 +1,8 @@
 <script lang="ts">
   /** If groups could each be a cluster, asks whether they are one pool; and shows the answers given before. */
-  import { isMerge, type PoolView } from "../../engine/view/view.ts";
+  import { poolVerdict } from "../../engine/view/poolVerdict.ts";
+  import { hasReason } from "../../engine/view/verdict.ts";
+  import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
   import Sentence from "../controls/Sentence.svelte";
@@ -11,9 +13,7 @@
 
   const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
   const { question, groups } = $derived(view.census ?? { question: undefined, groups: [] });
-  const isOpen = $derived(
-    !view.findings.some(isMerge) && !meant.some(({ finding }) => finding === question?.id),
-  );
+  const isOpen = $derived(hasReason(poolVerdict(view, { meant }), "question"));
 </script>
 
 {#if question !== undefined && isOpen}

@@ -1,6 +1,6 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { opposingReporters } from "../../engine/view/poolStatus.ts";
+import { opposingReporters } from "../../engine/view/poolVerdict.ts";
 import { ORIGINS } from "../../engine/view/columns.ts";
 import {
   MEMBER_STATES,

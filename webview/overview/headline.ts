@@ -1,14 +1,11 @@
-/** The picture in words: what is wrong and where, the worst first. */
-import type { PoolEvent } from "../../engine/view/event.ts";
+/** The verdicts on the pools of the picture, in its words: what is wrong and where, the worst first. */
 import { escapeControlChars, listed, wholeText } from "../../engine/view/formatting.ts";
-import { isAboutHealth } from "../../engine/view/health.ts";
-import { isAlarm } from "../../engine/view/poolStatus.ts";
-import { isPartialView } from "../../engine/view/remediation.ts";
-import { stateCode, type FindingRow, type PoolView } from "../../engine/view/view.ts";
+import { compareReasons, findingsOf, outcomeOf, type Reason } from "../../engine/view/verdict.ts";
+import { stateCode, type FindingRow } from "../../engine/view/view.ts";
 import { t, textOf } from "../l10n.ts";
 import { shortName } from "./dots.ts";
 import type { Group } from "./groups.ts";
-import type { LinkKind } from "./links.ts";
+import type { Link, LinkKind } from "./links.ts";
 import type { DividedPool, Picture } from "./picture.ts";
 
 export interface Headline {
@@ -16,79 +13,79 @@ export interface Headline {
   readonly text: string;
 }
 
-const URGENCY: readonly LinkKind[] = ["merge", "broken", "degraded", "separated", "question", "well"];
-const RECENT_MS = 300_000;
+const KINDS = { merged: "merge", trouble: "degraded", unknown: "question", well: "well" } as const;
 
-/** Never empty. It is `well` only if every pool answers in full, and nothing at all is wrong. */
-export function headlinesOf(picture: Picture, events: readonly PoolEvent[] = []): Headline[] {
-  const { pools, links } = picture;
-  const told = new Set(
-    links.flatMap(({ sentence, finding }) => (sentence === undefined ? [] : [finding?.id])),
-  );
-  const troubles = [
-    ...links.flatMap(({ kind, sentence }) => (sentence === undefined ? [] : [{ kind, text: sentence }])),
-    ...pools.flatMap(({ view }) => view.findings.filter(({ id }) => !told.has(id)).map(aboutFinding)),
-    ...pools.flatMap((pool) => aboutStates(pool, pools.length === 1)),
-    ...pools.flatMap(({ view }) => (isIncomplete(view) ? [aboutGaps(view)] : [])),
-    ...(picture.hidden === 0 ? [] : [question(t`${picture.hidden} more groups aren't drawn. See Members.`)]),
-  ].sort((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
-  const stale = pools
-    .filter(({ isStale }) => isStale)
-    .map(({ view }) => question(t`No current data from ${view.info.name}: this is its last known state.`));
-  const all = [...new Map([...stale, ...troubles].map((each) => [each.text, each])).values()];
-  return (all.length > 0 ? all : [allAlive(picture, events)]).map((each) => ({
-    ...each,
-    text: escapeControlChars(each.text),
-  }));
+/** Never empty. */
+export function headlinesOf(picture: Picture): Headline[] {
+  const { pools, hidden } = picture;
+  const reasons = pools
+    .flatMap((pool) => pool.verdict.reasons.map((reason) => ({ pool, reason })))
+    .sort((a, b) => compareReasons(a.reason, b.reason));
+  const lines = [
+    ...(reasons.length === 0
+      ? [allAlive(picture)]
+      : reasons.flatMap(({ pool, reason }) => linesOf(reason, pool, picture))),
+    ...(hidden === 0
+      ? []
+      : [{ kind: "question", text: t`${hidden} more groups aren't drawn. See Members.` } as const]),
+  ];
+  return lines
+    .filter(({ text }, at) => lines.findIndex((other) => other.text === text) === at)
+    .map(({ kind, text }) => ({ kind, text: escapeControlChars(text) }));
 }
 
-function question(text: string): Headline {
-  return { kind: "question", text };
+/** A link that shows the reason has the better words for it: it knows the names of both ends. */
+function linesOf(reason: Reason<FindingRow>, pool: DividedPool, { pools, links }: Picture): Headline[] {
+  const { name } = pool.view.info;
+  const kind = KINDS[outcomeOf(reason)];
+  if (reason.kind === "silent")
+    return [{ kind, text: t`No current data from ${name}: this is its last known state.` }];
+  const shown = pool.links
+    .filter((link) => isAbout(link, reason))
+    // The pools of both sides have the same link, and the picture draws one of them.
+    .map((link) => links.find(({ key, kind: drawn }) => key === link.key && drawn === link.kind) ?? link)
+    .flatMap(({ kind: drawn, sentence }) =>
+      sentence === undefined ? [] : [{ kind: drawn, text: sentence }],
+    );
+  if (reason.finding !== undefined && shown.length === 0) {
+    const isDoubtful = reason.finding.certainty === "possible";
+    return [{ kind, text: isDoubtful ? t`Possibly: ${reason.sentence}` : textOf(reason.sentence) }];
+  }
+  const line = (text: string): Headline => ({ kind, text: pools.length === 1 ? text : `${name}: ${text}` });
+  if (reason.kind === "failed" || reason.kind === "suspect")
+    return [...shown, ...aboutOthers(pool, reason.kind).map(line)];
+  return shown.length > 0 ? shown : [line(textOf(reason.sentence))];
 }
 
-function aboutFinding(finding: FindingRow): Headline {
-  const isDoubtful = finding.certainty === "possible";
-  const kind = isAlarm(finding) ? "merge" : isDoubtful && !isAboutHealth(finding) ? "question" : "degraded";
-  return { kind, text: isDoubtful ? t`Possibly: ${finding.sentence}` : textOf(finding.sentence) };
+function isAbout(link: Link, { kind, finding }: Reason<FindingRow>): boolean {
+  if (finding !== undefined) return link.finding === finding;
+  if (kind === "split") return link.to.by === "split";
+  if (kind === "failed") return link.kind === "broken" && link.to.by !== "split";
+  return kind === "question" && link.kind === "question";
 }
 
-function isIncomplete(view: PoolView): boolean {
-  return isPartialView(view) || view.problems.some(({ kind }) => kind === "partial");
-}
-
-function aboutGaps({ info }: PoolView): Headline {
-  return question(t`The list of ${info.name} is incomplete: hidden members weren't checked.`);
-}
-
-/** Failed and suspected members, unless a link or a finding has already said why they are. */
-function aboutStates({ view, groups, links, warnings }: DividedPool, isOnlyPool: boolean): Headline[] {
+/** The members in this state for which no link or finding has said why, in one sentence or none. */
+function aboutOthers({ view, groups, links, verdict }: DividedPool, state: "failed" | "suspect"): string[] {
   const isExplained = (group: Group): boolean =>
     links.some(({ to, kind }) => to === group && to.by !== "split" && ["broken", "separated"].includes(kind));
-  const open = groups.filter((group) => !isExplained(group));
-  return (["failed", "suspect"] as const).flatMap((state) => {
-    const code = stateCode(state);
-    const ids = open.flatMap(({ ids, states }) =>
-      ids.filter((id) => states[id] === code && !warnings.has(id)),
-    );
-    const names = listed(ids.map((id) => shortName(view, id)));
-    const text =
-      state === "failed"
-        ? t`${names} ${ids.length}{has|have} failed.`
-        : t`${names} ${ids.length}{is|are} suspected.`;
-    return ids.length === 0
-      ? []
-      : [{ kind: "degraded", text: isOnlyPool ? text : `${view.info.name}: ${text}` }];
-  });
+  const named = new Set(findingsOf(verdict, "problem").flatMap(({ members }) => members));
+  const code = stateCode(state);
+  const ids = groups
+    .filter((group) => !isExplained(group))
+    .flatMap((group) => group.ids.filter((id) => group.states[id] === code && !named.has(id)));
+  if (ids.length === 0) return [];
+  const names = listed(ids.map((id) => shortName(view, id)));
+  return [
+    state === "failed"
+      ? t`${names} ${ids.length}{has|have} failed.`
+      : t`${names} ${ids.length}{is|are} suspected.`,
+  ];
 }
 
-/** A member that has come back takes several rounds to be called flapping. Until then, it is at least named. */
-function allAlive({ cards, links, pools }: Picture, events: readonly PoolEvent[]): Headline {
+function allAlive({ cards, links, hidden }: Picture): Headline {
+  if (hidden > 0) return { kind: "well", text: t`No problems seen.` };
   const alive = cards.reduce((sum, { counts }) => sum + counts.alive, 0);
-  if (alive === 0) return question(t`No member is alive.`);
   const members = alive === 1 ? t`1 member is alive` : t`${wholeText(alive)} members are alive`;
-  const back = returnedMembers(events, pools[0]?.view.atMs ?? 0);
-  if (back.length > 0)
-    return question(t`${members}, but ${listed(back)} failed and came back in the last 5 minutes.`);
   const where = listed(cards.map(({ title }) => title));
   const isFederated = links.some(({ to }) => to.view.info.poolType === "wan");
   return {
@@ -97,14 +94,4 @@ function allAlive({ cards, links, pools }: Picture, events: readonly PoolEvent[]
       ? t`No problems seen: ${members} in the federation of ${where}.`
       : t`No problems seen: ${members} in ${where}.`,
   };
-}
-
-function returnedMembers(events: readonly PoolEvent[], nowMs: number): string[] {
-  const [failed, back] = [new Set<string>(), new Set<string>()];
-  for (const { kind, member, atMs } of events) {
-    if (kind === "memberFailed") failed.add(member);
-    const isReturn = kind === "memberJoined" && failed.delete(member);
-    if (isReturn && atMs <= nowMs && nowMs - atMs < RECENT_MS) back.add(member);
-  }
-  return [...back];
 }

@@ -1,7 +1,8 @@
 /** The links between the groups of one pool, and how each is doing. */
 import { clockText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
-import { isAlarm, isOver } from "../../engine/view/poolStatus.ts";
+import { isOver, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
+import { hasReason, mergesOf } from "../../engine/view/verdict.ts";
 import { edgeOfFinding, mergeStart } from "../../engine/view/remediation.ts";
 import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 import { t, textOf } from "../l10n.ts";
@@ -44,14 +45,15 @@ type Described = Omit<Link, "key">;
  * Each datacenter is linked to the first, from which the pool is seen, and each side to the first side of its
  * datacenter. Lanekeeper can't see the link between two other datacenters, so it draws none.
  */
-export function linksOf(view: PoolView, groups: readonly Group[], isStale: boolean): Link[] {
+export function linksOf(view: PoolView, groups: readonly Group[], verdict: PoolVerdict): Link[] {
+  const merges = mergesOf(verdict);
   const [home, ...others] = groups;
   if (home === undefined) return [];
   const links = others.flatMap((to) => {
     if (to.by === "unplaced" || hasLeft(to)) return [];
     const from = groups.find(({ key }) => key === to.datacenter) ?? to;
-    if (from !== to) return to.by === "split" ? splitLink(from, to) : sidesLink(from, to);
-    return view.info.poolType === "wan" ? wanLink(home, to) : lanLink(home, to);
+    if (from !== to) return to.by === "split" ? splitLink(from, to) : sidesLink(from, to, merges);
+    return view.info.poolType === "wan" ? wanLink(home, to, merges) : lanLink(home, to, merges);
   });
   const keyOf = ({ from, to }: Described): string =>
     [view.info.poolType, ...[from.key, to.key].sort()].join("\t");
@@ -59,7 +61,7 @@ export function linksOf(view: PoolView, groups: readonly Group[], isStale: boole
   return links.map((link) => ({
     ...link,
     key: keyOf(link),
-    ...(isStale && link.kind === "well" ? unknown : {}),
+    ...(hasReason(verdict, "silent") && link.kind === "well" ? unknown : {}),
   }));
 }
 
@@ -83,29 +85,24 @@ function splitLink(from: Group, to: Group): Described {
   };
 }
 
-function alarmAbout(
-  { view, ids }: Group,
-  isOfKind: (finding: FindingRow) => boolean,
-): FindingRow | undefined {
+function mergeAbout({ ids }: Group, merges: readonly FindingRow[]): FindingRow | undefined {
   const members = new Set(ids);
-  return view.findings.find(
-    (each) => isAlarm(each) && isOfKind(each) && each.members.some((id) => members.has(id)),
-  );
+  return merges.find((each) => each.members.some((id) => members.has(id)));
 }
 
-function sidesLink(from: Group, to: Group): Described {
+function sidesLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
   // Other kinds of merge are about single members, not about two sides.
-  const isOfSides = ({ kind }: FindingRow): boolean => kind === "pools" || kind === "raft";
-  return mergeLink(from, to, alarmAbout(to, isOfSides) ?? alarmAbout(from, isOfSides));
+  const ofSides = merges.filter(({ kind }) => kind === "pools" || kind === "raft");
+  return mergeLink(from, to, mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides));
 }
 
-function lanLink(from: Group, to: Group): Described {
+function lanLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
   const { view } = to;
   const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
   if (edge === undefined)
     return { from, to, kind: "well", label: t`one pool`, detail: roundTripText(from, to) };
-  const finding = view.findings.find((each) => isAlarm(each) && edgeOfFinding(view, each) === edge);
-  return mergeLink(from, to, finding ?? alarmAbout(to, () => true));
+  const finding = merges.find((each) => edgeOfFinding(view, each) === edge);
+  return mergeLink(from, to, finding ?? mergeAbout(to, merges));
 }
 
 function mergeLink(from: Group, to: Group, finding: FindingRow | undefined): Described {
@@ -133,9 +130,9 @@ function mergeLink(from: Group, to: Group, finding: FindingRow | undefined): Des
   return { ...ends, kind: "merge", label, detail, sentence };
 }
 
-function wanLink(from: Group, to: Group): Described {
-  const isFederation = ({ kind }: FindingRow): boolean => kind === "federation";
-  const merge = alarmAbout(to, isFederation) ?? alarmAbout(from, isFederation);
+function wanLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
+  const federations = merges.filter(({ kind }) => kind === "federation");
+  const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
   if (merge !== undefined) return { ...mergeLink(from, to, merge), sentence: textOf(merge.sentence) };
   const troubles = [to, from].flatMap((end) => troubleOf(end) ?? []);
   const trouble = troubles.find(({ kind }) => kind === "broken") ?? troubles[0];

@@ -1,6 +1,7 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
 import { isWanPool } from "../../engine/base/products.ts";
 import { wholeText } from "../../engine/view/formatting.ts";
+import { poolVerdict, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import { MEMBER_STATES, type MemberId, type PoolView, type StateCounts } from "../../engine/view/view.ts";
@@ -17,6 +18,7 @@ export interface ObservedPool extends Pick<PoolStatus, "meant"> {
 }
 
 export interface DividedPool extends ObservedPool {
+  readonly verdict: PoolVerdict;
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
   readonly warnings: ReadonlyMap<MemberId, string>;
@@ -96,10 +98,11 @@ export function pictureOf(pools: readonly ObservedPool[]): Picture {
 function divide({ view, meant = [], isStale }: ObservedPool): DividedPool {
   const answered = meant.map(({ finding }) => finding);
   const groups = groupsOf(view, answered);
-  const links = linksOf(view, groups.slice(0, CARDS_MAX), isStale);
+  const verdict = poolVerdict(view, { isFailing: isStale, meant });
+  const links = linksOf(view, groups.slice(0, CARDS_MAX), verdict);
   // The members of a finding that a link shows are just a side, and none of them is at fault.
   const findings = view.findings.filter((each) => !links.some(({ finding }) => finding === each));
-  return { view, groups, links, isStale, warnings: warningsOf(findings) };
+  return { view, verdict, groups, links, isStale, warnings: warningsOf(findings) };
 }
 
 /**

@@ -2,6 +2,7 @@
   /** The Overview page: what is wrong and where, in a sentence, in a picture, and in findings. */
   import { wanAddressOf } from "../../engine/view/federation.ts";
   import { offersRules } from "../../engine/view/remediation.ts";
+  import { hasReason } from "../../engine/view/verdict.ts";
   import { isTest, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
@@ -25,7 +26,7 @@
   const HEADLINES_MAX = 4;
   const { pool, federation } = dashboard;
   const picture = $derived(pictureOf([view, ...(pool.isLive ? federation.views : [])].map(observed)));
-  const [headline, ...more] = $derived(headlinesOf(picture, pool.log.events));
+  const [headline, ...more] = $derived(headlinesOf(picture));
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   const isWanOffered = $derived(
     pool.isLive && !isTest(view) && picture.pools.length === 1 && wanAddressOf(view) !== undefined,
@@ -34,9 +35,10 @@
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
 
   function observed(each: PoolView): ObservedPool {
-    const { meant = [], isSilent = false } = dashboard.pools.find(({ id }) => id === each.info.id) ?? {};
+    const status = dashboard.pools.find(({ id }) => id === each.info.id);
+    const isSilent = status !== undefined && hasReason(status, "silent");
     const isStale = (isSilent && pool.isLive) || (each === view && pool.lack?.kind === "detached");
-    return { view: each, meant, isStale };
+    return { view: each, meant: status?.meant ?? [], isStale };
   }
 
   function onrules({ key, to, finding }: Link): void {

@@ -1,12 +1,12 @@
 <script lang="ts">
   /** All observed pools on one page, the worst first, each with a button to the next step. Readable from afar. */
-  import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import { durationText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { encryptionText, statusText } from "../words.ts";
-  import { looksOf, nextStepOf, summaryOf } from "./rows.ts";
+  import { encryptionText } from "../words.ts";
+  import { nextStepOf, OUTCOME_SIGNS, summaryOf } from "./rows.ts";
 
   const { pools, nowMs, error } = $derived(dashboard);
 
@@ -38,9 +38,9 @@
       </thead>
       <tbody>
         {#each pools as pool (pool.id)}
-          {@const looks = looksOf(pool)}
+          {@const [reason] = pool.reasons}
           {@const next = nextStepOf(pool)}
-          <tr class="pool-{looks.level}">
+          <tr class="pool-{pool.outcome}">
             <th scope="row">
               {pool.name}
               {#if pool.environment === "production"}<span class="chip environment-production">
@@ -51,10 +51,14 @@
             </th>
             <td>
               <span class="pool-state">
-                <span aria-hidden="true">{looks.shape}</span>
-                {statusText(pool, nowMs) || looks.word}
+                <span aria-hidden="true">{OUTCOME_SIGNS[pool.outcome]}</span>
+                {statusText(pool) || t`no problems seen`}
               </span>
-              {#if pool.merge !== undefined}<span class="quiet sentence">{pool.merge.sentence}</span>{/if}
+              {#if reason?.finding !== undefined || reason?.kind === "question" || reason?.kind === "gap"}<span
+                  class="quiet sentence"
+                >
+                  {reason.sentence}
+                </span>{/if}
             </td>
             <td class="number" data-label={t`Alive`}>{wholeText(pool.alive)}</td>
             <td class="number" data-label={t`Suspect`}>{wholeText(pool.suspect)}</td>
@@ -63,7 +67,7 @@
             <td>
               <vscode-button
                 role="presentation"
-                appearance={looks.level === "merged" ? "primary" : "secondary"}
+                appearance={pool.outcome === "merged" ? "primary" : "secondary"}
                 onclick={() => dashboard.send("openPool", { pool: pool.id, page: next.page })}
               >
                 {next.label}<span class="unseen">: {pool.name}</span>

@@ -8,12 +8,7 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
-import {
-  diagnoseRead,
-  type Diagnosis,
-  type ReadText,
-  type Verdict,
-} from "../../diagnose/verdict/diagnosis.ts";
+import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
 import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
 import { parseLane, type Lane } from "../../diagnose/census/sides.ts";
@@ -25,7 +20,7 @@ import { censusJson } from "../poolOutput.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { toDiagnoseVerdict, toPublicKind, type DiagnoseVerdict } from "../../view/publicNames.ts";
 
 export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
@@ -39,7 +34,7 @@ export interface DiagnoseStreams {
   readonly stderr: Writable;
 }
 
-const EXIT_CODES: Readonly<Record<Verdict, number>> = { apart: 0, mix: 1, problem: 1, unknown: 2 };
+const EXIT_CODES: Readonly<Record<DiagnoseVerdict, number>> = { apart: 0, mix: 1, problem: 1, unknown: 2 };
 
 export function addCommand(program: Command): void {
   program
@@ -95,7 +90,7 @@ export async function runDiagnose(
           start,
         ),
   );
-  return worst([diagnosis?.verdict, start?.verdict]);
+  return worst([diagnosis && toDiagnoseVerdict(diagnosis.verdict), start?.verdict]);
 }
 
 /** A problem comes first. */
@@ -107,7 +102,7 @@ function inOrder(diagnosis: string, start: NextStart | undefined): string {
 }
 
 /** A pool that is merged, or will be, counts more than what is not known. */
-function worst(verdicts: readonly (Verdict | undefined)[]): number {
+function worst(verdicts: readonly (DiagnoseVerdict | undefined)[]): number {
   const codes = verdicts.flatMap((verdict) => (verdict === undefined ? [] : [EXIT_CODES[verdict]]));
   return codes.includes(1) ? 1 : Math.max(...codes);
 }
@@ -125,7 +120,7 @@ function resultJson(
 ): unknown {
   const json = diagnosisJson(diagnosis);
   if (start === undefined) return json;
-  const verdict = diagnosis.read.lines === 0 ? start.verdict : diagnosis.verdict;
+  const verdict = diagnosis.read.lines === 0 ? start.verdict : toDiagnoseVerdict(diagnosis.verdict);
   return { ...json, verdict, nextStart: { verdict: start.verdict, files } };
 }
 
@@ -144,8 +139,8 @@ function diagnosisJson(diagnosis: Diagnosis): object {
   const { verdict, findings, notes, gaps, unknowns, read, unread, unreadCount, cutOff } = diagnosis;
   return {
     version: 1,
-    verdict,
-    allClear: diagnosis.allClear ?? null,
+    verdict: toDiagnoseVerdict(verdict),
+    allClear: verdict.established ?? null,
     findings: findings.map(({ members, sinceMs, checks, ...rest }) => ({
       ...rest,
       kind: toPublicKind(rest.kind),

@@ -8,10 +8,11 @@ import { parseAssertion, type Assertion } from "../../observe/recording/assertio
 import { Replay } from "../../observe/recording/replay.ts";
 import { MEMBER_STATES, type PoolView } from "../../view/view.ts";
 import { openRecording } from "../../io/files/recordings.ts";
-import { eventText } from "../poolOutput.ts";
+import { eventText, verdictJson } from "../poolOutput.ts";
 import { exitWith, warn, untilStopped } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
+import { poolVerdict } from "../../view/poolVerdict.ts";
 
 export interface ReplayOptions {
   /** A multiple of real time; "max" never waits. */
@@ -123,7 +124,8 @@ function print(line: string): void {
 }
 
 /** The end of a recording in one line: the number of members in each state. */
-function countsLine({ columns, count, atMs, findings }: PoolView, output: "json" | "text"): string {
+function countsLine(view: PoolView, output: "json" | "text"): string {
+  const { columns, count, atMs, findings } = view;
   const counts = MEMBER_STATES.map((state, code) => ({
     state,
     members: columns.state.subarray(0, count).filter((each) => each === code).length,
@@ -131,7 +133,10 @@ function countsLine({ columns, count, atMs, findings }: PoolView, output: "json"
   const time = new Date(atMs).toISOString();
   if (output === "json") {
     const states = Object.fromEntries(counts.map(({ state, members }) => [state, members]));
-    return jsonText({ version: 1, end: { time, states, findings: findings.length } });
+    return jsonText({
+      version: 1,
+      end: { time, states, findings: findings.length, verdict: verdictJson(poolVerdict(view)) },
+    });
   }
   return `${time}  end  ${counts.map(({ state, members }) => `${members} ${state}`).join(", ")}`;
 }

@@ -5,6 +5,7 @@
 import type { Command } from "commander";
 import { FIRST } from "../../diagnose/verdict/steps.ts";
 import { HEALTH_KINDS } from "../../view/findingKinds.ts";
+import { OUTCOMES } from "../../view/verdict.ts";
 
 export interface Schema {
   readonly description?: string;
@@ -158,6 +159,10 @@ export const OUTPUT_SCHEMA = {
       record({
         version,
         pool: record({ kind: text, plane: { enum: ["lan", "wan"] }, members: whole, isWhole: flag }),
+        verdict: record({
+          outcome: { enum: OUTCOMES },
+          reasons: list(record({ kind: text, sentence: text })),
+        }),
         problems: list(record({ kind: text, message: text, advice: text })),
         findings: list(foundLive),
         census: { ...record(censusFields), type: ["object", "null"] },

@@ -1,5 +1,6 @@
-/** The only place that gives an all-clear. It needs proof: the absence of findings isn't enough. */
+/** The facts that pasted text gives for its verdict: what it leaves open, and what it shows if nothing is. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { judge, type Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
 import type { Finding } from "./finding.ts";
 import { incompleteLists, unexplainedDifferences, unreadLines, type Case, type Gap } from "./gaps.ts";
@@ -25,24 +26,21 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   unexplainedWarnings,
 ];
 
-export interface Proof {
-  /** What was established, and no more. Undefined if there is a finding or a gap. */
-  readonly allClear: Message | undefined;
-  readonly gaps: readonly Gap[];
-}
-
-export function proveAllClear(given: Case, findings: readonly Finding[]): Proof {
+export function judgeText(
+  given: Case,
+  findings: readonly Finding[],
+): { verdict: Verdict; gaps: readonly Gap[] } {
   const gaps = CONDITIONS.flatMap((condition) => [...condition(given)]);
-  const isProved = given.texts.length > 0 && findings.length === 0 && gaps.length === 0;
-  return { gaps, allClear: isProved ? headline(given) : undefined };
+  const open = given.texts.length === 0 ? [msg`No text was given.`] : gaps.map(({ what }) => what);
+  const members = given.pools.flatMap((pool) => pool.members);
+  const failed = [...new Set(members.filter(({ state }) => state === "failed").map(({ name }) => name))];
+  const reasons = open.map((sentence) => ({ kind: "gap", sentence }) as const);
+  return { gaps, verdict: judge({ findings, failed, reasons, shown: headline(given, failed.length) }) };
 }
 
-function headline(given: Case): Message {
+function headline(given: Case, failed: number): Message {
   const { pools, lanes, evidence, texts } = given;
   const lines = texts.reduce((sum, text) => sum + text.lines, 0);
-  const failed = new Set(
-    pools.flatMap(({ members }) => members.filter(({ state }) => state === "failed").map(({ name }) => name)),
-  ).size;
   const isQuiet = failed === 0 && evidence.warnings.length === 0;
   const answer = isQuiet
     ? msg`Nothing wrong in ${lines}{this line|these # lines}.`

@@ -1,15 +1,15 @@
 /** Judges pasted text from one side or both. Needs no gossip key and no network. */
-import type { Message } from "../../base/message.ts";
+import type { Verdict } from "../../view/verdict.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidePairs, sidesOfMerge } from "../census/sidePairs.ts";
 import { joinEvidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { joinSummaries } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
-import { proveAllClear, type Proof } from "./allClear.ts";
+import { judgeText } from "./allClear.ts";
 import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
-import { isMerge, surestMerge, type Finding } from "./finding.ts";
+import { surestMerge, type Finding } from "./finding.ts";
 import { findMergesIn } from "./findMerges.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
@@ -23,13 +23,8 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
   readonly text: string;
 }
 
-/** Merged pools, another problem, a proved all-clear, or none of these. */
-export type Verdict = "mix" | "problem" | "apart" | "unknown";
-
 export interface Diagnosis {
   readonly verdict: Verdict;
-  /** What was established, if the verdict is `apart`. */
-  readonly allClear: Message | undefined;
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
   readonly censuses: readonly PoolCensus[];
@@ -62,10 +57,8 @@ export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] 
   const pools = poolsOf({ ...evidence, warnings }, lanes);
   const findings = findMergesIn(pools);
   const censuses = takeCensuses(pools);
-  const proof = proveAllClear({ ...pools, texts, censuses }, findings);
   return {
-    ...proof,
-    verdict: verdictOf(findings, proof),
+    ...judgeText({ ...pools, texts, censuses }, findings),
     findings,
     censuses,
     sides: sidesOf(pools, findings),
@@ -82,11 +75,6 @@ export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] 
     unreadCount: texts.reduce((sum, { unreadCount }) => sum + unreadCount, 0),
     cutOff: texts.flatMap(({ name, isCutOff }) => (isCutOff ? [name] : [])),
   };
-}
-
-function verdictOf(findings: readonly Finding[], { allClear }: Proof): Verdict {
-  if (allClear !== undefined) return "apart";
-  return findings.some(isMerge) ? "mix" : findings.length > 0 ? "problem" : "unknown";
 }
 
 /** The sides of the surest merge: the two declared lanes unless they tear a cluster apart, or the census's groups that fit it. */

@@ -24,6 +24,7 @@ import type { Diagnosis } from "./diagnosis.ts";
 import { isMerge, surestMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
+import { hasReason } from "../../view/verdict.ts";
 
 export function findingTitle({
   kind,
@@ -65,9 +66,9 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Docu
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
   return [
     ...findings.flatMap((finding) => findingBlocks(finding, finding === first ? confirm : [])),
-    title(verdict === "mix" ? "" : answerOf(diagnosis)),
-    list(verdict === "unknown" ? missing : []),
-    list(verdict === "apart" && diagnosis.read.lists > 0 ? checks.slice(0, 1) : []),
+    title(verdict.outcome === "merged" ? "" : answerOf(diagnosis)),
+    list(findings.length === 0 ? missing : []),
+    list(verdict.established !== undefined && diagnosis.read.lists > 0 ? checks.slice(0, 1) : []),
     ...censusSection(diagnosis),
     ...section(title(t`In the log`), warningTexts(diagnosis)),
     ...section(
@@ -89,9 +90,9 @@ function openQuestion({ censuses, findings }: Diagnosis): Diagnosis["censuses"][
 function answerOf(diagnosis: Diagnosis): Message {
   const question = openQuestion(diagnosis)?.question;
   if (question !== undefined) return msg`Can't tell: ${question.sentence}`;
-  if (diagnosis.verdict === "problem" && diagnosis.gaps.length === 0)
+  if (!hasReason(diagnosis.verdict, "merge", "gap") && diagnosis.findings.length > 0)
     return msg`No merged pools seen in this text, but the problem above does not go away by itself.`;
-  return diagnosis.allClear ?? msg`Can't tell: this text does not show whether pools have merged.`;
+  return diagnosis.verdict.established ?? msg`Can't tell: this text does not show whether pools have merged.`;
 }
 
 const CENSUSES_MAX = 4;
@@ -190,7 +191,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const asks = gaps.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
-  if (verdict !== "unknown" || ask === undefined) return [];
+  if (hasReason(verdict, "merge", "problem", "doubt") || ask === undefined) return [];
   const { where } = ask;
   return run(
     where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`,

@@ -5,10 +5,9 @@
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { isInLane, withOthers, type Lane } from "../census/sides.ts";
-import type { Verdict } from "./diagnosis.ts";
 
 export interface NextStart {
-  readonly verdict: Exclude<Verdict, "mix">;
+  readonly verdict: "problem" | "apart" | "unknown";
   /** The answer first, then what to do, then each file. */
   readonly lines: readonly string[];
 }

@@ -4,6 +4,8 @@ import { PRODUCTS } from "../../base/products.ts";
 import { findCauses } from "../../diagnose/health/findCauses.ts";
 import type { HealthFinding } from "../../diagnose/health/signals.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import { toCheckVerdict } from "../../view/publicNames.ts";
+import { judge, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import { notChecked, unexplained } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
@@ -25,7 +27,7 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
 }
 
 export interface CheckReport {
-  readonly verdict: "healthy" | "problem" | "unknown";
+  readonly verdict: ReturnType<typeof toCheckVerdict>;
   readonly summary: Message;
   readonly findings: readonly HealthFinding[];
   /** What couldn't be checked or explained. With any of these, the verdict isn't `healthy`. */
@@ -54,29 +56,36 @@ export function buildReport(
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
   const findings = findCauses(signalsOf(results));
-  const problems = findings.filter(
-    ({ kind, certainty }) => kind !== "thisMachine" && certainty !== "possible",
-  );
   const gaps = [
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
     ...notChecked(results, peers, findings),
     ...(findings.length === 0 && isComplete ? unexplained(results, peers, pairs) : []),
   ];
-  const verdict = problems.length > 0 ? "problem" : findings.length + gaps.length > 0 ? "unknown" : "healthy";
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
-  const summary = {
-    problem: msg`Found ${problems.length}{a problem|# problems} in this pool.`,
-    unknown: msg`Can't tell whether this pool is healthy.`,
-    healthy:
+  const judged = judge({
+    findings,
+    failed: results.members.flatMap(({ name, state }) => (state === "failed" ? [name] : [])),
+    reasons: gaps.map((sentence) => ({ kind: "gap", sentence })),
+    shown:
       members.length < poolSize
         ? msg`No problem found in a sample of this pool.`
         : PRODUCTS[results.kind].isTcpOnly
           ? msg`No problem found: every member answers, and lists all others as alive.`
           : msg`Healthy: every member answers, and reaches all others.`,
-  }[verdict];
+  });
+  const verdict = toCheckVerdict(judged);
+  const summary = summaryOf(judged);
   const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
   return { verdict, summary, findings, gaps, scope, poolSize, members, pairs, pairsTried, cost };
+}
+
+/** Findings and gaps follow it in full. */
+function summaryOf({ outcome, reasons, established = "" }: Verdict): Message {
+  const problems = reasons.filter(({ kind }) => kind === "problem").length;
+  if (problems > 0) return msg`Found ${problems}{a problem|# problems} in this pool.`;
+  if (outcome === "well") return established;
+  return outcome === "trouble" ? (reasons[0]?.sentence ?? "") : msg`Can't tell whether this pool is healthy.`;
 }
 
 function checkedMember(results: Results, peer: Peer): CheckedMember {

@@ -79,6 +79,7 @@ export class ViewBuilder {
    */
   setBelief(id: MemberId, state: MemberState, incarnation: number, nowMs: number, sinceMs = nowMs): void {
     const { columns } = this.table;
+    if (this.state(id) === "failed" && state === "alive") columns.returnedAtMs[id] = nowMs;
     if (this.state(id) !== state) columns.stateSinceMs[id] = sinceMs;
     columns.state[id] = stateCode(state);
     columns.incarnation[id] = incarnation;

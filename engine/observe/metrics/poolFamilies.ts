@@ -4,10 +4,10 @@
  * request.
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
-import { isMerge } from "../../diagnose/verdict/finding.ts";
-import { isPartialView } from "../../view/remediation.ts";
+import { isAnswering, poolVerdict, type PoolVerdict } from "../../view/poolVerdict.ts";
+import { hasReason, mergesOf, OUTCOMES } from "../../view/verdict.ts";
 import { EVENT_KINDS } from "../../view/event.ts";
-import { MEMBER_STATES, memberRow, stateOf, type FindingRow, type PoolView } from "../../view/view.ts";
+import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/view.ts";
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
@@ -35,13 +35,20 @@ const SHOWN_STATES = MEMBER_STATES.filter((state) => state !== "reaped");
 interface Seen {
   readonly labels: Labels;
   readonly view: PoolView;
+  readonly verdict: PoolVerdict;
 }
 
 /** Families of all pools together, in a fixed order. */
 export function poolFamilies(readings: readonly PoolReading[], withMembers = false): MetricFamily[] {
-  const labelled = readings.map((reading) => ({ reading, labels: { pool: poolLabel(reading, readings) } }));
-  const seen = labelled.flatMap(({ reading: { view }, labels }) =>
-    view === undefined ? [] : [{ labels, view }],
+  const labelled = readings.map((reading) => ({
+    reading,
+    labels: { pool: poolLabel(reading, readings) },
+    verdict: poolVerdict(reading.view, {
+      isFailing: reading.view !== undefined && !isAnswering(reading.view),
+    }),
+  }));
+  const seen = labelled.flatMap(({ reading: { view }, ...rest }) =>
+    view === undefined ? [] : [{ ...rest, view }],
   );
   // While no member answers, the last known states are outdated, so these series pause.
   const current = seen.filter(({ view }) => isAnswering(view));
@@ -54,6 +61,14 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
       "gauge",
       "1 while at least one member answers. While 0, members and findings are not exported.",
       up,
+    ),
+    family(
+      "lanekeeper_verdict",
+      "gauge",
+      "1 for the verdict on the pool: merged, trouble, unknown (can't tell), or well.",
+      labelled.flatMap(({ labels, verdict: { outcome } }) =>
+        OUTCOMES.map((verdict) => gauge({ ...labels, verdict }, Number(verdict === outcome))),
+      ),
     ),
     infoFamily(seen),
     ...stateFamilies(current),
@@ -97,7 +112,7 @@ function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
       "lanekeeper_mixed",
       "gauge",
       "1 while a finding, however certain, says that the pool has merged with another one. A new federation may be intended.",
-      seen.map(({ labels, view }) => gauge(labels, view.findings.some(isAccident) ? 1 : 0)),
+      seen.map(({ labels, verdict }) => gauge(labels, mergesOf(verdict).length > 0 ? 1 : 0)),
     ),
     family(
       "lanekeeper_findings",
@@ -120,8 +135,8 @@ function answerFamilies(seen: readonly Seen[]): MetricFamily[] {
     family(
       "lanekeeper_seen_whole",
       "gauge",
-      "0 while ACLs may hide members. Then there may be more members than counted, and merged pools may be missed.",
-      seen.map(({ labels, view }) => gauge(labels, isPartialView(view) ? 0 : 1)),
+      "0 while members may be missing, as under ACLs. Then there may be more members than counted, and merged pools may be missed.",
+      seen.map(({ labels, verdict }) => gauge(labels, hasReason(verdict, "incomplete") ? 0 : 1)),
     ),
     family(
       "lanekeeper_vantages",
@@ -300,27 +315,12 @@ function findingCounts({ labels, view }: Seen): Sample[] {
   return [...counts.values()];
 }
 
-/**
- * A merely possible federation doesn't count: most are intended, and an alert that never ends gets turned
- * off.
- */
-function isAccident(finding: FindingRow): boolean {
-  return isMerge(finding) && !(finding.kind === "federation" && finding.certainty === "possible");
-}
-
 function crossing({ edges }: PoolView): number {
   return new Set(edges.filter(({ expected }) => !expected).flatMap(({ members }) => members)).size;
 }
 
 function infoLabels(labels: Labels, { kind, poolType, attach, environment }: PoolView["info"]): Labels {
   return { ...labels, kind, plane: poolType, attach, environment };
-}
-
-/**
- * Whether any asked member answers. A source that asks nobody, such as a test cluster, is always up to date.
- */
-export function isAnswering({ reporters }: PoolView): boolean {
-  return reporters.length === 0 || reporters.some(({ problem }) => problem === undefined);
 }
 
 function answeredAtMs({ reporters, atMs }: PoolView): number {

@@ -11,7 +11,8 @@ import {
   type Incident,
   type Response,
 } from "../../view/incident.ts";
-import { isAlarm, isOver } from "../../view/poolStatus.ts";
+import { poolVerdict } from "../../view/poolVerdict.ts";
+import { findingsOf, mergesOf } from "../../view/verdict.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { UpdateSink, RecordedUpdate } from "./updateSink.ts";
 
@@ -62,9 +63,9 @@ export class IncidentReport implements UpdateSink {
     const isFirst = this.view === undefined;
     this.view = view;
     const { atMs } = view;
-    const alarms = view.findings.filter(isAlarm);
-    const merge = alarms.find((each) => !isOver(view, each));
-    const finding = merge ?? alarms[0];
+    const verdict = poolVerdict(view);
+    const [merge] = findingsOf(verdict, "merge");
+    const [finding] = mergesOf(verdict);
     const alive = finding === undefined ? 0 : countAlive(view, finding);
     const last = { atMs, alive, merge };
     const wasMerged = this.incident?.last.merge !== undefined;

@@ -10,7 +10,7 @@ import {
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
-import { isPartialView } from "../../view/remediation.ts";
+import { isIncomplete } from "../../view/poolVerdict.ts";
 import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
 
 export interface Roster {
@@ -48,7 +48,7 @@ export function rosterOfView(view: PoolView): Roster {
       : pool === undefined || pool.product === "serf"
         ? view.info.kind
         : pool.product;
-  const isPartial = isPartialView(view);
+  const isPartial = isIncomplete(view);
   const poolType = pool?.poolType ?? view.info.poolType;
   // Gossip lists members in any order, but people look for a name in rules and tables.
   const members = (pool?.members ?? [])

@@ -3,7 +3,7 @@ import { formatCidr } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { series, t, textOf } from "../../base/message.ts";
 import { clusterName } from "../../diagnose/evidence/member.ts";
-import { isOver } from "../../view/poolStatus.ts";
+import { isOver } from "../../view/poolVerdict.ts";
 import { isIsolationNext } from "../../view/remediation.ts";
 import type { RuleScope, RulesAnswers, RulesQuestion, RulesSide, RulesView } from "../../view/rules.ts";
 import { isMerge, type MemberId, type PoolView } from "../../view/view.ts";

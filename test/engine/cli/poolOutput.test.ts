@@ -70,11 +70,17 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 
 it("gives an all-clear only for a whole list without a merge", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
-  expect(toTerminal(verdictPart(pool)).trimEnd()).toMatch(/^No merged pools seen .* 3 alive, 1 suspect\.$/);
+  expect(toTerminal(verdictPart(pool)).trimEnd()).toMatch(
+    /^srv-2 is suspected\. No merged pools seen .* 3 alive, 1 suspect\.$/,
+  );
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
-  expect(toTerminal(verdictPart({ ...pool, reporters })).trimEnd()).toMatch(/^Can't tell/);
+  expect(toTerminal(verdictPart({ ...pool, reporters })).trimEnd()).toMatch(
+    /^srv-2 is suspected\. Can't tell[^.]*\. Members/,
+  );
   const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
-  expect(toTerminal(verdictPart({ ...pool, problems })).trimEnd()).toMatch(/^Can't tell/);
+  expect(toTerminal(verdictPart({ ...pool, problems })).trimEnd()).toMatch(
+    /^srv-2 is suspected\. Can't tell[^.]*\. Members/,
+  );
 });
 
 it("has the owners asked before the first step, where two sides may be meant as one pool", () => {

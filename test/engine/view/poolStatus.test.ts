@@ -1,10 +1,13 @@
 import { expect, it } from "vitest";
 import { stateCode, type FindingRow, type PoolView } from "../../../engine/view/view.ts";
-import { byUrgency, poolStatus, type PoolStatus } from "../../../engine/view/poolStatus.ts";
-import { statusText } from "../../../webview/words.ts";
+import { byUrgency, poolStatus, statusText, type PoolStatus } from "../../../engine/view/poolStatus.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 
-const view = samplePool(500);
+const sample = samplePool(500);
+const view = {
+  ...sample,
+  columns: { ...sample.columns, state: sample.columns.state.map(() => stateCode("alive")) },
+};
 const quiet: PoolView = { ...view, findings: [], edges: [] };
 const problem = { kind: "noListener", message: "", advice: "" } as const;
 const dead: PoolView = { ...quiet, reporters: view.reporters.map((each) => ({ ...each, problem })) };
@@ -22,7 +25,7 @@ function found(change: Partial<FindingRow>): PoolView {
 }
 
 it("says with which datacenter a pool is merged, and how certain that is", () => {
-  const text = (of: PoolView): string => statusText(statusOf(of), SAMPLE_MS);
+  const text = (of: PoolView): string => statusText(statusOf(of));
   expect(text(found({ certainty: "certain" }))).toBe("merged with dc2");
   expect(text(view)).toBe("likely merged with dc2");
   expect(text(found({ certainty: "possible" }))).toBe("possibly merged with dc2");
@@ -32,7 +35,7 @@ it("says with which datacenter a pool is merged, and how certain that is", () =>
 
 it("takes a federation that began while it was watched for no merge, since it may be wanted", () => {
   const federated = statusOf(found({ kind: "federation", certainty: "possible" }));
-  expect(federated).toMatchObject({ merge: undefined, findings: 1 });
+  expect(federated).toMatchObject({ outcome: "unknown", reasons: [{ kind: "doubt" }] });
 });
 
 it("says that a merge is over when only failed members of the other side are left", () => {
@@ -40,20 +43,20 @@ it("says that a merge is over when only failed members of the other side are lef
   const [finding] = view.findings;
   for (const id of finding?.members ?? []) state[id] = stateCode("failed");
   const cut = { ...view, columns: { ...view.columns, state } };
-  expect(statusText(statusOf(cut), SAMPLE_MS)).toBe("was merged with dc2");
+  expect(statusText(statusOf(cut))).toMatch(/^was merged with dc2 · .* failed$/);
   // One Raft stays merged, whatever gossip lists.
   const oneRaft = { ...cut, findings: view.findings.map((each) => ({ ...each, kind: "raft" })) };
-  expect(statusOf(oneRaft).merge?.isOver).toBe(false);
+  expect(statusOf(oneRaft).outcome).toBe("merged");
 });
 
 it("says for how long no member has answered, and not after one lost answer", () => {
-  expect(statusOf(dead, SAMPLE_MS + 5_000).isSilent).toBe(false);
-  expect(statusText(statusOf(dead, SAMPLE_MS + 360_000), SAMPLE_MS + 360_000)).toBe("no answer for 6 min");
-  expect(statusText(statusOf(undefined, SAMPLE_MS, "a", true), SAMPLE_MS)).toBe("no answer");
-  expect(statusText(statusOf(undefined), SAMPLE_MS)).toBe("");
+  expect(statusOf(dead, SAMPLE_MS + 5_000).outcome).toBe("well");
+  expect(statusText(statusOf(dead, SAMPLE_MS + 360_000))).toBe("no answer for 6 min");
+  expect(statusText(statusOf(undefined, SAMPLE_MS, "a", true))).toBe("no answer");
+  expect(statusText(statusOf(undefined))).toBe("no answer yet");
   // A test cluster reports changes, and a quiet one has none.
   const cluster = { ...dead, info: { ...dead.info, attach: "cluster" } } as const;
-  expect(statusOf(cluster, SAMPLE_MS + 360_000).isSilent).toBe(false);
+  expect(statusOf(cluster, SAMPLE_MS + 360_000).outcome).toBe("well");
 });
 
 it("says that a pool is split if two members answer and hold each other failed, not if one of them died", () => {
@@ -70,7 +73,7 @@ it("says that a pool is split if two members answer and hold each other failed, 
     stateSinceMs: view.columns.stateSinceMs.slice().fill(SAMPLE_MS - 9_000),
   };
   const text = (...reporters: PoolView["reporters"]): string =>
-    statusText(statusOf({ ...quiet, columns, reporters }), SAMPLE_MS);
+    statusText(statusOf({ ...quiet, columns, reporters }));
   const home = reporter(0, 1, SAMPLE_MS);
   expect(text(home, reporter(1, 0, SAMPLE_MS))).toBe("split in two");
   expect(text(home, reporter(1, -1, SAMPLE_MS))).toBe("");

@@ -34,8 +34,11 @@ it("has no row that offers firewall rules while Raft may be shared", () => {
 
 it("names failed and suspect members beside the pool's name, and puts what needs attention first", () => {
   const facts = factsOf(500);
-  const row = poolRow(facts);
-  expect(row.description).toMatch(/^[\w-]+.* failed · [\w-]+.* suspect · \d+ alive · guest$/);
+  const title = { id: "a", name: "a", address: "", environment: "unknown" } as const;
+  const row = poolRow({ ...facts, status: poolStatus(title, facts.view, false, SAMPLE_MS) });
+  expect(row.description).toMatch(
+    /^likely merged with dc2 · [\w-]+.* failed · [\w-]+.* suspect · \d+ alive · guest$/,
+  );
   const children = childRows(facts, row);
   expect(children.map(({ contextValue }) => contextValue)).toEqual([
     "merge",
@@ -139,7 +142,7 @@ it("says in the pool's own row, which is all of it when collapsed, that it is me
   expect(merged.description).toMatch(/^likely merged with dc2 · .*\d+ alive/);
   const quiet = facts.view && { ...facts.view, findings: [] };
   const silent = poolRow({ ...facts, status: poolStatus(title, quiet, true, SAMPLE_MS) });
-  expect(silent.icon).toBe("problem");
+  expect(silent.icon).toBe("silent");
   expect(silent.description).toMatch(/^no answer for .+ · last \d+ alive/);
 });
 

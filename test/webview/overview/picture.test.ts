@@ -6,7 +6,6 @@ import { headlinesOf } from "../../../webview/overview/headline.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf, type ObservedPool } from "../../../webview/overview/picture.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
-import { happened } from "../timeline/sampleLog.ts";
 import { idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
 
 /** The picture as lines of text. */
@@ -120,17 +119,13 @@ describe("members", () => {
   });
 
   it("that came back from a failure keep the headline from an all-clear for five minutes", () => {
-    const after = (agoMs: number) =>
-      headlinesOf(read(EAST).picture, [
-        happened(SAMPLE_MS - agoMs - 9_000, "memberFailed", "east-c2"),
-        happened(SAMPLE_MS - agoMs, "memberJoined", "east-c2"),
-        happened(SAMPLE_MS - agoMs, "memberJoined", "east-c1"),
-      ]);
+    const after = (agoMs: number) => {
+      const view = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
+      view.columns.returnedAtMs[2] = SAMPLE_MS - agoMs;
+      return headlinesOf(read(view).picture);
+    };
     expect(after(60_000)).toEqual([
-      {
-        kind: "question",
-        text: "3 members are alive, but east-c2 failed and came back in the last 5 minutes.",
-      },
+      { kind: "question", text: "east-c2 failed and came back in the last 5 minutes." },
     ]);
     expect(after(301_000)).toMatchObject([{ kind: "well" }]);
   });
@@ -249,19 +244,18 @@ it.each<[string, (PoolView | ObservedPool)[]]>([
   ["a pool that no longer answers", [EAST, { view: WAN, isStale: true }]],
   ["a filtered list", [{ ...EAST, problems: [{ kind: "partial", message: "", advice: "" }] }]],
   ["no alive member", [poolOf("lan", { east: "a-1:left" })]],
-  [
-    "groups that aren't drawn",
-    [
-      poolOf(
-        "wan",
-        Object.fromEntries(
-          numbered("dc", 41)
-            .split(" ")
-            .map((dc) => [dc, `${dc}-s1`]),
-        ),
-      ),
-    ],
-  ],
 ])("the headline gives no all-clear with %s", (_, pools) => {
   expect(read(...pools).headlines.join()).not.toMatch(/^well|No problems/);
+});
+
+it("the headline covers groups that aren't drawn", () => {
+  const drawn = Object.fromEntries(
+    numbered("dc", 40)
+      .split(" ")
+      .map((dc) => [dc, `${dc}-s1`]),
+  );
+  const headlines = (members: string) => read(poolOf("wan", { ...drawn, zone: members })).headlines;
+  const note = "question: 1 more groups aren't drawn. See Members.";
+  expect(headlines("zone-s1")).toEqual(["well: No problems seen.", note]);
+  expect(headlines("zone-s1:failed")).toEqual(["degraded: zone-s1 has failed.", note]);
 });

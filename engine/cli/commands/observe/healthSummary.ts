@@ -2,9 +2,10 @@
  * The summary that `observe` prints when it ends: the health findings that last, and those that have ended.
  */
 import { rows, title, type Document } from "../../../base/document.ts";
-import { t } from "../../../base/message.ts";
+import { joinMessages, t } from "../../../base/message.ts";
 import { durationText } from "../../../view/formatting.ts";
 import { isAboutHealth } from "../../../view/health.ts";
+import { poolVerdict } from "../../../view/poolVerdict.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { findingParts } from "../../poolOutput.ts";
 
@@ -33,10 +34,16 @@ export class HealthSummary {
     const ended = [...this.seen.values()].filter(({ id }) => !lasting.some((each) => each.id === id));
     const duration = durationText(last.atMs - this.startedAtMs);
     const count = lasting.length + ended.length;
+    const { outcome, reasons } = poolVerdict(last);
+    const others = joinMessages(
+      reasons.flatMap(({ finding, sentence }) => (finding && isAboutHealth(finding) ? [] : [sentence])),
+    );
     const answer =
-      count === 0
-        ? t`No sick member found in ${duration}. ${coverage(last)}`
-        : t`${count}{One health finding|# health findings} in ${duration}.`;
+      count > 0
+        ? t`${count}{One health finding|# health findings} in ${duration}.`
+        : outcome === "well"
+          ? t`No sick member found in ${duration}. ${coverage(last)}`
+          : t`After ${duration}: ${others} ${coverage(last)}`;
     const endings = rows(ended.map(({ sentence }) => [t`Ended`, sentence]));
     return [[title(pool === "" ? answer : `${pool}: ${answer}`), endings], ...findingParts(lasting)];
   }

@@ -4,9 +4,10 @@
  */
 import { t } from "../../../base/message.ts";
 import { onePool } from "../../../diagnose/verdict/onePool.ts";
-import { isAnswering } from "../../../observe/metrics/poolFamilies.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
-import { isMerge, type FindingRow, type PoolView } from "../../../view/view.ts";
+import { isAnswering, poolVerdict } from "../../../view/poolVerdict.ts";
+import { mergesOf } from "../../../view/verdict.ts";
+import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
 
@@ -86,7 +87,7 @@ export class MergeAlarm extends PoolMirror {
 
   /** A merge that is only "possible" starts no alarm, but doesn't end one either. */
   private follow(view: PoolView, nowMs: number): void {
-    const rows = [...view.findings.filter(isMerge), ...this.sameAs.values()];
+    const rows = [...mergesOf(poolVerdict(view)), ...this.sameAs.values()];
     for (const [id, merge] of this.merges) {
       const isMissing = isAnswering(view) && !rows.some((row) => row.id === id);
       merge.missingSinceMs = isMissing ? (merge.missingSinceMs ?? nowMs) : undefined;
@@ -148,8 +149,8 @@ function isFirstAskedDown({ reporters }: PoolView): boolean {
   return reporters[0]?.problem !== undefined;
 }
 
-function showsMerge({ findings }: PoolView): boolean {
-  return findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
+function showsMerge(view: PoolView): boolean {
+  return mergesOf(poolVerdict(view)).some(({ certainty }) => certainty !== "possible");
 }
 
 function hasEnded({ missingSinceMs }: Merge, nowMs: number): boolean {

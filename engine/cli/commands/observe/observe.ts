@@ -19,7 +19,6 @@ import { kubeFlagsOf } from "./kubePools.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
-import { isMerge } from "../../../diagnose/verdict/finding.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
@@ -28,8 +27,10 @@ import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isAboutHealth } from "../../../view/health.ts";
+import { poolVerdict } from "../../../view/poolVerdict.ts";
+import { mergesOf } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
-import type { PoolProblem, PoolView } from "../../../view/view.ts";
+import { isMerge, type PoolProblem, type PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
 import {
   censusPart,
@@ -119,7 +120,7 @@ export async function observeOnePool(
     const words = new PoolWords(address, options);
     print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
     const isOne = compare(view, options, { ...watch, words });
-    if (options.once === true) return isOne || view.findings.some(isMerge) ? MERGED : 0;
+    if (options.once === true) return isOne || mergesOf(poolVerdict(view)).length > 0 ? MERGED : 0;
     await follow(pool, options, stopped, { ...watch, words });
     return 0;
   } finally {

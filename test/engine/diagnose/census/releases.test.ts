@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { memberlistPage, pod, podList } from "../../../support/pods.ts";
+import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { inOneWord } from "../verdict/answer.ts";
 
 function judge(members: string, pods: readonly object[] | string, lane?: string) {
   const texts = [
@@ -13,7 +14,7 @@ function judge(members: string, pods: readonly object[] | string, lane?: string)
   const parsed = parseLane(lane ?? "");
   const diagnosis = diagnose(texts, parsed.ok ? [parsed.value] : []);
   const found = diagnosis.findings.map(({ kind, certainty, step }) => `${kind} ${certainty} ${step}`);
-  return { ...diagnosis, found, text: diagnosisText(diagnosis, ["members.txt", "pods.json"]) };
+  return { ...inOneWord(diagnosis), found, text: diagnosisText(diagnosis, ["members.txt", "pods.json"]) };
 }
 
 const OTHER = pod("web", "shop/web-0", "10.1.9.9");
@@ -250,7 +251,7 @@ it("pods alone get the command that lists the members", () => {
   const diagnosis = diagnose([
     { name: "pods.json", text: podList([OTHER, pod("loki", "prod/loki-0", "10.1.0.10")]) },
   ]);
-  expect(diagnosis.verdict).toBe("unknown");
+  expect(diagnosis.verdict.outcome).toBe("unknown");
   expect(diagnosisText(diagnosis)).toContain(
     "kubectl get --raw /api/v1/namespaces/prod/pods/loki-0:3100/proxy/memberlist",
   );

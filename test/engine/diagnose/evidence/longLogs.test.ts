@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { itInFullRun } from "../../../support/fullRun.ts";
+import { inOneWord } from "../verdict/answer.ts";
 
 function joined(second: number, name: string, ip: string): string {
   const time = new Date(Date.UTC(2026, 0, 1) + 1_000 * second).toISOString();
@@ -25,7 +26,7 @@ it.each([
   const { logs } = paste.evidence;
   expect(logs.length).toBeLessThanOrEqual(2_000);
   expect(logs.at(-1)?.facts.at(-1)).toMatchObject({ name: "newest" });
-  const { verdict, gaps } = diagnoseRead([{ name: "log", ...paste }]);
+  const { verdict, gaps } = inOneWord(diagnoseRead([{ name: "log", ...paste }]));
   expect(verdict).toBe("unknown");
   expect(gaps[0]?.ask.command).toContain("--since");
 });

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { inOneWord } from "../verdict/answer.ts";
 
 const LISTS = {
   "consul members": `Node       Address          Status  Type    Build   Protocol  DC       Partition  Segment
@@ -93,7 +94,7 @@ const MARKS: readonly ((line: string, at: number) => string)[] = [
 function answer(text: string): unknown {
   const paste = readPaste(text, "x");
   const { evidence } = paste;
-  const diagnosis = diagnoseRead([{ name: "x", ...paste }]);
+  const diagnosis = inOneWord(diagnoseRead([{ name: "x", ...paste }]));
   return {
     members: evidence.lists.map(({ members }) => members.map((member) => ({ ...member, row: undefined }))),
     coverage: evidence.lists.map(({ coverage }) => coverage),

@@ -6,7 +6,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText, firstAnswer } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
-import { answerTo } from "./answer.ts";
+import { answerTo, inOneWord } from "./answer.ts";
 
 function read(file: string): string {
   return readFileSync(`test/fixtures/${file}`, "utf8").trimEnd();
@@ -85,7 +85,7 @@ it("the order of two lists changes nothing", () => {
       [host + prompt, head, ...some].join("\n").replace("30.51", hasMoved ? "30.52" : "30.51"),
     );
   const answer = (...texts: string[]): string[] => {
-    const { verdict, findings } = diagnose(texts.map((text) => ({ name: "list", text })));
+    const { verdict, findings } = inOneWord(diagnose(texts.map((text) => ({ name: "list", text }))));
     return [verdict, ...findings.map(({ id, certainty, step }) => `${id} ${certainty} ${step}`).sort()];
   };
   fc.assert(
@@ -98,7 +98,7 @@ it("the order of two lists changes nothing", () => {
 
 describe("the headline of an all-clear", () => {
   const headline = (...texts: string[]): string =>
-    textOf(diagnose(texts.map((text) => ({ name: "paste", text }))).allClear ?? "none");
+    textOf(diagnose(texts.map((text) => ({ name: "paste", text }))).verdict.established ?? "none");
 
   it("says that a log doesn't show who is in the pool", () => {
     expect(headline(HEALTHY_LOG)).toMatch(/in these \d+ lines\. A log doesn't show who is in the pool\.$/);

@@ -1,5 +1,17 @@
 /** The answer to a text in one word, for tests. */
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import * as engine from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { toDiagnoseVerdict, type DiagnoseVerdict } from "../../../../engine/view/publicNames.ts";
+
+type Answered = Omit<engine.Diagnosis, "verdict"> & { readonly verdict: DiagnoseVerdict };
+
+/** With the verdict as JSON and the exit code have it. */
+export function inOneWord(diagnosis: engine.Diagnosis): Answered {
+  return { ...diagnosis, verdict: toDiagnoseVerdict(diagnosis.verdict) };
+}
+
+export function diagnose(...given: Parameters<typeof engine.diagnose>): Answered {
+  return inOneWord(engine.diagnose(...given));
+}
 
 /** The verdict, or `question` where it is unknown because two groups could each be a cluster. */
 export function answerTo(text: string): string {

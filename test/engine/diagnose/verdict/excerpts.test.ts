@@ -1,10 +1,11 @@
 /** People paste a line or two, often truncated or without a level. Such a text gets what it shows, and no more. */
 import { expect, it } from "vitest";
 import { LINES_MAX } from "../../../../engine/diagnose/input/decode.ts";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { inOneWord } from "./answer.ts";
 
-const diagnosed = (text: string) => diagnose([{ name: "paste", text }]);
+const diagnosed = (text: string) => inOneWord(diagnose([{ name: "paste", text }]));
 
 const bothBootstrap = (one: string, other: string): string =>
   `2016/03/01 10:00:00 [ERR] consul: '${one}' and '${other}' are both in bootstrap mode. Only one node should be in bootstrap mode, not adding Raft peer.\n`;
@@ -49,7 +50,9 @@ it("the all-clear of a WAN pool names the datacenters that are federated", () =>
   const rows = ["oslo", "riga"].map(
     (dc, at) => `s1.${dc}  10.${at}.0.1:8302  alive  server  1.18.0  2  ${dc}\n`,
   );
-  expect(diagnosisText(diagnosed(HEADER + rows.join("")))).toMatch(/^Nothing wrong.* oslo and riga /);
+  expect(diagnosisText(diagnose([{ name: "paste", text: HEADER + rows.join("") }]))).toMatch(
+    /^Nothing wrong.* oslo and riga /,
+  );
 });
 
 it("a WAN list without datacenters isn't taken for a second LAN pool", () => {

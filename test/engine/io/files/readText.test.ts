@@ -53,7 +53,7 @@ describe("a log that is read in parts", () => {
   it("has its merge found although hours lie between", async () => {
     const text = long + joined(90_000, "other-web", "10.9.0.9");
     const paste = await readText("x", pieces(text));
-    expect(diagnoseRead([{ name: "x", ...paste }]).verdict).toBe("mix");
+    expect(diagnoseRead([{ name: "x", ...paste }]).verdict.outcome).toBe("merged");
   });
 
   it("may be packed", async () => {

@@ -10,7 +10,7 @@ import { findPools } from "../../../../engine/observe/client/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
 import { likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
-import { isPartialView } from "../../../../engine/view/remediation.ts";
+import { isIncomplete } from "../../../../engine/view/poolVerdict.ts";
 import { memberlistPage, pod } from "../../../support/pods.ts";
 
 const FORBIDDEN =
@@ -124,7 +124,7 @@ describe("a ring that is watched through kubectl", () => {
     const { cluster, round } = watch();
     cluster.members = OWN.slice(0, 1);
     const { view } = await round();
-    expect(isPartialView(view)).toBe(true);
+    expect(isIncomplete(view)).toBe(true);
     expect(textOf(view.problems[0]?.message ?? "")).toContain("prod/loki-write-1");
   });
 

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "vitest";
 import { attachPool } from "../../../../engine/io/network/attach.ts";
 import { attachRequest } from "../../../../engine/io/network/attachRequest.ts";
-import { isPartialView } from "../../../../engine/view/remediation.ts";
+import { isIncomplete } from "../../../../engine/view/poolVerdict.ts";
 
 const page = (name: string): string =>
   readFileSync(`test/fixtures/cases/text/pages-of-a-ring/${name}`, "utf8");
@@ -47,7 +47,7 @@ describe("a ring that is read by its page", () => {
   it("is partly seen if a row isn't understood", async () => {
     const damaged = page("own-memberlist.json").replace('"Name"', '"Nome"');
     const { view } = await observe({ "/memberlist": damaged });
-    expect(view && isPartialView(view)).toBe(true);
+    expect(view && isIncomplete(view)).toBe(true);
   });
 
   it.each([

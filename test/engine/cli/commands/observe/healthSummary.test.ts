@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { toTerminal } from "../../../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
 import { poolStatus } from "../../../../../engine/view/poolStatus.ts";
-import { barSummary } from "../../../../../extension/mergeAlarm.ts";
+import { barSummary } from "../../../../../extension/statusSummary.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
 
@@ -45,6 +45,6 @@ it("shows the member and the cause in the status bar, but not as a merge", () =>
   const status = poolStatus(title, blocked, false, blocked.atMs);
   expect(barSummary([status], () => blocked, true)).toMatchObject({
     text: "TCP blocked: m1",
-    level: "trouble",
+    outcome: "trouble",
   });
 });

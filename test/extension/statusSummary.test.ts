@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { poolStatus } from "../../engine/view/poolStatus.ts";
 import { stateCode, type FindingRow, type MemberState, type PoolView } from "../../engine/view/view.ts";
-import { barSummary, isSameMerge, urgentMerges } from "../../extension/mergeAlarm.ts";
+import { isSameMerge, urgentMerges } from "../../extension/mergeAlarm.ts";
+import { barSummary } from "../../extension/statusSummary.ts";
 import { SAMPLE_MS, samplePool } from "../webview/samplePool.ts";
 
 const view = samplePool(500);
@@ -39,7 +40,7 @@ it("interrupts for pools that are merged or likely merged, also if they were so 
 it("names the merged datacenters in the status bar, each merge once, or the pool if none is known", () => {
   const certain = withFinding({ certainty: "certain" });
   expect(bar({ a: certain, b: certain, c: view }).text).toBe("merged: dc1+dc2");
-  expect(bar({ a: view })).toEqual({ text: "likely merged: dc1+dc2", level: "merge", poolId: "a" });
+  expect(bar({ a: view })).toMatchObject({ text: "likely merged: dc1+dc2", outcome: "merged", poolId: "a" });
   expect(bar({ "dc1 LAN": { ...certain, edges: [] } }).text).toBe("merged: dc1 LAN");
   expect(bar({ a: certain }, false).text).not.toContain("merged");
 });
@@ -48,18 +49,18 @@ it("says in the status bar which pool doesn't answer, if none is merged, and not
   const problem = { kind: "noListener", message: "", advice: "" } as const;
   const stage = { ...quiet, reporters: view.reporters.map((each) => ({ ...each, problem })) };
   const later = SAMPLE_MS + 360_000;
-  expect(bar({ stage }, true, later)).toEqual({
+  expect(bar({ stage }, true, later)).toMatchObject({
     text: "no answer: stage",
-    level: "trouble",
+    outcome: "unknown",
     poolId: "stage",
   });
   expect(bar({ a: view, stage }, true, later).text).toBe("likely merged: dc1+dc2");
 });
 
 it("names failed and suspect members with their state, and opens their pool", () => {
-  expect(bar({ well: withStates(), sick: withStates({ 2: "failed" }) })).toEqual({
+  expect(bar({ well: withStates(), sick: withStates({ 2: "failed" }) })).toMatchObject({
     text: "srv-3 failed",
-    level: "trouble",
+    outcome: "trouble",
     poolId: "sick",
   });
   const many = withStates({ 2: "suspect", 10: "failed", 11: "failed", 12: "failed" });
@@ -75,7 +76,7 @@ it("names a server once that has failed in its LAN pool and in the WAN pool", ()
 });
 
 it("is calm only about pools that have answered, and adds up no members of several", () => {
-  expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", level: "calm" });
+  expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", outcome: "well" });
   expect(bar({ a: withStates(), b: withStates() }).text).toBe("2 pools: no member down");
   expect(bar({ a: withStates(), b: undefined }).text).toBe("asking b …");
 });

@@ -1,0 +1,169 @@
+/** The facts that the view of a live or recorded pool gives for its verdict. */
+import { listed, msg } from "../base/message.ts";
+import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
+import {
+  countStates,
+  isMerge,
+  memberName,
+  stateCode,
+  stateOf,
+  type FindingRow,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+  type Reporter,
+} from "./view.ts";
+
+export type PoolVerdict = Verdict<FindingRow>;
+
+/** What a view doesn't know about itself. */
+export interface Circumstances {
+  /** By default the time of the view. */
+  readonly nowMs?: number;
+  /** The pool is no longer asked, or a problem keeps the observer from asking. */
+  readonly isFailing?: boolean;
+  /** The questions that the user has answered with "they are meant to be one pool". */
+  readonly meant?: readonly { readonly finding: string }[];
+}
+
+/** One lost answer doesn't make a pool silent: the next request follows within this time. */
+const SILENT_AFTER_MS = 15_000;
+/** The largest pools are read about once a minute, so an older answer is overdue. */
+const OLD_AFTER_MS = 150_000;
+const RETURNED_WITHIN_MS = 300_000;
+
+const SILENT = {
+  kind: "silent",
+  sentence: msg`No member answers, so this is the last known state.`,
+} as const;
+const WAITING = { kind: "waiting", sentence: msg`No member has answered yet.` } as const;
+
+/** `view` is undefined before the first answer. */
+export function poolVerdict(view: PoolView | undefined, circumstances: Circumstances = {}): PoolVerdict {
+  if (view === undefined)
+    return judge({
+      findings: [],
+      failed: [],
+      reasons: [circumstances.isFailing ? SILENT : WAITING],
+      shown: "",
+    });
+  const asked = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  return judge({
+    findings: view.findings,
+    isOver: (merge) => isOver(view, merge),
+    failed: namesIn(view, "failed"),
+    suspect: namesIn(view, "suspect"),
+    reasons: [...reasonsOf(view, circumstances)],
+    shown: msg`No merged pools seen (${asked}{one member|# members} asked).`,
+  });
+}
+
+function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {
+  const { nowMs = view.atMs, isFailing = false, meant = [] } = circumstances;
+  if (isFailing || isSilent(view, nowMs)) yield SILENT;
+  if (opposingReporters(view, nowMs) !== undefined)
+    yield {
+      kind: "split",
+      sentence: msg`The pool is split in two: both sides run, but don't reach each other.`,
+    };
+  const question = view.census?.question;
+  if (
+    question !== undefined &&
+    !view.findings.some(isMerge) &&
+    !meant.some(({ finding }) => finding === question.id)
+  )
+    yield { kind: "question", sentence: question.sentence };
+  if (isIncomplete(view))
+    yield {
+      kind: "incomplete",
+      sentence: msg`Can't tell whether pools have merged, because members may be missing from this list.`,
+    };
+  else
+    for (const { kind, message } of view.problems)
+      if (kind === "partial") yield { kind: "gap", sentence: message };
+  const { alive, suspect, failed } = countStates(view);
+  if (alive + suspect + failed === 0) yield { kind: "gap", sentence: msg`No member is alive.` };
+  const { returnedAtMs } = view.columns;
+  const returned = namesIn(
+    view,
+    "alive",
+    (id) => (returnedAtMs[id] || -Infinity) > nowMs - RETURNED_WITHIN_MS,
+  );
+  yield* aboutMembers(
+    "returned",
+    returned,
+    msg`${listed(returned)} failed and came back in the last 5 minutes.`,
+  );
+}
+
+function namesIn(
+  view: PoolView,
+  state: MemberState,
+  isWanted: (id: MemberId) => boolean = () => true,
+): string[] {
+  const code = stateCode(state);
+  const names: string[] = [];
+  for (let id = 0; id < view.count; id += 1)
+    if (view.columns.state[id] === code && isWanted(id)) names.push(memberName(view, id));
+  return names;
+}
+
+/** Whether members may be missing: ACLs filtered every list, it was cut short, or pods are in none. */
+export function isIncomplete({ reporters, problems }: PoolView): boolean {
+  if (problems.some(({ kind }) => kind === "unlistedPods" || kind === "tooLarge")) return true;
+  return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
+}
+
+/** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */
+export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
+  const isGone = (id: MemberId): boolean => ["failed", "left", "reaped"].includes(stateOf(columns.state[id]));
+  return kind === "pools" && members.length > 0 && members.every(isGone);
+}
+
+/** Only guests and API readers poll. Other sources push their changes, so they are never silent. */
+function isPolled({ info }: PoolView): boolean {
+  return info.attach === "shadow" || info.attach === "api";
+}
+
+/** Whether the last request to any member was answered. A source that asks nobody is always up to date. */
+export function isAnswering({ reporters }: PoolView): boolean {
+  return reporters.length === 0 || reporters.some(({ problem }) => problem === undefined);
+}
+
+/** ms since 1970 of the last answer; for a source that isn't polled, of the last change. */
+export function lastAnswerMs(view: PoolView): number {
+  const answers = isPolled(view) ? view.reporters.map(({ answeredAtMs }) => answeredAtMs) : [];
+  return Math.max(0, ...answers) || view.atMs;
+}
+
+/** Whether the last answer is overdue. With a long interval between reads, that may be as the user wants it. */
+export function isOld(view: PoolView, nowMs: number): boolean {
+  return isPolled(view) && nowMs - lastAnswerMs(view) >= OLD_AFTER_MS;
+}
+
+function isSilent(view: PoolView, nowMs: number): boolean {
+  if (!isPolled(view) || view.reporters.every(({ problem }) => problem === undefined)) return false;
+  return isAnswering(view) ? isOld(view, nowMs) : nowMs - lastAnswerMs(view) >= SILENT_AFTER_MS;
+}
+
+/** Two members that both answer, and report each other as failed: one of each side of a split. */
+export function opposingReporters(
+  { reporters, columns }: PoolView,
+  nowMs: number,
+): readonly [Reporter, Reporter] | undefined {
+  const answering = reporters.filter(
+    ({ problem, answeredAtMs }) => problem === undefined && nowMs - answeredAtMs < OLD_AFTER_MS,
+  );
+  const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
+    member !== undefined && stateOf(states[member]) === "failed";
+  // An answer from before the member was marked as failed shows no partition: it may have died since.
+  const hasAnsweredSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
+    answeredAtMs > (columns.stateSinceMs[member] ?? 0);
+  const opposes = (one: Reporter, other: Reporter): boolean =>
+    one !== other && holdsFailed(one, other) && hasAnsweredSince(one);
+  for (const one of answering) {
+    const other = answering.find((each) => opposes(one, each) && opposes(each, one));
+    if (other !== undefined) return [one, other];
+  }
+  return undefined;
+}

@@ -1,0 +1,136 @@
+/**
+ * Is this cluster all right? Only `judge` answers that: for a live pool or a recording (`poolVerdict.ts`), for a
+ * check, and for pasted text. Each of them brings its facts, and screens only put the verdict into words.
+ *
+ * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
+ */
+import { listed, msg, type Message } from "../base/message.ts";
+import { CERTAINTIES, severityOf } from "./findingKinds.ts";
+import type { FindingRow } from "./view.ts";
+
+/** `unknown` is "can't tell". */
+export const OUTCOMES = ["merged", "trouble", "unknown", "well"] as const;
+export type Outcome = (typeof OUTCOMES)[number];
+
+/** What keeps a cluster from being well, the most urgent first. The first that applies gives the outcome. */
+const OUTCOME_OF = {
+  merge: "merged",
+  /** Nobody answers any more, so all that follows is out of date. */
+  silent: "unknown",
+  /** Members that run report each other as failed. */
+  split: "trouble",
+  /** A finding that is at least likely. */
+  problem: "trouble",
+  /** The two sides no longer gossip, but still list each other's members. */
+  pastMerge: "trouble",
+  failed: "trouble",
+  suspect: "trouble",
+  /** A finding that is merely possible, or may be intended, or isn't about the cluster. */
+  doubt: "unknown",
+  /** Only the user knows whether some groups of members are meant to be one pool. */
+  question: "unknown",
+  /** Members may be missing from the list. */
+  incomplete: "unknown",
+  /** Anything else that wasn't read, asked or explained. */
+  gap: "unknown",
+  /** Members that failed and came back. It takes several rounds to call that flapping. */
+  returned: "unknown",
+  /** There has been no answer yet. */
+  waiting: "unknown",
+} as const satisfies Record<string, Outcome>;
+
+export type ReasonKind = keyof typeof OUTCOME_OF;
+
+type Finding = Pick<FindingRow, "kind" | "certainty" | "sentence">;
+
+export interface Reason<Found = Finding> {
+  readonly kind: ReasonKind;
+  readonly sentence: Message;
+  readonly finding?: Found;
+  /** The members that it is about, unless it has a finding. */
+  readonly names?: readonly string[];
+}
+
+export interface Facts<Found> {
+  readonly findings: readonly Found[];
+  /** Whether the other side of a merge is gone. */
+  readonly isOver?: (merge: Found) => boolean;
+  readonly failed: readonly string[];
+  readonly suspect?: readonly string[];
+  /** What only this source knows, above all what it couldn't see. */
+  readonly reasons: readonly Reason<never>[];
+  /** What the source has shown, if it has no findings and no other reasons. */
+  readonly shown: Message;
+}
+
+export interface Verdict<Found = Finding> {
+  readonly outcome: Outcome;
+  /** The most urgent first. None if the cluster is well. */
+  readonly reasons: readonly Reason<Found>[];
+  /** What was proved about the members that run. It may hold although others are down. */
+  readonly established: Message | undefined;
+}
+
+export function judge<Found extends Finding>(facts: Facts<Found>): Verdict<Found> {
+  const { findings, failed, suspect = [], isOver = () => false } = facts;
+  const reasons = [
+    ...findings.map((finding) => ({ kind: weigh(finding, isOver), sentence: finding.sentence, finding })),
+    ...aboutMembers("failed", failed, msg`${listed(failed)} ${failed.length}{has|have} failed.`),
+    ...aboutMembers("suspect", suspect, msg`${listed(suspect)} ${suspect.length}{is|are} suspected.`),
+    ...facts.reasons,
+  ].sort(compareReasons);
+  const [first] = reasons;
+  return {
+    outcome: first === undefined ? "well" : outcomeOf(first),
+    reasons,
+    established: findings.length + facts.reasons.length === 0 ? facts.shown : undefined,
+  };
+}
+
+function weigh<Found extends Finding>(finding: Found, isOver: (merge: Found) => boolean): ReasonKind {
+  const severity = severityOf(finding);
+  if (severity === "merge") return isOver(finding) ? "pastMerge" : "merge";
+  return severity === "trouble" && finding.certainty !== "possible" ? "problem" : "doubt";
+}
+
+/** No reason if there are no names. */
+export function aboutMembers(kind: ReasonKind, names: readonly string[], sentence: Message): Reason<never>[] {
+  return names.length === 0 ? [] : [{ kind, names, sentence }];
+}
+
+export function outcomeOf({ kind }: Pick<Reason, "kind">): Outcome {
+  return OUTCOME_OF[kind];
+}
+
+interface Ranked {
+  readonly kind: ReasonKind;
+  readonly finding?: Pick<Finding, "certainty">;
+}
+
+const URGENCY = Object.keys(OUTCOME_OF);
+
+/** Negative if `a` is more urgent. Having no reason is the least urgent. */
+export function compareReasons(a: Ranked | undefined, b: Ranked | undefined): number {
+  if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
+  const doubt = ({ finding }: Ranked): number => CERTAINTIES.indexOf(finding?.certainty ?? "certain");
+  return URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind) || doubt(a) - doubt(b);
+}
+
+/** The findings behind the reasons of these kinds, the most urgent first. */
+export function findingsOf<Found>({ reasons }: Verdict<Found>, ...kinds: readonly ReasonKind[]): Found[] {
+  return reasons.flatMap(({ kind, finding }) =>
+    finding !== undefined && kinds.includes(kind) ? [finding] : [],
+  );
+}
+
+/** The accidental merges, also those that are over but have left members behind. */
+export function mergesOf<Found>(verdict: Verdict<Found>): Found[] {
+  return findingsOf(verdict, "merge", "pastMerge");
+}
+
+export function hasReason(
+  { reasons }: { readonly reasons: readonly Ranked[] },
+  ...kinds: readonly ReasonKind[]
+): boolean {
+  return reasons.some(({ kind }) => kinds.includes(kind));
+}

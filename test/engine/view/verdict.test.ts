@@ -1,0 +1,212 @@
+/** Pools are generated, observed, and shown everywhere. No surface may come to a verdict of its own. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { ok } from "../../../engine/base/result.ts";
+import { toTerminal } from "../../../engine/base/terminal.ts";
+import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
+import { MergeAlarm } from "../../../engine/cli/commands/observe/mergeAlarm.ts";
+import { poolJson, verdictPart } from "../../../engine/cli/poolOutput.ts";
+import { filteredByHeader, raftUnknown } from "../../../engine/observe/client/apiProblems.ts";
+import { Observer } from "../../../engine/observe/client/observer.ts";
+import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
+import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";
+import { PoolMeter } from "../../../engine/observe/metrics/poolMeter.ts";
+import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
+import { poolStatus } from "../../../engine/view/poolStatus.ts";
+import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
+import { judge, type Outcome } from "../../../engine/view/verdict.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { barSummary } from "../../../extension/statusSummary.ts";
+import { poolRow } from "../../../extension/trees/poolRows.ts";
+import { headlinesOf } from "../../../webview/overview/headline.ts";
+import { pictureOf } from "../../../webview/overview/picture.ts";
+import { summaryOf } from "../../../webview/pools/rows.ts";
+import { KNOWN_POOL } from "../../extension/samplePool.ts";
+import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
+
+const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
+
+const SCENES = fc.record({
+  size: fc.integer({ min: 6, max: 40 }),
+  /** Members of dc2, at the end of the list. */
+  foreign: fc.constantFrom(0, 0, 0, 2, 9),
+  failed: fc.constantFrom(0, 0, 0, 1, 2),
+  /** The view has room for the pool's own members only, or for fewer. */
+  isCutShort: rarely,
+  /** ACLs show the token the pool's own members only. */
+  isFiltered: rarely,
+  isRaftHidden: rarely,
+  isStale: rarely,
+  /** A member that failed a minute ago is back. */
+  hasReturned: rarely,
+  hasSlowMember: rarely,
+});
+type Scene = typeof SCENES extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** The right answer, from what was done to the pool. */
+function truthOf(scene: Scene): Outcome {
+  const isHidden = scene.isCutShort || scene.isFiltered;
+  if (scene.foreign > 0 && !isHidden) return "merged";
+  if (scene.isStale) return "unknown";
+  if (scene.failed > 0 || scene.hasSlowMember) return "trouble";
+  return isHidden || scene.isRaftHidden || scene.hasReturned ? "unknown" : "well";
+}
+
+function member(number: number, datacenter: string, isFailed: boolean): ListedMember {
+  const role = number < 3 && datacenter === "dc1" ? "consul" : "node";
+  return {
+    name: `node-${number}`,
+    ip: `10.1.0.${number + 1}`,
+    port: 8301,
+    status: isFailed ? "failed" : "alive",
+    tags: [
+      ["role", role],
+      ["dc", datacenter],
+      ["id", `id-${number}`],
+    ],
+    versions: [1, 5, 2, 2, 5, 4],
+  };
+}
+
+function observed(scene: Scene): PoolView {
+  const { size, foreign, failed, isCutShort, isFiltered, isRaftHidden, hasReturned } = scene;
+  const reporter = "10.1.0.1:8500";
+  const observer = new Observer(INFO, isCutShort ? size - Number(isFiltered || foreign === 0) : undefined);
+  for (const minute of [0, 1]) {
+    const isFailed = (number: number): boolean =>
+      (number >= 3 && number < 3 + failed) || (hasReturned && minute === 0 && number === 2);
+    const length = isFiltered ? size : size + foreign;
+    observer.handleReading(START_MS + minute * 60_000, {
+      reporter,
+      self: "node-0",
+      members: Array.from({ length }, (_, at) => member(at, at < size ? "dc1" : "dc2", isFailed(at))),
+      partial: isFiltered ? filteredByHeader(reporter, length) : undefined,
+      problems: isRaftHidden ? [raftUnknown("the token may not read them.", undefined)] : [],
+      isEncrypted: true,
+      raft: undefined,
+      coordinates: [],
+    });
+  }
+  const view = observer.viewBuilder.snapshot(START_MS + 120_000);
+  const problem = scene.isStale ? ({ kind: "noListener", message: "", advice: "" } as const) : undefined;
+  const texts = { sentence: "node-1 is slow.", evidence: [], toBeCertain: "", firstStep: "" };
+  const slow = {
+    id: "slow",
+    kind: "slowMember",
+    certainty: "likely",
+    members: [1],
+    sinceMs: 0,
+    ...texts,
+  } as const;
+  return {
+    ...view,
+    reporters: view.reporters.map((each) => ({ ...each, problem })),
+    findings: [...view.findings, ...(scene.hasSlowMember ? [slow] : [])],
+  };
+}
+
+/** The first outcome whose pattern the text has. */
+function reading(text: string, patterns: Partial<Record<Outcome, RegExp>>): string {
+  return Object.entries(patterns).find(([, pattern]) => pattern.test(text))?.[0] ?? text;
+}
+
+/** What a user of each surface would take the verdict to be. */
+function shownOutcomes(view: PoolView): Record<string, string> {
+  const status = poolStatus(
+    { id: "a", name: "a", address: "", environment: "unknown" },
+    view,
+    false,
+    view.atMs,
+  );
+  const metrics = expositionText(poolFamilies([{ name: "a", id: "a", view, counters: new PoolMeter() }]));
+  const [headline] = headlinesOf(pictureOf([{ view, isStale: false }]));
+  return {
+    // Also what assistants get. The findings follow, and say it all for a merge.
+    terminal: reading(toTerminal(verdictPart(view)).trim(), {
+      merged: /^$/,
+      trouble: /^(Found a problem|node-.* failed\.)/,
+      unknown: /^Can't tell/,
+      well: /^No merged pools seen/,
+    }),
+    json: (poolJson(view) as { verdict: { outcome: string } }).verdict.outcome,
+    overview: reading(headline?.kind ?? "", {
+      merged: /merge/,
+      trouble: /degraded|broken/,
+      unknown: /question/,
+    }),
+    tree: reading(poolRow({ pool: KNOWN_POOL, view, status, problem: undefined }).icon ?? "", {
+      merged: /merge/,
+      trouble: /problem/,
+      unknown: /unsure|silent/,
+      well: /pool/,
+    }),
+    statusBar: barSummary([status], () => view, true).outcome,
+    allPools: reading(summaryOf([status]), {
+      merged: /is merged/,
+      trouble: /in trouble/,
+      unknown: /Can't tell|doesn't answer/,
+      well: /no problems seen/,
+    }),
+    metrics: /^lanekeeper_verdict\{.*verdict="(\w+)"\} 1$/m.exec(metrics)?.[1] ?? metrics,
+  };
+}
+
+function isAlarmSent(view: PoolView): boolean {
+  let isSent = false;
+  const send = () => Promise.resolve(ok(void (isSent = true)));
+  const alarm = new MergeAlarm({ keepsAlarms: false, send }, "a", () => undefined);
+  alarm.handle({ kind: "view", view });
+  alarm.end();
+  return isSent;
+}
+
+it("all surfaces agree with the verdict, and the verdict with what was done to the pool", () => {
+  const met = new Set<Outcome>();
+  fc.assert(
+    fc.property(SCENES, (scene) => {
+      const view = observed(scene);
+      const truth = truthOf(scene);
+      met.add(truth);
+      expect(poolVerdict(view).outcome).toBe(truth);
+      const shown = shownOutcomes(view);
+      expect(shown).toEqual(Object.fromEntries(Object.keys(shown).map((surface) => [surface, truth])));
+      expect(isAlarmSent(view)).toBe(truth === "merged");
+      const summary = toTerminal(new HealthSummary(view).document(view, ""));
+      expect(summary.includes("No sick member")).toBe(truth === "well");
+    }),
+    { numRuns: 300, seed: 56 },
+  );
+  expect(met.size).toBe(4);
+});
+
+it("can't tell anywhere about two groups that could each be a cluster, until the user has answered", () => {
+  const observer = new Observer({ ...INFO, kind: "serf" });
+  const members = ["blue", "green"].flatMap((color, network) =>
+    [1, 2, 3, 4].map((number) => ({
+      ...member(number, "", false),
+      name: `${color}-${number}`,
+      ip: `10.${network}.0.${number}`,
+      tags: [],
+    })),
+  );
+  const rest = { partial: undefined, problems: [], isEncrypted: true, raft: undefined, coordinates: [] };
+  observer.handleReading(START_MS, { reporter: "10.0.0.1:7373", self: "blue-1", members, ...rest });
+  const view = observer.viewBuilder.snapshot(START_MS);
+  expect(new Set(Object.values(shownOutcomes(view)))).toEqual(new Set(["unknown"]));
+  expect(poolVerdict(view, { meant: [{ finding: view.census?.question?.id ?? "" }] }).outcome).toBe("well");
+});
+
+describe("a finding", () => {
+  it.each([
+    ["pools", "possible", "merged"],
+    ["federation", "likely", "merged"],
+    ["federation", "possible", "unknown"],
+    ["quorumLost", "certain", "trouble"],
+    ["nameConflict", "possible", "unknown"],
+    ["thisMachine", "certain", "unknown"],
+  ] as const)("of the kind %s that is %s gives %s, and establishes nothing", (kind, certainty, outcome) => {
+    const findings = [{ kind, certainty, sentence: "" }];
+    const verdict = judge({ findings, failed: [], reasons: [], shown: "All is well." });
+    expect(verdict).toMatchObject({ outcome, established: undefined });
+  });
+});
