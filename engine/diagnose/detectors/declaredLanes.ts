@@ -1,5 +1,6 @@
 /** Members of two declared lanes in one pool are a merge, whatever else is known. */
 import { msg } from "../../base/message.ts";
+import { CONSUL, hasRaft } from "../../base/products.ts";
 import type { PoolType } from "../../view/view.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
@@ -49,7 +50,8 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
       : "pools";
   const isRaftUnread = kind === "raft" && raft !== "merged";
   // Where tags are truncated, only the port shows that the members are Consul agents.
-  const mayBeConsul = pool.product === "consul" || pool.members.some(({ port }) => port === 8301);
+  const mayBeConsul =
+    pool.product === "consul" || pool.members.some(({ port }) => port === CONSUL.gossipPort);
   const sides = sidesOf(all.lanes, pool.members).map(({ members }) => members);
   const isRaftAtRisk = kind === "raft" || (mayBeConsul && !isSafeToIsolate(sides, all.evidence.raft));
   const areRolesKnown = pool.present.every(({ agent }) => agent.role !== "unknown");
@@ -103,7 +105,7 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType):
     (fact): fact is MemberEvent => "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
   );
   const [own, ...others] = sidesInLog(log, lanes, events);
-  const hasRaft = poolType === "lan" && (log.product === "consul" || log.product === "nomad");
+  const isRaftUnread = poolType === "lan" && hasRaft(log.product);
   for (const { lane, members } of others) {
     const [first] = members;
     if (own === undefined || first === undefined) continue;
@@ -117,10 +119,10 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType):
         : msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) had joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`,
       evidence: [
         msg`${log.from}, line ${first.line}: ${first.name} at ${first.ip}`,
-        hasRaft ? RAFT_UNREAD : "",
+        isRaftUnread ? RAFT_UNREAD : "",
       ],
       checks: ["someMembers"],
-      raft: hasRaft ? "unread" : "apart",
+      raft: isRaftUnread ? "unread" : "apart",
       sinceMs: first.atMs,
     };
   }

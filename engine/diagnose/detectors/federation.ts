@@ -1,16 +1,16 @@
 /** Datacenters or regions that were federated while the pool was watched. That may be intended. */
 import { msg } from "../../base/message.ts";
+import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
 import type { Member } from "../evidence/member.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { byDatacenter, byRegion, isWanSelf, ownDatacenter } from "../verdict/pools.ts";
+import { byCluster, isWanSelf, ownDatacenter } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
 
 export const federation: Detector = {
   *inPool(pool) {
-    if (!pool.isWatched || pool.poolType !== "wan" || pool.product === "serf") return;
-    const groups =
-      pool.product === "nomad" ? byRegion(pool.present) : byDatacenter(pool.present.filter(isWanSelf));
+    if (!pool.isWatched || pool.poolType !== "wan" || !hasRaft(pool.product)) return;
+    const groups = byCluster(pool, hasWanPool(pool.product) ? pool.present.filter(isWanSelf) : pool.present);
     const beginningMs = (firstSeen(pool.members) ?? 0) + BEGINNING_MS;
     // In the first seconds, only the pool's clock shows who was there before.
     const wasThere = (members: readonly Member[]): boolean =>

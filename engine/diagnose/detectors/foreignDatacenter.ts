@@ -1,5 +1,6 @@
 /** Members of two datacenters in one LAN pool, by their tags or by a log. */
 import { listed, msg } from "../../base/message.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
@@ -10,7 +11,7 @@ import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.t
 
 export const foreignDatacenter: Detector = {
   *inPool(pool, { lanes, evidence: { raft } }) {
-    if (pool.poolType !== "lan" || pool.product === "nomad") return;
+    if (pool.poolType !== "lan" || PRODUCTS[pool.product].clusterNoun === "region") return;
     const groups = byDatacenter(pool.members.filter((member) => isOfLanPool(member, pool)));
     if (groups.size < 2 || mayBeBridgeList(pool)) return;
     const own = ownDatacenter(pool, groups);
@@ -22,7 +23,7 @@ export const foreignDatacenter: Detector = {
       // A Raft with servers of both is a merge of another kind.
       if (datacenter === own || isIntended || state === "merged") continue;
       const isRaftSafe =
-        pool.product === "serf" || state === "apart" || isSafeToIsolate([...groups.values()], raft);
+        !hasRaft(pool.product) || state === "apart" || isSafeToIsolate([...groups.values()], raft);
       yield inList(pool, own, datacenter, members, isRaftSafe);
     }
   },
@@ -74,7 +75,9 @@ function inList(
   members: readonly Member[],
   isRaftSafe: boolean,
 ): Detection {
-  const [isConsul, isThere, count] = [product === "consul", members.some(isPresent), members.length];
+  const isConsul = product === "consul";
+  const isThere = members.some(isPresent);
+  const count = members.length;
   // A Serf pool may span datacenters on purpose, unless it had only one when watching began.
   const isUnintended = isConsul || (beganAs !== "" && beganAs !== datacenter);
   return {

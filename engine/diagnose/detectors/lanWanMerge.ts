@@ -1,5 +1,6 @@
 /** A LAN and a WAN pool merged: one pool has a server as `node` and `node.dc`, or a WAN pool has clients. */
 import { msg } from "../../base/message.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { isClient, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
@@ -10,7 +11,7 @@ import { namedAll, namesOf, POOL_TYPES } from "../verdict/words.ts";
 
 export const lanWanMerge: Detector = {
   *inPool(pool) {
-    if (pool.product !== "consul") return;
+    if (!hasWanPool(pool.product)) return;
     const pairs = grouped(serversListedTwice(pool), ({ wan }) => wan.agent.datacenter);
     for (const [datacenter, own] of pairs) yield listedTwice(pool, datacenter, own);
     yield* namesOfOtherPoolType(pool, new Set(pairs.keys()));
@@ -167,7 +168,8 @@ function wanNameInLanLog(log: AgentLog): Detection | undefined {
       nodeOfWanName(member, first.datacenter) !== undefined,
   );
   const join = factsOf(log, "joinStarted").find(
-    ({ poolType, addresses }) => poolType === "lan" && addresses.some((address) => address.endsWith(":8302")),
+    ({ poolType, addresses }) =>
+      poolType === "lan" && addresses.some((address) => address.endsWith(`:${CONSUL.wanPort}`)),
   );
   return {
     ...likelyMerge(first.datacenter),

@@ -1,6 +1,7 @@
 /** Many members joined at once, as the members of another pool do. */
 import { subnetOf } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { largestWave } from "../evidence/arrivals.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import {
@@ -27,7 +28,7 @@ export const massJoin: Detector = {
   *inPool(pool) {
     // Members of a ring show when they started, which says more than their network.
     const hasOrigins = pool.ring !== undefined && pool.present.some(({ origin }) => origin !== undefined);
-    if (pool.product !== "serf" || pool.poolType !== "lan" || hasOrigins) return;
+    if (hasRaft(pool.product) || pool.poolType !== "lan" || hasOrigins) return;
     const untagged = pool.present.filter(({ agent }) => agent.datacenter === "");
     const wave = largestWave(pool, untagged);
     if (wave?.isFromOtherNetworks !== true) return;
@@ -66,7 +67,7 @@ function subnetsOf(members: readonly { readonly ip: string }[]): string[] {
 function wasPool(log: AgentLog, { newcomers, isFromOtherNetworks }: MassJoin): boolean {
   // Nodes of Docker Swarm, and pods of a ring, are often added several at once.
   if (log.product === "ring" || log.program === "swarm") return false;
-  if (log.product === "serf") return isFromOtherNetworks;
+  if (!hasRaft(log.product)) return isFromOtherNetworks;
   const servers = serversAmong(log, newcomers).length;
   if (servers > 0 && servers < newcomers.length) return true;
   if (joinThatReached(factsOf(log, "joinStarted"), newcomers) !== undefined) return true;
@@ -83,7 +84,7 @@ function wasPool(log: AgentLog, { newcomers, isFromOtherNetworks }: MassJoin): b
 function poolJoined(log: AgentLog, { newcomers, before }: MassJoin, { evidence }: Pools): Detection {
   const subnets = subnetsOf(newcomers);
   const join = joinThatReached(factsOf(log, "joinStarted"), newcomers);
-  const isSerf = log.product === "serf";
+  const isSerf = !hasRaft(log.product);
   const ips = new Set(newcomers.map(({ ip }) => ip));
   const shared = evidence.raft.find(
     ({ peers }) => new Set(peers.map(({ address }) => ips.has(ipOf(address)))).size === 2,

@@ -28,7 +28,8 @@ export const oneSidedMerge: Detector = {
 };
 
 function oneSided(listers: readonly Member[], members: readonly Member[]) {
-  const [from, to] = [namesOf(listers), namesOf(members)];
+  const from = namesOf(listers);
+  const to = namesOf(members);
   return {
     ...merge("one-sided", textOf(from, ENGLISH), textOf(to, ENGLISH)),
     sentence: msg`One-sided merge: the side of ${from} lists ${to}, but not the reverse.`,

@@ -1,5 +1,6 @@
 /** A Consul or Nomad pool has members that are agents of another product. One in two pools is a bridge. */
 import { listed, msg, term, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
@@ -63,15 +64,18 @@ export const otherProduct: Detector = {
 };
 
 function bridgeSentence(bridges: readonly Member[], datacenters: readonly string[]): Message {
-  const [count, names, pools] = [bridges.length, namedAll(bridges), listed(datacenters)];
+  const count = bridges.length;
+  const names = namedAll(bridges);
+  const pools = listed(datacenters);
   return bridges.every(({ agent }) => agent.isObserver)
     ? msg`${count}{One member|# members} (${names}) ${count}{is|are} Lanekeeper itself, joined as a member, and ${count}{is|are} in the LAN pools of ${pools}, which connects them.`
     : msg`${count}{One member|# members} (${names}) ${count}{is not a Consul agent and is|are not Consul agents and are} in the LAN pools of ${pools}, which connects them.`;
 }
 
 function productSentence({ product, present }: Pool, others: readonly Member[]): Message {
-  const owner = term(product === "consul" ? "Consul" : "Nomad");
-  const [count, own] = [others.length, present.length - others.length];
+  const owner = term(PRODUCTS[product].name);
+  const count = others.length;
+  const own = present.length - count;
   if (count < own)
     return msg`${count}{One member|# members} of ${owner}'s pool (${namedAll(others)}) ${count}{is not a|are not} ${owner} ${count}{agent|agents}.`;
   return others.some(({ agent }) => agent.product === "nomad")

@@ -1,10 +1,11 @@
 /** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
 import { joinMessages, msg } from "../../base/message.ts";
+import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { byDatacenter, byRegion, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
+import { byCluster, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/checks.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
@@ -14,7 +15,7 @@ export const poolClock: Detector = {
     if (pool.ring !== undefined) return;
     // When LAN and WAN pool merge, a datacenter's own members come from another pool too.
     const present = pool.present.filter(
-      (member) => pool.product !== "consul" || isWanSelf(member) === (pool.poolType === "wan"),
+      (member) => !hasWanPool(pool.product) || isWanSelf(member) === (pool.poolType === "wan"),
     );
     const sides = sidesByOrigin(present);
     yield* sides === undefined ? broughtAlong(pool, present, all) : joinedElsewhere(pool, sides, all);
@@ -84,14 +85,16 @@ function* broughtAlong(pool: Pool, present: readonly Member[], all: Pools): Gene
  * The kind of merge, and the datacenter or region that has members on both sides. Undefined if none has: that
  * is a federation or a foreign datacenter, which the tags show.
  */
-function classify({ product }: Pool, { own, came, either }: SidesByOrigin<Member>, { evidence }: Pools) {
-  const group = product === "nomad" ? byRegion : byDatacenter;
-  const [here, there] = [group(own), group(came)];
+function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { evidence }: Pools) {
+  const here = byCluster(pool, own);
+  const there = byCluster(pool, came);
   const name = here.size + there.size === 0 ? "" : [...there.keys()].find((each) => here.has(each));
   // A member of unknown side may be the other side's server.
-  const [hasOwnServer, hasOtherServer] = [own.some(isServer), [...came, ...either].some(isServer)];
+  const hasOtherServer = [...came, ...either].some(isServer);
+  const hasOwnServer = own.some(isServer);
   // Clients that found each other before they found a server weren't a cluster.
-  if (name === undefined || (product === "consul" && hasOwnServer && !hasOtherServer)) return undefined;
+  if (name === undefined || (!PRODUCTS[pool.product].onlyServersGossip && hasOwnServer && !hasOtherServer))
+    return undefined;
   const raft = hasOwnServer && hasOtherServer ? stateBetween(own, came, evidence.raft) : "apart";
   return { ...merge(raft === "apart" ? "pools" : "raft", name), raft, name };
 }

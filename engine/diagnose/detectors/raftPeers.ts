@@ -5,7 +5,7 @@ import { isServer, type Member } from "../evidence/member.ts";
 import { ipOf, isPeer, isSameServer } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane, peerPlace } from "../census/sides.ts";
-import { byDatacenter, byRegion, isComplete, type Pools } from "../verdict/pools.ts";
+import { byCluster, isComplete, type Pools } from "../verdict/pools.ts";
 
 /** The servers of one Raft that have a lane, a datacenter or a region in common. */
 interface Side {
@@ -46,9 +46,9 @@ function sidesByLane(raft: RaftConfiguration, { lanes, pools }: Pools): Side[] {
 
 /** By the datacenters of Consul's servers or the regions of Nomad's, as one list has them. */
 function sidesByTags(raft: RaftConfiguration, { pools }: Pools): Side[] {
-  for (const { members, product } of pools) {
-    const peers = members.filter((member) => member.agent.role !== "client" && isPeer(member, raft));
-    const sides = product === "nomad" ? byRegion(peers) : byDatacenter(peers);
+  for (const pool of pools) {
+    const peers = pool.members.filter((member) => member.agent.role !== "client" && isPeer(member, raft));
+    const sides = byCluster(pool, peers);
     if (sides.size > 1)
       return [...sides].map(([name, own]) => ({ name, servers: own.map((one) => one.name), members: own }));
   }

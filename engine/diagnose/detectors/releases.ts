@@ -1,5 +1,6 @@
 /** What Kubernetes pods show about a pool: two releases in one ring, and addresses that were reused. */
 import { joinMessages, msg } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { systemOfName } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import type { Member } from "../evidence/member.ts";
@@ -11,7 +12,7 @@ import { namedAll } from "../verdict/words.ts";
 /** Only likely, because the zones of one ring may be releases of their own. For Consul, see `serverSets.ts`. */
 export const twoReleases: Detector = {
   *inPool({ from, product, present, reused }, { lanes }) {
-    if (reused === undefined || product !== "serf" || areInOneLane(lanes, present)) return;
+    if (reused === undefined || hasRaft(product) || areInOneLane(lanes, present)) return;
     const [first, ...others] = wholeInstallations(present, from);
     if (first === undefined) return;
     const [own, ownMembers] = first;

@@ -1,13 +1,14 @@
 /** Merged pools of Loki, Tempo, Mimir and Alertmanager, by their logs. */
 import { parseHostPort, parseIp } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { capital } from "../../view/formatting.ts";
 import { ALERTMANAGER, hostOf, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
-import { grouped, RING_PORT, type Pools } from "../verdict/pools.ts";
+import { grouped, type Pools } from "../verdict/pools.ts";
 import { ASK, inWords } from "../verdict/checks.ts";
 import { namesOf } from "../verdict/words.ts";
 
@@ -113,7 +114,8 @@ function readStarts({ from, facts }: AgentLog): Start[] {
       const member = new Set(starting.map(hostOf)).size === 1 ? starting.at(-1) : undefined;
       if (member !== undefined && join !== undefined && fact.reached >= join.addresses.length)
         latest.set(hostOf(member), { from, member, join });
-      [starting, join] = [[], undefined];
+      starting = [];
+      join = undefined;
     }
   }
   return [...latest.values()];
@@ -121,7 +123,7 @@ function readStarts({ from, facts }: AgentLog): Start[] {
 
 /** "" for a name or a loopback address. */
 function seedIp(address: string): string {
-  const place = parseHostPort(address, RING_PORT);
+  const place = parseHostPort(address, PRODUCTS.ring.gossipPort);
   const ip = parseIp(place.ok ? place.value.host : "");
   return ip.ok && !/^(?:127\.|::1$)/.test(ip.value) ? ip.value : "";
 }

@@ -11,7 +11,7 @@ import type { SeenStore } from "../evidence/evidence.ts";
 import { sidesByOrigin, type Member } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
-import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
+import { grouped, largestFirst, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
 
 export const ringMembers: Detector = {
@@ -36,9 +36,7 @@ function productOf({ system, name }: Member): string {
 /** One finding for each product except the one with the most members. */
 function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   // A ring sends requests to its unhealthy instances too.
-  const [first, ...others] = [...grouped(ring === "instances" ? all : present, productOf)].sort(
-    ([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1),
-  );
+  const [first, ...others] = largestFirst(grouped(ring === "instances" ? all : present, productOf));
   if (first === undefined) return [];
   const areAllKnown = present.every((member) => productOf(member) !== "");
   return others.map((second) => {
@@ -49,8 +47,11 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
         ? msg`heartbeats in a ring that only Mimir, Cortex, and Pyroscope have: ${namedAll(proven)}`
         : msg`heartbeats in a ring that only ${capital(system)} has: ${namedAll(proven)}`;
     });
-    const [own, other, members] = [capital(first[0]), capital(second[0]), second[1]];
-    const [count, isProven] = [members.length, proofs.length === 2];
+    const [product, members] = second;
+    const own = capital(first[0]);
+    const other = capital(product);
+    const count = members.length;
+    const isProven = proofs.length === 2;
     const proven = areAllKnown
       ? msg`${count}{One member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`
       : msg`At least ${count}{one member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`;
@@ -58,7 +59,7 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
       ? msg`${count}{One member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`
       : msg`At least ${count}{one member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`;
     return {
-      ...merge("pools", first[0], second[0]),
+      ...merge("pools", first[0], product),
       certainty: isProven ? "certain" : "likely",
       sentence: isProven ? proven : byName,
       evidence: [msg`${from}: ${namedAll(members)}`, ...proofs],

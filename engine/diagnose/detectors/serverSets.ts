@@ -4,6 +4,7 @@
  */
 import { subnetOf } from "../../base/address.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { firstSeen, joinedHere, largestWave } from "../evidence/arrivals.ts";
@@ -216,7 +217,7 @@ function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined 
   const areTwoSubnets =
     servers.every(({ agent }) => agent.expect > 0) && found.by.includes("network") && subnets.length === 2;
   const hasClients = (subnet: string): boolean =>
-    pool.product === "nomad" ||
+    PRODUCTS[pool.product].onlyServersGossip ||
     pool.present.some((member) => isClient(member) && subnetOf(member.ip) === subnet);
   const isSuspect = pool.isWatched
     ? (found.by.includes("name") && !areGenerations(sets)) ||

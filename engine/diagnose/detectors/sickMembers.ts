@@ -2,6 +2,7 @@
  * Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live
  * pools.
  */
+import { PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
@@ -23,9 +24,9 @@ export const sickMembers: Detector = {
 };
 
 function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<Detection> {
-  // Nomad's servers have one pool, across regions.
+  // Where only servers gossip, they have one pool, across regions.
   const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
-    (kind === "nomad" ? "lan" : (each.poolType ?? "lan")) === poolType;
+    (PRODUCTS[kind].onlyServersGossip ? "lan" : (each.poolType ?? "lan")) === poolType;
   const lists = all.pools.filter((pool) => isOfPool(pool) && !pool.isCatalog && pool.ring !== "instances");
   const logs = all.evidence.logs.map((log) => ({
     ...log,

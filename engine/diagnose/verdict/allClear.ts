@@ -7,7 +7,7 @@ import { incompleteLists, unexplainedDifferences, unreadLines, type Case, type G
 import { emptyLanes, openQuestions, unexplainedServers } from "./groupGaps.ts";
 import { gapsInLogs, unexplainedWarnings } from "./logGaps.ts";
 import { unusedPods } from "./podGaps.ts";
-import { byDatacenter, byRegion, grouped, isComplete, type Pool } from "./pools.ts";
+import { byCluster, grouped, isComplete, type Pool } from "./pools.ts";
 
 /** Each condition yields what keeps it from being proved. */
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
@@ -73,7 +73,7 @@ function headline(given: Case, failed: number): Message {
 function federationIn(pools: readonly Pool[]): Message {
   const names = pools
     .filter(({ poolType }) => poolType === "wan")
-    .map(({ product, present }) => [...(product === "nomad" ? byRegion : byDatacenter)(present).keys()])
+    .map((pool) => [...byCluster(pool).keys()])
     .find(({ length }) => length > 1);
   return names === undefined
     ? ""

@@ -139,7 +139,7 @@ const FOR_RINGS = new Map<Confirmation, Confirmation>([
 ]);
 
 export function checkFor(program: Program, kind: FindingKind, check: Confirmation): Confirmation {
-  if (program === "nomad") return FOR_NOMAD.get(check) ?? check;
+  if (program === "nomad") return kind === "one-sided" ? "nomadBothSides" : (FOR_NOMAD.get(check) ?? check);
   if (!isRing({ program })) return check;
   return kind === "one-sided" || kind === "nameConflict" ? "ringPages" : (FOR_RINGS.get(check) ?? check);
 }

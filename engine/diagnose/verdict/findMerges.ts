@@ -34,7 +34,8 @@ import {
 } from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
 import type { Lane } from "../census/sides.ts";
-import { mainProgram, poolsOf, programOfLog, type Pool, type Pools, type Program } from "./pools.ts";
+import type { Program } from "../../view/findingKinds.ts";
+import { mainProgram, poolsOf, programOfLog, type Pool, type Pools } from "./pools.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 const MERGE_DETECTORS: readonly Detector[] = [

@@ -10,7 +10,7 @@ const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KIN
 /** The most certain first, but the advice to copy Raft's folder before all other: minutes count. */
 export function withFirstSteps(reports: readonly Report[]): Finding[] {
   const kept = reports.filter((report) => !reports.some((other) => supersedes(other, report)));
-  // Nothing is cut beside a merged Raft.
+  // Beside a merged Raft nothing is cut: that finding gives the step instead.
   const mergedRaft = kept.find(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
   return kept
     .map((report) => ({ report, reason: leadsToCut(report) ? (mergedRaft ?? report) : report }))
@@ -37,9 +37,8 @@ export function chooseStep(situation: Situation): Pick<Finding, "step" | "firstS
 
 /** For texts that are no finding, but know that servers of two sides are in one Raft. */
 export function stepForMergedRaft(kind: PoolKind): Message {
-  const program = hasRaft(kind) ? kind : "consul";
-  return chooseStep({ kind: "raft", raft: "merged", certainty: "certain", program, platform: "unknown" })
-    .firstStep;
+  const facts = { raft: "merged", certainty: "certain", platform: "unknown" } as const;
+  return chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).firstStep;
 }
 
 /** Whether the sides are to be cut apart: at once, or as soon as the merge is confirmed. */

@@ -3,11 +3,11 @@
  * meant. Where the lists don't show it, the answer is "unknown", never "fine".
  */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
-import { raftProductOf } from "../../base/products.ts";
+import { hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { NO_EVIDENCE, type MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
-import { byDatacenter, byRegion, poolsOf, type Pool } from "./pools.ts";
+import { byCluster, byDatacenter, poolsOf, type Pool } from "./pools.ts";
 import { copyAdvice } from "./raftGroups.ts";
 
 /** One side of a join, as the member that was asked sees its pool. */
@@ -40,7 +40,8 @@ export interface JoinAnswer {
 type Side = JoinSide & { readonly pool: Pool };
 
 export function checkJoin(from: JoinSide, to: JoinSide): JoinAnswer {
-  const [a, b] = [withPool(from), withPool(to)];
+  const a = withPool(from);
+  const b = withPool(to);
   return (
     together(a, b) ?? overlapping(a, b) ?? hidden(a, b) ?? strange(a, b) ?? federation(a, b) ?? clusters(a, b)
   );
@@ -56,8 +57,8 @@ function withPool(side: JoinSide): Side {
 
 /** Whether both lists name one machine. Node IDs decide, since sites may reuse names and addresses. */
 function isSame(a: Member, b: Member): boolean {
-  const [x, y] = [a.agent.nodeId, b.agent.nodeId];
-  return a.name === b.name && a.ip === b.ip && a.port === b.port && (x === "" || y === "" || x === y);
+  const nodeIds = new Set([a.agent.nodeId, b.agent.nodeId]);
+  return a.name === b.name && a.ip === b.ip && a.port === b.port && (nodeIds.has("") || nodeIds.size === 1);
 }
 
 function lists({ pool }: Side, member: Member | undefined): boolean {
@@ -122,13 +123,12 @@ function hidden(a: Side, b: Side): JoinAnswer | undefined {
 
 /** Pools that never belong together, whatever their members are. */
 function strange(a: Side, b: Side): JoinAnswer | undefined {
-  const [x, y] = [kindOf(a), kindOf(b)];
-  if (x === y) return undefined;
-  const isLanWanMerge = a.pool.product === "consul" && b.pool.product === "consul";
+  if (kindOf(a) === kindOf(b)) return undefined;
+  const isLanWanMerge = hasWanPool(a.pool.product) && hasWanPool(b.pool.product);
   return {
     verdict: "twoClusters",
     effect: "merges",
-    sentence: msg`Two clusters of different kinds: ${a.place} is ${KINDS[x]}, ${b.place} is ${KINDS[y]}. The join would merge them.`,
+    sentence: msg`Two clusters of different kinds: ${a.place} is ${KINDS[kindOf(a)]}, ${b.place} is ${KINDS[kindOf(b)]}. The join would merge them.`,
     advice: isLanWanMerge
       ? msg`Don't join them. For \`consul join -wan\`, check both sides with --plane wan.`
       : msg`Don't join them.`,
@@ -150,13 +150,13 @@ function kindOf({ pool: { product, poolType }, isRing }: Side): keyof typeof KIN
 /** Datacenters or regions that share a pool on purpose. Each name must belong to one side only. */
 function federation(a: Side, b: Side): JoinAnswer | undefined {
   const { poolType, product } = a.pool;
-  if (poolType !== "wan" || product === "serf") return undefined;
-  const isNomad = product === "nomad";
-  const group = isNomad ? byRegion : byDatacenter;
-  const [own, others] = [[...group(a.pool.present).keys()], [...group(b.pool.present).keys()]];
+  if (poolType !== "wan" || !hasRaft(product)) return undefined;
+  const hasRegions = PRODUCTS[product].clusterNoun === "region";
+  const own = [...byCluster(a.pool).keys()];
+  const others = [...byCluster(b.pool).keys()];
   if (own.length === 0 || others.length === 0)
     return unknown(
-      isNomad
+      hasRegions
         ? msg`Can't tell, because no region names were seen on one side.`
         : msg`Can't tell, because no datacenter names were seen on one side.`,
       msg`Ask a server of each side.`,
@@ -168,7 +168,7 @@ function federation(a: Side, b: Side): JoinAnswer | undefined {
   return {
     verdict: "meant",
     effect: "federates",
-    sentence: isNomad
+    sentence: hasRegions
       ? msg`A federation: the join connects region ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`
       : msg`A federation: the join connects datacenter ${listed(own)} with ${listed(others)}, and leaves their clusters apart.`,
     advice: msg`If ${listed(own)} and ${listed(others)} shouldn't reach each other, don't join them.`,
@@ -177,10 +177,10 @@ function federation(a: Side, b: Side): JoinAnswer | undefined {
 
 /** Both sides are of one kind, and know nothing of each other. */
 function clusters(a: Side, b: Side): JoinAnswer {
-  const [x, y] = [newcomer(a), newcomer(b)];
   const refusal = refusalOf(a, b);
-  if (x === "new" || y === "new") {
-    const [alone, pool] = x === "new" ? [a, b] : [b, a];
+  const alone = [a, b].find((side) => newcomer(side) === "new");
+  if (alone !== undefined) {
+    const pool = alone === a ? b : a;
     const name = alone.self?.name ?? alone.place;
     if (refusal !== undefined)
       return refused(msg`${name} is alone, and doesn't fit the pool of ${describe(pool)}.`, refusal);
@@ -195,7 +195,7 @@ function clusters(a: Side, b: Side): JoinAnswer {
       advice: msg`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
     };
   }
-  const unsure = x === "unknown" ? a : y === "unknown" ? b : undefined;
+  const unsure = [a, b].find((side) => newcomer(side) === "unknown");
   if (unsure !== undefined) return mayBeNew(unsure);
   const both = twoClusters(a, b);
   if (refusal !== undefined) return refused(both, refusal);
@@ -238,7 +238,7 @@ function newcomer({ pool, self, isRing, leader, hasRaftData }: Side): "new" | "u
   if (pool.members.length !== 1 || self === undefined) return "no";
   if (isRing) return "unknown";
   // Tags that can't be read may be those of a server.
-  if (self.agent.product === "serf" || self.agent.role === "client") return "new";
+  if (!hasRaft(self.agent.product) || self.agent.role === "client") return "new";
   if (hasRaftData !== undefined) return hasRaftData ? "no" : "new";
   const leadsItself = self.agent.isBootstrap || self.agent.expect === 1;
   return leader !== undefined || leadsItself ? "no" : "unknown";
@@ -261,10 +261,12 @@ function refusalOf(a: Side, b: Side): Refusal | undefined {
       advice: msg`Don't join them. If they are two clusters, never make their keys equal.`,
     };
   if (a.pool.product !== "consul" || a.pool.poolType !== "lan") return undefined;
-  const [x = "", y = ""] = [a, b].map(({ pool }) => [...byDatacenter(pool.present).keys()].sort().join(", "));
-  if (x === y) return undefined;
+  const [own = "", other = ""] = [a, b].map(({ pool }) =>
+    [...byDatacenter(pool.present).keys()].sort().join(", "),
+  );
+  if (own === other) return undefined;
   return {
-    sentence: msg`The join would fail, because Consul doesn't accept members of ${y} in the LAN pool of ${x}.`,
+    sentence: msg`The join would fail, because Consul doesn't accept members of ${other} in the LAN pool of ${own}.`,
     advice: msg`Don't join them. To federate the datacenters, join their WAN pools: \`consul join -wan\`.`,
   };
 }
@@ -279,7 +281,7 @@ function unknown(sentence: Message, advice: Message): JoinAnswer {
 
 /** `dc1 with 12 members (leader s1)`. */
 function describe({ place, pool, leader }: Side): Message {
-  const names = [...(pool.product === "nomad" ? byRegion : byDatacenter)(pool.present).keys()];
+  const names = [...byCluster(pool).keys()];
   const present = pool.members.filter(isPresent).length;
   const name = names.length === 0 ? place : msg`${listed(names)} at ${place}`;
   return leader === undefined

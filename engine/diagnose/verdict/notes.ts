@@ -1,5 +1,6 @@
 /** What a diagnosis mentions besides its answer: harmless facts, and what else could be checked. */
 import { listed, msg, type Message, type Sentence } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { Refusal } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { isMerge, type Finding } from "./finding.ts";
@@ -56,7 +57,7 @@ export interface Unknown {
 }
 
 /** For each product, the option that lists the members' tags, and the way to read Raft. */
-const PRODUCTS = [
+const DETAILS = [
   ["consul", msg`add \`-detailed\` to \`consul members\``, "raftBothSides"],
   ["nomad", msg`add \`-verbose\` to \`nomad server members\``, "nomadRaftBothSides"],
 ] as const;
@@ -78,7 +79,7 @@ export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator
       what: msg`ACLs may hide members from ${listed(hiding)}. Members that are missing there may be in the pool.`,
       check: "allNames",
     };
-  for (const [product, detailed, readRaft] of PRODUCTS) {
+  for (const [product, detailed, readRaft] of DETAILS) {
     const members = pools.flatMap((pool) => (pool.product === product ? pool.present : []));
     if (members.length > 0 && members.every(({ known }) => known === "type"))
       yield {
@@ -90,7 +91,7 @@ export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator
       yield { what: msg`Raft was not read, so it may be merged.`, check: readRaft };
   }
   const [first, ...others] = pools.filter(
-    ({ poolType, product }) => poolType === "lan" || product === "nomad",
+    ({ poolType, product }) => poolType === "lan" || PRODUCTS[product].onlyServersGossip,
   );
   if (first !== undefined && others.length === 0 && evidence.logs.length === 0)
     yield {

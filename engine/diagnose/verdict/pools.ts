@@ -1,5 +1,6 @@
 /** Item lists with what detectors need: the kind of list, its program, and who takes part. */
 import { groupBy } from "../../base/collections.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import type { Product } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Program } from "../../view/findingKinds.ts";
@@ -11,8 +12,6 @@ import { isClient, isPresent, isServer, type Member } from "../evidence/member.t
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
-
-export type { Program };
 
 /** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may mislead. */
 export interface Pool extends Omit<MemberList, "poolType"> {
@@ -51,10 +50,8 @@ function withReleases(pool: Pool, { pods }: Evidence): Pool {
 
 export function toPool(list: MemberList): Pool {
   const present = list.members.filter((member) => isPresent(member) && member.known !== "nothing");
-  const [poolType, product] = [
-    poolTypeOf(list, present),
-    productOf(present.length > 0 ? present : list.members),
-  ];
+  const poolType = poolTypeOf(list, present);
+  const product = productOf(present.length > 0 ? present : list.members);
   const content = list.isCatalog === true ? "catalog" : (list.ring ?? "members");
   return {
     ...list,
@@ -75,13 +72,11 @@ function programOfList({ ring, members }: MemberList, product: Product): Program
     : "serfOrRing";
 }
 
-/** The default gossip port of Loki, Tempo and Mimir, and Serf's too. */
-export const RING_PORT = 7946;
-
 /** No proof: Serf agents without tags look the same, if their hosts are named after what runs there. */
 export function mayBeRing({ product, members }: Pick<Pool, "product" | "members">): boolean {
-  if (product !== "serf" || members.some(({ port, agent }) => port !== RING_PORT || agent.datacenter !== ""))
-    return false;
+  const fits = ({ port, agent }: Member): boolean =>
+    port === PRODUCTS.ring.gossipPort && agent.datacenter === "";
+  if (product !== "serf" || !members.every(fits)) return false;
   const named = members.filter(({ name }) => systemOfName(name) !== "" || isNamedAtStart(name));
   return named.length * 2 > members.length;
 }
@@ -97,7 +92,7 @@ export function isRing({ program }: Pick<Pool, "program">): boolean {
 /** Bare lines of memberlist look like Serf's. Beside the lists of a ring, they are that ring's. */
 export function programOfLog({ product, program, facts }: AgentLog, pools: readonly Pool[]): Program {
   if (facts.some((fact) => "name" in fact && startOfPeer(fact.name) !== undefined)) return "alertmanager";
-  if (product === "consul" || product === "nomad") return product;
+  if (hasRaft(product)) return product;
   const isBesideRing = product === "serf" && pools.every((pool) => pool.program !== pool.product);
   return program ?? (isBesideRing ? pools[0]?.program : undefined) ?? product;
 }
@@ -128,7 +123,7 @@ export function mainProgram({ pools, evidence: { logs, warnings, raft, stores } 
 
 /** Members of a Consul or Nomad pool that are agents of another product. Any agent may be in a Serf pool. */
 export function otherProducts({ product, present }: Pool): Member[] {
-  if (product === "serf") return [];
+  if (PRODUCTS[product].roles === undefined) return [];
   const own = present.filter(({ agent }) => agent.product === product);
   // Lanekeeper's own member does harm only where it is in two pools.
   const isBridged = product === "consul" && own.length < present.length && byDatacenter(own).size > 1;
@@ -181,8 +176,9 @@ export function byDatacenter(members: readonly Member[]): ReadonlyMap<string, Me
   return grouped(members, ({ agent }) => agent.datacenter);
 }
 
-/** Groups Nomad's servers by region; each region has its own Raft. */
-export function byRegion(members: readonly Member[]): ReadonlyMap<string, Member[]> {
+/** Groups members by what the pool's product calls a cluster: a datacenter, or a region. */
+export function byCluster(pool: Pool, members = pool.present): ReadonlyMap<string, Member[]> {
+  if (PRODUCTS[pool.product].clusterNoun !== "region") return byDatacenter(members);
   return grouped(members, ({ agent }) => agent.region);
 }
 
@@ -204,8 +200,16 @@ export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly M
   if (groups.has(pool.beganAs)) return pool.beganAs;
   const reporter = pool.members.find(({ name }) => name === pool.reporter)?.agent.datacenter ?? "";
   if (groups.has(reporter)) return reporter;
-  const bySize = [...groups].sort(([a, x], [b, y]) => y.length - x.length || (a < b ? -1 : 1));
-  return bySize[0]?.[0] ?? "";
+  return largestFirst(groups)[0]?.[0] ?? "";
+}
+
+/** Groups of one size are sorted by name. */
+export function largestFirst<Group extends readonly unknown[]>(
+  groups: ReadonlyMap<string, Group>,
+): [string, Group][] {
+  return [...groups].sort(
+    ([name, group], [otherName, other]) => other.length - group.length || (name < otherName ? -1 : 1),
+  );
 }
 
 /** Whether it means something that the list doesn't name a member. */

@@ -1,12 +1,13 @@
 /** The servers of a pool that are meant to be one Raft, and those among them that began one alone. */
 import type { Message } from "../../base/message.ts";
+import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { distinctRafts, ipOf, isPeer, stateBetween } from "../evidence/raft.ts";
 import { isInLane } from "../census/sides.ts";
-import { byDatacenter, byRegion, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
+import { byCluster, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
 import { mayShareRaft } from "./finding.ts";
 import { copyFirst } from "./steps.ts";
 
@@ -16,10 +17,10 @@ export interface RaftGroup {
   readonly servers: readonly Member[];
 }
 
-export function raftGroups({ product, poolType }: Pool, members: readonly Member[]): RaftGroup[] {
-  if (product === "serf" || (product === "consul" && poolType === "wan")) return [];
-  const servers = members.filter(product === "nomad" ? isServer : isLanSelf);
-  const groups = product === "nomad" ? byRegion(servers) : byDatacenter(servers);
+export function raftGroups(pool: Pool, members: readonly Member[]): RaftGroup[] {
+  if (!hasRaft(pool.product) || isWanPool(pool.product, pool.poolType)) return [];
+  const servers = members.filter(hasWanPool(pool.product) ? isLanSelf : isServer);
+  const groups = byCluster(pool, servers);
   // Consul before 0.5.1 lists no datacenters.
   return groups.size === 0
     ? [{ name: "", servers }]

@@ -23,7 +23,8 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
   return [...groups]
     .sort((a, b) => Number(hasLastingCause(b)) - Number(hasLastingCause(a)))
     .flatMap((group) => {
-      const [severity, first] = [severityOf(group), group.lines[0]];
+      const severity = severityOf(group);
+      const [first] = group.lines;
       if (severity === undefined || first === undefined) return [];
       const { entry, causes } = adviceFor(group);
       const parts = entry === undefined ? causes : [entry, ...causes];

@@ -5,14 +5,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { isPresent, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
 import { isInLane, laneAmong, parseLane } from "../../diagnose/census/sides.ts";
-import {
-  byDatacenter,
-  byRegion,
-  grouped,
-  isWanSelf,
-  ownDatacenter,
-  type Pool,
-} from "../../diagnose/verdict/pools.ts";
+import { byCluster, grouped, isWanSelf, ownDatacenter, type Pool } from "../../diagnose/verdict/pools.ts";
 import type { CensusView } from "../../view/census.ts";
 import type { EdgeRow, PoolType } from "../../view/view.ts";
 
@@ -70,9 +63,10 @@ function isThere(member: Member): boolean {
 function groupsOf(pool: Pool): ReadonlyMap<string, readonly Member[]> {
   const there = pool.members.filter(isThere);
   if (pool.ring !== undefined) return grouped(there, ({ system = "" }) => system);
-  return pool.product === "nomad"
-    ? byRegion(there)
-    : byDatacenter(there.filter(({ known }) => known !== "nothing"));
+  return byCluster(
+    pool,
+    there.filter(({ known }) => known !== "nothing"),
+  );
 }
 
 function edge(poolType: PoolType, from: string, to: string, members: readonly Member[]): EdgeRow {

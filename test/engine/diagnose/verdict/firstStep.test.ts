@@ -1,7 +1,10 @@
-/** Firewall rules through a merged Raft cost the quorum, so no damage to the text may make them the first step. */
+/** What comes first. Firewall rules through a merged Raft cost the quorum, so no damage to a text may lead to them. */
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
+import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 import { worded } from "../../../support/worded.ts";
 
 const MEMBERS = [
@@ -57,4 +60,31 @@ it("begins with no firewall rules and no outage where a merge is only possible",
     const { findings } = diagnose([{ name: "log", text: lines.join("\n") }]);
     expect(worded(findings)).toMatchObject([{ certainty: "possible", step: "confirm" }]);
   }
+});
+
+it("gives the copy of Raft's folder before the advice of a more certain finding", () => {
+  const text = readFileSync("test/fixtures/outputs/R-bootstrap-members.txt", "utf8");
+  expect(diagnose([{ name: "members", text }]).findings).toMatchObject([
+    { kind: "raft", certainty: "likely", step: "readRaft" },
+    { kind: "bridge", certainty: "certain", step: "stopBridge" },
+  ]);
+});
+
+const LIKELY = { certainty: "likely", platform: "unknown" } as const;
+
+it("cuts nothing if a detector says nothing about Raft", () => {
+  expect(chooseStep({ ...LIKELY, kind: "pools", program: "consul" }).step).toBe("readRaft");
+});
+
+it.each([
+  ["nomad", { kind: "pools", raft: "otherNames" }, "saveNomadRaft"],
+  ["nomad", { kind: "federation" }, "removeNomadJoins"],
+  ["ring", { kind: "one-sided", raft: "otherNames" }, "readRings"],
+  ["ring", { kind: "pools", raft: "apart", certainty: "possible" }, "readRings"],
+  ["alertmanager", { kind: "pools", raft: "apart" }, "labelAlertmanagers"],
+  ["alertmanager", { kind: "foreignJoin" }, "removeRingJoin"],
+] as const)("gives %s no step of Consul for %o", (program, facts, expected) => {
+  const { step, firstStep } = chooseStep({ ...LIKELY, program, ...facts });
+  expect(step).toBe(expected);
+  expect(textOf(firstStep)).not.toMatch(/consul|retry_join|serf_/i);
 });
