@@ -169,7 +169,8 @@ export function commandBlocks(commands: ActionCommands, pathOf = (name: string) 
   const paths = files.map(({ name }) => pathOf(name)).join(" ");
   return [
     subtitle(unbroken(commands.title === "" ? t`To run:` : t`To run: ${commands.title}`)),
-    detail(where, paths === "" ? "" : unbroken(t`Files: ${paths}`)),
+    detail(where),
+    detail(paths === "" ? "" : unbroken(t`Files: ${paths}`)),
     script(lines),
     detail(afterwards?.check ?? ""),
     script(afterwards?.lines ?? []),
