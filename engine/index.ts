@@ -85,6 +85,7 @@ export type {
   AttachRequest,
   JoinPlan,
   MemberProbe,
+  PoolQuestions,
   PreflightReport,
   ProbeAnswer,
   TlsIdentity,

@@ -1,8 +1,16 @@
-/** A worker thread with typed messages, and numbered requests to it. No VS Code here. */
+/** A worker thread: it takes commands, sends replies, and answers questions. No VS Code here. */
 import { Worker, type WorkerOptions } from "node:worker_threads";
+import { createBirpc, type BirpcReturn } from "birpc";
 import { t, getBundle } from "../webview/l10n.ts";
 
-export class Thread<Command, Reply> {
+/** What birpc posts has no `kind`. */
+interface Tagged {
+  readonly kind: string;
+}
+
+export class Thread<Command extends Tagged, Reply extends Tagged, Questions extends object = object> {
+  /** The thread's own functions. Each answers `undefined` if it has failed, or if the thread has ended. */
+  readonly ask: BirpcReturn<Questions, object>;
   private readonly worker: Worker;
   private readonly gone: Promise<void>;
   private isEnding = false;
@@ -16,10 +24,28 @@ export class Thread<Command, Reply> {
   ) {
     this.worker = new Worker(script, { ...options, workerData: getBundle() });
     let failure: string | undefined;
-    this.worker.on("message", onReply);
+    let hasEnded = false;
+    this.ask = createBirpc<Questions, object>(
+      {},
+      {
+        post: (message) => this.worker.postMessage(message),
+        on: (onAnswer) =>
+          void this.worker.on("message", (message: Reply) => {
+            if ("kind" in message) onReply(message);
+            else onAnswer(message);
+          }),
+        onRequest: (_request, send, answer) => (hasEnded ? answer(undefined) : send()),
+        // The thread reports its own errors, as replies.
+        onGeneralError: () => true,
+        // A rehearsal may take minutes.
+        timeout: -1,
+      },
+    );
     this.worker.on("error", (error) => (failure = error.message));
     this.gone = new Promise((resolve) => {
       this.worker.on("exit", (code) => {
+        hasEnded = true;
+        void this.ask.$rejectPendingCalls();
         onEnd(this.isEnding ? undefined : (failure ?? t`the worker thread ended with code ${code}`));
         resolve();
       });
@@ -51,35 +77,5 @@ export class Thread<Command, Reply> {
   /** The thread no longer keeps the editor from closing. */
   unref(): void {
     this.worker.unref();
-  }
-}
-
-/** Each question is answered once: by its reply, or with `afterEnd` when the thread is gone. */
-export class Questions<Answer> {
-  private readonly open = new Map<number, (answer: Answer) => void>();
-  private nextId = 1;
-  private hasEnded = false;
-
-  constructor(private readonly afterEnd: Answer) {}
-
-  /** `send` posts the question with its number. */
-  ask(send: (id: number) => void): Promise<Answer> {
-    if (this.hasEnded) return Promise.resolve(this.afterEnd);
-    const id = this.nextId;
-    this.nextId += 1;
-    return new Promise((resolve) => {
-      this.open.set(id, resolve);
-      send(id);
-    });
-  }
-
-  answer(id: number, answer: Answer): void {
-    this.open.get(id)?.(answer);
-    this.open.delete(id);
-  }
-
-  end(): void {
-    this.hasEnded = true;
-    for (const id of [...this.open.keys()]) this.answer(id, this.afterEnd);
   }
 }

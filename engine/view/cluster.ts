@@ -4,8 +4,8 @@
  */
 import { unreachable } from "../base/assert.ts";
 import { msg, series, type Message } from "../base/message.ts";
-import type { MemberProbe, WorkerReply } from "./poolProtocol.ts";
-import type { WireRequest } from "./wireMessages.ts";
+import type { MemberProbe, ProbeAnswer, WorkerReply } from "./poolProtocol.ts";
+import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
 export interface DatacenterSpec {
   readonly name: string;
@@ -191,25 +191,23 @@ export type ClusterWorkerCommand =
       readonly scenario: string | undefined;
       readonly updatesPerSecondMax: number;
     }
-  /** Answered by `answer` with the same id. */
-  | { readonly kind: "command"; readonly id: number; readonly command: ClusterCommand }
   /** Asks for a whole snapshot of a pool. */
   | { readonly kind: "snapshot"; readonly pool: string }
-  /** Like `probe` of `WorkerCommand`: a member of the cluster pings another one. */
-  | { readonly kind: "probe"; readonly pool: string; readonly probeId: number; readonly probe: MemberProbe }
-  /** Like `wireMessages` of `WorkerCommand`, for one pool. */
-  | {
-      readonly kind: "wireMessages";
-      readonly pool: string;
-      readonly id: number;
-      readonly request: WireRequest;
-    };
+  /** Stops the cluster; the thread ends by itself. */
+  | { readonly kind: "stop" };
+
+/** What the extension asks a cluster's worker. Undefined if the cluster or the pool doesn't run. */
+export interface ClusterQuestions {
+  execute(command: ClusterCommand): Promise<ClusterAnswer | undefined>;
+  /** A member of the cluster pings another one. */
+  probe(pool: string, probe: MemberProbe): Promise<ProbeAnswer | undefined>;
+  wireMessages(pool: string, request: WireRequest): Promise<WireAnswer | undefined>;
+}
 
 export type ClusterWorkerReply =
   /** The cluster did not start, and why. */
   | { readonly kind: "failed"; readonly reason: string }
   | { readonly kind: "status"; readonly status: ClusterStatus }
-  | { readonly kind: "answer"; readonly id: number; readonly answer: ClusterAnswer }
   | { readonly kind: "pool"; readonly pool: string; readonly reply: WorkerReply };
 
 /** A guided scenario, for a list to choose from. */

@@ -156,18 +156,21 @@ export type WorkerCommand =
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
-  /** A probe that the user asked for; answered by `probed` with the same id. */
-  | { readonly kind: "probe"; readonly probeId: number; readonly probe: MemberProbe }
-  /** Reads the gossip metrics of the asked agent; answered by `agentMetrics` with the same id. */
-  | { readonly kind: "agentMetrics"; readonly id: number }
-  /** Answered by `keyring` with the same id. */
-  | { readonly kind: "keyring"; readonly id: number }
-  /** Asks for the messages since the last such command; answered by `wireMessages` with the same id. */
-  | { readonly kind: "wireMessages"; readonly id: number; readonly request: WireRequest }
   /** Asks for a snapshot again, after a gap. */
   | { readonly kind: "snapshot" }
   /** Answered by `detached`; the thread ends by itself. */
   | { readonly kind: "detach" };
+
+/** What the extension asks the worker, which answers at once. Undefined if the worker is gone. */
+export interface PoolQuestions {
+  /** Sends a ping that the user asked for. */
+  probe(probe: MemberProbe): Promise<ProbeAnswer | undefined>;
+  /** Reads the gossip metrics of the asked agent. */
+  agentMetrics(): Promise<AgentMetricsAnswer | undefined>;
+  keyring(): Promise<KeyringAnswer | undefined>;
+  /** The messages since the last call. The worker records messages only while these calls keep coming. */
+  wireMessages(request: WireRequest): Promise<WireAnswer | undefined>;
+}
 
 /** From the worker to the extension. */
 export type WorkerReply =
@@ -181,10 +184,6 @@ export type WorkerReply =
   /** One packet or stream message of a guest, if the request has `isTraced`. */
   | { readonly kind: "traced"; readonly line: string }
   | { readonly kind: "events"; readonly events: readonly PoolEvent[] }
-  | { readonly kind: "probed"; readonly probeId: number; readonly answer: ProbeAnswer }
-  | { readonly kind: "agentMetrics"; readonly id: number; readonly answer: AgentMetricsAnswer }
-  | { readonly kind: "keyring"; readonly id: number; readonly answer: KeyringAnswer }
-  | { readonly kind: "wireMessages"; readonly id: number; readonly answer: WireAnswer }
   /** Preflight or attach failed; while attached, problems are part of the view. */
   | { readonly kind: "problem"; readonly problem: PoolProblem }
   | { readonly kind: "detached" };

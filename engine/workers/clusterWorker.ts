@@ -1,12 +1,11 @@
 /** The worker thread of one test cluster. Its members run here, so that the editor stays responsive. */
 import { unreachable } from "../base/assert.ts";
-import { t } from "../base/message.ts";
 import type { ClusterPool } from "../simulate/testCluster/clusterPool.ts";
 import { SCENARIOS } from "../simulate/testCluster/scenarios/index.ts";
 import { scenarioSpec } from "../simulate/testCluster/scenarios/scenario.ts";
-import type { ClusterWorkerCommand, ClusterWorkerReply } from "../view/cluster.ts";
+import type { ClusterQuestions, ClusterWorkerCommand, ClusterWorkerReply } from "../view/cluster.ts";
 import { ClusterRun } from "../simulate/testCluster/clusterRun.ts";
-import { openParentPort } from "./parentPort.ts";
+import { listen, openParentPort } from "./parentPort.ts";
 
 /** How often the status is checked for changes. */
 const STATUS_MS = 500;
@@ -19,45 +18,34 @@ const reply = (message: ClusterWorkerReply): void => port.postMessage(message);
 let run: ClusterRun | undefined;
 let statusTimer: NodeJS.Timeout | undefined;
 
-port.on("message", (command: ClusterWorkerCommand) => {
-  void handleCommand(command).catch((error: unknown) =>
-    reply({ kind: "failed", reason: error instanceof Error ? error.message : String(error) }),
-  );
+const questions: ClusterQuestions = {
+  execute: async (command) => run?.execute(command),
+  probe: async (pool, probe) => run?.probe(pool, probe),
+  wireMessages: (pool, request) => Promise.resolve(run?.cluster.pools.get(pool)?.wireMessages(request)),
+};
+
+listen(port, {
+  onCommand: (command: ClusterWorkerCommand) => void handleCommand(command).catch(reportFailure),
+  questions,
+  onFailure: reportFailure,
 });
+
+function reportFailure(error: unknown): void {
+  reply({ kind: "failed", reason: error instanceof Error ? error.message : String(error) });
+}
 
 async function handleCommand(command: ClusterWorkerCommand): Promise<void> {
   switch (command.kind) {
     case "start":
       return start(command);
-    case "command": {
-      const answer = (await run?.execute(command.command)) ?? {
-        isDone: false,
-        text: t`the cluster does not run`,
-      };
-      reply({ kind: "answer", id: command.id, answer });
-      if (command.command.kind === "stop") end();
-      return;
-    }
     case "snapshot": {
       const view = run?.cluster.pools.get(command.pool)?.snapshot();
       if (view !== undefined) reply({ kind: "pool", pool: command.pool, reply: { kind: "snapshot", view } });
       return;
     }
-    case "probe": {
-      const { pool, probeId, probe } = command;
-      const answer = (await run?.probe(pool, probe)) ?? {
-        kind: "notAsked",
-        reason: t`the cluster has stopped`,
-      };
-      reply({ kind: "pool", pool, reply: { kind: "probed", probeId, answer } });
-      return;
-    }
-    case "wireMessages": {
-      const { id, pool, request } = command;
-      const answer = run?.cluster.pools.get(pool)?.wireMessages(request);
-      if (answer !== undefined) reply({ kind: "pool", pool, reply: { kind: "wireMessages", id, answer } });
-      return;
-    }
+    case "stop":
+      await run?.execute(command);
+      return end();
     default:
       return unreachable(command);
   }

@@ -5,6 +5,8 @@
  */
 import path from "node:path";
 import { readFile, stat } from "node:fs/promises";
+import { pageTitle, paragraph } from "../base/document.ts";
+import { toMarkdown } from "../base/markdown.ts";
 import { unreachable } from "../base/assert.ts";
 import { t } from "../base/message.ts";
 import { parseJournal } from "../io/files/runbookFolder.ts";
@@ -25,7 +27,11 @@ import { fleetSummary } from "../lint/editor/fleetSummary.ts";
 import { joinLines } from "../lint/editor/joinLines.ts";
 import type {
   FindingStart,
+  FindingKey,
+  FixedFinding,
   LintCommand,
+  LintQuestions,
+  RehearsalPage,
   LintReply,
   LintRoot,
   LintStart,
@@ -46,6 +52,7 @@ import { rehearsalMarkdown, verdict } from "../simulate/rehearse/report.ts";
 import { rehearseUnmix } from "../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalMarkdown } from "../simulate/rehearse/unmix/report.ts";
 import { AS_ASKED, retryLoopsOf } from "../simulate/rehearse/unmix/selection.ts";
+import type { MergedPool } from "../view/remediation.ts";
 import { decodeConfig, discover, FILE_BYTES_MAX } from "../io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../io/files/rulePages.ts";
 
@@ -53,7 +60,7 @@ import { RULE_NAMES } from "../io/files/rulePages.ts";
 const PAUSE_MS_MAX = 250;
 const NOTHING: LintStart = { roots: [], configFile: "", baseline: "", files: [] };
 
-export class LintService {
+export class LintService implements LintQuestions {
   private readonly texts = new Map<string, string>();
   /** Versions of open documents; a file on disk has none. */
   private readonly versions = new Map<string, number | undefined>();
@@ -71,23 +78,70 @@ export class LintService {
   private shown = new Map<string, string>();
   private timer: NodeJS.Timeout | undefined;
   private lastRoundMs = 0;
-  /** Commands run one after another, even if one waits for the disk. */
-  private queue: Promise<void> = Promise.resolve();
+  /** Commands and questions run one after another, even if one waits for the disk. */
+  private queue: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly reply: (reply: LintReply) => void) {}
 
-  /** Never throws: an error becomes a `trouble` reply. */
   handle(command: LintCommand): Promise<void> {
     return this.enqueue(() => this.execute(command));
   }
 
-  private enqueue(work: () => Promise<void> | void): Promise<void> {
-    this.queue = this.queue
-      .then(work)
-      .catch((cause: unknown) =>
-        this.reply({ kind: "trouble", message: t`Linting failed: ${reasonOf(cause)}` }),
-      );
-    return this.queue;
+  hover(name: string, line: number, column: number) {
+    return this.enqueue(() => {
+      const { fleet, sourceOf } = this.session;
+      const offset = sourceOf(name)?.offset(line + 1, column + 1);
+      return offset === undefined ? undefined : settingHover(fleet, name, offset, sourceOf);
+    });
+  }
+
+  completions(name: string, text: string, offset: number) {
+    return this.enqueue(() => completionsAt(this.session.fleet, name, text, offset));
+  }
+
+  fixes(name: string, wanted?: readonly FindingKey[]) {
+    return this.enqueue(() => this.proveFixes(name, wanted));
+  }
+
+  baselineText(add?: FindingStart) {
+    return this.enqueue(() => this.createBaseline(add));
+  }
+
+  rehearse() {
+    return this.enqueue(() => this.rehearseWorkspace());
+  }
+
+  rehearseUnmix(journal: string) {
+    return this.enqueue(() => rehearseRunbook(journal, this.session.fleet));
+  }
+
+  isolation(lanes: readonly [string, string]) {
+    return this.enqueue(() => {
+      const { fleet } = this.session;
+      const [one, other] = lanes.map((id) => fleet.lanes.find((lane) => lane.id === id));
+      return one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
+    });
+  }
+
+  joinLines(pool: MergedPool) {
+    return this.enqueue(() => {
+      this.session.update();
+      return joinLines(this.session.fleet, pool, this.session.sourceOf);
+    });
+  }
+
+  compare(pools: readonly LivePool[]) {
+    return this.enqueue(() => liveMarkdown(this.session.fleet, pools, Date.now()));
+  }
+
+  /** Never rejects: an error becomes a `trouble` reply. */
+  private enqueue<Answer>(work: () => Promise<Answer> | Answer): Promise<Answer | undefined> {
+    const answer = this.queue.then(work).catch((cause: unknown) => {
+      this.reply({ kind: "trouble", message: t`Linting failed: ${reasonOf(cause)}` });
+      return undefined;
+    });
+    this.queue = answer;
+    return answer;
   }
 
   private async execute(command: LintCommand): Promise<void> {
@@ -100,32 +154,9 @@ export class LintService {
         return this.setText(command.path, await this.textOnDisk(command.path), undefined);
       case "gone":
         return this.setText(command.path, undefined, undefined);
-      case "hover":
-        return this.hover(command.id, command.path, command.line, command.column);
-      case "completions": {
-        const completions = completionsAt(this.session.fleet, command.path, command.text, command.offset);
-        return this.reply({ kind: "completions", id: command.id, completions });
-      }
-      case "fixes":
-        return this.fixes(command.id, command.path, command.findings);
-      case "baseline":
-        return this.createBaseline(command.id, command.add);
       case "live":
         this.livePools = command.pools;
         return this.scheduleRound();
-      case "compare":
-        return this.compare(command.id, command.pools);
-      case "isolation":
-        return this.sendIsolation(command.id, command.lanes);
-      case "joinLines": {
-        this.session.update();
-        const found = joinLines(this.session.fleet, command.pool, this.session.sourceOf);
-        return this.reply({ kind: "joinLines", id: command.id, found });
-      }
-      case "rehearse":
-        return this.rehearse(command.id);
-      case "rehearseUnmix":
-        return this.rehearseUnmix(command.id, command.journal);
       default:
         return unreachable(command);
     }
@@ -236,20 +267,8 @@ export class LintService {
     if (files.length > 0) this.reply({ kind: "findings", files });
   }
 
-  private hover(id: number, name: string, line: number, column: number): void {
-    const { fleet, sourceOf } = this.session;
-    const source = sourceOf(name);
-    const offset = source?.offset(line + 1, column + 1) ?? 0;
-    const hover = source === undefined ? undefined : settingHover(fleet, name, offset, sourceOf);
-    this.reply({ kind: "hover", id, hover });
-  }
-
   /** Fixes are proven on request, so that an edit doesn't pay for them. */
-  private fixes(
-    id: number,
-    name: string,
-    wanted: readonly Pick<LintFinding, "rule" | "line" | "column">[] | undefined,
-  ): void {
+  private proveFixes(name: string, wanted: readonly FindingKey[] | undefined): readonly FixedFinding[] {
     const here = this.filtered().fresh.filter((finding) => finding.path === name);
     const proof = new FixVerifier(this.session, this.refine);
     const isWanted = (finding: LintFinding): boolean =>
@@ -259,14 +278,12 @@ export class LintService {
       ) === true;
     const isOwn = ({ fix }: LintFinding): boolean =>
       fix?.isSafe === true && fix.edits.every((edit) => edit.path === name);
-    const proven =
-      wanted === undefined
-        ? proof.together(here.filter(isOwn))
-        : [...proof.each(here.filter(isWanted).flatMap(alternativesOf))];
-    this.reply({ kind: "fixes", id, fixes: proven });
+    return wanted === undefined
+      ? proof.together(here.filter(isOwn))
+      : [...proof.each(here.filter(isWanted).flatMap(alternativesOf))];
   }
 
-  private createBaseline(id: number, add: FindingStart | undefined): void {
+  private createBaseline(add: FindingStart | undefined): string {
     const { all, fresh, fingerprints } = this.filtered();
     const loud = all.filter(isErrorOrWarning);
     const here = fresh
@@ -274,40 +291,20 @@ export class LintService {
       .filter(
         ({ path: name, line, column }) => name === add?.path && line === add.line && column === add.column,
       );
-    const text =
-      add === undefined
-        ? writeBaseline(loud, fingerprints)
-        : writeBaseline(here, fingerprints, this.baseline);
-    this.reply({ kind: "baseline", id, text });
+    return add === undefined
+      ? writeBaseline(loud, fingerprints)
+      : writeBaseline(here, fingerprints, this.baseline);
   }
 
-  private compare(id: number, pools: readonly LivePool[]): void {
-    this.reply({ kind: "comparison", id, markdown: liveMarkdown(this.session.fleet, pools, Date.now()) });
-  }
-
-  private sendIsolation(id: number, [a, b]: readonly [string, string]): void {
-    const { fleet } = this.session;
-    const [one, other] = [a, b].map((lane) => fleet.lanes.find((each) => each.id === lane));
-    const isolation =
-      one === undefined || other === undefined ? undefined : rosterOfLanes(fleet, [one], [other]);
-    this.reply({ kind: "isolation", id, isolation });
-  }
-
-  private rehearse(id: number): void {
+  private rehearseWorkspace(): RehearsalPage {
     const texts = new Map([...this.texts].filter(([name]) => this.isWanted(name)));
     const twice = rehearseWithFixes(texts, { rules: RULES, settings: this.config.settings }, this.refine);
     const missing = [...this.unreadable].filter((name) => !texts.has(name));
     const caveat = missing.length === 0 ? "" : t`Not read, and so not rehearsed: ${missing.join(", ")}.`;
-    this.reply({
-      kind: "rehearsal",
-      id,
+    return {
       markdown: rehearsalMarkdown(twice, caveat),
       verdict: `${verdict(twice.asIs)} ${caveat}`.trimEnd(),
-    });
-  }
-
-  private rehearseUnmix(id: number, text: string): void {
-    this.reply({ kind: "rehearsal", id, ...rehearseRunbook(text, this.session.fleet) });
+    };
   }
 
   private readConfig(text: string): void {
@@ -357,10 +354,7 @@ function withoutFixes(finding: LintFinding): LintFinding {
 }
 
 /** Rehearses the runbook of a journal, and returns the result as a page. Never throws on a bad journal. */
-export function rehearseRunbook(
-  text: string,
-  fleet: Fleet,
-): { readonly markdown: string; readonly verdict: string } {
+export function rehearseRunbook(text: string, fleet: Fleet): RehearsalPage {
   const journal = parseJournal(text);
   if (!journal.ok) return refusalPage(t`The runbook can't be read: ${journal.error}.`);
   const { loops: retryLoops } = retryLoopsOf(fleet, journal.value.case);
@@ -369,6 +363,9 @@ export function rehearseRunbook(
   return { markdown: unmixRehearsalMarkdown(rehearsed.value), verdict: rehearsed.value.verdict };
 }
 
-function refusalPage(reason: string): { readonly markdown: string; readonly verdict: string } {
-  return { markdown: `# ${t`Separation not rehearsed`}\n\n${reason}\n`, verdict: reason };
+function refusalPage(reason: string): RehearsalPage {
+  return {
+    markdown: toMarkdown([pageTitle(t`Separation not rehearsed`), paragraph(reason)]),
+    verdict: reason,
+  };
 }

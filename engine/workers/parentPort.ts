@@ -1,5 +1,6 @@
 /** The setup that all worker threads share. */
 import { parentPort, workerData, type MessagePort } from "node:worker_threads";
+import { createBirpc } from "birpc";
 import { ENGLISH, setBundle, type Bundle } from "../base/message.ts";
 
 /** Returns the port to the parent thread, and switches this thread to the language that the parent passed. */
@@ -7,4 +8,30 @@ export function openParentPort(): MessagePort {
   if (parentPort === null) throw new Error("this program runs as a worker thread");
   setBundle((workerData as Bundle | undefined) ?? ENGLISH);
   return parentPort;
+}
+
+interface Listener<Command> {
+  readonly onCommand: (command: Command) => void;
+  /** The functions that the parent calls through `Thread.ask`. */
+  readonly questions: object;
+  /** Reports the error of such a function. The parent's call gets `undefined`. */
+  readonly onFailure?: (error: unknown) => void;
+}
+
+/** A command has a `kind`; what birpc posts has none. */
+export function listen<Command extends { readonly kind: string }>(
+  port: MessagePort,
+  { onCommand, questions, onFailure }: Listener<Command>,
+): void {
+  createBirpc(questions, {
+    post: (message) => port.postMessage(message),
+    on: (onQuestion) =>
+      void port.on("message", (message: Command) => {
+        if ("kind" in message) onCommand(message);
+        else onQuestion(message);
+      }),
+    bind: "functions",
+    // If this returned true, birpc would leave the call open.
+    onFunctionError: (error) => void onFailure?.(error),
+  });
 }

@@ -6,7 +6,7 @@ import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
 import type { PoolProblem } from "../view/view.ts";
-import type { AttachRequest, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
+import type { AttachRequest, PoolQuestions, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
 import {
   attachMember,
   attachPool,
@@ -17,7 +17,7 @@ import {
 import { checkPool } from "../io/network/checkPool.ts";
 import { checkReportText } from "../observe/check/reportText.ts";
 import { NO_KEYRING } from "../view/keyring.ts";
-import { openParentPort } from "./parentPort.ts";
+import { listen, openParentPort } from "./parentPort.ts";
 
 const port = openParentPort();
 const reply = (message: WorkerReply): void => port.postMessage(message);
@@ -30,15 +30,30 @@ let planned: { readonly request: AttachRequest; readonly plan: MemberPlan } | un
 /** Resolves when the last command in the queue is done. */
 let queue = Promise.resolve();
 
-port.on("message", (command: WorkerCommand) => {
-  if (isQuery(command)) void handleCommand(command).catch(reportFailure);
-  else queue = queue.then(() => handleCommand(command)).catch(reportFailure);
-});
+const questions: PoolQuestions = {
+  async probe(probe) {
+    const reason =
+      pool === undefined ? t`the pool isn't observed` : t`an agent's API is read, no member asked`;
+    return (await pool?.probe?.(probe)) ?? { kind: "notAsked", reason };
+  },
+  async agentMetrics() {
+    const reason = t`Lanekeeper doesn't read an agent's API for this pool.`;
+    return (await pool?.agentMetrics?.()) ?? { kind: "unknown", reason };
+  },
+  keyring: async () => (await pool?.keyring?.()) ?? NO_KEYRING,
+  wireMessages(request) {
+    const reason = t`No packets of this pool pass through here.`;
+    return Promise.resolve(pool?.wireMessages?.(request) ?? { kind: "unknown", reason });
+  },
+};
+
+listen(port, { onCommand, questions, onFailure: reportFailure });
 reply({ kind: "ready" });
 
-/** Queries are answered at once. Other commands are queued: an attach that outlived a detach would leak. */
-function isQuery({ kind }: WorkerCommand): boolean {
-  return ["probe", "agentMetrics", "keyring", "wireMessages", "snapshot"].includes(kind);
+/** A snapshot is sent at once. Other commands are queued: an attach that outlived a detach would leak. */
+function onCommand(command: WorkerCommand): void {
+  if (command.kind === "snapshot") void handleCommand(command).catch(reportFailure);
+  else queue = queue.then(() => handleCommand(command)).catch(reportFailure);
 }
 
 function reportFailure(error: unknown): void {
@@ -61,25 +76,6 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
       return planJoin(command.request, command.name);
     case "join":
       return join();
-    case "probe": {
-      const { probeId, probe } = command;
-      const reason =
-        pool === undefined ? t`the pool isn't observed` : t`an agent's API is read, no member asked`;
-      const answer = (await pool?.probe?.(probe)) ?? ({ kind: "notAsked", reason } as const);
-      return reply({ kind: "probed", probeId, answer });
-    }
-    case "agentMetrics": {
-      const reason = t`Lanekeeper doesn't read an agent's API for this pool.`;
-      const answer = (await pool?.agentMetrics?.()) ?? ({ kind: "unknown", reason } as const);
-      return reply({ kind: "agentMetrics", id: command.id, answer });
-    }
-    case "keyring":
-      return reply({ kind: "keyring", id: command.id, answer: (await pool?.keyring?.()) ?? NO_KEYRING });
-    case "wireMessages": {
-      const reason = t`No packets of this pool pass through here.`;
-      const answer = pool?.wireMessages?.(command.request) ?? ({ kind: "unknown", reason } as const);
-      return reply({ kind: "wireMessages", id: command.id, answer });
-    }
     case "snapshot":
       if (pool !== undefined) reply({ kind: "snapshot", view: pool.snapshot() });
       return;

@@ -64,7 +64,7 @@ export function registerHovers(linting: Linting): vscode.Disposable {
       async provideHover(document, { line, character }): Promise<vscode.Hover | undefined> {
         const path = pathOf(document.uri);
         if (path === undefined || linting.fleet === undefined || !readLintSettings().hovers) return undefined;
-        const hover = (await linting.ask({ kind: "hover", path, line, column: character }))?.hover;
+        const hover = await linting.ask()?.hover(path, line, character);
         if (hover === undefined) return undefined;
         const text = new vscode.MarkdownString();
         text.appendMarkdown("**").appendText(hover.title).appendMarkdown("** · Lanekeeper");
@@ -80,13 +80,11 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
     async provideCompletionItems(document, position): Promise<vscode.CompletionItem[] | undefined> {
       const config = configOf(document);
       if (config === undefined || linting.fleet === undefined) return undefined;
-      const reply = await linting.ask({
-        kind: "completions",
-        ...config,
-        offset: document.offsetAt(position),
-      });
-      if (reply === undefined) return undefined;
-      const { span, items } = reply.completions;
+      const completions = await linting
+        .ask()
+        ?.completions(config.path, config.text, document.offsetAt(position));
+      if (completions === undefined) return undefined;
+      const { span, items } = completions;
       const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
       const quote = config.text[span.start] === '"' ? '"' : "";
       return items.map(({ kind, label, snippet, description }) => {

@@ -116,7 +116,7 @@ async function createConfig(): Promise<void> {
  */
 async function createBaseline(linting: Linting, add?: FindingStart): Promise<void> {
   requireLinting();
-  const text = (await linting.ask({ kind: "baseline", add }))?.text;
+  const text = await linting.ask()?.baselineText(add);
   if (text === undefined) throw new Error(t`The linter didn't answer. The log has the reason.`);
   const { baseline } = readLintSettings();
   const name = baseline === "" ? BASELINE : baseline;
@@ -165,7 +165,7 @@ async function rehearse(linting: Linting, reports: ReportPages): Promise<void> {
   linting.start();
   if (linting.fleet === undefined) await linting.whenRead();
   const progress = { location: { viewId: VIEWS.agentConfigs } };
-  const played = await vscode.window.withProgress(progress, () => linting.ask({ kind: "rehearse" }));
+  const played = await vscode.window.withProgress(progress, async () => linting.ask()?.rehearse());
   if (played === undefined) throw new Error(t`The linter didn't answer. The log has the reason.`);
   await reports.open(t`Rehearsal`, played.markdown);
   showStatusMessage(t`Rehearsal: ${played.verdict}`);

@@ -10,14 +10,16 @@ import type {
   FleetSummary,
   JoinLines,
   LintCommand,
+  LintQuestions,
   LintReply,
   LintRoot,
   LivePool,
   MergedPool,
+  RehearsalPage,
 } from "../../engine/index.ts";
 import type { Log } from "../log.ts";
 import { readLintSettings } from "../settings.ts";
-import { Questions, Thread } from "../thread.ts";
+import { Thread } from "../thread.ts";
 import { folderPrefixes, isLintedName, nameInFolder, SEARCHED } from "./fileNames.ts";
 
 /** Longer texts aren't agent configs. */
@@ -28,6 +30,8 @@ const VIRTUAL_FILES_MAX = 5_000;
 const READING_MS_MAX = 30_000;
 /** Restarts after a crash before linting stays off. */
 const CRASHES_MAX = 3;
+
+type LintWorker = Thread<LintCommand, LintReply, LintQuestions>;
 
 export class Linting implements vscode.Disposable {
   private readonly findingsChanges = new vscode.EventEmitter<readonly string[]>();
@@ -119,17 +123,17 @@ export class Linting implements vscode.Disposable {
   }
 
   /** Asks the thread, which is started if it isn't yet; undefined while linting is off. */
-  async ask<Asked extends Question>(question: Asked): Promise<Answer<Asked["kind"]> | undefined> {
+  ask(): LintQuestions | undefined {
     this.start();
-    return this.thread?.ask(question);
+    return this.thread?.ask;
   }
 
   /** Rehearses a runbook from the text of its journal. Starts a temporary thread if linting is off. */
-  async rehearseUnmix(journal: string): Promise<Answer<"rehearse"> | undefined> {
+  async rehearseUnmix(journal: string): Promise<RehearsalPage | undefined> {
     this.start();
     const onCrash = (reason: string): void => this.log.error(`The rehearsal stopped: ${reason}.`);
-    const thread = this.thread ?? new LintWorker(this.scriptPath, () => undefined, onCrash);
-    const played = await thread.ask({ kind: "rehearseUnmix", journal });
+    const thread = this.thread ?? startLinter(this.scriptPath, () => undefined, onCrash);
+    const played = await thread.ask.rehearseUnmix(journal);
     if (thread !== this.thread) await thread.kill();
     return played;
   }
@@ -143,9 +147,7 @@ export class Linting implements vscode.Disposable {
     document?: vscode.TextDocument,
   ): Promise<JoinLines<EditorJoinLine> | undefined> {
     if (document !== undefined && !(await this.lint(document))) return undefined;
-    return (this.fleet?.fileCount ?? 0) === 0
-      ? undefined
-      : (await this.ask({ kind: "joinLines", pool }))?.found;
+    return (this.fleet?.fileCount ?? 0) === 0 ? undefined : this.ask()?.joinLines(pool);
   }
 
   /**
@@ -181,7 +183,7 @@ export class Linting implements vscode.Disposable {
   }
 
   private begin(): void {
-    const thread = new LintWorker(
+    const thread = startLinter(
       this.scriptPath,
       (reply) => this.handle(reply),
       (reason) => this.crashed(reason),
@@ -265,33 +267,18 @@ async function sendVirtualFile(thread: LintWorker, uri: vscode.Uri): Promise<voi
   else thread.send({ kind: "text", path, text: new TextDecoder().decode(bytes), version: undefined });
 }
 
-/** A request to the thread, without its id. */
-type Question<Command = LintCommand> = Command extends { id: number } ? Omit<Command, "id"> : never;
-type AnswerKinds = { rehearse: "rehearsal"; rehearseUnmix: "rehearsal"; compare: "comparison" };
-type Answer<Kind> = Extract<LintReply, { kind: Kind extends keyof AnswerKinds ? AnswerKinds[Kind] : Kind }>;
-
-/** The linter's thread. Each reply carries the id of its request. */
-class LintWorker extends Thread<LintCommand, LintReply> {
-  private readonly questions: Questions<LintReply | undefined>;
-
-  /** `onCrash` is called at most once, with the reason, if the thread ends by itself. */
-  constructor(script: string, onReply: (reply: LintReply) => void, onCrash: (reason: string) => void) {
-    const questions = new Questions<LintReply | undefined>(undefined);
-    const onEnd = (reason: string | undefined): void => {
-      questions.end();
-      if (reason !== undefined) onCrash(reason);
-    };
-    super(script, (reply) => ("id" in reply ? questions.answer(reply.id, reply) : onReply(reply)), onEnd);
-    this.questions = questions;
-    // Linting never keeps the editor from closing.
-    this.unref();
-  }
-
-  /** Undefined if the thread has ended. */
-  async ask<Asked extends Question>(question: Asked): Promise<Answer<Asked["kind"]> | undefined> {
-    const reply = await this.questions.ask((id) => this.send({ ...question, id }));
-    return reply as Answer<Asked["kind"]> | undefined;
-  }
+/** `onCrash` is called at most once, with the reason, if the thread ends by itself. */
+function startLinter(
+  script: string,
+  onReply: (reply: LintReply) => void,
+  onCrash: (reason: string) => void,
+): LintWorker {
+  const thread: LintWorker = new Thread(script, onReply, (reason) => {
+    if (reason !== undefined) onCrash(reason);
+  });
+  // Linting never keeps the editor from closing.
+  thread.unref();
+  return thread;
 }
 
 /** One folder has plain relative paths; of several, each path starts with its folder's name. */

@@ -55,7 +55,7 @@ class QuickFixes implements vscode.CodeActionProvider {
     findings?: readonly LintFinding[],
   ): Promise<readonly FixedFinding[]> {
     const { version } = document;
-    const fixes = (await this.linting.ask({ kind: "fixes", path, findings }))?.fixes ?? [];
+    const fixes = (await this.linting.ask()?.fixes(path, findings)) ?? [];
     if (document.version !== version) return [];
     return fixes.filter(({ fix }) => fix.edits.every((edit) => this.linting.isCurrent(edit.path)));
   }

@@ -74,7 +74,7 @@ function registerLivePools(services: Services): vscode.Disposable {
 async function compare(services: Services): Promise<void> {
   const pools = await poolsOf(services);
   if (pools.length === 0) throw noPool();
-  const markdown = (await services.linting.ask({ kind: "compare", pools }))?.markdown;
+  const markdown = await services.linting.ask()?.compare(pools);
   if (markdown === undefined) throw lintingIsOff();
   await services.reports.open(t`Comparison`, markdown);
 }

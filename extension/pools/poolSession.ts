@@ -13,6 +13,7 @@ import {
   type MemberProbe,
   type PoolUpdate,
   type PoolProblem,
+  type PoolQuestions,
   type PoolView,
   type ProbeAnswer,
   type WireAnswer,
@@ -21,7 +22,7 @@ import {
   type WorkerReply,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { Questions, Thread } from "../thread.ts";
+import { Thread } from "../thread.ts";
 import type { KnownPool } from "./pool.ts";
 
 /** What a session emits to its listeners. */
@@ -33,6 +34,8 @@ export type SessionUpdate =
 /** The part of a worker that a session needs. Test clusters and recordings have their own. */
 export interface WorkerPort {
   send(command: WorkerCommand): void;
+  /** The questions that it can answer. */
+  readonly ask?: Partial<PoolQuestions>;
   /** Detaches, then ends the thread. */
   end(): Promise<void>;
   /** Ends the thread at once, without detaching. */
@@ -51,9 +54,10 @@ export function startPoolWorker(
   onEnd: (reason: string | undefined) => void,
   detachMsMax = DETACH_MS_MAX,
 ): WorkerPort {
-  const thread = new Thread<WorkerCommand, WorkerReply>(script, onReply, onEnd);
+  const thread = new Thread<WorkerCommand, WorkerReply, PoolQuestions>(script, onReply, onEnd);
   return {
     send: (command) => thread.send(command),
+    ask: thread.ask,
     end: () => thread.endAfter({ kind: "detach" }, detachMsMax),
     kill: () => thread.kill(),
   };
@@ -91,10 +95,6 @@ export class PoolSession {
   /** The view without the merges that the user declared as intended; undefined before the first answer. */
   view: PoolView | undefined;
   private state: SessionState = { kind: "watching" };
-  private readonly probes = new Questions<ProbeAnswer>(NOT_ASKED);
-  private readonly metrics = new Questions<AgentMetricsAnswer>(NOT_OBSERVED);
-  private readonly keyrings = new Questions<KeyringAnswer>(NOT_OBSERVED);
-  private readonly wireRequests = new Questions<WireAnswer>(NOT_OBSERVED);
   private readonly listeners = new Set<(update: SessionUpdate) => void>();
 
   /**
@@ -139,14 +139,6 @@ export class PoolSession {
       case "delta":
       case "events":
         return this.pass(reply);
-      case "probed":
-        return this.probes.answer(reply.probeId, reply.answer);
-      case "agentMetrics":
-        return this.metrics.answer(reply.id, reply.answer);
-      case "keyring":
-        return this.keyrings.answer(reply.id, reply.answer);
-      case "wireMessages":
-        return this.wireRequests.answer(reply.id, reply.answer);
       case "problem":
         this.state = { kind: "failing", problem: reply.problem };
         return this.emit(reply);
@@ -155,25 +147,27 @@ export class PoolSession {
     }
   }
 
-  /** Sends a ping that the user asked for. */
-  probe(probe: MemberProbe): Promise<ProbeAnswer> {
-    return this.probes.ask((probeId) => this.worker.send({ kind: "probe", probeId, probe }));
+  async probe(probe: MemberProbe): Promise<ProbeAnswer> {
+    return (await this.questions?.probe?.(probe)) ?? NOT_ASKED;
   }
 
-  /** Reads the agent's own gossip metrics. */
-  agentMetrics(): Promise<AgentMetricsAnswer> {
-    if (this.view?.info.attach !== "api") return Promise.resolve(NO_API);
-    return this.metrics.ask((id) => this.worker.send({ kind: "agentMetrics", id }));
+  async agentMetrics(): Promise<AgentMetricsAnswer> {
+    if (this.view?.info.attach !== "api") return NO_API;
+    return (await this.questions?.agentMetrics?.()) ?? NOT_OBSERVED;
   }
 
-  keyring(): Promise<KeyringAnswer> {
-    if (this.view?.info.attach !== "api") return Promise.resolve(NO_API);
-    return this.keyrings.ask((id) => this.worker.send({ kind: "keyring", id }));
+  async keyring(): Promise<KeyringAnswer> {
+    if (this.view?.info.attach !== "api") return NO_API;
+    return (await this.questions?.keyring?.()) ?? NOT_OBSERVED;
   }
 
-  /** The messages since the last call. The worker records messages only while these calls keep coming. */
-  wireMessages(request: WireRequest): Promise<WireAnswer> {
-    return this.wireRequests.ask((id) => this.worker.send({ kind: "wireMessages", id, request }));
+  async wireMessages(request: WireRequest): Promise<WireAnswer> {
+    return (await this.questions?.wireMessages?.(request)) ?? NOT_OBSERVED;
+  }
+
+  /** A test cluster's thread outlives the session, and isn't asked after it. */
+  private get questions(): WorkerPort["ask"] {
+    return this.hasEnded ? undefined : this.worker.ask;
   }
 
   ended(reason: string | undefined): void {
@@ -183,7 +177,6 @@ export class PoolSession {
       kind: "ended",
       problem: reason === undefined ? this.problem : { kind: "internal", message, advice },
     };
-    for (const questions of [this.probes, this.metrics, this.keyrings, this.wireRequests]) questions.end();
     this.emit({ kind: "ended", reason });
   }
 

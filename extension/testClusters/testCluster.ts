@@ -6,6 +6,7 @@ import {
   unreachable,
   type ClusterAnswer,
   type ClusterCommand,
+  type ClusterQuestions,
   type ClusterSpec,
   type ClusterStatus,
   type ClusterWorkerCommand,
@@ -16,7 +17,7 @@ import {
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import { PoolSession } from "../pools/poolSession.ts";
-import { Questions, Thread } from "../thread.ts";
+import { Thread } from "../thread.ts";
 
 /** How long a cluster may take to stop before its thread is terminated, ms. */
 const END_MS_MAX = 2_000;
@@ -39,11 +40,7 @@ export class TestCluster {
   /** Why it does not run. */
   failure: string | undefined;
   readonly sessions = new Map<string, PoolSession>();
-  private worker: Thread<ClusterWorkerCommand, ClusterWorkerReply> | undefined;
-  private readonly commands = new Questions<ClusterAnswer>({
-    isDone: false,
-    text: t`the cluster has stopped`,
-  });
+  private worker: Thread<ClusterWorkerCommand, ClusterWorkerReply, ClusterQuestions> | undefined;
   /** The id of the fault that stands for each runbook's firewall rules. */
   private readonly rules = new Map<string, number | undefined>();
   private isWatched: () => void = () => undefined;
@@ -84,11 +81,9 @@ export class TestCluster {
     });
   }
 
-  send(command: ClusterCommand): Promise<ClusterAnswer> {
-    const { worker } = this;
-    if (worker === undefined)
-      return Promise.resolve({ isDone: false, text: t`The test cluster ${this.name} is stopped.` });
-    return this.commands.ask((id) => worker.send({ kind: "command", id, command }));
+  async send(command: ClusterCommand): Promise<ClusterAnswer> {
+    const answer = await this.worker?.ask.execute(command);
+    return answer ?? { isDone: false, text: t`The test cluster ${this.name} is stopped.` };
   }
 
   /** Like `send`, but throws with the reason if the command fails. */
@@ -120,8 +115,7 @@ export class TestCluster {
   }
 
   async stop(): Promise<void> {
-    // Its answer isn't waited for, so it needs no number.
-    await this.worker?.endAfter({ kind: "command", id: 0, command: { kind: "stop" } }, END_MS_MAX);
+    await this.worker?.endAfter({ kind: "stop" }, END_MS_MAX);
   }
 
   private handle(reply: ClusterWorkerReply): void {
@@ -132,8 +126,6 @@ export class TestCluster {
       case "status":
         this.status = reply.status;
         return this.onChange();
-      case "answer":
-        return this.commands.answer(reply.id, reply.answer);
       case "pool":
         if (reply.reply.kind === "snapshot" && !this.sessions.has(reply.pool))
           this.addSession(reply.pool, reply.reply.view.info.name);
@@ -147,8 +139,11 @@ export class TestCluster {
   private addSession(key: string, name: string): void {
     const session = new PoolSession(this.poolOf(key, name), "followed", {
       send: (command) => {
-        if (command.kind === "snapshot" || command.kind === "wireMessages" || command.kind === "probe")
-          this.worker?.send({ ...command, pool: key });
+        if (command.kind === "snapshot") this.worker?.send({ kind: "snapshot", pool: key });
+      },
+      ask: {
+        probe: async (probe) => this.worker?.ask.probe(key, probe),
+        wireMessages: async (request) => this.worker?.ask.wireMessages(key, request),
       },
       end: () => this.forget(key),
       kill: () => this.forget(key),
@@ -186,7 +181,6 @@ export class TestCluster {
 
   private ended(): void {
     this.worker = undefined;
-    this.commands.end();
     for (const session of this.sessions.values()) session.ended(undefined);
     this.sessions.clear();
     if (this.status !== undefined) this.status = { ...this.status, state: "stopped", faults: [] };

@@ -168,7 +168,7 @@ async function writePolicy(
  */
 async function subjectOf({ sessions, linting }: Services, click: Click) {
   if (click.kind === "lanes") {
-    const lanes = (await linting.ask({ kind: "isolation", lanes: click.lanes }))?.isolation;
+    const lanes = await linting.ask()?.isolation(click.lanes);
     if (lanes === undefined)
       throw new Error(t`One of the two pools is no longer in the configs. Lint the workspace again.`);
     return { poolId: "", ...lanes };

@@ -80,14 +80,14 @@ it.each(Object.entries(FILES).filter(([name]) => mayMatter(name)))(
     const replies: LintReply[] = [];
     const service = new LintService((reply) => replies.push(reply));
     await service.handle({ kind: "text", path: name, text, version: 1 });
+    const answers: unknown[] = [];
     for (const [line, { length }] of text.split("\n").entries())
       for (let column = 0; column < length; column += 3)
-        await service.handle({ kind: "hover", id: 1, path: name, line, column });
-    await service.handle({ kind: "baseline", id: 1, add: undefined });
-    await service.handle({ kind: "rehearse", id: 1 });
+        answers.push(await service.hover(name, line, column));
+    // Quick fixes aren't asked for: one may put a key into a file, and nobody sees it before.
+    answers.push(await service.baselineText(), await service.rehearse());
     await vi.waitUntil(() => replies.some(({ kind }) => kind === "fleet"));
-    // A quick fix may put a key into a file; nobody sees it before.
-    const shown = replies.filter(({ kind }) => kind !== "fixes").map((reply) => JSON.stringify(reply));
+    const shown = [...replies, ...answers].map((each) => JSON.stringify(each ?? ""));
     expect(shown.filter(isIn)).toEqual([]);
   },
 );

@@ -131,64 +131,41 @@ export type LintCommand =
   /** Reads the file from disk again: it is new or changed, or its document was closed. */
   | { readonly kind: "read"; readonly path: string }
   | { readonly kind: "gone"; readonly path: string }
-  | {
-      readonly kind: "hover";
-      readonly id: number;
-      readonly path: string;
-      /** Line and character both count from 0. */
-      readonly line: number;
-      readonly column: number;
-    }
-  /** Has its own text, because the linter may only be told of saved files. */
-  | {
-      readonly kind: "completions";
-      readonly id: number;
-      readonly path: string;
-      readonly text: string;
-      readonly offset: number;
-    }
-  /**
-   * Asks for the fixes of these findings of a file; without any, for those that need no choice, to be applied
-   * together.
-   */
-  | {
-      readonly kind: "fixes";
-      readonly id: number;
-      readonly path: string;
-      readonly findings: readonly Pick<LintFinding, "rule" | "line" | "column">[] | undefined;
-    }
-  /**
-   * Asks for a new baseline with all errors and warnings, or for the current one plus the findings at one
-   * location.
-   */
-  | { readonly kind: "baseline"; readonly id: number; readonly add: FindingStart | undefined }
-  /** Asks for a rehearsal of the workspace, as a page of Markdown. */
-  | { readonly kind: "rehearse"; readonly id: number }
-  /**
-   * Asks for a rehearsal of a runbook, by the text of its journal; the workspace's join lists are part of it.
-   */
-  | { readonly kind: "rehearseUnmix"; readonly id: number; readonly journal: string }
-  /** Asks for the agents of two lanes, by lane id, as the two sides for firewall rules. */
-  | { readonly kind: "isolation"; readonly id: number; readonly lanes: readonly [a: string, b: string] }
-  /** Asks for the join entries that lead from one side of a pool to another. */
-  | { readonly kind: "joinLines"; readonly id: number; readonly pool: MergedPool }
   /** The attached pools. The linter compares files with them until the next such message. */
-  | { readonly kind: "live"; readonly pools: readonly LivePool[] }
-  /** Asks for a page that compares the workspace with these pools. */
-  | { readonly kind: "compare"; readonly id: number; readonly pools: readonly LivePool[] };
+  | { readonly kind: "live"; readonly pools: readonly LivePool[] };
+
+/** Where a finding of a known file begins, and its rule. */
+export type FindingKey = Pick<LintFinding, "rule" | "line" | "column">;
+
+export interface RehearsalPage {
+  readonly markdown: string;
+  readonly verdict: string;
+}
+
+/** What an editor asks the linter, which answers after the commands before. Undefined if it can't. */
+export interface LintQuestions {
+  /** Line and column both count from 0. */
+  hover(path: string, line: number, column: number): Promise<SettingHover | undefined>;
+  /** Has its own text, because the linter may only be told of saved files. */
+  completions(path: string, text: string, offset: number): Promise<Completions | undefined>;
+  /** The fixes of these findings; without any, those that need no choice, to be applied together. */
+  fixes(path: string, findings?: readonly FindingKey[]): Promise<readonly FixedFinding[] | undefined>;
+  /** A new baseline with all errors and warnings, or the current one plus the findings at one location. */
+  baselineText(add?: FindingStart): Promise<string | undefined>;
+  rehearse(): Promise<RehearsalPage | undefined>;
+  /** Rehearses a runbook, by the text of its journal; the workspace's join lists are part of it. */
+  rehearseUnmix(journal: string): Promise<RehearsalPage | undefined>;
+  /** The agents of two lanes, by lane id, as the two sides for firewall rules. */
+  isolation(lanes: readonly [a: string, b: string]): Promise<LaneIsolation | undefined>;
+  /** The join entries that lead from one side of a pool to another. */
+  joinLines(pool: MergedPool): Promise<JoinLines<EditorJoinLine> | undefined>;
+  /** A page of Markdown that compares the workspace with these pools. */
+  compare(pools: readonly LivePool[]): Promise<string | undefined>;
+}
 
 export type LintReply =
   | { readonly kind: "findings"; readonly files: readonly FileFindings[] }
   /** Follows each round of findings. */
   | { readonly kind: "fleet"; readonly fleet: FleetSummary }
-  | { readonly kind: "hover"; readonly id: number; readonly hover: SettingHover | undefined }
-  | { readonly kind: "completions"; readonly id: number; readonly completions: Completions }
-  | { readonly kind: "fixes"; readonly id: number; readonly fixes: readonly FixedFinding[] }
-  | { readonly kind: "baseline"; readonly id: number; readonly text: string }
-  | { readonly kind: "comparison"; readonly id: number; readonly markdown: string }
-  | { readonly kind: "rehearsal"; readonly id: number; readonly markdown: string; readonly verdict: string }
-  | { readonly kind: "joinLines"; readonly id: number; readonly found: JoinLines<EditorJoinLine> }
-  /** Undefined if one of the lanes no longer exists. */
-  | { readonly kind: "isolation"; readonly id: number; readonly isolation: LaneIsolation | undefined }
   /** Something about the workspace that isn't a finding, such as a baseline that can't be read. */
   | { readonly kind: "trouble"; readonly message: string };

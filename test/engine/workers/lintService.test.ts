@@ -122,9 +122,7 @@ it("lanekeeper.yaml has the last word, also while it is edited", async () => {
 });
 
 it("a baseline hides what it knows, and nothing else", async () => {
-  await service.handle({ kind: "baseline", id: 1, add: undefined });
-  const reply = replies.find(({ kind }) => kind === "baseline");
-  write("known.json", reply?.kind === "baseline" ? reply.text : "");
+  write("known.json", (await service.baselineText()) ?? "");
   await start("known.json");
   expect(
     [...shown().values()].flatMap(({ findings }) => findings.filter(({ severity }) => severity === "error")),
@@ -176,9 +174,7 @@ it("a finding about a live pool can be silenced by a comment, lanekeeper.yaml an
   await nextRound();
   const [finding] = shown().get("dc1/a.hcl")?.findings ?? [];
   expect(finding?.rule).toBe(rule);
-  await service.handle({ kind: "baseline", id: 2, add: finding });
-  const reply = replies.find(({ kind }) => kind === "baseline");
-  write("known.json", reply?.kind === "baseline" ? reply.text : "");
+  write("known.json", (await service.baselineText(finding)) ?? "");
   await start("known.json");
   expect(rulesOf("dc1/a.hcl")).toEqual([]);
   expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
@@ -192,14 +188,7 @@ it("the choices of a finding are tried when they are asked for, and come with th
     .get("dc2/c.hcl")
     ?.findings.find(({ rule }) => rule === "lan-join-wan-port");
   expect(finding).not.toHaveProperty("choices");
-  await service.handle({
-    kind: "fixes",
-    id: 3,
-    path: "dc2/c.hcl",
-    findings: finding === undefined ? [] : [finding],
-  });
-  const reply = replies.find(({ kind }) => kind === "fixes");
-  const fixes = reply?.kind === "fixes" ? reply.fixes : [];
+  const fixes = (await service.fixes("dc2/c.hcl", finding === undefined ? [] : [finding])) ?? [];
   expect(fixes.map(({ fix }) => fix.title)).toEqual([
     "It is an agent of this datacenter: use the LAN port 8301",
   ]);
@@ -209,17 +198,13 @@ it("the choices of a finding are tried when they are asked for, and come with th
 });
 
 it("answers what is known about a setting", async () => {
-  await service.handle({ kind: "hover", id: 4, path: "dc2/b.hcl", line: 0, column: 2 });
-  expect(replies.find(({ kind }) => kind === "hover")).toMatchObject({
-    id: 4,
-    hover: { title: "datacenter" },
-  });
+  expect(await service.hover("dc2/b.hcl", 0, 2)).toMatchObject({ title: "datacenter" });
 });
 
 it("says which config it could not read, also in a rehearsal", async () => {
   write("dc3/c.hcl", 'datacenter = "dc3"\0');
   await start();
-  await service.handle({ kind: "rehearse", id: 1 });
+  expect((await service.rehearse())?.markdown).toContain("dc3/c.hcl");
   const naming = replies.filter((reply) => JSON.stringify(reply).includes("dc3/c.hcl"));
-  expect(naming.map(({ kind }) => kind)).toEqual(["trouble", "rehearsal"]);
+  expect(naming.map(({ kind }) => kind)).toEqual(["trouble"]);
 });

@@ -114,19 +114,16 @@ it("asks for one snapshot after a gap and drops deltas until it comes", () => {
   expect(sent.filter(({ kind }) => kind === "snapshot")).toHaveLength(2);
 });
 
-it("passes on requests for messages, and answers the open ones when it ends", async () => {
-  const { session, sent } = attached();
-  const first = session.wireMessages({});
-  const second = session.wireMessages({ after: 7 });
-  expect(sent).toEqual([
-    { kind: "wireMessages", id: 1, request: {} },
-    { kind: "wireMessages", id: 2, request: { after: 7 } },
-  ]);
+it("passes on requests for messages until it ends, and says so where its worker has no answer", async () => {
   const answer = { kind: "known", latest: 7, leftOut: 0, messages: [] } as const;
-  session.handle({ kind: "wireMessages", id: 1, answer });
+  const wireMessages = vi.fn().mockResolvedValueOnce(answer).mockResolvedValue(undefined);
+  const session = new PoolSession(pool, "guest", { ...attached().session.worker, ask: { wireMessages } });
+  const notObserved = { kind: "unknown", reason: "This pool isn't being observed." };
+  expect(await session.wireMessages({})).toBe(answer);
+  expect(await session.wireMessages({ after: 7 })).toEqual(notObserved);
   session.ended(undefined);
-  expect(await first).toBe(answer);
-  expect(await second).toEqual({ kind: "unknown", reason: "This pool isn't being observed." });
+  expect(await session.wireMessages({ after: 8 })).toEqual(notObserved);
+  expect(wireMessages.mock.calls).toEqual([[{}], [{ after: 7 }]]);
 });
 
 it("keeps the last view and says what happened when its thread dies", () => {

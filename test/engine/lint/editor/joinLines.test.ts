@@ -16,10 +16,9 @@ async function linesIn(
   const service = new LintService((reply) => replies.push(reply));
   for (const [path, text] of Object.entries(files))
     await service.handle({ kind: "text", path, text, version: 1 });
-  await service.handle({ kind: "joinLines", id: 1, pool });
-  const reply = replies.find((each) => each.kind === "joinLines");
-  if (reply === undefined) throw new Error(JSON.stringify(replies));
-  return reply.found;
+  const found = await service.joinLines(pool);
+  if (found === undefined) throw new Error(JSON.stringify(replies));
+  return found;
 }
 
 const config = (datacenter: string, ...lines: string[]): string =>
