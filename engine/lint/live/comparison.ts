@@ -3,8 +3,10 @@
  * as a Markdown page.
  */
 import { hideSecrets } from "../../base/hideSecrets.ts";
-import { msg, series, t, textOf, type Message } from "../../base/message.ts";
+import { joinMessages, msg, series, t, type Message } from "../../base/message.ts";
+import { list, pageTitle, paragraph, stressed, title, type Text } from "../../base/document.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
+import { toMarkdown } from "../../base/markdown.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "../config/ruleNames.ts";
 import type { LintFinding, Severity } from "../finding.ts";
@@ -264,41 +266,40 @@ function seedIps(lane: ConfigLane): ReadonlySet<string> {
 }
 
 const LABELS: Readonly<Record<Severity, Message>> = {
-  error: msg`**wrong**`,
-  warning: msg`**look**`,
+  error: msg`wrong`,
+  warning: msg`look`,
   information: msg`note`,
   hint: msg`ok`,
 };
 
 export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: number): string {
   const lanes = fleet.lanes.map((lane) => {
-    const live = liveLane(lane, pools, nowMs);
-    return `- ${t`lane ${text(lane.name)}: ${live === undefined ? t`no observed pool has its members` : text(live.text)}`}`;
+    const seen = liveLane(lane, pools, nowMs)?.text ?? t`no observed pool has its members`;
+    return t`lane ${hideSecrets(lane.name)}: ${hideSecrets(seen)}`;
   });
-  const facts = liveFacts(fleet, pools, nowMs).map(
-    ({ at, severity, message }) =>
-      `- ${textOf(LABELS[severity])} ${text(fleet.describe(at))}: ${text(message)}`,
+  const facts = new Map<string, Text>();
+  for (const { at, severity, message } of liveFacts(fleet, pools, nowMs)) {
+    const text = `${hideSecrets(fleet.describe(at))}: ${hideSecrets(message)}`;
+    const label = LABELS[severity];
+    const isLoud = severity === "error" || severity === "warning";
+    facts.set(`${severity} ${text}`, isLoud ? stressed(label, text) : joinMessages([label, text]));
+  }
+  const seen = pools.map((pool) =>
+    joinMessages([
+      msg`${hideSecrets(pool.name)} (${pool.poolType.toUpperCase()}): ${pool.members.length} members, reported by ${hideSecrets(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`,
+      pool.isWhole ? "" : msg`Members may be missing.`,
+    ]),
   );
-  const seen = pools.map(
-    (pool) =>
-      `- ${t`${text(pool.name)} (${pool.poolType.toUpperCase()}): ${pool.members.length} members, reported by ${text(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`}${pool.isWhole ? "" : ` ${t`Members may be missing.`}`}`,
-  );
-  return [
-    `# ${t`Configuration and live pools`}`,
-    t`This page compares your files with the pools that you observe. It sends nothing itself.`,
-    `## ${t`Lanes`}`,
-    lanes.join("\n") || t`No lanes.`,
-    `## ${t`Join addresses and keys`}`,
-    [...new Set(facts)].join("\n") || t`No address or key to compare.`,
-    `## ${t`Seen`}`,
-    seen.join("\n"),
-    "",
-  ].join("\n\n");
-}
-
-/** Escapes Markdown, except backticks, which our own messages use. */
-function text(plain: string): string {
-  return escapeControlChars(hideSecrets(plain)).replace(/[\\<>[\]*_|!#&~]/g, (character) => `\\${character}`);
+  return toMarkdown([
+    pageTitle(t`Configuration and live pools`),
+    paragraph(t`This page compares your files with the pools that you observe. It sends nothing itself.`),
+    title(t`Lanes`),
+    lanes.length === 0 ? paragraph(t`No lanes.`) : list(lanes),
+    title(t`Join addresses and keys`),
+    facts.size === 0 ? paragraph(t`No address or key to compare.`) : list([...facts.values()]),
+    title(t`Seen`),
+    list(seen),
+  ]);
 }
 
 // What the linter needs to know of a live pool: its members, and when and by whom they were seen.
