@@ -1,7 +1,7 @@
 /**
  * Texts and formatting that the pages share with VS Code's own views: states, certainty, counts and times.
  */
-import { isAboutHealth } from "../engine/view/health.ts";
+import { isAboutHealth } from "../engine/view/findingKinds.ts";
 import { edgeOfFinding } from "../engine/view/remediation.ts";
 import { isRingView } from "../engine/view/ring.ts";
 import { raftRoleOf, type RaftRole } from "../engine/view/role.ts";

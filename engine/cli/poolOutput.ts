@@ -21,7 +21,7 @@ import { isIncomplete, poolVerdict } from "../view/poolVerdict.ts";
 import { hasReason, mergesOf, outcomeOf, type ReasonKind, type Verdict } from "../view/verdict.ts";
 import type { CensusView } from "../view/census.ts";
 import type { PoolEvent } from "../view/event.ts";
-import { isAboutHealth } from "../view/health.ts";
+import { isAboutHealth } from "../view/findingKinds.ts";
 import { isRingView } from "../view/ring.ts";
 import { mayBeOnePool } from "../view/poolStatus.ts";
 import { roleOf } from "../view/role.ts";

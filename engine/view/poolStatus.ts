@@ -1,20 +1,12 @@
 /** A pool's verdict in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { series, t, textOf } from "../base/message.ts";
-import { titleOf } from "./findingKinds.ts";
+import { isMerge, titleOf } from "./findingKinds.ts";
 import { durationText } from "./formatting.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs, poolVerdict } from "./poolVerdict.ts";
 import { edgeOfFinding } from "./remediation.ts";
 import { compareReasons, hasReason, type Outcome, type Reason, type ReasonKind } from "./verdict.ts";
-import {
-  countStates,
-  isMerge,
-  isTest,
-  memberName,
-  type FindingRow,
-  type PoolInfo,
-  type PoolView,
-} from "./view.ts";
+import { countStates, isTest, memberName, type FindingRow, type PoolInfo, type PoolView } from "./view.ts";
 
 export interface PoolStatus {
   readonly id: string;

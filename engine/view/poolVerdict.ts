@@ -1,9 +1,9 @@
 /** The facts that the view of a live or recorded pool gives for its verdict. */
 import { listed, msg } from "../base/message.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
+import { isMerge } from "./findingKinds.ts";
 import {
   countStates,
-  isMerge,
   memberName,
   stateCode,
   stateOf,

@@ -3,7 +3,7 @@
  * released and never change. Whatever writes or reads such data translates with the functions here.
  */
 import { hasReason, type Verdict } from "./verdict.ts";
-import { MERGE_KINDS, type MergeKind } from "./view.ts";
+import { MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {

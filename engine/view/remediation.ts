@@ -3,7 +3,7 @@
  * `remediate/runbook/runbookView.ts`), the join lines behind a merge, and which remedies are safe to offer.
  * All texts are printable, including foreign names.
  */
-import { isAboutHealth } from "./health.ts";
+import { isAboutHealth } from "./findingKinds.ts";
 import { joinMessages, t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";

@@ -7,6 +7,7 @@ import type { Message } from "../base/message.ts";
 import { POOL_KINDS, type PoolKind, type PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
+import type { Certainty } from "./findingKinds.ts";
 import type { Vitals } from "./vitals.ts";
 
 /** Serf's states, as on screen; the position is the code in the `state` column. */
@@ -182,14 +183,12 @@ export interface PoolProblem {
   readonly advice: Message;
 }
 
-export { isMerge, MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
-
 /** A finding about the pool, and how certain it is. Made by `observe/client/liveFindings.ts`. */
 export interface FindingRow {
   readonly id: string;
-  /** A `MergeKind` or another finding's id. */
+  /** A `FindingKind`, unless a later release has recorded it. */
   readonly kind: string;
-  readonly certainty: "certain" | "likely" | "possible";
+  readonly certainty: Certainty;
   readonly sentence: Message;
   readonly evidence: readonly Message[];
   /** What would make it certain, "" when it is. */

@@ -1,4 +1,5 @@
 /** Makes the rows of the *Pools* tree from the view of a pool. No VS Code here. */
+import { isMerge } from "../../engine/view/findingKinds.ts";
 import {
   series,
   compareNames,
@@ -7,7 +8,6 @@ import {
   foreignDatacenters,
   isForeign,
   hasReason,
-  isMerge,
   statusText,
   type Outcome,
   offersRules,

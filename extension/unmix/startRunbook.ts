@@ -4,13 +4,13 @@
  */
 import type * as vscode from "vscode";
 import { hasRaft } from "../../engine/base/products.ts";
+import type { MergeKind } from "../../engine/view/findingKinds.ts";
 import {
   assign,
   isIsolationNext,
   rosterOfView,
   type FirewallFormat,
   type MemberId,
-  type MergeKind,
   type PoolView,
   type RosterMember,
   type RunbookCase,

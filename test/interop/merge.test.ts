@@ -1,7 +1,7 @@
 /** Mixes that are possible with real agents: we name the kind within 2 s. A join that was refused is no mix. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
-import { isMerge } from "../../engine/diagnose/verdict/finding.ts";
+import { isMerge } from "../../engine/view/findingKinds.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import {
   eventually,

@@ -3,10 +3,10 @@
   import { edgeOfFinding, isIsolationNext } from "../../engine/view/remediation.ts";
   import { toMarkdown } from "../../engine/base/markdown.ts";
   import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
-  import { isAboutHealth } from "../../engine/view/health.ts";
+  import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
   import { isOver } from "../../engine/view/poolVerdict.ts";
-  import { isMerge, memberName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
+  import { memberName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";

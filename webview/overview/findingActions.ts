@@ -1,9 +1,9 @@
 /** What can be done about a finding. The first action gets the main button, the others are listed under “…”. Pure. */
-import { isAboutHealth } from "../../engine/view/health.ts";
+import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
 import { mayBeOnePool } from "../../engine/view/poolStatus.ts";
 import { isOver } from "../../engine/view/poolVerdict.ts";
 import { edgeOfFinding, offersRules } from "../../engine/view/remediation.ts";
-import { isMerge, type FindingRow, type PoolView } from "../../engine/view/view.ts";
+import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 
 export type FindingAction =
   | "startRunbook"

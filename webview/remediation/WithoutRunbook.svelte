@@ -1,9 +1,9 @@
 <script lang="ts">
   /** Shown while there is no runbook: the merges, what can be done without one, and the failed members. */
   import { hasForceLeave } from "../../engine/base/products.ts";
-  import { isAboutHealth } from "../../engine/view/health.ts";
+  import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { isRingView } from "../../engine/view/ring.ts";
-  import { isMerge, memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
+  import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";

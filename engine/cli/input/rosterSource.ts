@@ -23,7 +23,7 @@ import {
 import { clusterName, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { sideChoices } from "../../remediate/firewall/sideChoices.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
-import { isMerge, type MergeKind } from "../../diagnose/verdict/finding.ts";
+import { isMerge, type MergeKind } from "../../view/findingKinds.ts";
 import { assign, parseLane, parseSides, splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
 import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";

@@ -13,13 +13,8 @@ import { isClient, isPresent, isServer, type Member } from "../evidence/member.t
 import { isPeer, isSameServer, stateBetween, type RaftState } from "../evidence/raft.ts";
 import { tagsOf } from "../census/traits.ts";
 import { counterparts, missingFrom } from "../verdict/comparison.ts";
-import {
-  compareCertainty,
-  merge,
-  type Certainty,
-  type Detection,
-  type Detector,
-} from "../verdict/finding.ts";
+import type { Certainty } from "../../view/findingKinds.ts";
+import { compareCertainty, merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
 import { raftGroups, selfElected, type RaftGroup } from "../verdict/raftGroups.ts";

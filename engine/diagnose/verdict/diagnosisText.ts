@@ -15,13 +15,14 @@ import {
 import { toMarkdown } from "../../base/markdown.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { CensusView } from "../../view/census.ts";
-import { titleOf } from "../../view/findingKinds.ts";
+import { isMerge, titleOf } from "../../view/findingKinds.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis } from "./diagnosis.ts";
-import { isMerge, surestMerge, type Finding } from "./finding.ts";
+import { surestMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import { hasReason } from "../../view/verdict.ts";
@@ -56,7 +57,7 @@ export function firstAnswer(diagnosis: Diagnosis): Document {
 /** The answer comes first. What to type next comes last, where a terminal shows it. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Document {
   const { verdict, findings, notes, gaps, unknowns, sides } = diagnosis;
-  const questions = new Set(diagnosis.censuses.map(({ question }) => question?.sentence));
+  const questions = new Set(diagnosis.censuses.map((census) => census.question?.sentence));
   const missing = gaps.map(({ what }) => what).filter((what) => !questions.has(what));
   const asked = new Set(findings.flatMap(({ checks, step }) => [...checks, CHECKED_BY[step]]));
   const checks = unknowns
@@ -64,7 +65,12 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Docu
     .map(({ what, check }) => t`${what} To find out: ${checkText(check)}.`);
   const first = surestMerge(findings);
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
+  const { question, pool } = openQuestion(diagnosis) ?? {};
+  const caution = findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "");
+  // Where there is Raft, the caution is to copy its folder, which comes before the advice of any finding.
+  const isCautionFirst = caution !== "" && findings.length > 0 && pool !== undefined && hasRaft(pool.product);
   return [
+    ...(isCautionFirst ? [paragraph(joinMessages([question?.sentence ?? "", caution]))] : []),
     ...findings.flatMap((finding) => findingBlocks(finding, finding === first ? confirm : [])),
     title(verdict.outcome === "merged" ? "" : answerOf(diagnosis)),
     list(findings.length === 0 ? missing : []),
@@ -77,6 +83,7 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Docu
     ),
     ...section(title(t`Not known`), findings.length > 0 ? [...missing, ...checks] : []),
     paragraph(unbroken(readText(diagnosis))),
+    list(isCautionFirst ? [] : [caution]),
     ...nextCommands(diagnosis, files),
   ];
 }
@@ -177,7 +184,6 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const question = openQuestion(diagnosis)?.question;
   if (question !== undefined)
     return [
-      list(findings.some(({ kind }) => kind === "raft") ? [] : [question.caution]),
       ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),
       ...run(t`If not, run:`, withLanes(question.sides, files)),
     ];

@@ -24,17 +24,10 @@ import { firstSeen } from "../evidence/arrivals.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { checkFor } from "./checks.ts";
-import {
-  compareCertainty,
-  isMerge,
-  type Detection,
-  type Detector,
-  type Finding,
-  type Report,
-} from "./finding.ts";
+import { compareCertainty, type Detection, type Detector, type Finding, type Report } from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
 import type { Lane } from "../census/sides.ts";
-import type { Program } from "../../view/findingKinds.ts";
+import { isMerge, type Program } from "../../view/findingKinds.ts";
 import { mainProgram, poolsOf, programOfLog, type Pool, type Pools } from "./pools.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */

@@ -16,8 +16,6 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import type { Pool, Pools } from "./pools.ts";
 import type { Confirmation } from "./checks.ts";
 
-export { isMerge, type Certainty, type MergeKind } from "../../view/findingKinds.ts";
-
 export interface Finding {
   /** The same finding always gets the same id, even from other evidence. */
   readonly id: string;

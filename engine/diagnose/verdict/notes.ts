@@ -3,7 +3,8 @@ import { listed, msg, type Message, type Sentence } from "../../base/message.ts"
 import { PRODUCTS } from "../../base/products.ts";
 import type { Refusal } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
-import { isMerge, type Finding } from "./finding.ts";
+import { isMerge } from "../../view/findingKinds.ts";
+import type { Finding } from "./finding.ts";
 import { byDatacenter, grouped, mainProgram, mayHide, type Pools } from "./pools.ts";
 import { isServer } from "../evidence/member.ts";
 import { askFor, inWords, type Confirmation } from "./checks.ts";

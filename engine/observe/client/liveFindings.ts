@@ -9,7 +9,8 @@ import { ALL_READ, NO_EVIDENCE, type SeenStore } from "../../diagnose/evidence/e
 import { summarizeCensus } from "../../diagnose/census/summary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
-import { isMerge, type Finding } from "../../diagnose/verdict/finding.ts";
+import { isMerge } from "../../view/findingKinds.ts";
+import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { findMergesIn } from "../../diagnose/verdict/findMerges.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
 import { checksText } from "../../diagnose/verdict/checks.ts";

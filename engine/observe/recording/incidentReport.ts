@@ -64,7 +64,8 @@ export class IncidentReport implements UpdateSink {
     this.view = view;
     const { atMs } = view;
     const verdict = poolVerdict(view);
-    const [merge] = findingsOf(verdict, "merge");
+    const lasting = findingsOf(verdict, "merge");
+    const merge = view.findings.find((each) => lasting.includes(each));
     const [finding] = mergesOf(verdict);
     const alive = finding === undefined ? 0 : countAlive(view, finding);
     const last = { atMs, alive, merge };

@@ -1,7 +1,8 @@
 /** The pairs of sides that people can choose from: the groups of the census. */
 import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
 import { parseSides, type SidesRule } from "../../diagnose/census/sides.ts";
-import { isMerge, type PoolView } from "../../view/view.ts";
+import { isMerge } from "../../view/findingKinds.ts";
+import type { PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster } from "./roster.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 

@@ -18,7 +18,7 @@ import {
   unreadRows,
 } from "../firewall/refusal.ts";
 import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
-import { type Certainty, type MergeKind } from "../../diagnose/verdict/finding.ts";
+import type { Certainty, MergeKind } from "../../view/findingKinds.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 

@@ -8,7 +8,7 @@ import {
   toPublicFields,
   toPublicKind,
 } from "../../../engine/view/publicNames.ts";
-import { MERGE_KINDS } from "../../../engine/view/view.ts";
+import { MERGE_KINDS } from "../../../engine/view/findingKinds.ts";
 
 it("renames an object's own fields in their order, and nothing inside them", () => {
   const pool = { id: "a", poolType: "wan", tags: { poolType: "x" } };

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HealthSummary } from "../observe/healthSummary.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
-import { isAboutHealth } from "../../../view/health.ts";
+import { isAboutHealth } from "../../../view/findingKinds.ts";
 import { Readable, Writable } from "node:stream";
 import * as v from "valibot";
 import { hideSecrets } from "../../../base/hideSecrets.ts";

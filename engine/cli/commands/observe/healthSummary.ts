@@ -4,7 +4,7 @@
 import { rows, title, type Document } from "../../../base/document.ts";
 import { joinMessages, t } from "../../../base/message.ts";
 import { durationText } from "../../../view/formatting.ts";
-import { isAboutHealth } from "../../../view/health.ts";
+import { isAboutHealth } from "../../../view/findingKinds.ts";
 import { poolVerdict } from "../../../view/poolVerdict.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { findingParts } from "../../poolOutput.ts";

@@ -87,7 +87,8 @@ export class MergeAlarm extends PoolMirror {
 
   /** A merge that is only "possible" starts no alarm, but doesn't end one either. */
   private follow(view: PoolView, nowMs: number): void {
-    const rows = [...mergesOf(poolVerdict(view)), ...this.sameAs.values()];
+    const merges = mergesOf(poolVerdict(view));
+    const rows = [...view.findings.filter((row) => merges.includes(row)), ...this.sameAs.values()];
     for (const [id, merge] of this.merges) {
       const isMissing = isAnswering(view) && !rows.some((row) => row.id === id);
       merge.missingSinceMs = isMissing ? (merge.missingSinceMs ?? nowMs) : undefined;

@@ -26,11 +26,11 @@ import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
-import { isAboutHealth } from "../../../view/health.ts";
+import { isAboutHealth, isMerge } from "../../../view/findingKinds.ts";
 import { poolVerdict } from "../../../view/poolVerdict.ts";
 import { mergesOf } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
-import { isMerge, type PoolProblem, type PoolView } from "../../../view/view.ts";
+import type { PoolProblem, PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
 import {
   censusPart,

@@ -20,7 +20,7 @@ import type { PlanOptions } from "./plan.ts";
 import type { NextOptions, ReadOptions, SayOptions } from "./runbook.ts";
 import type { RehearseUnmixOptions } from "./rehearse.ts";
 import type { VerifyOptions } from "./verify.ts";
-import { MERGE_KINDS } from "../../../view/view.ts";
+import { MERGE_KINDS } from "../../../view/findingKinds.ts";
 import { fromPublicKind } from "../../../view/publicNames.ts";
 
 export function addCommand(program: Command): void {

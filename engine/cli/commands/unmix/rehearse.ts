@@ -6,7 +6,7 @@ import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { FirewallFormatId } from "../../../remediate/firewall/format.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../view/findingKinds.ts";
 import { FleetSession } from "../../../lint/session.ts";
 import { rehearseUnmix } from "../../../simulate/rehearse/unmix/rehearseUnmix.ts";
 import { unmixRehearsalJson, unmixRehearsalText } from "../../../simulate/rehearse/unmix/report.ts";

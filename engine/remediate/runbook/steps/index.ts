@@ -1,7 +1,7 @@
 /** Chooses the runbook of a case: its steps, in the words of its product. */
 import { memoize } from "../../../base/collections.ts";
 import { PRODUCTS } from "../../../base/products.ts";
-import type { MergeKind } from "../../../diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../view/findingKinds.ts";
 import { isAlertmanager } from "../../../view/ring.ts";
 import { isLabelRunbook, isShortCure, type RunbookCase } from "../case.ts";
 import { shortCure } from "../shortCure/steps.ts";

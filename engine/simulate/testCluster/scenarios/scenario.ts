@@ -9,7 +9,8 @@ import { t, textOf, type Message } from "../../../base/message.ts";
 import type { SerfStatus } from "../../../protocol/serf/tags.ts";
 import type { ClusterAgent } from "../agent.ts";
 import type { Cluster } from "../cluster.ts";
-import type { FindingRow, MergeKind } from "../../../view/view.ts";
+import type { MergeKind } from "../../../view/findingKinds.ts";
+import type { FindingRow } from "../../../view/view.ts";
 
 export interface ClusterScenario {
   readonly id: string;

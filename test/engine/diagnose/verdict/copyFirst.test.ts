@@ -7,6 +7,7 @@ import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { checkJoin, type JoinSide } from "../../../../engine/diagnose/verdict/joinCheck.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
@@ -63,6 +64,19 @@ it("the question whether two server sets are one pool has it, until Raft shows t
     textOf(summarizeCensus(toPool(list([...BLUE, ...GREEN])), rafts.map(raftOf)).question?.caution ?? "?");
   expect(caution()).toContain(copyRaft("consul"));
   expect(caution(BLUE, GREEN)).toBe("");
+});
+
+it("that question comes before the advice of a finding", () => {
+  const row = (name: string, ip: string): string =>
+    `${name}  ${ip}:8301  alive   server  1.16.2  2         dc1`;
+  const text = [
+    "Node     Address         Status  Type    Build   Protocol  DC",
+    ...[...BLUE, ...GREEN].map(({ name, ip }) => row(name.padEnd(7), ip)),
+    "web      0.0.0.0:8301   alive   client  1.16.2  2         dc1",
+  ].join("\n");
+  const [before, after] = diagnosisText(diagnose([{ name: "members", text }])).split("Do first");
+  expect(before).toContain(copyRaft("consul"));
+  expect(after).toContain("advertise_addr");
 });
 
 it.each([

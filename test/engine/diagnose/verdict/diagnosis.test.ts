@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { isMerge } from "../../../../engine/diagnose/verdict/finding.ts";
+import { isMerge } from "../../../../engine/view/findingKinds.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { checksText, checkText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";

@@ -13,7 +13,7 @@ import { commandsOf } from "../../../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import type { ListReading, Observation } from "../../../../engine/remediate/runbook/observation.ts";
 import type { Action, ActionCommands } from "../../../../engine/remediate/runbook/step.ts";
-import type { MergeKind } from "../../../../engine/diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../../engine/view/findingKinds.ts";
 import type { MemberState } from "../../../../engine/view/view.ts";
 import { member, mergedRoster, roster, withFacts } from "../firewall/rosters.ts";
 import { worded } from "../../../support/worded.ts";

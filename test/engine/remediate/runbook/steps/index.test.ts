@@ -1,7 +1,7 @@
 /** Which steps a runbook has, and what they say: only what applies, with outages announced. */
 import { describe, expect, it } from "vitest";
 import { joinMessages, textOf } from "../../../../../engine/base/message.ts";
-import type { MergeKind } from "../../../../../engine/diagnose/verdict/finding.ts";
+import type { MergeKind } from "../../../../../engine/view/findingKinds.ts";
 import type { Roster } from "../../../../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../../engine/remediate/runbook/case.ts";

@@ -1,1 +1,0 @@
-export { isAboutHealth } from "./findingKinds.ts";
