@@ -31,7 +31,7 @@ export function placeMembers(
   lists: readonly PodList[],
 ): Placement {
   // Serf and Nomad run beside other programs, so their members are meant to be in many releases.
-  const products = PRODUCTS.get(program) ?? [];
+  const products = JOINING_PRODUCTS.get(program) ?? [];
   const pods = products.length === 0 ? [] : lists.flatMap((list) => list.pods);
   const holders = podsByAddress(pods);
   const held = members.flatMap((member) => {
@@ -71,7 +71,7 @@ export function placeMembers(
 }
 
 /** The products that can join a pool, by the pool's program. */
-const PRODUCTS = new Map<string, readonly string[]>([
+const JOINING_PRODUCTS = new Map<string, readonly string[]>([
   ["consul", ["consul"]],
   ["alertmanager", ["alertmanager"]],
   ["ring", RING_SYSTEMS],

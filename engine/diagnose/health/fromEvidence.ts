@@ -6,6 +6,7 @@ import { gossipPortOf, hasRaft } from "../../base/products.ts";
 import type { MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
+import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "./signals.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
@@ -74,14 +75,13 @@ function membersOf(
 ): Map<string, HealthMember> {
   const members = new Map<string, HealthMember>();
   for (const { kind, member: name, ip } of logs.flatMap(({ symptoms = [] }) => symptoms)) {
-    const known = members.get(name) ?? { name, ip, port, state: "unknown", datacenter: "" };
+    const known = members.get(name) ?? { name, ip, port, state: "unknown", agent: NO_FACTS };
     const state = kind === "joined" ? "alive" : kind === "failed" || kind === "left" ? kind : known.state;
     if (name !== "") members.set(name, { ...known, ip: ip || known.ip, state });
   }
   const sized = lists.map((list) => ({ list, size: list.members.filter(isPresent).length }));
   for (const { list } of sized.sort((a, b) => a.size - b.size)) {
-    for (const { name, ip, port, state, agent } of list.members)
-      members.set(name, { name, ip, port, state, datacenter: agent.datacenter });
+    for (const member of list.members) members.set(member.name, member);
   }
   return members;
 }
@@ -100,7 +100,7 @@ function writerOf(log: AgentLog, members: ReadonlyMap<string, HealthMember>): He
 
 function unknownWriter({ reporter, from, ip }: AgentLog, at: number): HealthMember {
   const label = reporter || msg`the agent that wrote ${from}`;
-  return { name: reporter || `${from} ${at + 1}`, label, ip, port: 0, state: "alive", datacenter: "" };
+  return { name: reporter || `${from} ${at + 1}`, label, ip, port: 0, state: "alive", agent: NO_FACTS };
 }
 
 function areListedTogether(lists: PoolEvidence["lists"], writer: HealthMember, name: string): boolean {

@@ -3,8 +3,9 @@
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
+import type { Member } from "../evidence/member.ts";
 import type { HealthKind } from "../../view/findingKinds.ts";
-import type { FindingRow, MemberState, PoolKind, PoolType } from "../../view/view.ts";
+import type { FindingRow, PoolKind, PoolType } from "../../view/view.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";
@@ -55,16 +56,10 @@ export type Signal = Dated &
     | { readonly kind: "onePool"; readonly hint?: Message }
   );
 
-export interface HealthMember {
-  readonly name: string;
+/** Its `state` is the one that most of the pool lists. */
+export interface HealthMember extends Pick<Member, "name" | "ip" | "port" | "state" | "agent"> {
   /** What to call an agent whose name is unknown, such as "the agent that wrote consul.log". */
   readonly label?: Message;
-  /** The advertised address; "" and 0 if unknown. */
-  readonly ip: string;
-  readonly port: number;
-  /** As most of the pool lists it. */
-  readonly state: MemberState;
-  readonly datacenter: string;
 }
 
 /** The signals of one pool. */

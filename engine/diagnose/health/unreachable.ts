@@ -1,8 +1,9 @@
 /** Members that are running but can't be reached at the address that they advertise. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { clusterName } from "../evidence/member.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
-import type { Signal } from "./signals.ts";
+import type { HealthMember, Signal } from "./signals.ts";
 import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
 
 /** Addresses that usually work only on their own host. */
@@ -143,25 +144,34 @@ function deadAddress(tally: Tally, member: string): Found {
 export function datacenterUnreachable(tally: Tally): Found[] {
   if (tally.pool.poolType !== "wan") return [];
   const listedServers = tally.pool.members.filter(
-    ({ name, state, datacenter }) =>
-      datacenter !== "" && (state === "alive" || state === "failed") && !tally.explained.has(name),
+    (server) =>
+      clusterName(server) !== "" &&
+      ["alive", "failed"].includes(server.state) &&
+      !tally.explained.has(server.name),
   );
   if (!listedServers.some(({ state }) => state === "alive")) return [];
-  return [...groupBy(listedServers, ({ datacenter }) => datacenter)]
-    .filter(([, servers]) => servers.every(({ state }) => state === "failed"))
-    .map(([datacenter, servers]) => {
-      const members = servers.map(({ name }) => name);
-      return {
-        kind: "wanUnreachable",
-        certainty: "likely",
-        members,
-        sentence: msg`The datacenter ${datacenter} is out of reach over the WAN.`,
-        evidence: [msg`All its servers are listed as failed: ${tally.described(members)}.`],
-        toBeCertain: msg`Its servers may also be down. List the members on one of them.`,
-        firstStep: msg`Check the route to ${datacenter}, and that ${tally.port(members[0])} is open for TCP
+  const lostBy = (placeOf: (server: HealthMember) => string): [string, HealthMember[]][] =>
+    [...groupBy(listedServers, placeOf)].filter(
+      ([place, servers]) => place !== "" && servers.every(({ state }) => state === "failed"),
+    );
+  const regions = lostBy(({ agent }) => agent.region);
+  const lost = regions.length > 0 ? regions : lostBy(({ agent }) => agent.datacenter);
+  return lost.map(([place, servers]) => {
+    const members = servers.map(({ name }) => name);
+    return {
+      kind: "wanUnreachable",
+      certainty: "likely",
+      members,
+      sentence:
+        regions.length > 0
+          ? msg`The region ${place} is out of reach over the WAN.`
+          : msg`The datacenter ${place} is out of reach over the WAN.`,
+      evidence: [msg`All its servers are listed as failed: ${tally.described(members)}.`],
+      toBeCertain: msg`Its servers may also be down. List the members on one of them.`,
+      firstStep: msg`Check the route to ${place}, and that ${tally.port(members[0])} is open for TCP
           and UDP between all servers.`,
-      };
-    });
+    };
+  });
 }
 
 /** A WAN pool exchanges lists once a minute, so it takes longer than that to see whether the server runs. */

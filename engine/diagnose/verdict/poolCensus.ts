@@ -8,6 +8,7 @@ import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
 import { isOfNomad } from "../evidence/raft.ts";
+import { hasRaft } from "../../base/products.ts";
 import { memberKey } from "./comparison.ts";
 import { peerPlace } from "../census/sides.ts";
 import { toPool, type Pool, type Pools } from "./pools.ts";
@@ -32,7 +33,7 @@ export function takeCensuses(all: Pools): PoolCensus[] {
   // Raft or a log may show servers that a list has without their role.
   addsMembers(
     pools.flatMap(({ members }) =>
-      members.filter(({ agent }) => agent.product === "serf" || agent.role !== "unknown").map(({ ip }) => ip),
+      members.filter(({ agent }) => !hasRaft(agent.product) || agent.role !== "unknown").map(({ ip }) => ip),
     ),
   );
   const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
@@ -64,7 +65,7 @@ function poolOfLog(log: AgentLog): Pool {
   const product = log.product === "ring" ? "serf" : log.product;
   const events = [...memberEvents(log), ...factsOf(log, "serverSeen")].sort((a, b) => a.line - b.line);
   const latest = [...new Map(events.map((event) => [event.name, event])).values()];
-  const servers = new Set(product === "serf" ? [] : serversAmong(log, latest));
+  const servers = new Set(hasRaft(product) ? serversAmong(log, latest) : []);
   const members = latest.map((event) => {
     const state = event.kind === "memberFailed" ? "failed" : event.kind === "memberLeft" ? "left" : "alive";
     const agent = { ...NO_FACTS, product, role: servers.has(event) ? "server" : "unknown" } as const;

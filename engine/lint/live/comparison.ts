@@ -8,6 +8,8 @@ import { list, pageTitle, paragraph, stressed, title, type Text } from "../../ba
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { clusterName, type Member } from "../../diagnose/evidence/member.ts";
+import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "../config/ruleNames.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -16,7 +18,7 @@ import { isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { known, type Source, type Location } from "../model/source.ts";
-import { memberRow, type MemberState, type PoolType, type PoolView } from "../../view/view.ts";
+import type { PoolType, PoolView } from "../../view/view.ts";
 import { durationText } from "../../view/formatting.ts";
 
 export interface LiveFact {
@@ -88,15 +90,13 @@ function hitFact(
   own: LivePool | undefined,
   nowMs: number,
 ): LiveFact {
-  const { name, state, datacenter, lastSeenMs } = member;
+  const { name, state, lastSeenMs } = member;
+  const cluster = clusterName(member);
   const noun = PRODUCTS[product].clusterNoun;
-  const location = datacenter === "" ? pool.name : datacenter;
+  const location = cluster || pool.name;
   const is = t`\`${escapeControlChars(text)}\` is ${escapeControlChars(name)}, ${state} in ${escapeControlChars(location)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
   if (list === "lan" && GUARDED.has(product)) {
-    const isOther =
-      datacenter === ""
-        ? own !== undefined && pool !== own
-        : datacenter.toLowerCase() !== lane.name.toLowerCase();
+    const isOther = cluster === "" ? own !== undefined && pool !== own : !isOf(lane, member);
     if (isOther && state === "alive")
       return {
         at,
@@ -211,7 +211,7 @@ export function liveLane(lane: ConfigLane, pools: readonly LivePool[], nowMs: nu
   return {
     laneId: lane.id,
     poolName: pool.name,
-    alive: alive.filter((member) => member.datacenter === "" || isOf(lane, member)).length,
+    alive: alive.filter((member) => clusterName(member) === "" || isOf(lane, member)).length,
     isMatch: differences.length === 0,
     text: escapeControlChars(text),
     details: [
@@ -238,11 +238,11 @@ function absent(lane: ConfigLane, { members, isWhole, name }: LivePool): string[
 
 /** Members of another datacenter in the lane's own pool. */
 function foreignMembers(lane: ConfigLane, alive: readonly LivePoolMember[]): string[] {
-  const foreign = alive.filter((member) => member.datacenter !== "" && !isOf(lane, member));
+  const foreign = alive.filter((member) => clusterName(member) !== "" && !isOf(lane, member));
   if (foreign.length === 0 || PRODUCTS[lane.product].onlyServersGossip) return [];
   return [
     t`${series(
-      foreign.map(({ name, datacenter }) => t`${name} of ${datacenter}`),
+      foreign.map((member) => t`${member.name} of ${clusterName(member)}`),
       NAMES_SHOWN,
     )} in this pool`,
   ];
@@ -255,8 +255,9 @@ function keys(lane: ConfigLane, { keyFingerprints }: LivePool): string[] {
   return differs ? [t`a different gossip key`] : [];
 }
 
-function isOf(lane: ConfigLane, { datacenter }: LivePoolMember): boolean {
-  return datacenter !== "" && datacenter.toLowerCase() === lane.name.toLowerCase();
+function isOf(lane: ConfigLane, member: Member): boolean {
+  const cluster = clusterName(member);
+  return cluster !== "" && cluster.toLowerCase() === lane.name.toLowerCase();
 }
 
 function seedIps(lane: ConfigLane): ReadonlySet<string> {
@@ -304,13 +305,7 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
 
 // What the linter needs to know of a live pool: its members, and when and by whom they were seen.
 
-export interface LivePoolMember {
-  readonly name: string;
-  readonly ip: string;
-  readonly port: number;
-  readonly state: MemberState;
-  /** "" if no tag names it. */
-  readonly datacenter: string;
+export interface LivePoolMember extends Member {
   /** ms since 1970. */
   readonly lastSeenMs: number;
 }
@@ -335,7 +330,6 @@ export interface LivePool {
 }
 
 export function livePool(view: PoolView, keyFingerprints: readonly string[]): LivePool {
-  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   const { id, name, poolType } = view.info;
   const answering = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0);
   return {
@@ -348,16 +342,9 @@ export function livePool(view: PoolView, keyFingerprints: readonly string[]): Li
       answering.length > 0 &&
       answering.every(({ partial, problem }) => partial === undefined && problem === undefined),
     askedOf: answering.map(({ address }) => address),
-    members: rows
-      .filter(({ state }) => state !== "reaped" && state !== "unknown")
-      .map(({ name: member, ip, port, state, datacenter, lastSeenMs }) => ({
-        name: member,
-        ip,
-        port,
-        state,
-        datacenter,
-        lastSeenMs,
-      })),
+    members: rosterOfView(view)
+      .members.filter(({ state }) => state !== "unknown")
+      .map((member) => ({ ...member, lastSeenMs: view.columns.lastSeenMs[member.id] ?? 0 })),
   };
 }
 

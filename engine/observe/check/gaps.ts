@@ -21,8 +21,8 @@ export function notChecked(
 ): Message[] {
   const isOpen = ({ name }: Named): boolean => !findings.some(({ members }) => members.includes(name));
   const members = results.members.filter(isOpen);
-  const outside = members.filter((each) => each.address !== undefined && results.peerOf(each) === undefined);
-  const ranges = coveringRanges(outside.map(({ address }) => address?.ip ?? ""));
+  const outside = members.filter((each) => each.ip !== "" && results.peerOf(each) === undefined);
+  const ranges = coveringRanges(outside.map(({ ip }) => ip));
   const isLeftOut = (member: KnownMember): boolean => {
     const peer = results.peerOf(member);
     if (peer === undefined || checked.some(({ name }) => name === member.name)) return false;
@@ -36,7 +36,7 @@ export function notChecked(
         ${listed(ranges, 10)}.`,
     ),
     ...about(
-      members.filter(({ address }) => address === undefined),
+      members.filter(({ ip }) => ip === ""),
       (names) => msg`Listed as failed, and gossip no longer has the address: ${names}. To see whether they
         still run, add their addresses to the check. An agent's \`members\` command shows them.`,
     ),

@@ -1,20 +1,18 @@
 /** The member lists that a check reads, and the pool that they describe together. */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { addTo, majorityOf } from "../../base/collections.ts";
-import { productOfRole } from "../../base/products.ts";
+import { hasRaft } from "../../base/products.ts";
 import { decodeSerfState } from "../../protocol/serf/pushPullMessage.ts";
-import { decodeTags, tagValue } from "../../protocol/serf/tags.ts";
+import { decodeTags } from "../../protocol/serf/tags.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
-import type { MemberState, PoolKind } from "../../view/view.ts";
+import type { Member } from "../../diagnose/evidence/member.ts";
+import { agentFacts, NO_FACTS } from "../../protocol/products/agentFacts.ts";
+import type { PoolKind } from "../../view/view.ts";
 import { stateOfRow } from "../client/answer.ts";
 
-export interface KnownMember {
-  readonly name: string;
-  /** Undefined for most failed members: after half a minute, gossip has only their names. */
-  readonly address: Address | undefined;
-  readonly state: MemberState;
+/** Most failed members have no address: after half a minute, gossip has only their names. */
+export interface KnownMember extends Member {
   readonly incarnation: number;
-  readonly datacenter: string;
 }
 
 export interface MemberList {
@@ -32,16 +30,16 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
   let reporter = "";
   for (const name of serf?.known.keys() ?? []) {
     const state = serf?.left.has(name) === true ? "left" : "failed";
-    members.set(name, { name, address: undefined, state, incarnation: 0, datacenter: "" });
+    members.set(name, { name, ip: "", port: 0, state, agent: NO_FACTS, known: "nothing", incarnation: 0 });
   }
   for (const [row, name] of rows.names.entries()) {
     const tags = decodeTags(rows.meta(row));
-    const tag = (key: string): string => (tags.ok ? tagValue(tags.value, key) : undefined) ?? "";
+    const agent = agentFacts(Object.fromEntries(tags.ok ? tags.value : []));
     const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
     const state = stateOfRow(rows, row, name, serf);
     const incarnation = rows.incarnations[row] ?? 0;
-    members.set(name, { name, address, state, incarnation, datacenter: tag("dc") });
-    kind = productOfRole(tag("role")) ?? kind;
+    members.set(name, { name, ...address, state, agent, known: "tags", incarnation });
+    if (hasRaft(agent.product)) kind = agent.product;
     if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
   }
   // The table of causes keeps the empty name for this machine.
@@ -52,7 +50,7 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
 /** Whether the list's reporter still gossips with the member at this address. */
 export function listsAsActive({ members }: MemberList, name: string, address: string): boolean {
   const member = members.get(name);
-  return member?.address !== undefined && isActive(member) && formatAddress(member.address) === address;
+  return member !== undefined && isActive(member) && formatAddress(member) === address;
 }
 
 export function isActive({ state }: KnownMember): boolean {
@@ -70,10 +68,10 @@ export function combineLists(
   const byName = new Map<string, KnownMember[]>();
   for (const { members } of lists) for (const member of members.values()) addTo(byName, member.name, member);
   return [...byName].flatMap(([name, entries]) => {
-    const best = entries.find(isActive) ?? entries.find(({ address }) => address !== undefined) ?? entries[0];
+    const best = entries.find(isActive) ?? entries.find(({ ip }) => ip !== "") ?? entries[0];
     if (best === undefined) return [];
     const state = majorityOf(entries.map((entry) => entry.state)) ?? best.state;
     if (state === "left") return [];
-    return [{ ...best, state, address: best.address ?? lastSeen.get(name) }];
+    return [{ ...best, state, ...(best.ip === "" ? lastSeen.get(name) : undefined) }];
   });
 }

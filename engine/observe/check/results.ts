@@ -50,8 +50,8 @@ export class Results {
   }
 
   /** Undefined if the member's address is unknown or may not be contacted. */
-  peerOf({ name, address }: KnownMember): Peer | undefined {
-    const endpoint = address === undefined ? undefined : this.transport.admit(address);
+  peerOf({ name, ip, port }: KnownMember): Peer | undefined {
+    const endpoint = ip === "" ? undefined : this.transport.admit({ ip, port });
     return endpoint instanceof Endpoint ? { name, endpoint } : undefined;
   }
 

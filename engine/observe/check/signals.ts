@@ -9,12 +9,7 @@ export function signalsOf(results: Results): PoolSignals {
   return {
     kind,
     poolType: target.poolType,
-    members: members.map(({ name, address = { ip: "", port: 0 }, state, datacenter }) => ({
-      name,
-      ...address,
-      state,
-      datacenter,
-    })),
+    members,
     signals: [
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
       ...lists.map(listSignal),

@@ -78,7 +78,7 @@ export class LiveFindings {
 
   constructor(private readonly viewBuilder: ViewBuilder) {
     this.ringTracker = new RingTracker(viewBuilder);
-    this.health = new LiveHealth(viewBuilder);
+    this.health = new LiveHealth(viewBuilder, () => this.reader.list(this.rows).members);
   }
 
   /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
@@ -125,6 +125,11 @@ export class LiveFindings {
 
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
   evaluate(nowMs: number): void {
+    if (this.renumbered !== this.viewBuilder.renumbered) {
+      this.renumbered = this.viewBuilder.renumbered;
+      this.reader = new ViewReader();
+      this.gaps = new Map();
+    }
     if (this.health.evaluate(nowMs, this.detected.some(isMerge))) this.publish();
     const { count } = this.viewBuilder.table;
     const sinceMs = nowMs - this.evaluatedAtMs;
@@ -134,11 +139,6 @@ export class LiveFindings {
     this.isCensusStale ||= this.isStale;
     this.isStale = false;
     this.evaluatedAtMs = nowMs;
-    if (this.renumbered !== this.viewBuilder.renumbered) {
-      this.renumbered = this.viewBuilder.renumbered;
-      this.reader = new ViewReader();
-      this.gaps = new Map();
-    }
     const { rows } = this;
     const reporters = this.viewBuilder.get("reporters");
     const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);

@@ -4,11 +4,11 @@
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { mapArguments, msg, type Message } from "../../base/message.ts";
+import { placedByName, type Member } from "../../diagnose/evidence/member.ts";
 import { findCauses } from "../../diagnose/health/findCauses.ts";
 import {
   THIS_MACHINE,
   type HealthFinding,
-  type HealthMember,
   type Listing,
   type Probe,
   type Signal,
@@ -43,7 +43,10 @@ export class LiveHealth {
   private readonly held = new Map<string, Held>();
   private evaluatedAtMs = -Infinity;
 
-  constructor(private readonly viewBuilder: ViewBuilder) {}
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    private readonly listMembers: () => readonly Member[],
+  ) {}
 
   get findings(): FindingRow[] {
     return [...this.held.values()].map(({ row }) => row);
@@ -91,7 +94,10 @@ export class LiveHealth {
     const isQuiet = signals.every((signal) => signal.kind === "probe" && signal.outcome === "answered");
     if (isQuiet && poolType !== "wan" && this.held.size === 0) return false;
     const before = JSON.stringify(this.findings);
-    const found = findCauses({ kind, poolType, members: this.members(), signals });
+    const listed = this.listMembers().map((member) =>
+      poolType === "wan" ? placedByName(member, kind) : member,
+    );
+    const found = findCauses({ kind, poolType, members: listed, signals });
     const explained = new Set(found.flatMap(({ members }) => members));
     for (const [id, { row, members, seenAtMs }] of this.held) {
       if (found.some((finding) => finding.id === id)) continue;
@@ -134,19 +140,6 @@ export class LiveHealth {
     link: Pick<PoolEvent, "finding"> = {},
   ): void {
     this.viewBuilder.notify({ atMs, kind, member, by: "", incarnation: 0, detail, ...link });
-  }
-
-  private members(): HealthMember[] {
-    const { table } = this.viewBuilder;
-    const { columns } = table;
-    const { strings } = table.strings;
-    return Array.from({ length: table.count }, (_, id) => ({
-      name: table.name(id),
-      ip: strings[columns.ip[id] ?? 0] ?? "",
-      port: columns.port[id] ?? 0,
-      state: this.viewBuilder.state(id),
-      datacenter: strings[columns.datacenter[id] ?? 0] ?? "",
-    })).filter(({ state }) => state !== "reaped");
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The ports that a side listens on, from its members' tags, or else the product's defaults. */
-import { CONSUL, PRODUCTS } from "../../base/products.ts";
+import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 
@@ -49,24 +49,24 @@ export function portGroups(
       members.map(({ port }) => port),
     ),
   ];
-  if (choice.wan && poolType === "lan" && kind === "consul" && servers.length > 0) {
+  const { wanPort, raft } = PRODUCTS[kind];
+  if (choice.wan && poolType === "lan" && wanPort !== undefined && servers.length > 0) {
     groups.push(
       group(
         "WAN gossip",
         GOSSIP,
         servers.map(({ agent }) => agent.wanJoinPort),
-        CONSUL.wanPort,
+        wanPort,
       ),
     );
   }
-  const rpcDefault = PRODUCTS[kind].raft?.port;
-  if (choice.serverRpc && rpcDefault !== undefined && servers.length > 0) {
+  if (choice.serverRpc && raft !== undefined && servers.length > 0) {
     groups.push(
       group(
         "server RPC",
         ["tcp"],
         servers.map(({ agent }) => agent.rpcPort),
-        rpcDefault,
+        raft.port,
       ),
     );
   }
@@ -86,7 +86,8 @@ export function trafficText(traffic: Traffic): string {
 }
 
 function gossipWord(kind: PoolKind, poolType: PoolType): string {
-  return kind === "consul" ? poolType.toUpperCase() : kind === "nomad" ? "server" : kind;
+  if (hasWanPool(kind)) return poolType.toUpperCase();
+  return PRODUCTS[kind].onlyServersGossip ? "server" : kind;
 }
 
 function group(

@@ -12,6 +12,7 @@ import { copyFirst } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster } from "./roster.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { hasRaft, hasWanPool, isWanPool, PRODUCTS } from "../../base/products.ts";
 import { lineText } from "./plainText.ts";
 import { sideChoices } from "./sideChoices.ts";
 import type { SideKey, SideRule, SidesRule, Split } from "../../diagnose/census/sides.ts";
@@ -73,7 +74,7 @@ export function namesText(members: readonly Pick<RosterMember, "name" | "clue">[
  * peers.
  */
 export function lanWanMerge({ members, kind }: Roster): PolicyRefusal | undefined {
-  if (kind !== "consul") return undefined;
+  if (!hasWanPool(kind)) return undefined;
   const places = new Set(members.map(({ ip, name }) => `${ip} ${name}`));
   const twice = members.filter(({ name, ip, agent }) => {
     const node = nodeOfWanName(name, agent.datacenter);
@@ -176,7 +177,7 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
 
 /** Refuses sides that can't each be a cluster, such as servers against their clients, and offers some that can. */
 export function oneCluster(roster: Roster, { a, b }: Split): PolicyRefusal | undefined {
-  const torn = roster.kind === "serf" || roster.kind === "memberlist" ? undefined : tornBy([a, b]);
+  const torn = hasRaft(roster.kind) || roster.kind === "ring" ? tornBy([a, b]) : undefined;
   if (torn === undefined) return undefined;
   const names = namesText(torn.members);
   const choices = sideChoices(roster);
@@ -219,8 +220,7 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
 
 /** Only servers with the same `clusterName` can share a Raft. */
 export function mayShareRaft({ kind, poolType }: Roster, split: Pick<Split, "a" | "b">): boolean {
-  if (kind !== "nomad" && (kind !== "consul" || poolType !== "lan")) return false;
-  return sharedCluster(split) !== undefined;
+  return hasRaft(kind) && !isWanPool(kind, poolType) && sharedCluster(split) !== undefined;
 }
 
 /** The datacenter, or Nomad's region, in which both sides have servers. */
@@ -236,7 +236,7 @@ export function sharedCluster({ a, b }: Pick<Split, "a" | "b">): string | undefi
  * Whether the sides are datacenters in a WAN pool of Consul, or regions of Nomad, which may meet on purpose.
  */
 export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boolean {
-  const isOfServers = roster.kind === "nomad" || (roster.kind === "consul" && roster.poolType === "wan");
+  const isOfServers = PRODUCTS[roster.kind].onlyServersGossip || isWanPool(roster.kind, roster.poolType);
   return isOfServers && !mayShareRaft(roster, split);
 }
 
@@ -309,7 +309,7 @@ function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
   return {
     kind: "raftUnread",
     message:
-      roster.kind === "nomad"
+      PRODUCTS[roster.kind].clusterNoun === "region"
         ? msg`Both sides have servers of one region, so they may share Raft. No rules are written until Raft shows them apart.`
         : msg`Both sides have servers of one datacenter name, so they may share Raft. No rules are written until Raft shows them apart.`,
     advice: msg`${copyFirst(roster.kind)} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow \`lanekeeper unmix plan\`.`,

@@ -9,6 +9,7 @@ import {
 } from "../../diagnose/evidence/evidence.ts";
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { hasRaft } from "../../base/products.ts";
 import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
@@ -42,17 +43,12 @@ export interface ReportedList {
 /** The members of a live view, without those that were reaped. */
 export function rosterOfView(view: PoolView): Roster {
   const [pool] = poolsOf({ ...NO_EVIDENCE, lists: [new ViewReader().list(view)] }, []).pools;
-  const kind: PoolKind =
-    pool?.ring !== undefined
-      ? "ring"
-      : pool === undefined || pool.product === "serf"
-        ? view.info.kind
-        : pool.product;
+  const kind = kindOf(pool === undefined ? [] : [pool]) ?? view.info.kind;
   const isPartial = isIncomplete(view);
   const poolType = pool?.poolType ?? view.info.poolType;
   // Gossip lists members in any order, but people look for a name in rules and tables.
   const members = (pool?.members ?? [])
-    .map((member) => (poolType === "wan" && kind !== "serf" ? placedByName(member, kind) : member))
+    .map((member) => (poolType === "wan" && hasRaft(kind) ? placedByName(member, kind) : member))
     .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = (view.raft ?? []).map(({ reporter, peers }) => ({
@@ -95,12 +91,16 @@ export function rosterOfEvidence(
   const members = new Map<string, RosterMember>();
   const addressed = addressedOf(withMembers);
   const lists = withMembers.map((pool) => reportedList(pool, members, addressed));
-  const kind: PoolKind =
-    withMembers.find(({ product }) => product !== "serf")?.product ??
-    (withMembers.some(({ ring }) => ring !== undefined) ? "ring" : "serf");
+  const kind = kindOf(withMembers) ?? "serf";
   const notes = withMembers.filter(({ isPartial }) => isPartial).map(({ from }) => picked(from));
   const roster = { name, kind, poolType, members: [...members.values()], unread, notes, raft: evidence.raft };
   return { roster, lists };
+}
+
+/** Undefined if the lists show no sign of their product. */
+function kindOf(pools: readonly Pool[]): PoolKind | undefined {
+  const product = pools.map((pool) => pool.product).find(hasRaft);
+  return product ?? (pools.some(({ ring }) => ring !== undefined) ? "ring" : undefined);
 }
 
 function picked(from: string): string {

@@ -4,6 +4,7 @@ import { joinMessages, listed, t, textOf } from "../../base/message.ts";
 import { isAlertmanager } from "../../view/ring.ts";
 import type { Roster } from "./roster.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";
+import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { lineText } from "./plainText.ts";
 import { portsOf } from "./ports.ts";
 import type { PolicyOptions, Side } from "./policy.ts";
@@ -60,7 +61,7 @@ function rings({ kind, members }: Roster): string[] {
 function federation(roster: Roster, split: Split, a: Side, b: Side): string[] {
   if (!isFederation(roster, split)) return [];
   return [
-    roster.kind === "nomad"
+    PRODUCTS[roster.kind].clusterNoun === "region"
       ? t`Servers of ${a.name} and ${b.name} may be in this pool of all regions on purpose. These rules end the federation of the two regions.`
       : t`Servers of ${a.name} and ${b.name} may be in this WAN pool on purpose. These rules end the federation of the two datacenters.`,
   ];
@@ -70,7 +71,7 @@ function federation(roster: Roster, split: Split, a: Side, b: Side): string[] {
 function everything({ kind, poolType }: Roster, a: Side, b: Side, { ports }: PolicyOptions): string[] {
   if (!ports.everything) return [];
   const federation =
-    kind === "consul" && poolType === "lan" ? t`WAN federation between their servers ends too.` : "";
+    hasWanPool(kind) && poolType === "lan" ? t`WAN federation between their servers ends too.` : "";
   return [
     textOf(
       joinMessages([

@@ -6,6 +6,7 @@ import { LintService } from "../../../engine/workers/lintService.ts";
 import type { FileFindings, FleetSummary, LintReply } from "../../../engine/lint/editor/lintProtocol.ts";
 import type { LivePool } from "../../../engine/lint/live/comparison.ts";
 import { eventually } from "../../support/agents/agents.ts";
+import { agentIn } from "../../../engine/diagnose/evidence/member.ts";
 
 let folder: string;
 let replies: LintReply[];
@@ -140,7 +141,8 @@ it("a finding about a live pool can be silenced by a comment, lanekeeper.yaml an
     ip: "10.1.0.2",
     port: 8301,
     state: "alive",
-    datacenter: "dc2",
+    agent: agentIn("consul", "dc2"),
+    known: "tags",
     lastSeenMs: 0,
   } as const;
   const pool: LivePool = {

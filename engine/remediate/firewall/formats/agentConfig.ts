@@ -4,9 +4,9 @@
  */
 import { formatCidr } from "../../../base/address.ts";
 import { msg } from "../../../base/message.ts";
+import { hasWanPool, PRODUCTS, SERF } from "../../../base/products.ts";
 import type { FirewallFormat, RuleFile } from "../format.ts";
 import type { Policy, Side } from "../policy.ts";
-import type { PoolKind } from "../../../view/view.ts";
 import { clusterLabels } from "./clusterLabels.ts";
 import { header } from "./header.ts";
 
@@ -39,7 +39,7 @@ export const gossipKeys: FirewallFormat = {
   render: (policy) => [
     policy.kind === "ring"
       ? clusterLabels(policy)
-      : { name: "gossip-keys.txt", languageId: "plaintext", text: keysText(policy, policy.kind) },
+      : { name: "gossip-keys.txt", languageId: "plaintext", text: keysText(policy) },
   ],
 };
 
@@ -72,27 +72,19 @@ function allowedLine(policy: Policy, { ranges }: Side): string {
   return `${settingOf(policy)} = [${ranges.map((range) => `"${formatCidr(range)}"`).join(", ")}]`;
 }
 
-function keysText(policy: Policy, kind: Exclude<PoolKind, "ring">): string {
-  const words = {
-    consul: { make: "consul keygen", change: "consul keyring", list: "consul keyring -list" },
-    nomad: {
-      make: "nomad operator gossip keyring generate",
-      change: "nomad operator gossip keyring",
-      list: "nomad operator gossip keyring list",
-    },
-    serf: { make: "serf keygen", change: "serf keys", list: "serf keys -list" },
-    memberlist: {
-      make: "serf keygen",
-      change: "the product's own setting",
-      list: "the product's own setting",
-    },
-  }[kind];
+function keysText(policy: Policy): string {
+  const ownSetting = "the product's own setting";
+  const {
+    keygen = SERF.commands.keygen,
+    keyring = ownSetting,
+    listKeys = ownSetting,
+  } = PRODUCTS[policy.kind].commands ?? {};
   const steps = [policy.a, policy.b].flatMap((side) => [
     "",
     `Side ${side.key.toUpperCase()}, ${side.name}:`,
-    `  1. ${words.make}      (makes a new key; keep it out of tickets, logs and shell history)`,
-    `  2. ${words.change}: install the new key, then use it, then remove the old one. After each step, wait until all members of this side have it.`,
-    `  3. ${words.list}: every member shows one key, the new one.`,
+    `  1. ${keygen}      (makes a new key; keep it out of tickets, logs and shell history)`,
+    `  2. ${keyring}: install the new key, then use it, then remove the old one. After each step, wait until all members of this side have it.`,
+    `  3. ${listKeys}: every member shows one key, the new one.`,
     "  4. Write the new key into the config of every agent. Otherwise a restart brings the old one back.",
   ]);
   const notes = [
@@ -100,7 +92,7 @@ function keysText(policy: Policy, kind: Exclude<PoolKind, "ring">): string {
     "With different keys, a wrong join fails with an error instead of merging the pools.",
     // Source: consul agent/consul/internal_endpoint.go, KeyringOperation; only -list can be kept to one
     // datacenter.
-    ...(kind === "consul"
+    ...(hasWanPool(policy.kind)
       ? [
           "Don't do this if the two sides are federated: `consul keyring` on a server changes the keys of all datacenters in its WAN pool.",
         ]

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { findCauses } from "../../../../engine/diagnose/health/findCauses.ts";
 import { THIS_MACHINE, type Probe, type Signal } from "../../../../engine/diagnose/health/signals.ts";
+import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
 
 const NAMES = ["a", "b", "c", "d", "e", "f"];
 const OUTCOMES = { "+": "answered", "-": "silent", "~": "late", x: "refused" } as const;
@@ -35,7 +36,7 @@ function causes(...signals: (Signal | Signal[])[]): string[] {
       ip: `10.1.0.${at + 1}`,
       port: 7946,
       state: "alive",
-      datacenter: "",
+      agent: NO_FACTS,
     })),
     signals: [...healthy.flatMap((name) => probes(name, "u+ t+ p+ u+")), ...given],
   }).map(({ id }) => id);

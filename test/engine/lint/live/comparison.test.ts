@@ -1,6 +1,7 @@
 /** Compares seeds, keys and lanes with a pool, and claims nothing that cannot be known. */
 import { describe, expect, it } from "vitest";
 import { keyFingerprint } from "../../../../engine/base/secret.ts";
+import { agentIn } from "../../../../engine/diagnose/evidence/member.ts";
 import {
   liveFacts,
   liveLane,
@@ -23,7 +24,15 @@ function member(
   datacenter: string,
   state: LivePoolMember["state"] = "alive",
 ): LivePoolMember {
-  return { name, ip, port: 8301, state, datacenter, lastSeenMs: NOW - 4_000 };
+  return {
+    name,
+    ip,
+    port: 8301,
+    state,
+    agent: agentIn("consul", datacenter),
+    known: "tags",
+    lastSeenMs: NOW - 4_000,
+  };
 }
 
 function pool(name: string, members: readonly LivePoolMember[], more: Partial<LivePool> = {}): LivePool {
