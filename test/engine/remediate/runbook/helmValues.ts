@@ -1,4 +1,4 @@
-import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
+import { sideOfMembers } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { restartCommands } from "../../../../engine/remediate/runbook/labelCommands.ts";
 import type { RestartRound } from "../../../../engine/remediate/runbook/step.ts";
@@ -6,11 +6,12 @@ import { member, roster } from "../firewall/rosters.ts";
 
 /** The Helm values that the runbook prints for the side `prod` of two merged rings of a product. */
 export function helmValuesOf(system: string, round: RestartRound): string {
-  const members = ["prod", "dev"].map((datacenter, id) =>
-    member({ id, name: `${datacenter}-0`, ip: `10.1.0.${id + 1}`, port: 7946, datacenter, system }),
+  const members = ["prod", "dev"].map((side, id) =>
+    member({ id, name: `${side}-0`, ip: `10.1.0.${id + 1}`, port: 7946, system }),
   );
   const options = { firewallFormat: "nftables", findings: [], nowMs: 1 } as const;
-  const opened = openCase(roster(members, { kind: "ring" }), clusterSides(["prod"], ["dev"]), options);
+  const sides = { a: sideOfMembers("prod", [0]), b: sideOfMembers("dev", [1]), apart: [] };
+  const opened = openCase(roster(members, { kind: "ring" }), sides, options);
   if (!opened.ok) throw new Error(opened.error);
   const blocks = restartCommands(opened.value, round)
     .lines.join("\n")
