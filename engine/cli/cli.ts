@@ -35,18 +35,25 @@ const COMMANDS: Readonly<Record<string, () => Promise<{ addCommand(program: Comm
 
 export async function lanekeeper(): Promise<void> {
   watchOutputStreams();
-  const command = new Command("lanekeeper")
+  const called = process.argv[2] ?? "";
+  const program = await programFor(called);
+  program.hook("preAction", () => startProgress(called));
+  await program.parseAsync().catch((error: unknown) => {
+    process.exitCode = exitCodeForError(error);
+  });
+}
+
+/** The parser for a command line that begins with this word. */
+export async function programFor(called: string): Promise<Command> {
+  const program = new Command("lanekeeper")
     .description("Observe gossip pools of Consul, Serf and Nomad without joining them, and keep them apart.")
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
-    .hook("preAction", () => startProgress(process.argv[2] ?? ""))
     .showHelpAfterError("(--help lists all options)")
     .configureHelp({ optionTerm, optionDescription });
-  for (const load of neededCommands(process.argv[2] ?? "")) (await load()).addCommand(command);
-  addExamples(command);
-  await command.parseAsync().catch((error: unknown) => {
-    process.exitCode = exitCodeForError(error);
-  });
+  for (const load of neededCommands(called)) (await load()).addCommand(program);
+  addExamples(program);
+  return program;
 }
 
 /** Wrong use and system errors exit with 2. Any other error is a bug, and is rethrown with its stack. */

@@ -1,5 +1,8 @@
 /** What a `case.yaml` holds, and how the answer of a command is held against it. `README.md` has the format. */
+import { readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
 import * as v from "valibot";
+import { parse } from "yaml";
 
 const strings = v.optional(v.array(v.string()), []);
 
@@ -21,7 +24,24 @@ const Run = v.strictObject({
 });
 export type Run = v.InferOutput<typeof Run>;
 
-export const Case = v.strictObject({ stands: v.string(), runs: v.array(Run) });
+const Case = v.strictObject({ stands: v.string(), runs: v.array(Run) });
+
+const CASES = path.resolve("test/fixtures/cases");
+
+/** `name` is `TOPIC/NAME`. */
+export function readCases(): (v.InferOutput<typeof Case> & { name: string; folder: string })[] {
+  return readdirSync(CASES)
+    .flatMap((topic) => readdirSync(path.join(CASES, topic)).map((name) => `${topic}/${name}`))
+    .map((name) => {
+      const folder = path.join(CASES, name);
+      return { name, folder, ...v.parse(Case, parse(readFileSync(path.join(folder, "case.yaml"), "utf8"))) };
+    });
+}
+
+/** The words of a command line, where quotes keep blanks together. */
+export function wordsOf(line: string): string[] {
+  return [...line.matchAll(/'([^']*)'|"([^"]*)"|(\S+)/g)].map((word) => word.slice(1).join(""));
+}
 
 export interface Answer {
   readonly exit: number;

@@ -3,13 +3,10 @@ import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import * as v from "valibot";
-import { parse } from "yaml";
-import { Case, differences, type Answer, type Run } from "./case.ts";
+import { differences, readCases, wordsOf, type Answer, type Run } from "./case.ts";
 import { Commands } from "./commands.ts";
 import { quickFixes } from "./quickFixes.ts";
 
-const CASES = path.resolve("test/fixtures/cases");
 const commands = new Commands();
 const copies = mkdtempSync(path.join(tmpdir(), "lk-cases-"));
 afterAll(() => {
@@ -38,11 +35,6 @@ async function answerTo({ run, finds, fixes }: Run, folder: string): Promise<Ans
   };
 }
 
-/** The words of a command line, where quotes keep blanks together. */
-function wordsOf(line: string): string[] {
-  return [...line.matchAll(/'([^']*)'|"([^"]*)"|(\S+)/g)].map((word) => word.slice(1).join(""));
-}
-
 function asJson(run: string): string[] {
   if (!run.startsWith("lint ")) return ["--output", "json"];
   return ["--format", "json", ...(run.includes(" --show ") ? [] : ["--show", "warning"])];
@@ -54,20 +46,14 @@ function filesIn(folder: string): ReadonlyMap<string, Buffer> {
   return new Map(paths.map((file) => [path.relative(folder, file), readFileSync(file)]));
 }
 
-for (const topic of readdirSync(CASES)) {
-  describe(topic, () => {
-    for (const name of readdirSync(path.join(CASES, topic))) {
-      const folder = path.join(CASES, topic, name);
-      const { stands, runs } = v.parse(Case, parse(readFileSync(path.join(folder, "case.yaml"), "utf8")));
-      describe(`${name}: ${stands}`, () => {
-        for (const run of runs) {
-          const title = [run.run, run.as].filter((text) => text !== "").join(" · ");
-          // A run that is known to fail and begins to pass fails here, until its line `known` is taken away.
-          const test = run.known === undefined || process.env["KNOWN"] === "show" ? it : it.fails;
-          test(run.known === undefined ? title : `known: ${title}`, async () => {
-            expect(differences(run, await answerTo(run, folder))).toEqual([]);
-          });
-        }
+for (const { name, folder, stands, runs } of readCases()) {
+  describe(`${name}: ${stands}`, () => {
+    for (const run of runs) {
+      const title = [run.run, run.as].filter((text) => text !== "").join(" · ");
+      // A run that is known to fail and begins to pass fails here, until its line `known` is taken away.
+      const test = run.known === undefined || process.env["KNOWN"] === "show" ? it : it.fails;
+      test(run.known === undefined ? title : `known: ${title}`, async () => {
+        expect(differences(run, await answerTo(run, folder))).toEqual([]);
       });
     }
   });

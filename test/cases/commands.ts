@@ -2,8 +2,8 @@
 import { fork, type ChildProcess } from "node:child_process";
 import * as v from "valibot";
 
-const Printed = v.object({ exit: v.number(), out: v.string() });
-type Printed = v.InferOutput<typeof Printed>;
+const Printed = v.object({ exit: v.number(), out: v.string(), errors: v.string() });
+export type Printed = v.InferOutput<typeof Printed>;
 
 export class Commands {
   private child: ChildProcess | undefined;

@@ -1,6 +1,6 @@
 /**
  * Runs commands of the built command line one after the other in this process, which saves starting Node for each.
- * Its parent sends `{ folder, words }` and gets `{ exit, out }`, where `out` is what was printed on both outputs.
+ * Its parent sends `{ folder, words }` and gets `{ exit, out, errors }`: what was printed on both outputs, and on stderr.
  */
 import process from "node:process";
 import { pathToFileURL } from "node:url";
@@ -8,13 +8,17 @@ import { pathToFileURL } from "node:url";
 const { lanekeeper } = await import(pathToFileURL("dist/cli.mjs").href);
 for (const stream of [process.stdout, process.stderr]) stream.setMaxListeners(0);
 // A command that crashes has an exit code that no case expects.
-process.on("uncaughtException", (error) => process.send({ exit: -1, out: String(error) }));
+process.on("uncaughtException", (error) =>
+  process.send({ exit: -1, out: String(error), errors: String(error) }),
+);
 
 process.on("message", async ({ folder, words }) => {
   let out = "";
+  let errors = "";
   for (const stream of [process.stdout, process.stderr]) {
     stream.write = (text, ...rest) => {
       out += String(text);
+      if (stream === process.stderr) errors += String(text);
       rest.find((each) => typeof each === "function")?.();
       return true;
     };
@@ -23,6 +27,6 @@ process.on("message", async ({ folder, words }) => {
   process.argv = [process.execPath, "lanekeeper", ...words];
   process.exitCode = 0;
   await lanekeeper();
-  process.send({ exit: Number(process.exitCode ?? 0), out });
+  process.send({ exit: Number(process.exitCode ?? 0), out, errors });
   process.exitCode = 0;
 });

@@ -2,7 +2,7 @@
 import { addTo, memoize } from "../../base/collections.ts";
 import { isNamedAtStart } from "../../view/ring.ts";
 import type { Member } from "../evidence/member.ts";
-import type { Pool, Pools } from "./pools.ts";
+import { isMemberList, type Pool, type Pools } from "./pools.ts";
 
 /** Each list is compared with at most this many others, the largest first, so time stays linear. */
 const PARTNERS_MAX = 6;
@@ -17,8 +17,7 @@ export function counterparts(pool: Pool, all: Pools): readonly Pool[] {
 const pairLists = memoize(({ pools }: Pools): ReadonlyMap<Pool, readonly Pool[]> => {
   const holders = new Map<string, Pool[]>();
   const pairs = new Map<Pool, Pool[]>();
-  // A catalog or a ring's page isn't an agent's view of the pool, and each ring has only some members.
-  const lists = pools.filter(({ isCatalog, ring }) => isCatalog !== true && ring !== "instances");
+  const lists = pools.filter(isMemberList);
   for (const pool of lists.sort((a, b) => b.present.length - a.present.length)) {
     // Without an address, only a name that was made at random identifies a member.
     const keys = pool.present

@@ -14,7 +14,7 @@ import { findMergesIn } from "./findMerges.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
 import { takeCensuses, type PoolCensus } from "./poolCensus.ts";
-import { poolsOf, type Pools } from "./pools.ts";
+import { isMemberList, poolsOf, type Pools } from "./pools.ts";
 import { weighMessages } from "./warnings.ts";
 
 export type { ReadText };
@@ -30,6 +30,8 @@ export interface Diagnosis {
   readonly censuses: readonly PoolCensus[];
   /** The two pools that merged, as `--lane`, `--a` and `--b` take them, if the texts show them. */
   readonly sides: readonly [a: string, b: string] | undefined;
+  /** The texts have a member list without unread rows, as a runbook needs it. */
+  readonly hasReadableList: boolean;
   readonly warnings: readonly LoggedWarning[];
   readonly notes: readonly Note[];
   readonly gaps: readonly Gap[];
@@ -57,11 +59,13 @@ export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] 
   const pools = poolsOf({ ...evidence, warnings }, lanes);
   const findings = findMergesIn(pools);
   const censuses = takeCensuses(pools);
+  const lists = pools.pools.filter(isMemberList);
   return {
     ...judgeText({ ...pools, texts, censuses }, findings),
     findings,
     censuses,
     sides: sidesOf(pools, findings),
+    hasReadableList: lists.length > 0 && lists.every(({ coverage }) => coverage.unread.length === 0),
     warnings,
     notes: [...notesOn(pools)],
     unknowns: [...unknownsOf(pools, findings)],

@@ -179,7 +179,7 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
 
 /** The answers to the open question, the runbook for a merge, or what would close the gaps. */
 function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
-  const { verdict, findings, sides, gaps } = diagnosis;
+  const { verdict, findings, sides, hasReadableList, gaps } = diagnosis;
   const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
   const question = openQuestion(diagnosis)?.question;
   if (question !== undefined)
@@ -189,10 +189,15 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
     ];
   const merge = surestMerge(findings);
   if (sides !== undefined && files.length > 0 && (merge?.kind === "pools" || merge?.kind === "raft")) {
-    const [a = "", b = "", ...from] = [...sides, ...files].map(quoteIfNeeded);
+    const [a = "", b = "", ...from] = [...sides, ...(hasReadableList ? files : ["FILE"])].map(quoteIfNeeded);
     const ring = merge.step === "labelRings" ? "--ring " : "";
     const plan = `lanekeeper unmix plan ${ring}--a ${a} --b ${b} --from ${from.join(" ")} --output unmix`;
-    return run(t`For the runbook that separates them, run:`, plan);
+    return run(
+      hasReadableList
+        ? t`For the runbook that separates them, run:`
+        : t`For the runbook that separates them, save a complete list of the members as FILE, and run:`,
+      plan,
+    );
   }
   const asks = gaps.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;

@@ -85,6 +85,11 @@ export function poolKindOf(program: Program): PoolKind {
   return program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
 }
 
+/** A catalog has nodes that are no members, and the page of one ring has only some. Neither has gossip ports. */
+export function isMemberList({ isCatalog, ring }: Pool): boolean {
+  return isCatalog !== true && ring !== "instances";
+}
+
 export function isRing({ program }: Pick<Pool, "program">): boolean {
   return program === "ring" || program === "alertmanager";
 }

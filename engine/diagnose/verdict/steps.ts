@@ -46,7 +46,7 @@ function saveSnapshot(kind: PoolKind): string {
 }
 
 /** For users who ask for what only Serf has. */
-export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan -o unmix\`, with the same pool and sides.`;
+export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan\`, with the same pool and sides, and \`-o unmix\`.`;
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {

@@ -10,7 +10,7 @@ import {
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hasRaft } from "../../base/products.ts";
-import { poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
+import { isMemberList, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
 
@@ -79,10 +79,7 @@ export function rosterOfEvidence(
   name: string,
   chosen?: PoolType,
 ): { readonly roster: Roster; readonly lists: readonly ReportedList[] } | undefined {
-  // A catalog has nodes that are no members, and no gossip ports. Neither has the page of one ring.
-  const pools = poolsOf(evidence, []).pools.filter(
-    ({ isCatalog, ring }) => isCatalog !== true && ring !== "instances",
-  );
+  const pools = poolsOf(evidence, []).pools.filter(isMemberList);
   const poolType = chosen ?? (pools.some((pool) => pool.poolType === "lan") ? "lan" : "wan");
   const ofPoolType = pools.filter((pool) => pool.poolType === poolType);
   const withMembers = ofPoolType.filter((pool) => pool.members.length > 0);
