@@ -221,16 +221,18 @@ export class LiveFindings {
   }
 }
 
-function findingRow({ members, sinceMs, step: _, checks, ...rest }: Finding, nowMs: number): FindingRow {
-  const ids = members.flatMap(({ id }) => (id === undefined ? [] : [id]));
+function findingRow(finding: Finding, nowMs: number): FindingRow {
+  const { id, kind, certainty, sentence, evidence, checks, firstStep, members, sinceMs } = finding;
   return {
-    ...rest,
+    id,
+    kind,
+    certainty,
     ...(checks.includes("lanes") ? { needsLanes: true } : {}),
-    evidence: rest.evidence.map((each) => mapArguments(each, escapeControlChars)),
-    sentence: mapArguments(rest.sentence, escapeControlChars),
+    evidence: evidence.map((each) => mapArguments(each, escapeControlChars)),
+    sentence: mapArguments(sentence, escapeControlChars),
     toBeCertain: mapArguments(checksText(checks), escapeControlChars),
-    firstStep: mapArguments(rest.firstStep, escapeControlChars),
-    members: ids,
+    firstStep: mapArguments(firstStep, escapeControlChars),
+    members: members.flatMap((member) => member.id ?? []),
     sinceMs: sinceMs ?? nowMs,
   };
 }
