@@ -12,6 +12,7 @@ import {
 import { jsonText } from "../base/json.ts";
 import { distinct, joinMessages, listed, msg, t, textOf, type Message } from "../base/message.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
+import { PRODUCTS } from "../base/products.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
@@ -193,7 +194,11 @@ export function membersPart(view: PoolView, membersMax = Infinity): Block[] {
     (column) => !OPTIONAL.has(column) || members.some((member) => member[column] !== ""),
   );
   // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
-  const group = isRingView(view) ? "PRODUCT" : preflightReport(view).kind === "nomad" ? "REGION" : "DC";
+  const group = isRingView(view)
+    ? "PRODUCT"
+    : PRODUCTS[preflightReport(view).kind].clusterNoun === "region"
+      ? "REGION"
+      : "DC";
   const heads = columns.map((column) => (column === "DC" ? group : column));
   const body = members.map((member) => columns.map((column) => member[column] || "-"));
   const hidden = body.length - membersMax;

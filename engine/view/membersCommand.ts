@@ -4,6 +4,7 @@
  */
 import { parseCidr } from "../base/address.ts";
 import { bytesFromText } from "../base/bytes.ts";
+import { membersCommandOf, SERF } from "../base/products.ts";
 import { readTerms, type FilterTerm } from "./filter.ts";
 import type { PoolInfo } from "./view.ts";
 
@@ -51,14 +52,14 @@ function listingOf(kind: PoolInfo["kind"], isWan: boolean): Listing | undefined 
   switch (kind) {
     case "consul":
       return {
-        command: isWan ? "consul members -wan" : "consul members",
+        command: membersCommandOf(kind, isWan ? "wan" : "lan"),
         hasHead: true,
         dc: (value) => `$7 == ${quoted(value)}`,
         role: (value) => `$4 == ${quoted(value)}`,
       };
     case "serf":
       return {
-        command: "serf members",
+        command: SERF.commands.members,
         hasHead: false,
         dc: (value) => tag("dc", value),
         role: (value) => tag("role", value),

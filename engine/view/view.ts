@@ -4,7 +4,7 @@
  * webview hold the same data. Rows are never removed: a member that is gone for good is `reaped`.
  */
 import type { Message } from "../base/message.ts";
-import { POOL_KINDS, type PoolKind, type PoolType } from "../base/products.ts";
+import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
@@ -29,7 +29,7 @@ export type MemberId = number;
 /** Index into `PoolView.strings`. */
 export type StringId = number;
 
-export { POOL_KINDS, type PoolKind, type PoolType };
+export type { PoolKind, PoolType };
 export type Attach = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
 /** What the pool is and how it is watched. */

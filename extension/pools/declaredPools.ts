@@ -2,7 +2,8 @@
  * Reads and validates the pools in the setting `lanekeeper.pools`, which may be untrusted. No VS Code here.
  */
 import * as v from "valibot";
-import { parseCidr, POOL_KINDS, type PoolType } from "../../engine/index.ts";
+import { POOL_KINDS } from "../../engine/base/products.ts";
+import { parseCidr, type PoolType } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { poolId, type KnownApi, type KnownPool } from "./pool.ts";
 import { readSource, type PoolAddress } from "../observe/sources.ts";

@@ -1,6 +1,5 @@
 /** What a line of an agent's log says about who is in which pool. */
-import type { RaftKind } from "../../base/products.ts";
-import type { Product } from "../../protocol/products/agentFacts.ts";
+import type { Product, RaftKind } from "../../base/products.ts";
 import type { PoolType } from "../../view/view.ts";
 
 /** Why a member was refused. Source: consul agent/consul/merge.go; memberlist net.go, state.go. */

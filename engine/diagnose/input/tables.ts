@@ -5,13 +5,13 @@
  * command/server_members.go.
  */
 import { parseHostPort, parseIp } from "../../base/address.ts";
+import type { Product } from "../../base/products.ts";
 import {
   agentFacts,
   NO_FACTS,
   partitionName,
   releaseTag,
   type AgentFacts,
-  type Product,
   type Role,
 } from "../../protocol/products/agentFacts.ts";
 import type { RaftPeer } from "../../view/view.ts";

@@ -1,8 +1,7 @@
 /** What to run to learn what a text lacks, or to make a finding certain. */
 import { msg, term, type Sentence, type Message } from "../../base/message.ts";
-import { CONSUL, NOMAD, raftProductOf, SERF, type PoolKind } from "../../base/products.ts";
+import { CONSUL, NOMAD, raftProductOf, SERF, type PoolKind, type Product } from "../../base/products.ts";
 import { utcText } from "../../base/time.ts";
-import type { Product } from "../../protocol/products/agentFacts.ts";
 import type { FindingKind, FirstStep, Program } from "../../view/findingKinds.ts";
 import type { Member } from "../evidence/member.ts";
 import { isRing } from "./pools.ts";

@@ -1,7 +1,6 @@
 /** Item lists with what detectors need: the kind of list, its program, and who takes part. */
 import { groupBy } from "../../base/collections.ts";
-import { hasRaft, PRODUCTS } from "../../base/products.ts";
-import type { Product } from "../../protocol/products/agentFacts.ts";
+import { hasRaft, PRODUCTS, type Product } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Program } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";

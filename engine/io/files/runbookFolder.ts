@@ -6,6 +6,7 @@ import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/format.ts";
 import { t } from "../../base/message.ts";
+import { POOL_KINDS } from "../../base/products.ts";
 import { withLock } from "./fileLock.ts";
 import { reasonOf } from "./fileReason.ts";
 import { generatedFile } from "./generatedFiles.ts";
@@ -20,7 +21,7 @@ import {
   type Access,
   type Journal,
 } from "../../remediate/runbook/journal.ts";
-import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
+import { MEMBER_STATES } from "../../view/view.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 
 const JOURNAL_FILE = "journal.json";

@@ -4,6 +4,7 @@
  */
 import { bytesFromBase64, textFromBytes } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress } from "../model/agent.ts";
@@ -177,8 +178,6 @@ export function readMemberlistMap(source: Source, document: Document): Fragment[
   });
 }
 
-const GOSSIP_PORT = 7946;
-
 /** The service, if it is headless and for gossip. It is skipped if its selector has a placeholder. */
 export function readHeadlessService(document: Document): HeadlessService[] {
   const { root } = document;
@@ -189,7 +188,9 @@ export function readHeadlessService(document: Document): HeadlessService[] {
   if (stringOf(nodeAt(root, "kind")) !== "Service" || !isHeadless) return [];
   if (name === undefined || selector === undefined || labels === undefined) return [];
   const ports = itemsOf(nodeAt(root, "spec", "ports")).map((port) => entryOf(port, "port")?.value);
-  const isGossip = ports.some((port) => port?.kind === "number" && port.value === GOSSIP_PORT);
+  const isGossip = ports.some(
+    (port) => port?.kind === "number" && port.value === PRODUCTS.memberlist.gossipPort,
+  );
   if (!isGossip && !/gossip|memberlist/.test(name)) return [];
   return [
     {

@@ -3,6 +3,7 @@
  * pool, and the members of its groups.
  */
 import { formatAddress } from "../../base/address.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { isPresent, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
 import { isInLane, laneAmong, parseLane } from "../../diagnose/census/sides.ts";
 import { byCluster, grouped, isWanSelf, ownDatacenter, type Pool } from "../../diagnose/verdict/pools.ts";
@@ -73,7 +74,8 @@ function edge(poolType: PoolType, from: string, to: string, members: readonly Me
   const [first] = [...members].sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
   // A Consul server under its LAN name does not belong in a WAN pool.
   const isExpected =
-    poolType === "wan" && members.every((member) => member.agent.product === "nomad" || isWanSelf(member));
+    poolType === "wan" &&
+    members.every((member) => PRODUCTS[member.agent.product].onlyServersGossip || isWanSelf(member));
   return {
     id: `edge/${poolType}/${from}/${to}`,
     poolType,

@@ -3,8 +3,9 @@
  * are untrusted input, so every line is validated, and the types are derived from the schemas.
  */
 import * as v from "valibot";
+import { POOL_KINDS } from "../../base/products.ts";
 import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
-import { MEMBER_STATES, POOL_KINDS } from "../../view/view.ts";
+import { MEMBER_STATES } from "../../view/view.ts";
 
 /** The version that we write; a reader refuses newer ones. */
 export const RECORDING_VERSION = 1;

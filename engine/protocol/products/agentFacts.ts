@@ -8,7 +8,6 @@ import { productOfRole, type Product } from "../../base/products.ts";
 import { decodeSerfPushPull } from "../serf/pushPullMessage.ts";
 import { OBSERVER_TAGS } from "./tags.ts";
 
-export type { Product };
 export type Role = "server" | "client" | "unknown";
 
 /** A member's tags. Records made from network data have no prototype. */

@@ -3,7 +3,7 @@
  * English, like the script.
  */
 import { t } from "../../../base/message.ts";
-import { hasWanPool } from "../../../base/products.ts";
+import { hasWanPool, PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { MemberList } from "../../../diagnose/evidence/evidence.ts";
 import { clusterName, isPresent, isServer } from "../../../diagnose/evidence/member.ts";
@@ -129,7 +129,7 @@ function readMembers(
     members
       .filter(({ state }) => state !== "left")
       .map(({ name, ip, state, agent }) => {
-        const isSecondPool = poolType === "wan" && agent.product !== "nomad";
+        const isSecondPool = poolType === "wan" && !PRODUCTS[agent.product].onlyServersGossip;
         return {
           name,
           id: idOf(isSecondPool ? name.slice(0, -`.${shared}`.length) : name, ip),
