@@ -1,5 +1,6 @@
 /** Summarizes a merge as text to paste: a status update during the incident, and the report afterwards. */
 import { literal, section, subtitle, title, type Document } from "../base/document.ts";
+import { toMarkdown } from "../base/markdown.ts";
 import { utcText } from "../base/time.ts";
 import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
@@ -65,15 +66,15 @@ export function countAlive({ columns }: PoolView, { members }: FindingRow): numb
   return members.filter((id) => ["alive", "suspect"].includes(stateOf(columns.state[id]))).length;
 }
 
-/** Times are in UTC, because readers may be in other time zones. */
-export function incidentSummary(incident: Incident, response: Response): Document {
+/** Markdown that ends with `appendix`. Times are in UTC, because readers may be in other time zones. */
+export function incidentSummary(incident: Incident, response: Response, appendix: Document = []): string {
   const { view, finding, noticedMs, last } = incident;
   const { certainty, sentence, evidence } = last.merge ?? finding;
   const lines = response.isRedacted ? [] : response.lines;
   // A runbook that ended before this merge is about an earlier one.
   const isEarlier = response.runbook?.now === undefined && endOf(response.runbook) < noticedMs;
   const runbook = isEarlier ? undefined : response.runbook;
-  return [
+  return toMarkdown([
     section(title(literal(`${view.info.name}, ${utcText(last.atMs)}`)), [
       stateText(incident, runbook, response.isRedacted),
       last.merge === undefined
@@ -86,7 +87,8 @@ export function incidentSummary(incident: Incident, response: Response): Documen
     ]),
     section(subtitle(t`What was done`), runbook === undefined ? [] : doneLines(runbook, response.isRedacted)),
     section(subtitle(t`Evidence`), evidence),
-  ];
+    ...appendix,
+  ]);
 }
 
 function contactLines({ contact, fromMs }: Incident): string[] {

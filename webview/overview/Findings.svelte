@@ -1,7 +1,6 @@
 <script lang="ts">
   /** Each finding as a card: what is wrong with which members, the first safe step, and one main button. */
   import { edgeOfFinding, isIsolationNext } from "../../engine/view/remediation.ts";
-  import { toMarkdown } from "../../engine/base/markdown.ts";
   import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
@@ -67,9 +66,7 @@
     const contact = firstContact(view, finding, fromMs);
     const lines = remedy.current.joinLines?.lines ?? [];
     const response = { runbook: remedy.runbook, lines, isRedacted: false };
-    dashboard.copy(
-      toMarkdown(incidentSummary({ view, finding, fromMs, noticedMs, contact, last }, response)),
-    );
+    dashboard.copy(incidentSummary({ view, finding, fromMs, noticedMs, contact, last }, response));
   }
 </script>
 

@@ -1,6 +1,5 @@
 /** Builds the report of a pool's last merge from its history: a summary and a chart. */
 import { literal, paragraph, subtitle } from "../../base/document.ts";
-import { toMarkdown } from "../../base/markdown.ts";
 import { utcText } from "../../base/time.ts";
 import { msg, t } from "../../base/message.ts";
 import { applyDelta } from "../../view/delta.ts";
@@ -46,8 +45,7 @@ export class IncidentReport implements UpdateSink {
   files(response: Response, recording: string): { readonly name: string; readonly text: string }[] {
     const { incident, levels } = this;
     if (incident === undefined) return [];
-    const page = toMarkdown([
-      ...incidentSummary(incident, response),
+    const page = incidentSummary(incident, response, [
       subtitle(t`History`),
       paragraph(literal(msg`![Members of the other side that were alive in this pool](${PICTURE})`)),
       paragraph(literal(msg`In VS Code with Lanekeeper, [the recording](${recording}) opens at the peak.`)),
