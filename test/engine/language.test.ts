@@ -45,7 +45,7 @@ it("diagnoses the same", () => {
     PASTES.map(([name, text]) => {
       const { verdict, sides, findings, gaps } = diagnose([{ name, text }]);
       const found = findings.map(({ id, kind, certainty, step }) => [id, kind, certainty, step]);
-      return { verdict, sides, found, asked: gaps.map(({ ask }) => ask.command) };
+      return { verdict: verdict.outcome, sides, found, asked: gaps.map(({ ask }) => ask.command) };
     });
   expect(inForeign(answers)).toEqual(answers());
   expect(new Set(answers().map(({ verdict }) => verdict)).size).toBeGreaterThan(2);

@@ -78,7 +78,7 @@ describe("the script of `lanekeeper collect`", () => {
       const text = readFileSync(path.join(folder, FILE), "utf8");
       expect(text).toContain(`[${hostname()}]$ consul members -detailed\n${MEMBERS}\n`);
       const { verdict, unread } = diagnose([{ name: FILE, text }], []);
-      expect({ verdict, unread }).toEqual({ verdict: "mix", unread: [] });
+      expect({ outcome: verdict.outcome, unread }).toEqual({ outcome: "merged", unread: [] });
     },
   );
 

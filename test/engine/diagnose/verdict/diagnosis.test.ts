@@ -190,7 +190,7 @@ it("names the text that says nothing while others do", () => {
     { name: "there.txt", text: refused },
   ]);
   expect(worded(gaps.map(({ what }) => what))).toContain("Nothing in there.txt shows the members of a pool.");
-  expect(verdict).toBe("unknown");
+  expect(verdict.outcome).toBe("unknown");
 });
 
 it("never repeats what may be a gossip key or a token", () => {
