@@ -2,7 +2,7 @@
  * The commands of a generated rule set: open it, verify it, copy its undo script, or remove it from the list.
  */
 import * as vscode from "vscode";
-import { rosterOfView, splitMembers } from "../../engine/index.ts";
+import { fromStoredMember, rosterOfView, splitMembers, type SideKey } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
 import { openDocument, type ReportPages } from "../documents.ts";
@@ -75,7 +75,15 @@ async function verifySet(
   const session = sessions.get(set.poolId);
   if (session === undefined) throw new Error(t`Observe ${set.pool} first. Its members have to be asked.`);
   const { planIsolation } = await loadTools();
-  const plan = planIsolation({ ...set.members, apart: [], unassigned: [], contested: [] });
+  const membersOf = (side: SideKey) =>
+    set.members[side].map((member) => fromStoredMember(member, session.pool.kind));
+  const plan = planIsolation({
+    a: membersOf("a"),
+    b: membersOf("b"),
+    apart: [],
+    unassigned: [],
+    contested: [],
+  });
   const verified = await verifyIsolation(
     session,
     { plan },

@@ -4,7 +4,14 @@
  * verification.
  */
 import * as vscode from "vscode";
-import type { FirewallFormat, Policy, RosterMember, RoundResult, RuleFile } from "../../engine/index.ts";
+import {
+  toStoredMember,
+  type FirewallFormat,
+  type Policy,
+  type RoundResult,
+  type RuleFile,
+  type StoredMember,
+} from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
 import { fromPublicFields, toPublicFields, type WithPublicFields } from "../../engine/view/publicNames.ts";
@@ -26,7 +33,7 @@ export interface RuleSetRecord {
   /** True if the rules undo themselves unless they are confirmed. */
   readonly hasTimer: boolean;
   readonly statements: number;
-  readonly members: { readonly a: readonly RosterMember[]; readonly b: readonly RosterMember[] };
+  readonly members: { readonly a: readonly StoredMember[]; readonly b: readonly StoredMember[] };
   readonly files: readonly RuleFile[];
   /** The folder where it was saved; "" while it is a draft. */
   readonly folder: string;
@@ -83,7 +90,7 @@ export class RuleSets implements vscode.Disposable {
       firewallFormat: textOf(firewallFormat.title),
       hasTimer: firewallFormat.isScript && policy.confirmWithinSeconds > 0,
       statements: policy.statements.length,
-      members: { a: policy.a.members, b: policy.b.members },
+      members: { a: policy.a.members.map(toStoredMember), b: policy.b.members.map(toStoredMember) },
       files,
       folder: folder === "" && isSame ? before.folder : folder,
       writtenAtMs: Date.now(),

@@ -5,7 +5,7 @@
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CommanderError, type Command } from "commander";
+import type { Command } from "commander";
 import { afterAll, describe, expect, it } from "vitest";
 import { programFor } from "../../engine/cli/cli.ts";
 import { readCases, wordsOf } from "./case.ts";
@@ -34,14 +34,14 @@ async function parsed(words: readonly string[]): Promise<Command | string> {
     program,
   );
   if (named !== undefined) return named;
-  return new Promise((resolve, reject) => {
+  return new Promise((resolve) => {
     program.hook("preAction", (_, command) => {
       resolve(command);
-      throw new CommanderError(0, "parsed", "Stopped before the action.");
+      throw new Error("Stopped before the action.");
     });
     program.parseAsync(words, { from: "user" }).then(
       () => resolve("no command would act"),
-      (error: Error) => (error instanceof CommanderError ? resolve(error.message) : reject(error)),
+      (error: unknown) => resolve(String(error)),
     );
   });
 }

@@ -116,7 +116,8 @@ function inReleasesOf(ownPods: readonly Pod[]): (pod: Pod) => boolean {
 function releaseNamer(ownPods: readonly Pod[], pods: readonly Pod[]): (pod: Pod) => string {
   const withServers = (some: readonly Pod[]): Set<string> =>
     new Set(some.filter(({ agent }) => agent?.isServer === true).map(installationOf));
-  const [inPool, inCluster] = [withServers(ownPods), withServers(pods)];
+  const inPool = withServers(ownPods);
+  const inCluster = withServers(pods);
   const [only = ""] = inPool.size === 1 ? inPool : [];
   const isConsul = ownPods.some(({ agent }) => agent?.product === "consul");
   return (pod) => (!isConsul || inCluster.has(installationOf(pod)) ? installationOf(pod) : only);

@@ -136,18 +136,20 @@ export function oneSided(
   const gaps = new Map<string, number>();
   for (const lister of asked) {
     for (const other of asked) {
-      const [a, b] = [lister.member, other.member];
-      if (a === undefined || b === undefined || a === b) continue;
-      const state = stateOf(view.columns.state[a]);
-      const isThere = isPresent({ state }) && other.answeredAtMs > (view.columns.firstSeenMs[a] ?? Infinity);
-      if (!isThere || (other.states[a] ?? 0) !== stateCode("unknown")) continue;
-      const sinceMs = before.get(`${a} ${b}`) ?? other.answeredAtMs;
-      gaps.set(`${a} ${b}`, sinceMs);
+      const listerId = lister.member;
+      const otherId = other.member;
+      if (listerId === undefined || otherId === undefined || listerId === otherId) continue;
+      const state = stateOf(view.columns.state[listerId]);
+      const isThere =
+        isPresent({ state }) && other.answeredAtMs > (view.columns.firstSeenMs[listerId] ?? Infinity);
+      if (!isThere || (other.states[listerId] ?? 0) !== stateCode("unknown")) continue;
+      const sinceMs = before.get(`${listerId} ${otherId}`) ?? other.answeredAtMs;
+      gaps.set(`${listerId} ${otherId}`, sinceMs);
       const isOld = lister.answeredAtMs < other.answeredAtMs - LATELY_MS;
-      if (state !== "alive" || lister.states[b] !== stateCode("alive") || isOld) continue;
+      if (state !== "alive" || lister.states[otherId] !== stateCode("alive") || isOld) continue;
       if (pairs.length >= ONE_SIDED_MAX) continue;
       const forMs = other.answeredAtMs - sinceMs;
-      pairs.push({ lister: reader.member(view, a), unlisting: reader.member(view, b), forMs });
+      pairs.push({ lister: reader.member(view, listerId), unlisting: reader.member(view, otherId), forMs });
     }
   }
   return { pairs, gaps };

@@ -94,7 +94,8 @@ export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
     if (!isAlone && subnetByName.size >= 2 && joined.length >= 2 && joined.every(isNew))
       return { newcomers: joined, before: subnetByName.size, isFromOtherNetworks };
     for (const { name, ip } of burst) {
-      const [before, subnet] = [subnetByName.get(name), subnetOf(ip)];
+      const before = subnetByName.get(name);
+      const subnet = subnetOf(ip);
       if (before !== undefined) subnetSizes.set(before, (subnetSizes.get(before) ?? 1) - 1);
       subnetSizes.set(subnet, (subnetSizes.get(subnet) ?? 0) + 1);
       subnetByName.set(name, subnet);

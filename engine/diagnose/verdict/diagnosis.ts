@@ -91,7 +91,8 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
   const [a, b, ...others] = lanes;
   if (a !== undefined && b !== undefined && b.allBut === undefined && others.length === 0) {
     const [inA = [], inB = []] = [a, b].map((lane) => members.filter((member) => isInLane(lane, member)));
-    if (inA.length === 0 || inB.length === 0 || inA.length + inB.length !== members.length) return undefined;
+    const isEachInOne = members.every((member) => isInLane(a, member) !== isInLane(b, member));
+    if (inA.length === 0 || inB.length === 0 || !isEachInOne) return undefined;
     if (tornBy([inA, inB]) === undefined)
       return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }

@@ -41,7 +41,8 @@ export function buildPolicy(
       ports: portGroups(members, roster.kind, roster.poolType, options.ports),
     };
   };
-  const [a, b] = [side("a"), side("b")];
+  const a = side("a");
+  const b = side("b");
   const statements = [...statementsOn(a, b), ...statementsOn(b, a)].map((statement, index) => ({
     ...statement,
     number: index + 1,
@@ -75,7 +76,8 @@ function statementsOn(here: Side, there: Side): Omit<Statement, "number">[] {
   return here.ports.flatMap(({ purpose, traffic }) =>
     ([4, 6] as const).flatMap((family) => {
       const isOfFamily = (range: Cidr): boolean => familyOf(range) === family;
-      const [from, to] = [there.ranges.filter(isOfFamily), here.ranges.filter(isOfFamily)];
+      const from = there.ranges.filter(isOfFamily);
+      const to = here.ranges.filter(isOfFamily);
       if (from.length === 0 || to.length === 0) return [];
       // Stays English: it is written into the rules, and counts for their revision.
       const reason =

@@ -112,7 +112,8 @@ function undecided(
 export function unreadRows({ unread }: Pick<Roster, "unread">): PolicyRefusal | undefined {
   const [first] = unread;
   if (first === undefined) return undefined;
-  const [from, text] = [lineText(first.from), lineText(first.text, 80)];
+  const from = lineText(first.from);
+  const text = lineText(first.text, 80);
   return {
     kind: "unreadRows",
     message:

@@ -182,7 +182,8 @@ export function largerFirst({ members }: Pick<RunbookCase, "members">): readonly
     key,
     count: agentCount(members.filter(({ side }) => side === key)),
   });
-  const [a, b] = [sized("a"), sized("b")];
+  const a = sized("a");
+  const b = sized("b");
   return b.count > a.count ? [b, a] : [a, b];
 }
 

@@ -3,8 +3,7 @@
  * restart.
  */
 import { t, textOf, type Message } from "../../base/message.ts";
-import { agentIn, clusterName, expectedServers, isServer } from "../../diagnose/evidence/member.ts";
-import type { PoolKind } from "../../base/products.ts";
+import { fromStoredMember, toStoredMember, type StoredMember } from "../firewall/storedMember.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
 import type { IsolationRow, RaftMember } from "./observation.ts";
@@ -270,78 +269,26 @@ export function lastChangeMs({ offered, said }: Journal): number {
 export type StoredJournal = Omit<Journal, "case"> & {
   readonly case: WithPublicFields<Omit<RunbookCase, "kind" | "members">> & {
     readonly kind: KindLetter;
-    readonly members: readonly StoredMember[];
+    readonly members: readonly (StoredMember & Pick<CaseMember, "side" | "alsoAt">)[];
   };
 };
 
 export function toStoredJournal(journal: Journal): StoredJournal {
   const kind = KIND_LETTERS[journal.case.kind];
-  const members = journal.case.members.map(toStoredMember);
+  const members = journal.case.members.map(({ side, alsoAt, ...member }) => ({
+    ...toStoredMember(member),
+    side,
+    ...(alsoAt && { alsoAt }),
+  }));
   return { ...journal, case: { ...toPublicFields(journal.case), kind, members } };
 }
 
 export function fromStoredJournal(stored: StoredJournal): Journal {
   const kind = fromPublicKind(stored.case.kind);
-  const members = stored.case.members.map((member) => fromStoredMember(member, stored.case.poolKind));
-  return { ...stored, case: { ...fromPublicFields(stored.case), kind, members } };
-}
-
-interface StoredMember extends Omit<CaseMember, "agent" | "known"> {
-  /** Its `clusterName`: for Nomad the region, for a ring the product. */
-  readonly datacenter: string;
-  readonly isServer: boolean;
-  readonly wanPort: number;
-  readonly rpcPort: number;
-  readonly build: string;
-  readonly expect?: number;
-  readonly partition?: string;
-  readonly nodeId?: string;
-}
-
-function toStoredMember(member: CaseMember): StoredMember {
-  const { id, name, ip, port, state, agent, system, roles, release, origin, side, alsoAt } = member;
-  const { wanJoinPort: wanPort, rpcPort, build, partition, nodeId } = agent;
-  const expect = expectedServers(member);
-  return {
-    id,
-    name,
-    ip,
-    port,
-    datacenter: clusterName(member),
-    isServer: isServer(member),
-    state,
-    wanPort,
-    rpcPort,
-    build,
-    ...(expect > 0 && { expect }),
-    ...(system !== undefined && { system }),
-    ...(partition !== "" && { partition }),
-    ...(nodeId !== "" && { nodeId }),
-    ...(roles !== undefined && { roles }),
-    ...(release !== undefined && { release }),
-    ...(origin !== undefined && { origin }),
+  const members = stored.case.members.map(({ side, alsoAt, ...member }) => ({
+    ...fromStoredMember(member, stored.case.poolKind),
     side,
-    ...(alsoAt !== undefined && { alsoAt }),
-  };
-}
-
-function fromStoredMember(stored: StoredMember, kind: PoolKind): CaseMember {
-  const {
-    datacenter,
-    isServer: wasServer,
-    wanPort,
-    rpcPort,
-    build,
-    expect = 0,
-    partition = "",
-    nodeId = "",
-    ...rest
-  } = stored;
-  const placed = agentIn(kind, rest.system === undefined ? datacenter : "");
-  const role = wasServer ? "server" : "unknown";
-  return {
-    ...rest,
-    known: "type",
-    agent: { ...placed, role, wanJoinPort: wanPort, rpcPort, build, expect, partition, nodeId },
-  };
+    ...(alsoAt && { alsoAt }),
+  }));
+  return { ...stored, case: { ...fromPublicFields(stored.case), kind, members } };
 }

@@ -6,6 +6,7 @@ import { runbookRow, ruleSetRow } from "../../../extension/trees/remediationRows
 import type { RuleSetRecord } from "../../../extension/unmix/ruleSets.ts";
 import { OPENED_AT_MS, sampleJournal } from "../unmix/sampleJournal.ts";
 import { member } from "../../engine/remediate/firewall/rosters.ts";
+import { toStoredMember } from "../../../engine/remediate/firewall/storedMember.ts";
 
 const later = OPENED_AT_MS + 1_000;
 
@@ -54,8 +55,8 @@ function set(changed: Partial<RuleSetRecord> = {}): RuleSetRecord {
     hasTimer: true,
     statements: 4,
     members: {
-      a: [member({ id: 0, name: "a1", ip: "10.1.0.1" })],
-      b: [member({ id: 1, name: "b1", ip: "" })],
+      a: [member({ id: 0, name: "a1", ip: "10.1.0.1" })].map(toStoredMember),
+      b: [member({ id: 1, name: "b1", ip: "" })].map(toStoredMember),
     },
     files: [file("rules.sh"), file("undo.sh"), file("README.md")],
     folder: "",
@@ -96,5 +97,7 @@ it("offers an undo only where the format has one", () => {
 
 it("never lists thousands of members", () => {
   const many = Array.from({ length: 5_000 }, (_, id) => member({ id, name: `m${id}`, ip: "10.1.0.1" }));
-  expect(rowOf({ members: { a: many, b: [] } }).children?.[3]?.description).toMatch(/m99 and 4900 more$/);
+  expect(rowOf({ members: { a: many.map(toStoredMember), b: [] } }).children?.[3]?.description).toMatch(
+    /m99 and 4900 more$/,
+  );
 });

@@ -80,7 +80,8 @@ function module(policy: Policy): string {
 /** Both sides have both preconditions, so that a plan that fails one applies nothing. */
 function side(policy: Policy, of: Side): string[] {
   const key = of.key;
-  const [rules, acls] = [`local.lanekeeper_${key}`, `local.lanekeeper_acls_${key}`];
+  const rules = `local.lanekeeper_${key}`;
+  const acls = `local.lanekeeper_acls_${key}`;
   // `element` wraps around, so each ACL gets all rules.
   const rule = `element(${rules}, count.index)`;
   return [
