@@ -70,7 +70,7 @@ it.skipIf(skip("interop", hasAll, "consul, nomad or serf is not installed"))(
     );
     expect(withoutIds).toBe(hideSecrets(withoutIds));
     expect(diagnose([{ name: "here.txt", text: stdout }], [])).toMatchObject({
-      verdict: "apart",
+      verdict: { outcome: "well" },
       read: { lists: 4, raftConfigurations: expect.toBeOneOf([3, 4]), logs: 1 },
       unread: [],
     });
