@@ -32,6 +32,8 @@ export function listen<Command extends { readonly kind: string }>(
       }),
     bind: "functions",
     // If this returned true, birpc would leave the call open.
-    onFunctionError: (error) => void onFailure?.(error),
+    onFunctionError(error) {
+      onFailure?.(error);
+    },
   });
 }
