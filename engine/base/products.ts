@@ -129,6 +129,7 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   clusterNoun: "datacenter",
   gossipPort: 8301,
   wanPort: 8302,
+  // Stays English: the names in Consul's own table of ports.
   services: { 8300: "server RPC", 8500: "HTTP", 8501: "HTTPS", 8502: "gRPC", 8503: "gRPC TLS", 8600: "DNS" },
   onlyServersGossip: false,
   isTcpOnly: false,
@@ -256,7 +257,7 @@ const MEMBERLIST: ProductFacts = {
   settings: { advertise: ["advertise_addr"], bind: ["bind_addr"] },
 };
 
-/** Source: dskit kv/memberlist/tcp_transport.go. */
+/** The name stays English, like the others. Source: dskit kv/memberlist/tcp_transport.go. */
 const RING: ProductFacts = { ...MEMBERLIST, name: "Loki, Tempo, or Mimir", isTcpOnly: true };
 
 export const PRODUCTS: Readonly<Record<PoolKind, ProductFacts>> = {
