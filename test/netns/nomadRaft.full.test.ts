@@ -27,6 +27,12 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
         `a write on ${host}`,
         async () => (await nomad.nomad(host, "namespace", "apply", `of-${host}`)).code === 0,
       );
+    // The runbook compares the jobs, and takes no empty list for an answer.
+    for (const host of ["a1", "b1"]) {
+      const task = 'task "sleep" {\ndriver = "exec"\nconfig {\ncommand = "sleep"\n}\n}';
+      const file = lab.write(host, "job.hcl", `job "job-${host}" {\n${task}\n}\n`);
+      expect(await nomad.nomad(host, "job", "run", "-detach", file)).toMatchObject({ code: 0 });
+    }
     await nomad.nomad("a1", "server", "join", lab.ip("b1"));
     await eventually("one Raft", async () => (await nomad.peers("a1")).length === 6);
     driven = await nomad.driven(SERVERS);
