@@ -144,6 +144,12 @@ export function statusText({ reasons }: PoolStatus): string {
   return current.map(({ label }) => label).join(" · ");
 }
 
+/** For a tab or a heading: only the worst reason, and whether it is out of date. */
+export function worstText({ reasons }: PoolStatus): string {
+  const shown = reasons.filter(({ kind }, at) => at === 0 || kind === "silent");
+  return shown.map(({ label }) => label).join(" · ");
+}
+
 /** Whether it is worth a look even while the user is at another pool. */
 export function isUrgent(status: PoolStatus): boolean {
   return status.outcome === "merged" || hasReason(status, "silent");

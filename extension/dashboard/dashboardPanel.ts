@@ -10,7 +10,7 @@ import type {
   PoolView,
   RecordingCommand,
 } from "../../engine/index.ts";
-import { isUrgent, statusText } from "../../engine/view/poolStatus.ts";
+import { isUrgent, worstText } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, type FromExtension, pageOf, type PageTarget, type Push } from "../../webview/protocol.ts";
@@ -189,7 +189,7 @@ export class DashboardPanel {
     const { name, environment } = status;
     const badge = environment === "production" ? " [production]" : "";
     const title = isUrgent(status)
-      ? `⚠ ${name}${badge}: ${statusText(status)}`
+      ? `⚠ ${name}${badge}: ${worstText(status)}`
       : `${name}${badge} — Lanekeeper`;
     // Setting the title redraws the tab, even if it is unchanged.
     if (this.panel.title !== title) this.panel.title = title;

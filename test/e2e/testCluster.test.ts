@@ -83,7 +83,10 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await dashboard.getByRole("button", { name: /^east-client-3: failed/ }).waitFor();
     await workbench.screenshot("cluster-failed");
     await workbench.run("Lanekeeper: Clear Faults");
-    await workbench.row("east LAN4 alive").first().waitFor();
+    await workbench
+      .row(/east LAN\S+ came back · 4 alive/)
+      .first()
+      .waitFor();
   });
 
   it("pings the member that is open, disconnects it from its details, and undoes that in the bar", async () => {

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** Which pool this is, its verdict, how it is watched, and how old the picture is. */
-  import { statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
   import { passFocus } from "../controls/passFocus.ts";
@@ -36,7 +36,7 @@
   };
   const view = $derived(pool.view);
   const playback = $derived(pool.playback);
-  const trouble = $derived(status === undefined ? "" : statusText(status));
+  const trouble = $derived(status === undefined ? "" : worstText(status));
   const age = $derived.by(() => {
     const { pastMs } = pool;
     const shownMs = playback?.atMs ?? pastMs;

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** A line for each other pool that is merged or doesn't answer: this page alone would hide it. */
-  import { isUrgent, statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { isUrgent, worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { ALL_POOLS } from "../protocol.ts";
@@ -20,7 +20,7 @@
 
 {#each troubled.slice(0, SHOWN_MAX) as pool (pool.id)}
   <p class="message other-pool" role="status">
-    ⚠ <strong>{pool.name}</strong>: {statusText(pool)}
+    ⚠ <strong>{pool.name}</strong>: {worstText(pool)}
     <Button label={t`Show`} look="link" aria-label={t`Show ${pool.name}`} onclick={() => show(pool.id)} />
   </p>
 {/each}
