@@ -17,6 +17,8 @@ export interface PoolStatus {
   readonly environment: PoolInfo["environment"];
   /** Merges that the user has marked as intended. */
   readonly meant?: readonly MeantPool[];
+  /** Other observed pools that have turned out to be this one. */
+  readonly sameAs?: readonly Pick<PoolStatus, "id" | "name" | "address">[];
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
   /** Undefined if it is not known. */
@@ -47,7 +49,7 @@ export interface MeantPool {
 }
 
 /** The parts of a status that don't come from the view. */
-export type PoolTitle = Pick<PoolStatus, "id" | "name" | "address" | "environment" | "meant">;
+export type PoolTitle = Pick<PoolStatus, "id" | "name" | "address" | "environment" | "meant" | "sameAs">;
 
 /** The most names that a row or the status bar has room for. */
 export const NAMED_MAX = 2;
@@ -59,7 +61,7 @@ export function poolStatus(
   isFailing: boolean,
   nowMs: number,
 ): PoolStatus {
-  const { outcome, reasons } = poolVerdict(view, { nowMs, isFailing, meant: title.meant ?? [] });
+  const { outcome, reasons } = poolVerdict(view, { ...title, nowMs, isFailing });
   const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
   return {
     ...title,

@@ -24,6 +24,8 @@ export interface Circumstances {
   readonly isFailing?: boolean;
   /** The questions that the user has answered with "they are meant to be one pool". */
   readonly meant?: readonly { readonly finding: string }[];
+  /** Other observed pools that have turned out to be this one. */
+  readonly sameAs?: readonly { readonly name: string }[];
 }
 
 /** One lost answer doesn't make a pool silent: the next request follows within this time. */
@@ -59,7 +61,7 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
 }
 
 function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {
-  const { nowMs = view.atMs, isFailing = false, meant = [] } = circumstances;
+  const { nowMs = view.atMs, isFailing = false, meant = [], sameAs = [] } = circumstances;
   if (isFailing || isSilent(view, nowMs)) yield SILENT;
   if (opposingReporters(view, nowMs) !== undefined)
     yield {
@@ -73,6 +75,11 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     !meant.some(({ finding }) => finding === question.id)
   )
     yield { kind: "question", sentence: question.sentence };
+  for (const { name } of sameAs)
+    yield {
+      kind: "question",
+      sentence: msg`${name} is the same pool. If they should be two, they have merged.`,
+    };
   if (isIncomplete(view))
     yield {
       kind: "incomplete",

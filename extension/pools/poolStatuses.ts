@@ -3,7 +3,7 @@
  * a silent pool sends none.
  */
 import * as vscode from "vscode";
-import { byUrgency, poolStatus, type PoolStatus } from "../../engine/index.ts";
+import { areOnePool, byUrgency, isTest, poolStatus, type PoolStatus } from "../../engine/index.ts";
 import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
@@ -64,7 +64,16 @@ function statusOf(session: PoolSession, all: readonly PoolSession[]): PoolStatus
     name: isNamesake ? `${pool.name} (${address})` : pool.name,
     address,
     meant: session.meant,
+    sameAs: all
+      .filter((other) => other !== session && isSamePool(session, other))
+      .map((other) => ({ id: other.pool.id, name: other.pool.name, address: seedText(other.pool) })),
     environment: pool.environment ?? ("unknown" as const),
   };
   return poolStatus(title, view, hasEnded || problem !== undefined, Date.now() + aheadMs);
+}
+
+/** Test clusters are skipped, because their pools are known. */
+function isSamePool({ pool, view }: PoolSession, other: PoolSession): boolean {
+  if (view === undefined || other.view === undefined || isTest(view) || isTest(other.view)) return false;
+  return areOnePool({ name: pool.name, view }, { name: other.pool.name, view: other.view });
 }

@@ -44,8 +44,6 @@ export interface PoolFacts {
   readonly problem: { readonly message: Message; readonly advice: Message } | undefined;
   /** Absent until it is known. */
   readonly status?: PoolStatus | undefined;
-  /** Other observed pools that turned out to be the same pool. */
-  readonly sameAs?: readonly KnownPool[];
   /** The recording that is being written, if there is one. */
   readonly recording?: RunningFacts | undefined;
 }
@@ -212,8 +210,8 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
   const problems = [...(problem === undefined ? [] : [problem]), ...(view?.problems ?? [])];
   for (const [index, { message, advice }] of problems.entries())
     rows.push(group(facts, `problem/${index}`, "problem", textOf(message), textOf(advice)));
-  for (const other of facts.sameAs ?? []) {
-    const detail = t`${seedText(other)}: each lists the other as alive`;
+  for (const other of facts.status?.sameAs ?? []) {
+    const detail = t`${other.address}: each lists the other as alive`;
     rows.push(group(facts, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
   }
   if (view === undefined) return rows;

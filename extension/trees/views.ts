@@ -1,6 +1,6 @@
 /** The side bar's views. Their rows are made in the files beside this one. */
 import * as vscode from "vscode";
-import { areOnePool, compareNames, isTest } from "../../engine/index.ts";
+import { compareNames, isTest } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, LINT_ACTIONS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
@@ -86,25 +86,10 @@ function renewBadge({ sessions, runbooks, ruleSets }: Services, view: vscode.Tre
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function poolFacts({ sessions, statuses, recordings }: Services, session: PoolSession): PoolFacts {
+function poolFacts({ statuses, recordings }: Services, session: PoolSession): PoolFacts {
   const { pool, view, problem } = session;
-  const sameAs = sessions
-    .list()
-    .flatMap((other) => (other !== session && isSamePool(session, other) ? [other.pool] : []));
   const recording = recordings.running.get(pool.id);
-  return { pool, view, problem, sameAs, recording, status: statuses.get(pool.id) };
-}
-
-/**
- * Whether two sessions turn out to watch the same pool. Test clusters are skipped, because their pools are
- * known.
- */
-function isSamePool(
-  { pool: { name }, view }: PoolSession,
-  { pool: other, view: otherView }: PoolSession,
-): boolean {
-  if (view === undefined || otherView === undefined || isTest(view) || isTest(otherView)) return false;
-  return areOnePool({ name, view }, { name: other.name, view: otherView });
+  return { pool, view, problem, recording, status: statuses.get(pool.id) };
 }
 
 /** The lanes that the workspace's configs describe. */

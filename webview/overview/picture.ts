@@ -11,7 +11,7 @@ import { dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
-export interface ObservedPool extends Pick<PoolStatus, "meant"> {
+export interface ObservedPool extends Pick<PoolStatus, "meant" | "sameAs"> {
   readonly view: PoolView;
   /** It no longer answers, or is no longer observed. */
   readonly isStale: boolean;
@@ -95,10 +95,10 @@ export function pictureOf(pools: readonly ObservedPool[]): Picture {
   };
 }
 
-function divide({ view, meant = [], isStale }: ObservedPool): DividedPool {
+function divide({ view, meant = [], sameAs = [], isStale }: ObservedPool): DividedPool {
   const answered = meant.map(({ finding }) => finding);
   const groups = groupsOf(view, answered);
-  const verdict = poolVerdict(view, { isFailing: isStale, meant });
+  const verdict = poolVerdict(view, { isFailing: isStale, meant, sameAs });
   const links = linksOf(view, groups.slice(0, CARDS_MAX), verdict);
   // The members of a finding that a link shows are just a side, and none of them is at fault.
   const findings = view.findings.filter((each) => !links.some(({ finding }) => finding === each));

@@ -38,7 +38,7 @@
     const status = dashboard.pools.find(({ id }) => id === each.info.id);
     const isSilent = status !== undefined && hasReason(status, "silent");
     const isStale = (isSilent && pool.isLive) || (each === view && pool.lack?.kind === "detached");
-    return { view: each, meant: status?.meant ?? [], isStale };
+    return { view: each, meant: status?.meant ?? [], sameAs: status?.sameAs ?? [], isStale };
   }
 
   function onrules({ key, to, finding }: Link): void {

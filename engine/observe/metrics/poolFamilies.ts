@@ -11,6 +11,7 @@ import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/vie
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
+import { areOnePool } from "../../diagnose/verdict/onePool.ts";
 
 /** One pool at one moment. */
 export interface PoolReading {
@@ -43,9 +44,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   const labelled = readings.map((reading) => ({
     reading,
     labels: { pool: poolLabel(reading, readings) },
-    verdict: poolVerdict(reading.view, {
-      isFailing: reading.view !== undefined && !isAnswering(reading.view),
-    }),
+    verdict: verdictOn(reading, readings),
   }));
   const seen = labelled.flatMap(({ reading: { view }, ...rest }) =>
     view === undefined ? [] : [{ ...rest, view }],
@@ -78,6 +77,17 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
     ...eventFamilies(labelled.map(({ reading: { counters }, labels }) => ({ counters, labels }))),
     ...(withMembers ? memberFamilies(current) : []),
   ];
+}
+
+function verdictOn({ id, name, view }: PoolReading, all: readonly PoolReading[]): PoolVerdict {
+  if (view === undefined) return poolVerdict(view);
+  const sameAs = all.filter(
+    (other) =>
+      other.id !== id &&
+      other.view !== undefined &&
+      areOnePool({ name, view }, { name: other.name, view: other.view }),
+  );
+  return poolVerdict(view, { isFailing: !isAnswering(view), sameAs });
 }
 
 function infoFamily(seen: readonly Seen[]): MetricFamily {

@@ -196,6 +196,23 @@ it("can't tell anywhere about two groups that could each be a cluster, until the
   expect(poolVerdict(view, { meant: [{ finding: view.census?.question?.id ?? "" }] }).outcome).toBe("well");
 });
 
+it("calls neither of two observed pools well if they are one", () => {
+  const none = {
+    isCutShort: false,
+    isFiltered: false,
+    isRaftHidden: false,
+    isStale: false,
+    hasReturned: false,
+  };
+  const view = observed({ size: 6, foreign: 0, failed: 0, hasSlowMember: false, ...none });
+  const readings = ["a", "b"].map((name) => ({ name, id: name, view, counters: new PoolMeter() }));
+  expect(expositionText(poolFamilies(readings)).match(/verdict="\w+"(?=\} 1)/g)).toEqual(
+    Array(2).fill('verdict="unknown"'),
+  );
+  const sameAs = [{ id: "b", name: "b", address: "" }];
+  expect(headlinesOf(pictureOf([{ view, sameAs, isStale: false }]))).toMatchObject([{ kind: "question" }]);
+});
+
 describe("a finding", () => {
   it.each([
     ["pools", "possible", "merged"],

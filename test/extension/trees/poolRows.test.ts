@@ -173,8 +173,9 @@ it("calls members foreign that came into the pool, even if they outnumber its ow
 });
 
 it("says first that two observed pools are the same one", () => {
-  const other = { ...pool, id: "lan/10.2.0.1:8301", name: "dc2 LAN", host: "10.2.0.1" };
-  const facts = { ...factsOf(5), sameAs: [other] };
+  const sameAs = [{ id: "b", name: "dc2 LAN", address: "10.2.0.1:8301" }];
+  const title = { id: "a", name: "a", address: "", environment: "unknown", sameAs } as const;
+  const facts = { ...factsOf(5), status: poolStatus(title, samplePool(5), false, SAMPLE_MS) };
   expect(childRows(facts, poolRow(facts))[0]).toMatchObject({
     label: "Same pool as dc2 LAN",
     description: "10.2.0.1:8301: each lists the other as alive",
