@@ -173,8 +173,8 @@ describe("Consul datacenters", () => {
         [t1, "operator", "raft", "list-peers", "-stale"],
       ]);
       expect(diagnose([{ name: "members", text: members }]).findings).toMatchObject([
-        { kind: "bridge" },
         { kind: "raft" },
+        { kind: "bridge" },
       ]);
       const both = diagnose([
         { name: "members", text: members },
