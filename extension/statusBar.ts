@@ -36,7 +36,8 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
       return item.hide();
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
-    item.text = `$(${isAllTest ? "beaker" : summary.reason?.kind === "silent" ? "warning" : ICONS[summary.outcome]}) ${text}`;
+    const icon = summary.reason?.kind === "silent" ? "warning" : ICONS[summary.outcome];
+    item.text = `$(${isAllTest ? "beaker" : icon}) ${text}`;
     const isLoud =
       summary.outcome === "merged" && summary.reason?.finding?.certainty !== "possible" && !isAllTest;
     item.backgroundColor = isLoud ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;

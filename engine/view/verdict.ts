@@ -51,7 +51,7 @@ export interface Reason<Found = Finding> {
   readonly names?: readonly string[];
 }
 
-export interface Facts<Found> {
+export interface VerdictFacts<Found> {
   readonly findings: readonly Found[];
   /** Whether the other side of a merge is gone. */
   readonly isOver?: (merge: Found) => boolean;
@@ -71,7 +71,7 @@ export interface Verdict<Found = Finding> {
   readonly established: Message | undefined;
 }
 
-export function judge<Found extends Finding>(facts: Facts<Found>): Verdict<Found> {
+export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdict<Found> {
   const { findings, failed, suspect = [], isOver = () => false } = facts;
   const reasons = [
     ...findings.map((finding) => ({ kind: weigh(finding, isOver), sentence: finding.sentence, finding })),

@@ -76,6 +76,6 @@ export function surestMerge(findings: readonly Finding[]): Finding | undefined {
   return findings.filter(isMerge).sort(compareCertainty)[0];
 }
 
-export function mayShareRaft({ raft = "apart" }: Pick<Facts, "raft">): boolean {
+export function isRaftAtRisk({ raft = "apart" }: Pick<Facts, "raft">): boolean {
   return raft !== "apart" && raft !== "otherNames";
 }

@@ -2,7 +2,7 @@
 import type { Message } from "../../base/message.ts";
 import { hasRaft, type PoolKind } from "../../base/products.ts";
 import { KINDS, type FindingKind, type FirstStep, type KindRow } from "../../view/findingKinds.ts";
-import { compareCertainty, mayShareRaft, type Finding, type Report, type Situation } from "./finding.ts";
+import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
 import { FIRST } from "./steps.ts";
 
 const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KINDS;
@@ -16,7 +16,7 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
     .map((report) => ({ report, reason: leadsToCut(report) ? (mergedRaft ?? report) : report }))
     .sort(
       (a, b) =>
-        Number(mayShareRaft(b.reason)) - Number(mayShareRaft(a.reason)) ||
+        Number(isRaftAtRisk(b.reason)) - Number(isRaftAtRisk(a.reason)) ||
         compareCertainty(a.report, b.report),
     )
     .map(({ report: { id, kind, certainty, sentence, evidence, checks, members, sinceMs }, reason }) => {

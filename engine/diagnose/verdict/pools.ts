@@ -1,4 +1,4 @@
-/** Item lists with what detectors need: the kind of list, its program, and who takes part. */
+/** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { groupBy } from "../../base/collections.ts";
 import { hasRaft, PRODUCTS, type Product } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";

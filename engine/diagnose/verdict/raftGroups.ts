@@ -8,7 +8,7 @@ import { isServer, type Member } from "../evidence/member.ts";
 import { distinctRafts, ipOf, isPeer, stateBetween } from "../evidence/raft.ts";
 import { isInLane } from "../census/sides.ts";
 import { byCluster, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
-import { mayShareRaft } from "./finding.ts";
+import { isRaftAtRisk } from "./finding.ts";
 import { copyFirst } from "./steps.ts";
 
 export interface RaftGroup {
@@ -51,7 +51,7 @@ export function copyAdvice(
   other: readonly Member[],
   raft: readonly RaftConfiguration[] = [],
 ): Message {
-  return mayShareRaft({ raft: raftBetween(pool, own, other, raft) }) ? copyFirst(pool.product) : "";
+  return isRaftAtRisk({ raft: raftBetween(pool, own, other, raft) }) ? copyFirst(pool.product) : "";
 }
 
 /** The servers whose Raft consists of themselves, while the others of their cluster have another one. */

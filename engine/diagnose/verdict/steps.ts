@@ -8,7 +8,7 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
 import { REPLACE_KEY } from "../health/missingKey.ts";
 import { listPeers } from "./checks.ts";
-import { mayShareRaft, type Situation } from "./finding.ts";
+import { isRaftAtRisk, type Situation } from "./finding.ts";
 import { poolKindOf } from "./pools.ts";
 
 /**
@@ -82,7 +82,7 @@ export const FIRST = {
   labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
   correctSetting: (situation) =>
     joinMessages([
-      mayShareRaft(situation) ? copyFirst(poolKindOf(situation.program)) : "",
+      isRaftAtRisk(situation) ? copyFirst(poolKindOf(situation.program)) : "",
       msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
     ]),
   stopBridge: msg`Stop that agent on its host, and keep it from starting again. Only then can it be removed from each pool. It needs no firewall rules.`,

@@ -26,7 +26,7 @@ import type { RunbookCase } from "./case.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
 import { instructionOf, type ActionCommands } from "./step.ts";
-import { commandBlocks, progressText, remainingBlocks, windowText } from "./stepText.ts";
+import { toRunBlocks, progressText, remainingBlocks, windowText } from "./stepText.ts";
 
 export function kindTitle({ kind, poolKind }: Pick<RunbookCase, "kind" | "poolKind">): Sentence {
   return kind === "pools" && !hasRaft(poolKind) ? msg`merged pools` : KINDS[kind].runbook.title;
@@ -93,7 +93,7 @@ function nowSection(
     paragraph(t`Seen: ${progressText(status, nowMs)}.`, through, takes === "" ? "" : t`It takes ${takes}.`),
     list(check.missing.map((each) => t`missing: ${lineText(each, 1_000)}`)),
     paragraph(commands.length === 0 ? nothingShown(status) : ""),
-    ...commands.flatMap((each) => commandBlocks(each)),
+    ...commands.flatMap((each) => toRunBlocks(each)),
   ];
 }
 

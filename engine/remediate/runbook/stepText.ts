@@ -95,7 +95,7 @@ export function stepText(
     alarm === "" ? rows(orders, NAME_WIDTH) : warning(t`ALARM: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`),
     rows(facts, NAME_WIDTH),
   ];
-  return toTerminal([step, ...commands.map((each) => commandBlocks(each, pathOf))], terminal);
+  return toTerminal([step, ...commands.map((each) => toRunBlocks(each, pathOf))], terminal);
 }
 
 function doneDocument(journal: Journal): Document {
@@ -108,7 +108,7 @@ function doneDocument(journal: Journal): Document {
 /** What is left to do after the last step: its notes, then its commands. May be empty. */
 export function remainingBlocks(journal: Journal): Block[][] {
   const remaining = remainingOf(journal);
-  return remaining === undefined ? [] : [[list(remaining.notes)], commandBlocks(remaining.commands)];
+  return remaining === undefined ? [] : [[list(remaining.notes)], toRunBlocks(remaining.commands)];
 }
 
 /** Why the runbook went back to the open step, or "". */
@@ -164,7 +164,7 @@ function reasonRows({ why, doneWhen, otherwise }: Step): Row[] {
 }
 
 /** The same in a terminal and in the runbook's page. */
-export function commandBlocks(commands: ActionCommands, pathOf = (name: string) => name): Block[] {
+export function toRunBlocks(commands: ActionCommands, pathOf = (name: string) => name): Block[] {
   const { where, files, lines, afterwards, notes } = commands;
   const paths = files.map(({ name }) => pathOf(name)).join(" ");
   return [
