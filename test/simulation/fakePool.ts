@@ -42,6 +42,8 @@ const PLAIN = { label: "" };
 export class FakeNetwork implements Outbox<GuestEvent> {
   readonly uttered: Uttered[] = [];
   readonly events: GuestEvent[] = [];
+  /** The bytes of all lists that were sent. */
+  listBytes = 0;
   /** Names of members that no helper reaches. */
   readonly cutOff = new Set<string>();
   /** Pings over UDP are not answered any more. */
@@ -138,6 +140,7 @@ export class FakeNetwork implements Outbox<GuestEvent> {
       userState: new Uint8Array(0),
     } as const;
     const reply = sealStream(state, { ...PLAIN, dialed: false, compress: true });
+    this.listBytes += reply.length;
     this.later(() => this.machine.step(this.now, { kind: "streamData", stream, bytes: reply }, this));
   }
 

@@ -8,8 +8,10 @@ import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observe/client/guest.ts";
 import { handleGuestEvent } from "../../engine/observe/client/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
+import type { SerfCommand, SerfEvent } from "../../engine/protocol/serf/events.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import type { SerfPool } from "./scenarios/serfPool.ts";
+import type { PoolEvent } from "../../engine/view/event.ts";
 import type { FindingRow, PoolInfo } from "../../engine/view/view.ts";
 
 const INFO: PoolInfo = {
@@ -25,21 +27,32 @@ const ADDRESS = { ip: "192.0.2.1", port: 40_000 };
 
 export class GuestInPool {
   readonly observer = new Observer(INFO);
+  /** Called with each event of the view. */
+  onEvent: (event: PoolEvent) => void = () => undefined;
+  private readonly transport: GuestTransport;
+  private readonly machine: Apart<SerfCommand, SerfEvent>;
 
   /** Asks `seed` first, and then every member of the pool. */
   constructor(
     private readonly pool: SerfPool,
     seed: SerfProcess,
     random: number,
+    intervalMs = 5_000,
   ) {
     const all = parseIp("10.0.0.0");
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };
-    const transport = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
+    this.transport = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
     const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
-    const options = { seed: seed.node.address, security, budget: guestBudget(5_000), ...times };
-    const guest = new Guest(transport, options, new SeededRandom(random));
-    pool.world.add({ name: "guest", address: ADDRESS }, new Apart(guest, (event) => this.hear(event)));
+    const options = { seed: seed.node.address, security, budget: guestBudget(intervalMs), ...times };
+    const guest = new Guest(this.transport, options, new SeededRandom(random));
+    this.machine = new Apart(guest, (event) => this.hear(event));
+    pool.world.add({ name: "guest", address: ADDRESS }, this.machine);
+  }
+
+  /** How many lists it has asked for, and the bytes of the answers. */
+  get reads(): { readonly count: number; readonly bytes: number } {
+    return { count: this.transport.traffic.streamsOut, bytes: this.machine.streamBytes };
   }
 
   /** Lets the pool run on until a mix is shown with that certainty; ms since `fromMs`, Infinity after a minute. */
@@ -61,12 +74,14 @@ export class GuestInPool {
 
   private hear(event: GuestEvent): void {
     handleGuestEvent(this.observer, this.nowMs, event);
-    this.observer.viewBuilder.takeEvents();
+    for (const told of this.observer.viewBuilder.takeEvents()) this.onEvent(told);
   }
 }
 
 /** Lets a guest live in a world of Serf nodes, whose commands and events mean nothing to it. */
 class Apart<Command, Event> implements Machine<Command, Event> {
+  streamBytes = 0;
+
   constructor(
     private readonly guest: Machine<GuestCommand, GuestEvent>,
     private readonly hear: (event: GuestEvent) => void,
@@ -78,6 +93,7 @@ class Apart<Command, Event> implements Machine<Command, Event> {
 
   step(now: Instant, input: Input<Command>, out: Outbox<Event>): void {
     if (input.kind === "command") return;
+    if (input.kind === "streamData") this.streamBytes += input.bytes.length;
     this.guest.step(now, input, {
       send: (to, bytes) => out.send(to, bytes),
       dial: (to) => out.dial(to),

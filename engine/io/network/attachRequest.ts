@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { parseHostPort } from "../../base/address.ts";
 import { gossipPortOf } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { READ_INTERVAL_MS_DEFAULT } from "../../observe/client/budget.ts";
 import { splitMember } from "../../observe/client/tunnels.ts";
 import { parseVia } from "../../base/via.ts";
 import { kubeTarget } from "../kubernetes/kubeFlags.ts";
@@ -82,7 +83,7 @@ function sharedRequest(address: string, options: PoolAccess): Omit<AttachRequest
     keys: [],
     confirmedCidrs: options.cidr,
     updatesPerSecondMax: 4,
-    intervalMs: 5_000,
+    intervalMs: READ_INTERVAL_MS_DEFAULT,
   };
 }
 

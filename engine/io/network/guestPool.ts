@@ -82,7 +82,7 @@ export class GuestPool extends FedPool implements PoolSource {
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName =
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
-    this.budget = guestBudget(options.intervalMs);
+    this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
     this.observer = new Observer(info, options.membersMax);
     this.feed = new PoolFeed(

@@ -146,7 +146,7 @@ export class Reading {
   /** When the connection counts as overdue; `NEVER` once it is open, or was reported as overdue. */
   openDueAt: Instant = NEVER;
   isOpen = false;
-  private receivedBytes = 0;
+  receivedBytes = 0;
   private readonly opener: StreamOpener;
 
   constructor(

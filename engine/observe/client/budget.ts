@@ -1,8 +1,8 @@
 /**
- * Rate limits for a guest, which must not cost a pool more than one additional member would. Each UDP ping
- * uses up one of the peer's retransmits, and each push/pull makes the peer encode its whole state.
+ * Rate limits for a guest. Each UDP ping uses up one of the peer's retransmits, and each push/pull makes the
+ * peer encode its whole state. `extension/docs/limits.md` promises these limits to users.
  */
-import type { Instant } from "../../base/time.ts";
+import { NEVER, type Instant } from "../../base/time.ts";
 
 /**
  * Minimum intervals between requests, ms. Source: the pool's probe interval; memberlist state.go,
@@ -13,10 +13,13 @@ export interface GuestBudget {
   readonly pingIntervalMs: number;
   /** Between two push/pulls with the pool, before this is scaled with its size. */
   readonly readIntervalMs: number;
-  /** Between two push/pulls with the same member. */
+  /** Between two turns of the same member. */
   readonly memberReadIntervalMs: number;
+  /** Whether a hint of a suspicion adds reads between the turns. */
+  readonly hasExtraReads: boolean;
 }
 
+export const READ_INTERVAL_MS_DEFAULT = 5_000;
 const READ_INTERVAL_MS_MIN = 1_000;
 const MEMBER_READ_INTERVAL_MS_MIN = 5_000;
 export const PING_INTERVAL_MS_MIN = 1_000;
@@ -27,12 +30,16 @@ const SCALE_THRESHOLD = 64;
 /** Above this many members, pauses grow with the answers, so that the bytes per second stay constant. */
 const LARGE_POOL = 10_000;
 
-/** The budget for the interval that the user chose, but never below the minimum intervals. */
-export function guestBudget(readIntervalMs: number): GuestBudget {
+/**
+ * The budget for the interval that the user chose, but never below the minimum intervals. A user who chose a
+ * longer one wants little traffic, and through a tunnel each read may cost a login.
+ */
+export function guestBudget(readIntervalMs: number, isTunneled = false): GuestBudget {
   return {
     pingIntervalMs: PING_INTERVAL_MS_MIN,
     readIntervalMs: Math.max(READ_INTERVAL_MS_MIN, readIntervalMs),
     memberReadIntervalMs: Math.max(MEMBER_READ_INTERVAL_MS_MIN, readIntervalMs),
+    hasExtraReads: readIntervalMs <= READ_INTERVAL_MS_DEFAULT && !isTunneled,
   };
 }
 
@@ -51,13 +58,35 @@ export function bulkScale(members: number): number {
   return Math.max(1, members / LARGE_POOL);
 }
 
+const EXTRA_READ_MS = 500;
+/** The answers to extra reads: the most bytes in one spell of trouble, and per ms at most and on average. */
+const EXTRA_BYTES = { spell: 1_000_000, peak: 100, average: 10 } as const;
+
+/** Limits extra reads by the size of their answers, so that they thin out in large pools and long troubles. */
+export class ExtraReadAllowance {
+  /** When the average rate will have made up for all that was spent. */
+  private paidAt: Instant = -Infinity;
+
+  /** The earliest moment for a read of so many bytes, after another read at `lastAt`. */
+  nextAt(lastAt: Instant, bytes: number): Instant {
+    if (bytes > EXTRA_BYTES.spell) return NEVER;
+    const affordableAt = this.paidAt - (EXTRA_BYTES.spell - bytes) / EXTRA_BYTES.average;
+    return Math.max(affordableAt, lastAt + Math.max(EXTRA_READ_MS, bytes / EXTRA_BYTES.peak));
+  }
+
+  /** A negative amount gives bytes back. */
+  spend(now: Instant, bytes: number): void {
+    this.paidAt = Math.max(this.paidAt, now) + bytes / EXTRA_BYTES.average;
+  }
+}
+
 /** The most that the guest sends per second, which users see before they attach. A ring is not pinged. */
 export function budgetRates(
   budget: GuestBudget,
   isRing = false,
 ): { packetsPerSecond: number; bytesPerSecond: number } {
   const pings = isRing ? 0 : 1_000 / budget.pingIntervalMs;
-  const reads = 1_000 / budget.readIntervalMs;
+  const reads = 1_000 / budget.readIntervalMs + (budget.hasExtraReads ? 1_000 / EXTRA_READ_MS : 0);
   return {
     packetsPerSecond: pings + reads,
     bytesPerSecond: Math.ceil(PING_BYTES * pings + READ_BYTES * reads),

@@ -1,7 +1,7 @@
 /**
- * The members that the guest asks out of turn, because something seems wrong with them. One missed ping shows
+ * The members that the guest pings out of turn, because something seems wrong with them. One missed ping shows
  * nothing, and in a large pool a member's next turn is minutes away. Follow-ups take the place of other
- * requests, so the guest sends no more than without them.
+ * pings, so the guest sends no more than without them.
  */
 import type { Endpoint } from "./guestTransport.ts";
 
@@ -16,7 +16,6 @@ interface FollowUp {
   readonly target: Target;
   pingsLeft: number;
   pingsSent: number;
-  missedInRow: number;
 }
 
 const MEMBERS_MAX = 4;
@@ -35,7 +34,7 @@ export class FollowUps {
   private readonly incarnations = new Map<string, number>();
 
   add(target: Target, reason: keyof typeof PINGS): void {
-    const known = this.find(target.name);
+    const known = this.queue.find((each) => each.target.name === target.name);
     if (known !== undefined) {
       known.pingsLeft = Math.max(known.pingsLeft, PINGS[reason]);
       return;
@@ -43,14 +42,7 @@ export class FollowUps {
     const staysAhead = ({ pingsSent, pingsLeft }: FollowUp): boolean =>
       pingsSent < PINGS_ENOUGH && (reason === "doubted" || pingsLeft > PINGS.doubted);
     if (this.queue.length >= MEMBERS_MAX) this.queue = this.queue.filter(staysAhead);
-    if (this.queue.length < MEMBERS_MAX)
-      this.queue.push({ target, pingsLeft: PINGS[reason], pingsSent: 0, missedInRow: 0 });
-  }
-
-  recordPing(target: Target, isAnswered: boolean): void {
-    if (!isAnswered) this.add(target, "missed");
-    const known = this.find(target.name);
-    if (known !== undefined) known.missedInRow = isAnswered ? 0 : known.missedInRow + 1;
+    if (this.queue.length < MEMBERS_MAX) this.queue.push({ target, pingsLeft: PINGS[reason], pingsSent: 0 });
   }
 
   /** Follows up on a member that announces one new incarnation after another, as it does to refute. */
@@ -60,8 +52,9 @@ export class FollowUps {
     this.incarnations.set(target.name, incarnation);
   }
 
+  /** Each gets its first pings all the same: one that came back and can't be reached fails again at once. */
   keepOnly(isKept: (target: Target) => boolean): void {
-    this.queue = this.queue.filter(({ target }) => isKept(target));
+    this.queue = this.queue.filter(({ target, pingsSent }) => pingsSent < PINGS.doubted || isKept(target));
   }
 
   /** The member to ping now; undefined if the ping is for the member whose turn it is. */
@@ -73,14 +66,5 @@ export class FollowUps {
     next.pingsSent += 1;
     if (next.pingsLeft > 0) this.queue.push(next);
     return next.target;
-  }
-
-  /** Whether the member at `address` misses all pings, so that an answer over TCP would show why. */
-  needsReading(address: string): boolean {
-    return this.queue.some(({ target, missedInRow }) => missedInRow >= 3 && target.endpoint.text === address);
-  }
-
-  private find(name: string): FollowUp | undefined {
-    return this.queue.find(({ target }) => target.name === name);
   }
 }

@@ -27,7 +27,7 @@ import {
 } from "../../protocol/wire/messages.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
-import { bulkScale, MemberPaces, ReadingAllowance, readScale, type GuestBudget } from "./budget.ts";
+import { MemberPaces, ReadingAllowance, type GuestBudget } from "./budget.ts";
 import type { Endpoint, GuestTransport } from "./guestTransport.ts";
 import {
   isAboutKey,
@@ -43,6 +43,7 @@ import { Probes, type ProbeAnswered } from "./probes.ts";
 import { Reading } from "./answer.ts";
 import { summarizeRings, type RingSummary } from "./ringSummary.ts";
 import type { Target } from "./followUps.ts";
+import { ReadSchedule, type Read } from "./readSchedule.ts";
 import { Rounds } from "./rounds.ts";
 import { Reach } from "./tunnels.ts";
 
@@ -118,8 +119,10 @@ const ASKED_LATELY_MAX = 256;
 const OPEN_MS_MAX = 2_500;
 
 export class Guest implements Machine<GuestCommand, GuestEvent> {
+  private readonly reads: ReadSchedule;
   private readonly rounds: Rounds;
   private readonly reach: Reach;
+  private readonly hasKey: boolean;
   private readonly pings = new Map<number, OpenPing>();
   private readonly paces: MemberPaces;
   private readonly probes: Probes;
@@ -128,9 +131,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   /**
    * Push/pulls in progress. There is usually one, but a silent member doesn't hold up requests to the others.
    */
-  private readonly readings = new Map<StreamId, Reading>();
-  private nextReadAt: Instant = 0;
-  private lastReadAt: Instant = 0;
+  private readonly readings = new Map<StreamId, Reading & Read>();
   private nextPingAt: Instant = 0;
   private keyRefusals = 0;
   /** Members whose error made the guest switch keys, until they answer. */
@@ -149,9 +150,11 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     private readonly options: GuestOptions,
     private readonly random: Random,
   ) {
-    this.rounds = new Rounds(transport, options.seed, random);
+    this.hasKey = options.security.keyring !== undefined;
+    this.reads = new ReadSchedule(options.budget);
+    this.rounds = new Rounds(transport, this.reads, options.seed, random);
     this.reach = new Reach(options.seed, options.via, options.ownIps);
-    this.poolProblems = new PoolProblems(options.security.keyring !== undefined, this.reach);
+    this.poolProblems = new PoolProblems(this.hasKey, this.reach);
     this.paces = new MemberPaces(options.budget.pingIntervalMs);
     this.probes = new Probes(
       transport,
@@ -165,7 +168,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
 
   get deadline(): Instant {
     if (this.isStopped) return NEVER;
-    let at = this.nextReadAt;
+    let at = this.reads.deadline;
     for (const { dueAt, openDueAt } of this.readings.values()) at = earliest(at, earliest(dueAt, openDueAt));
     for (const { sentAt } of this.pings.values()) at = earliest(at, sentAt + this.options.pingTimeoutMs);
     return earliest(earliest(at, this.nextPingAt), this.probes.deadline);
@@ -219,31 +222,27 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     for (const reading of [...this.readings.values()]) {
       if (now >= reading.openDueAt) {
         reading.openDueAt = NEVER;
-        this.missedOverTcp(reading.endpoint, "silent", out);
+        this.missedOverTcp(reading, "silent", out);
       }
       if (now < reading.dueAt) continue;
       out.close(reading.stream);
       this.readEnded(now, reading.stream, "timeout", out);
     }
     this.expirePings(now, out);
-    if (now >= this.nextReadAt) this.startReading(now, out);
+    this.startReading(now, out);
     if (now >= this.nextPingAt) this.ping(now, out);
     this.probes.due(now, out);
   }
 
   private startReading(now: Instant, out: Outbox<GuestEvent>): void {
-    const { readIntervalMs, memberReadIntervalMs } = this.options.budget;
-    const endpoint = this.rounds.nextToRead(
+    const read = this.reads.next(
       now,
-      memberReadIntervalMs,
-      (endpoint) => this.isBeingRead(endpoint) || !this.reach.mayRead(endpoint.text),
+      (endpoint, isExtra) => !this.isBeingRead(endpoint) && this.reach.mayRead(endpoint.text, isExtra),
     );
-    this.lastReadAt = now;
-    this.nextReadAt = now + readIntervalMs * readScale(this.rounds.size);
-    if (endpoint === undefined) return;
-    const stream = this.transport.dial(endpoint, out);
+    if (read === undefined) return;
+    const stream = this.transport.dial(read.endpoint, out);
     const dueAt = now + this.options.streamTimeoutMs;
-    const reading = new Reading(stream, endpoint, this.options.security, dueAt);
+    const reading = Object.assign(new Reading(stream, read.endpoint, this.options.security, dueAt), read);
     reading.openDueAt = now + OPEN_MS_MAX;
     this.readings.set(stream, reading);
   }
@@ -254,7 +253,12 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.transport.ask(stream, out);
   }
 
-  private missedOverTcp(endpoint: Endpoint, outcome: "silent" | "refused", out: Outbox<GuestEvent>): void {
+  private missedOverTcp(
+    { endpoint, isExtra }: Read,
+    outcome: "silent" | "refused",
+    out: Outbox<GuestEvent>,
+  ): void {
+    if (isExtra) return;
     if (this.reach.unanswered(endpoint.text, this.rounds.targetCount)) this.poolProblems.notify(out);
     const target = this.rounds.targetAt(endpoint);
     if (target === undefined || !this.reach.mayBlameMembers) return;
@@ -273,6 +277,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     out.close(stream);
     this.readings.delete(stream);
     const { endpoint, framing, head } = reading;
+    this.reads.ended(now, reading, reading.receivedBytes);
     const isError = plain.ok && plain.value[0] === MESSAGE_TYPE.err;
     // An agent that can't decrypt a request encrypts its error with its own key. If we have that key, we
     // retry with it, but only once: otherwise members with different keys would make us switch forever.
@@ -281,9 +286,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       return;
     }
     if (plain.ok && !isError) this.poolProblems.answered(endpoint.text, framing, out);
-    if (plain.ok) return this.answered(now, endpoint, plain.value, out);
-    const hasKey = this.options.security.keyring !== undefined;
-    this.unanswered(now, endpoint, wireProblem(endpoint.text, plain.error, head, hasKey), out);
+    if (plain.ok) return this.answered(now, reading, plain.value, out);
+    this.unanswered(now, reading, wireProblem(endpoint.text, plain.error, head, this.hasKey), out);
   }
 
   /**
@@ -301,37 +305,30 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (reading === undefined) return;
     this.readings.delete(stream);
     const { endpoint } = reading;
-    const hasKey = this.options.security.keyring !== undefined;
-    if (!reading.isOpen) this.missedOverTcp(endpoint, reason === "refused" ? "refused" : "silent", out);
+    this.reads.ended(now, reading, reading.receivedBytes);
+    const { hasAnswered = false, failures = 0 } = this.reads.at(endpoint.text) ?? {};
+    if (!reading.isOpen) this.missedOverTcp(reading, reason === "refused" ? "refused" : "silent", out);
     // One closed connection proves nothing: a stopping member closes them too. The member is still asked
     // afterwards, because a proxy may close connections for a long time.
-    if (this.mayGetLabel && reading.isTurnedAway(reason) && this.rounds.hasFailed(endpoint))
-      return this.unanswered(now, endpoint, labelAppeared(endpoint.text), out, false);
-    const problem = reading.problemAtEnd(reason, hasKey, this.rounds.hasAnswered(endpoint));
-    this.unanswered(now, endpoint, problem, out);
+    if (this.mayGetLabel && reading.isTurnedAway(reason) && failures > 0)
+      return this.unanswered(now, reading, labelAppeared(endpoint.text), out, false);
+    this.unanswered(now, reading, reading.problemAtEnd(reason, this.hasKey, hasAnswered), out);
   }
 
-  private answered(now: Instant, endpoint: Endpoint, plain: Uint8Array, out: Outbox<GuestEvent>): void {
+  private answered(now: Instant, reading: Reading & Read, plain: Uint8Array, out: Outbox<GuestEvent>): void {
+    const { endpoint } = reading;
     const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
-    if (rows?.ok !== true) {
-      const hasKey = this.options.security.keyring !== undefined;
-      return this.unanswered(now, endpoint, noState(endpoint.text, plain, hasKey), out);
-    }
+    if (rows?.ok !== true)
+      return this.unanswered(now, reading, noState(endpoint.text, plain, this.hasKey), out);
     this.transport.tally.countReceived(MESSAGE_TYPE.pushPull);
     const serf = decodeSerfState(rows.value.userState);
-    if (!this.rounds.fits(rows.value)) {
-      return this.misfit(now, endpoint, t`it lists none of the members of this pool`, out);
-    }
+    if (!this.rounds.fits(rows.value)) return this.misfit(now, reading, out);
     this.keyRefusals = 0;
     this.misfits.delete(endpoint.text);
     this.keyFollowed.delete(endpoint.text);
-    this.rounds.answered(endpoint);
+    this.reads.answered(endpoint, reading.receivedBytes);
     if (this.reach.answered(endpoint.text, rows.value)) this.poolProblems.notify(out);
-    const isFirst = this.rounds.size === 0;
-    this.rounds.learn(rows.value, serf.ok ? serf.value?.left : undefined);
-    if (isFirst)
-      this.nextReadAt = this.lastReadAt + this.options.budget.readIntervalMs * bulkScale(this.rounds.size);
-    if (this.rounds.hasNewcomer) this.readSoon();
+    this.rounds.learn(now, rows.value, serf.ok ? serf.value?.left : undefined);
     const store = decodeRingStore(rows.value.userState);
     this.mayGetLabel ||= this.transport.isRing || store !== undefined;
     out.event({
@@ -345,33 +342,30 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (this.silentPings >= SILENT_PINGS_MAX) this.reportUdp(endpoint, out);
   }
 
-  /** Schedules the next push/pull without the longer pause of a large pool. */
-  private readSoon(since = this.lastReadAt): void {
-    const pauseMs = this.options.budget.readIntervalMs * bulkScale(this.rounds.size);
-    this.nextReadAt = earliest(this.nextReadAt, since + pauseMs);
-  }
-
+  /** A failed extra read is reported only if the user must act. Else a burst would count one fault many times. */
   private unanswered(
     now: Instant,
-    endpoint: Endpoint,
+    read: Read,
     problem: PoolProblem,
     out: Outbox<GuestEvent>,
     isGivenUp = waitsForUser(problem),
   ): void {
-    this.rounds.failed(endpoint, now, isGivenUp);
-    if (this.reach.isOnTrial(endpoint.text)) return;
-    // Another member may answer, so ask it soon, even in a large pool.
-    this.readSoon(now);
+    this.reads.failed(now, read, isGivenUp);
+    if (this.reach.isOnTrial(read.endpoint.text) || (read.isExtra && !isGivenUp)) return;
     if (isAboutKey(problem)) this.keyRefusals += 1;
-    if (this.keyRefusals >= KEY_REFUSALS_MAX) this.nextReadAt = this.nextPingAt = NEVER;
-    out.event({ kind: "unanswered", address: endpoint.text, problem });
+    if (this.keyRefusals >= KEY_REFUSALS_MAX) {
+      this.reads.stop();
+      this.nextPingAt = NEVER;
+    }
+    out.event({ kind: "unanswered", address: read.endpoint.text, problem });
   }
 
-  private misfit(now: Instant, endpoint: Endpoint, why: string, out: Outbox<GuestEvent>): void {
-    const count = (this.misfits.get(endpoint.text) ?? 0) + 1;
-    this.misfits.set(endpoint.text, count);
-    if (count < MISFITS_MAX) return this.rounds.failed(endpoint, now, false);
-    this.unanswered(now, endpoint, quarantined(endpoint.text, why), out);
+  private misfit(now: Instant, read: Read, out: Outbox<GuestEvent>): void {
+    const { text } = read.endpoint;
+    const count = (this.misfits.get(text) ?? 0) + 1;
+    this.misfits.set(text, count);
+    if (count < MISFITS_MAX) return this.reads.failed(now, read, false);
+    this.unanswered(now, read, quarantined(text, t`it lists none of the members of this pool`), out);
   }
 
   private ping(now: Instant, out: Outbox<GuestEvent>): void {
@@ -405,7 +399,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       this.askedLately.set(seqNo, target.name);
       if (!this.reach.mayBlameMembers) continue;
       // Until UDP has worked once, other members are tried first.
-      if (this.hasReceivedPong) this.rounds.followUps.recordPing(target, false);
+      if (this.hasReceivedPong) this.rounds.missedPing(now, target);
       out.event({ kind: "missed", name: target.name, over: "udp", outcome: "silent" });
       this.silentPings += 1;
       if (!this.hasReceivedPong && this.silentPings === SILENT_PINGS_MAX)
@@ -441,8 +435,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.pings.delete(answered.seqNo);
     if (this.reach.answered(ping.target.endpoint.text)) this.poolProblems.notify(out);
     this.udpPasses(out);
-    this.rounds.answeredPing(ping.target.name);
-    this.rounds.followUps.recordPing(ping.target, true);
+    this.reads.pinged(now, ping.target.endpoint, true);
     const coordinate = decodeCoordinate(answered.payload);
     out.event({
       kind: "pong",
@@ -450,7 +443,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       rttMs: now - ping.sentAt,
       coordinate: coordinate.ok ? coordinate.value : undefined,
     });
-    for (const message of messages) this.handleGossip(ping.target.endpoint.text, message, out);
+    for (const message of messages) this.handleGossip(now, ping.target.endpoint.text, message, out);
   }
 
   private udpPasses(out: Outbox<GuestEvent>): void {
@@ -459,13 +452,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.poolProblems.udpPasses(out);
   }
 
-  private handleGossip(from: string, message: PacketMessage, out: Outbox<GuestEvent>): void {
+  private handleGossip(now: Instant, from: string, message: PacketMessage, out: Outbox<GuestEvent>): void {
     switch (message.kind) {
       case "alive":
-        if (this.rounds.addNewcomer(message.node, message)) this.readSoon();
+        this.rounds.addNewcomer(message.node, message);
         this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "suspect":
+        this.reads.hint(now);
         this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "dead":

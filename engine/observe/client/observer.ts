@@ -21,10 +21,12 @@ import {
   Absences,
   Accusations,
   eventForChange,
+  eventForRise,
   PartitionSide,
   isGone,
   isStaying,
   mayBeUnaware,
+  SPREAD_MS,
   supersedes,
 } from "./stateRules.ts";
 import { datacenterOf } from "./viewTable.ts";
@@ -103,7 +105,7 @@ export class Observer {
       if (!isSame || !this.findings.claims.isEmpty)
         this.compareAddress(id, rows, row, state, nowMs, reporter);
       const isUpdated = !isSame && this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
-      if (!isUpdated) this.catchUp(nowMs, id, incarnation, reporter);
+      if (!isUpdated) this.catchUp(nowMs, id, incarnation, reporter, isSame);
       if (!this.viewBuilder.isBelieved(id, state, incarnation))
         this.handleRow(nowMs, reporter, id, state, incarnation);
       answer.set(id, state, incarnation);
@@ -126,7 +128,7 @@ export class Observer {
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
       const held = this.viewBuilder.state(id);
       const isFromOtherSide = held === "failed" || (held === "suspect" && !accused.has(id));
-      if (!isFromOtherSide || answer.state(id) !== "alive") continue;
+      if (!isFromOtherSide || answer.state(id) !== "alive" || this.heldMs(id, nowMs) < SPREAD_MS) continue;
       const incarnation = this.viewBuilder.incarnation(id);
       // With a new incarnation, the member has really refuted or come back, which its row will show.
       if (answer.incarnation(id) > incarnation) continue;
@@ -136,19 +138,21 @@ export class Observer {
     }
   }
 
-  /**
-   * Handles an incarnation that has risen while address and tags stayed the same. The member has refuted
-   * something, even if the suspicion came and went between two answers.
-   */
-  private catchUp(nowMs: number, id: MemberId, incarnation: number, by: string): void {
+  /** Handles an incarnation that has risen while address and tags stayed the same. */
+  private catchUp(nowMs: number, id: MemberId, incarnation: number, by: string, isSameBytes = false): void {
     const before = this.viewBuilder.incarnation(id);
     if (incarnation <= before || before === 0) return;
     const held = this.viewBuilder.state(id);
     if (held === "suspect") this.change(nowMs, id, "alive", incarnation, by, "");
     if (held !== "alive") return;
     this.setState(nowMs, id, "alive", incarnation);
-    const detail = msg`its incarnation rose from ${before} to ${incarnation}, after a suspicion or a restart`;
-    this.notify(nowMs, "memberRefuted", id, by, detail, held);
+    const { table } = this.viewBuilder;
+    const count = (table.tagSets[table.columns.tags[id] ?? 0]?.length ?? 0) / 2;
+    const told = eventForRise(before, incarnation, { count, isSameBytes });
+    const event = { atMs: nowMs, member: table.name(id), by, incarnation, ...told };
+    this.viewBuilder.notify(event);
+    // The table of causes needs no proof: it allows for a few restarts among refutations.
+    this.findings.health.recordEvent({ ...event, kind: "memberRefuted" }, held);
   }
 
   /** Handles gossip that came with an ack from the member at `by`. */
@@ -188,6 +192,9 @@ export class Observer {
 
   /** Records how a request of the guest to a member ended. */
   handleProbe(nowMs: number, name: string, over: Probe["over"], outcome: Probe["outcome"]): void {
+    const id = this.viewBuilder.table.find(name);
+    if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
+      this.partition.lose(this.viewBuilder.address(id));
     this.findings.health.recordProbe(nowMs, name, over, outcome);
     this.findings.evaluate(nowMs);
   }
@@ -353,11 +360,15 @@ export class Observer {
     const held = this.viewBuilder.state(id);
     const isUnlisted = held === "reaped" && !this.reporters.isMentioned(id, nowMs);
     const listedBefore = this.reporters.stateOf(reporter, id);
-    const heldMs = nowMs - (this.viewBuilder.table.columns.stateSinceMs[id] ?? 0);
+    const heldMs = this.heldMs(id, nowMs);
     const isChanged = isUnlisted || (listedBefore !== "alive" && !mayBeUnaware(listedBefore, held, heldMs));
     const isReturn = isGone(held) && state === "alive" && isChanged;
     if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, reporter, "");
     else this.believe(nowMs, id, state, incarnation, reporter);
+  }
+
+  private heldMs(id: MemberId, nowMs: number): number {
+    return nowMs - (this.viewBuilder.table.columns.stateSinceMs[id] ?? 0);
   }
 
   private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: Source): void {
@@ -409,10 +420,11 @@ export class Observer {
     const held = { state: this.viewBuilder.state(id), incarnation: this.viewBuilder.incarnation(id) };
     if (!supersedes({ state: "alive", incarnation: message.incarnation }, held)) return;
     if (held.state === "unknown") this.origins.handleNewName(id);
+    const isSameBytes = this.identities.hasMeta(id, message.meta);
     this.identities.forget(id);
     const tags = decodeTags(message.meta);
     const isUpdated = this.setIdentity(nowMs, id, message.ip, message.port, tags.ok ? tags.value : [], by);
-    if (!isUpdated) this.catchUp(nowMs, id, message.incarnation, by);
+    if (!isUpdated) this.catchUp(nowMs, id, message.incarnation, by, isSameBytes);
     if (message.versions !== undefined) this.viewBuilder.setVersions(id, message.versions);
     this.change(nowMs, id, "alive", message.incarnation, by, "");
   }

@@ -31,6 +31,13 @@ export class SeenIdentities {
     );
   }
 
+  /** Whether these are the bytes in which the member's tags were remembered. */
+  hasMeta(id: MemberId, meta: Uint8Array): boolean {
+    const before = (this.lengths[id] ?? -1) - meta.length;
+    const at = (this.starts[id] ?? 0) + before;
+    return before >= 0 && meta.every((byte, i) => this.bytes[at + i] === byte);
+  }
+
   remember(id: MemberId, rows: PushPullColumns, row: number): void {
     this.forget(id);
     const length = lengthOf(rows, row);

@@ -51,11 +51,11 @@ export function isStaying(received: MemberState, held: MemberState, heldMs: numb
 const DEAD_KEPT_MS = 30_000;
 
 /**
- * Whether a list that has a failed member as alive may just not know of the failure. While the pool remembers
- * the failure, the member needs a new incarnation to come back.
+ * Whether a list that has a member as alive may just not know that it failed or left. While the pool remembers
+ * that, the member needs a new incarnation to come back.
  */
 export function mayBeUnaware(listedBefore: MemberState, held: MemberState, heldMs: number): boolean {
-  return held === "failed" && heldMs < DEAD_KEPT_MS && !isGone(listedBefore);
+  return (held === "failed" || held === "left") && heldMs < DEAD_KEPT_MS && !isGone(listedBefore);
 }
 
 /** Whether a member in this state is gone, until it joins again. */
@@ -91,6 +91,29 @@ export function eventForChange(
   return { kind: isRefuted ? "memberRefuted" : EVENT_OF_STATE[state], detail: "" };
 }
 
+/** Go keeps a map of up to so many entries in one of a few orders, and a larger one in any order. */
+const FEW_TAGS = 8;
+
+/**
+ * The event for an alive member whose incarnation has risen, with the same address and tags. It has refuted a
+ * suspicion, restarted, or set its tags again. Only to refute does it repeat the bytes of its tags; otherwise it
+ * encodes them anew, in Go's random order. So the same bytes are proof if there are many tags, as in Consul and
+ * Nomad. Source: memberlist state.go, refute; serf.go, encodeTags.
+ */
+export function eventForRise(
+  from: number,
+  to: number,
+  tags: { readonly count: number; readonly isSameBytes: boolean },
+): Pick<PoolEvent, "kind" | "detail"> {
+  const rise = msg`its incarnation rose from ${from} to ${to}`;
+  return tags.isSameBytes && tags.count > FEW_TAGS
+    ? { kind: "memberRefuted", detail: msg`it was suspected between two readings: ${rise}` }
+    : { kind: "memberUpdated", detail: msg`${rise}, after a suspicion, a restart, or a reload` };
+}
+
+/** Gossip reaches all members within this time, ms. Until then, a list may just be behind. */
+export const SPREAD_MS = 2_000;
+
 /**
  * Chooses which side of a partitioned pool is shown. A guest may reach both sides, each of which reports the
  * other as failed, and one table can't hold both opinions. The table follows the side that answered first;
@@ -118,6 +141,11 @@ export class PartitionSide {
     const isAcross = isHeldGone || (own !== undefined && isGone(stateOf(own)));
     this.isPartitioned ||= isAcross;
     return isAcross;
+  }
+
+  /** A suspected member doesn't answer this machine either, so those that call it failed are no other side. */
+  lose(address: string): void {
+    if (address === this.home) this.home = "";
   }
 
   /** Whether the pool is partitioned and `reporter` is the member whose side is shown. */

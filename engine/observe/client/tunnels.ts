@@ -61,8 +61,8 @@ export class Reach {
     return this.isTunnel ? [tunnelSeen(formatAddress(this.seed), this.state === "tunnelOnly")] : [];
   }
 
-  mayRead(address: string): boolean {
-    return this.state !== "tunnelOnly" || !this.isOnTrial(address);
+  mayRead(address: string, isExtra: boolean): boolean {
+    return !this.isOnTrial(address) || (this.state !== "tunnelOnly" && !isExtra);
   }
 
   /** Whether `address` is a member's own, and no such address has answered yet. */

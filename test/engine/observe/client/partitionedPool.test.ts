@@ -23,9 +23,9 @@ class Pool {
   private nowMs = 0;
 
   /** The member's whole list; those in `dead` are dead in it. */
-  answers(from: string, dead: readonly string[]): this {
+  answers(from: string, dead: readonly string[], as: PushPullNode["state"] = "dead"): this {
     const nodes = NAMES.map((name): PushPullNode => {
-      const state = dead.includes(name) ? "dead" : "alive";
+      const state = dead.includes(name) ? as : "alive";
       const place = { ip: addressOf(name), port: 7946, meta: new Uint8Array(0) };
       return { name, ...place, incarnation: 1, state, versions: [1, 5, 2, 2, 5, 4] };
     });
@@ -35,6 +35,11 @@ class Pool {
     if (!rows.ok) throw new Error(rows.error.message);
     this.observer.handleState((this.nowMs += 1_000), `${addressOf(from)}:7946`, rows.value, undefined);
     return this;
+  }
+
+  /** A list of `from` in which only `name` is suspect. */
+  suspects(from: string, name: string): this {
+    return this.answers(from, [name], "suspect");
   }
 
   /** `a1 alive, …`. */
@@ -94,7 +99,7 @@ it("reports no suspicion that it didn't see before a failure", () => {
   expect(events.map(({ kind, member }) => [kind, member])).toEqual([["memberFailed", "b2"]]);
 });
 
-it("reports a risen incarnation as a refutation, and tells the accuser from the reporter", () => {
+it("reports each risen incarnation, and tells the accuser from the reporter", () => {
   const { observer } = new Pool().answers("a1", []);
   const by = `${addressOf("a1")}:7946`;
   observer.viewBuilder.takeEvents();
@@ -105,7 +110,7 @@ it("reports a risen incarnation as a refutation, and tells the accuser from the 
   expect(
     observer.viewBuilder.takeEvents().map((event) => [event.kind, event.by, event.isAccusation]),
   ).toEqual([
-    ["memberRefuted", by, undefined],
+    ["memberUpdated", by, undefined],
     ["memberSuspected", "b1", true],
     ["memberRefuted", by, undefined],
     ["memberSuspected", "b2", true],
@@ -128,6 +133,15 @@ it("takes back a suspicion too, but not one of its own side", () => {
   expect(pool.answers("b1", ["a1"]).answers("a1", ["b1"]).shown).toBe(
     "a1 alive, a2 alive, b1 failed, b2 suspect",
   );
+});
+
+it("takes back no suspicion that its own side just hasn't heard of yet", () => {
+  const { observer } = new Pool()
+    .answers("a1", [])
+    .answers("b1", ["a1"])
+    .suspects("a2", "b2")
+    .answers("a1", []);
+  expect(observer.viewBuilder.takeEvents().at(-1)).toMatchObject({ kind: "memberSuspected", member: "b2" });
 });
 
 it("goes on with another member's view when the first one no longer answers", () => {

@@ -1,7 +1,9 @@
 /** Which members a guest goes on asking although others list them as dead. */
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
+import { guestBudget } from "../../../../engine/observe/client/budget.ts";
 import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
+import { ReadSchedule } from "../../../../engine/observe/client/readSchedule.ts";
 import { Rounds } from "../../../../engine/observe/client/rounds.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
@@ -12,6 +14,7 @@ import {
 
 const SEED = { ip: "10.1.0.1", port: 7946 };
 const OTHER = { ip: "10.2.0.1", port: 7946 };
+const IN_TURN = { isExtra: false, expectedBytes: 0 };
 
 function answer(states: Readonly<Record<string, PushPullNode["state"]>>): PushPullColumns {
   const nodes = Object.entries(states).map(([name, state]): PushPullNode => {
@@ -26,38 +29,40 @@ function answer(states: Readonly<Record<string, PushPullNode["state"]>>): PushPu
 }
 
 /** Addresses in the order in which they are asked, one a minute. */
-function asked(rounds: Rounds, fromMinute: number): string[] {
-  return [0, 1].flatMap((i) => rounds.nextToRead((fromMinute + i) * 60_000, 5_000)?.text ?? []);
+function asked(reads: ReadSchedule, fromMinute: number): string[] {
+  return [0, 1].flatMap((i) => reads.next((fromMinute + i) * 60_000, () => true)?.endpoint.text ?? []);
 }
 
 it("a member that answers from behind a cut is asked and found until it is silent", () => {
   const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
-  const rounds = new Rounds(transport, SEED, new SeededRandom(1));
-  rounds.learn(answer({ a: "alive", b: "alive" }));
+  const reads = new ReadSchedule(guestBudget(5_000));
+  const rounds = new Rounds(transport, reads, SEED, new SeededRandom(1));
+  rounds.learn(0, answer({ a: "alive", b: "alive" }));
   const other = transport.admit(OTHER);
   if (typeof other === "string") throw new Error(other);
-  rounds.answered(other);
-  rounds.learn(answer({ a: "alive", b: "dead" }));
-  rounds.learn(answer({ a: "alive" }));
-  expect(asked(rounds, 1).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
+  reads.answered(other, 100);
+  rounds.learn(0, answer({ a: "alive", b: "dead" }));
+  rounds.learn(0, answer({ a: "alive" }));
+  expect(asked(reads, 1).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
   expect(typeof rounds.find("b")).toBe("object");
-  for (let silence = 0; silence < 4; silence += 1) rounds.failed(other, 0, false);
-  rounds.learn(answer({ a: "alive" }));
-  expect(asked(rounds, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
+  for (let silence = 0; silence < 4; silence += 1) reads.failed(0, { endpoint: other, ...IN_TURN }, false);
+  rounds.learn(0, answer({ a: "alive" }));
+  expect(asked(reads, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
   expect(rounds.find("b")).toContain("no member is called");
 });
 
 it("a member that left in order is not asked again while others answer", () => {
   const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
-  const rounds = new Rounds(transport, SEED, new SeededRandom(1));
+  const reads = new ReadSchedule(guestBudget(5_000));
+  const rounds = new Rounds(transport, reads, SEED, new SeededRandom(1));
   const [seed, other] = [transport.admit(SEED), transport.admit(OTHER)];
   if (typeof seed === "string" || typeof other === "string") throw new Error("not admitted");
-  rounds.learn(answer({ a: "alive", b: "alive" }));
-  rounds.answered(seed);
-  rounds.answered(other);
-  rounds.learn(answer({ a: "left", b: "alive" }));
-  rounds.failed(seed, 0, false);
-  expect(asked(rounds, 10)).toEqual(["10.2.0.1:7946", "10.2.0.1:7946"]);
-  rounds.failed(other, 0, false);
-  expect(asked(rounds, 20).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
+  rounds.learn(0, answer({ a: "alive", b: "alive" }));
+  reads.answered(seed, 100);
+  reads.answered(other, 100);
+  rounds.learn(0, answer({ a: "left", b: "alive" }));
+  reads.failed(0, { endpoint: seed, ...IN_TURN }, false);
+  expect(asked(reads, 10)).toEqual(["10.2.0.1:7946", "10.2.0.1:7946"]);
+  reads.failed(0, { endpoint: other, ...IN_TURN }, false);
+  expect(asked(reads, 20).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
 });
