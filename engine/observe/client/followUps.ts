@@ -52,9 +52,9 @@ export class FollowUps {
     this.incarnations.set(target.name, incarnation);
   }
 
-  /** Each gets its first pings all the same: one that came back and can't be reached fails again at once. */
-  keepOnly(isKept: (target: Target) => boolean): void {
-    this.queue = this.queue.filter(({ target, pingsSent }) => pingsSent < PINGS.doubted || isKept(target));
+  /** `isFresh`: it hasn't had its first pings yet. */
+  keepOnly(isKept: (target: Target, isFresh: boolean) => boolean): void {
+    this.queue = this.queue.filter(({ target, pingsSent }) => isKept(target, pingsSent < PINGS.doubted));
   }
 
   /** The member to ping now; undefined if the ping is for the member whose turn it is. */

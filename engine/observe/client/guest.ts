@@ -463,7 +463,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "dead":
-        this.rounds.followUps.keepOnly(({ name }) => name !== message.node);
+        this.rounds.followUps.keepOnly(({ name }, isFresh) => name !== message.node || isFresh);
         return out.event({ kind: "gossip", from, message });
       case "user": {
         const intent = decodeLeaveIntent(message.payload);

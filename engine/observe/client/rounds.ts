@@ -149,7 +149,11 @@ export class Rounds {
       if (this.reads.at(formatAddress(address)) !== undefined) addresses.set(name, address);
     this.addresses = addresses;
     this.targets = inOrderOf(this.targets, targets);
-    this.followUps.keepOnly(({ name, endpoint }) => this.targetAt(endpoint)?.name === name);
+    // A member that came back and can't be reached fails again at once, before pings have shown why.
+    this.followUps.keepOnly(
+      ({ name, endpoint }, isFresh) =>
+        this.targetAt(endpoint)?.name === name || (isFresh && listed.get(endpoint.text) === "failed"),
+    );
   }
 
   private shuffle(): void {
