@@ -27,11 +27,27 @@ const HARMLESS_VALUES: readonly RegExp[] = [
   /^(?:[{[(]+|\{[\w-]+[:=].*)$/s,
 ];
 
-/** A secret name, its separator, and its value with any quotes. */
+/** A value with any quotes. */
+const VALUE = String.raw`\[[^\][{}]{0,4000}\]|\\"[^"\\]{0,4000}\\"|"(?:[^"\\\n]|\\.){0,4000}"|'[^'\n]{0,4000}'|["'][^"'\n]{1,4000}|(?:(?:Bearer|Basic|Digest|Token)[ \t]+)?[^\s"',;&)}\]]{1,4000}`;
+
+/** The new value of a secret that changed, as Terraform, Puppet and Chef log it: `token: 'old' => 'new'`. */
+const CHANGED = new RegExp(
+  String.raw`(?<![\w.-])${SECRET_NAME}` +
+    String.raw`(?<between>\\?["']?(?: {0,80}[=:] {0,80}(?:${VALUE}) {0,20}(?:[-=]>|→)|:? (?:changed|updated) (?:from )?(?:${VALUE}) to) {0,20})` +
+    `(?<value>${VALUE})`,
+  "gi",
+);
+/** In a sentence, no separator marks the old value. */
+const CHANGED_FROM = new RegExp(
+  String.raw`(?<![\w.-])${SECRET_NAME}(?<between>\\?["']?:? (?:changed|updated) (?:from )?)(?<value>${VALUE})(?= to )`,
+  "gi",
+);
+
+/** A secret name, its separator, and its value. */
 const NAMED = new RegExp(
   String.raw`(?<![\w.-])${SECRET_NAME}` +
     String.raw`(?<between>\\?["']?[ \t]{0,20}(?::=|=>|[=:])[ \t]{0,20}|(?<=(?<![\w.-])-[\w.-]{1,100})["']?,?[ \t]{1,20}|(?<=^[ \t]*[\w.-]{1,100})[ \t]{1,20}(?=["']))` +
-    String.raw`(?<value>\[[^\][{}]{0,4000}\]|\\"[^"\\]{0,4000}\\"|"(?:[^"\\\n]|\\.){0,4000}"|'[^'\n]{0,4000}'|["'][^"'\n]{1,4000}|(?:(?:Bearer|Basic|Digest|Token)[ \t]+)?[^\s"',;&)}\]]{1,4000})`,
+    `(?<value>${VALUE})`,
   "gim",
 );
 
@@ -42,6 +58,8 @@ const NAMED_ON_OTHER_LINE = new RegExp(
     String.raw`(?<value>"[^"\n]{0,4000}"|'[^'\n]{0,4000}'|[^\s"',}\]]{1,4000})`,
   "gi",
 );
+
+const NAMED_FORMS = [CHANGED, CHANGED_FROM, NAMED_ON_OTHER_LINE, NAMED];
 
 const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 
@@ -138,14 +156,10 @@ const CONTEXTS: readonly RegExp[] = [
     `${ESCAPED_QUOTE}${SECRET_NAME}${ESCAPED_QUOTE} ?(?::|%3A)(?: |%20)?${ESCAPED_QUOTE}`,
     String.raw`(?:(?!%22)[^\n\\"&]){1,4000}`,
   ],
-  // The body of a heredoc, and the new value in a plan of Terraform.
+  // The body of a heredoc.
   [
     String.raw`(?<![\w.-])${SECRET_NAME}"? {0,40}= {0,20}<<[-~]?(?<tag>\w{1,40})\r?\n[ \t]{0,60}`,
     String.raw`[\s\S]{1,4000}?(?=\r?\n[ \t]{0,60}\k<tag>\b)|[^\r\n]{1,4000}`,
-  ],
-  [
-    String.raw`(?<![\w.-])${SECRET_NAME}"? {0,80}[=:] {0,20}(?:"[^"\n]{0,4000}"|null) [-=]> "`,
-    String.raw`[^"\n]{1,4000}`,
   ],
   // A plain value of YAML or of an environment file ends with its line.
   [
@@ -177,7 +191,7 @@ export function hideSecrets(text: string): string {
     );
   shown = hideEscapedForms(shown);
   for (const form of FORMS) shown = shown.replace(form, HIDDEN);
-  return shown.replace(NAMED_ON_OTHER_LINE, hideNamedValue).replace(NAMED, hideNamedValue);
+  return NAMED_FORMS.reduce((rest, named) => rest.replace(named, hideNamedValue), shown);
 }
 
 /** One character as URLs, JSON or HTML escape it, once or several times. */
@@ -273,7 +287,7 @@ export function secretHider(found: readonly string[], hide = hideSecrets): (text
 const START_CHARS = 8;
 
 export function secretsIn(source: string): string[] {
-  const named = [...source.matchAll(NAMED_ON_OTHER_LINE), ...source.matchAll(NAMED)].flatMap(({ groups }) => {
+  const named = NAMED_FORMS.flatMap((form) => [...source.matchAll(form)]).flatMap(({ groups }) => {
     const { name = "", value = "" } = groups ?? {};
     return isHarmless(name, value)
       ? []

@@ -66,6 +66,13 @@ const PLACES = [
   'CONSUL_HTTP_TOKEN="${CONSUL_HTTP_TOKEN:-SECRET}"',
   'circonus_submission_url = "https://trap.example/module/httptrap/37abfd9e/SECRET"',
   '~ acl_token = "the-old-one" -> "SECRET"',
+  "acl_token: 'the-old-one' => 'SECRET'",
+  "acl_token: 'SECRET' => 'the-new-one'",
+  'acl_token:     "" => "SECRET" (forces new resource)',
+  "acl_token=the-old-one -> SECRET",
+  'msg="reload: acl_token: \\"the-old-one\\" => \\"SECRET\\""',
+  "Notice: acl_token changed 'the-old-one' to 'SECRET'",
+  "Notice: acl_token changed from 'SECRET' to 'the-new-one'",
   "body=%7B%22token%22%3A%22SECRET%22%7D",
 ];
 
