@@ -1,5 +1,6 @@
 /** Parses, formats and compares socket addresses and address ranges. ipaddr.js handles the IPs. */
 import ipaddr from "ipaddr.js";
+import { groupBy, memoize } from "./collections.ts";
 import { HIDDEN } from "./hideSecrets.ts";
 import { fail, ok, type Result } from "./result.ts";
 import { t } from "./message.ts";
@@ -101,14 +102,35 @@ export function cidrContains(cidr: Cidr, ip: string): boolean {
   return networkBase(ip, cidr.prefixBits) === cidr.base;
 }
 
+const basesByPrefix = memoize((ranges: readonly Cidr[]) =>
+  [...groupBy(ranges, ({ prefixBits }) => prefixBits)].map(
+    ([prefixBits, same]) => [prefixBits, new Set(same.map(({ base }) => base))] as const,
+  ),
+);
+
+/** Whether any of the ranges covers the address. The time doesn't grow with their number. */
+export function rangesContain(ranges: readonly Cidr[], ip: string): boolean {
+  return basesByPrefix(ranges).some(([prefixBits, bases]) => bases.has(networkBase(ip, prefixBits)));
+}
+
+/** The narrowest range that covers all these addresses; undefined if there are none, or IPv4 and IPv6. */
+export function rangeAround(ips: readonly string[]): Cidr | undefined {
+  const [first] = ips;
+  if (first === undefined || ips.some((ip) => ip.includes(":") !== first.includes(":"))) return undefined;
+  let prefixBits = first.includes(":") ? 128 : 32;
+  for (const ip of ips)
+    while (networkBase(ip, prefixBits) !== networkBase(first, prefixBits)) prefixBits -= 1;
+  return { base: networkBase(first, prefixBits), prefixBits };
+}
+
 /** The first address of the range of `prefixBits` that `ip` lies in. */
 export function networkBase(ip: string, prefixBits: number): string {
-  const bytes = ipToBytes(ip);
+  const bytes = CANONICAL_IPV4.test(ip) ? ip.split(".").map(Number) : [...ipToBytes(ip)];
   for (let i = 0; i < bytes.length; i += 1) {
     const kept = Math.min(8, Math.max(0, prefixBits - 8 * i));
     bytes[i] = (bytes[i] ?? 0) & (0xff << (8 - kept)) & 0xff;
   }
-  return ipaddr.fromByteArray([...bytes]).toString();
+  return bytes.length === 4 ? bytes.join(".") : ipaddr.fromByteArray(bytes).toString();
 }
 
 /**

@@ -2,7 +2,8 @@
  * Who is on which side. A lane is what a selector such as `dc1,10.1.0.0/16,dev-*` stands for, in `--lane`, `--a`,
  * `--b` and the editor alike. A side is a lane, plus the members that somebody put there by hand.
  */
-import { cidrContains, parseCidr, parseIp, type Cidr } from "../../base/address.ts";
+import { parseCidr, parseIp, rangesContain, type Cidr } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
@@ -87,6 +88,9 @@ export function peerPlace({ node, address }: RaftPeer): Pick<Member, "name" | "i
   return { name: node, ip: ip.ok ? ip.value : "" };
 }
 
+/** A lane may list thousands of members, and every member is looked up in it. */
+const setOf = memoize((words: readonly string[]) => new Set(words));
+
 export function isInLane(lane: Lane, member: Placed): boolean {
   const { name = "", ip, agent = NO_FACTS } = member;
   const cluster = member.datacenter ?? clusterName({ ...member, agent });
@@ -99,9 +103,9 @@ export function isInLane(lane: Lane, member: Placed): boolean {
     return isKnown && !isInLane(allBut, member);
   }
   return (
-    lane.clusters.includes(cluster) ||
-    lane.datacenters.includes(agent.datacenter) ||
-    (ip !== "" && lane.ranges.some((range) => cidrContains(range, ip))) ||
+    setOf(lane.clusters).has(cluster) ||
+    setOf(lane.datacenters).has(agent.datacenter) ||
+    (ip !== "" && rangesContain(lane.ranges, ip)) ||
     isNamedBy(lane, name)
   );
 }
@@ -109,7 +113,7 @@ export function isInLane(lane: Lane, member: Placed): boolean {
 /** A pattern may also fit the part of the name before its first dot. */
 function isNamedBy({ names, patterns }: Lane, name: string): boolean {
   const fits = (pattern: RegExp): boolean => pattern.test(name) || pattern.test(name.replace(/\..*/s, ""));
-  return name !== "" && (names.includes(name) || patterns.some(fits));
+  return name !== "" && (setOf(names).has(name) || patterns.some(fits));
 }
 
 /** Whether the user has declared that all these members belong to one pool. */
