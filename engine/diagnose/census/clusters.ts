@@ -8,7 +8,7 @@ import { isNamedAtStart, startOfPeer } from "../../view/ring.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { isWhole, takeCensus, type Group, type Grouping } from "./census.ts";
-import { isIngester, stemWords } from "./names.ts";
+import { hasRingRole, isIngester, stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 
 export interface Clusters extends Grouping {
@@ -76,7 +76,8 @@ function isPeerCluster({ members }: Group, grouping: Grouping, all: Members): bo
   if (isBy(grouping, "datacenter", "release", "tag")) return true;
   if (isBy(grouping, "environment")) return members.length > 1 || grouping.unplaced.length === 0;
   if (members.length < 2) return false;
-  if (all.some(isIngester)) return isBy(grouping, "name") && members.some(isIngester);
+  if (all.some(isIngester))
+    return isBy(grouping, "name") && (members.some(isIngester) || !members.some(hasRingRole));
   const isRing = all.every(({ name }) => isNamedAtStart(name) && startOfPeer(name) === undefined);
   if (isBy(grouping, "name") && (isRing || haveSameRoles(grouping))) return true;
   // Two sites, not the subnets of one site or the pod networks of one Kubernetes cluster.

@@ -21,6 +21,14 @@ export function stemWords(name: string): string[] {
     .filter((word) => /^[a-z]+\d{0,2}$/.test(word) && !AGENT_ROLE.test(word));
 }
 
+const SIDE_ROLE =
+  /^(?:alertmanager|generator|exporter|scheduler|gateway|builder|planner|worker|manager|limits)$/;
+
+/** A member of a ring whose name has no role runs all of them. */
+export function hasRingRole({ name }: { readonly name: string }): boolean {
+  return splitWords(name).some((word) => RING_ROLE.test(word) || SIDE_ROLE.test(word));
+}
+
 function splitWords(name: string): string[] {
   return name.toLowerCase().split(/[^a-z\d]+/);
 }

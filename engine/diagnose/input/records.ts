@@ -209,7 +209,10 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
       isStateless(fields) ||
       (stateOf(fields) !== undefined && member?.known !== "nothing");
     if (member === undefined || !(isOfPeers || isWhole)) unread.push(JSON.stringify(value));
-    if (member !== undefined) members.push(isOfPeers ? { ...member, state: "alive", known: "tags" } : member);
+    // Whatever they are called, only its peers have nothing but a name and an address.
+    const system = fields.size === 2 ? { system: ALERTMANAGER } : {};
+    if (member !== undefined)
+      members.push(isOfPeers ? { ...member, ...system, state: "alive", known: "tags" } : member);
     if (member !== undefined && isOfCatalog(fields)) catalog += 1;
   }
   if (members.length === 0 || members.length < values.length / 2) return undefined;

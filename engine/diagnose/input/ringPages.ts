@@ -15,6 +15,9 @@ const KEY_ROW = /^([\w./-]{1,200})\s+(?:(?:partitionR|r)ingDesc|version: \d)/;
 const RING_HEADER = /^[ |]*Instance ID[ |]+(?:Availability Zone[ |]+)?State[ |]+Address\b/;
 const INSTANCE =
   /^[ |]*([^ |]+)[ |]+(?:[^ |]+[ |]+)?(ACTIVE|JOINING|PENDING|LEAVING|LEFT|UNHEALTHY)[ |]+([^ |]+)/i;
+/** `amtool cluster show -o extended`. */
+const PEERS_HEADER = /^Address +Name *$/;
+const PEER_ROW = /^(\S+:\d+) +(\S+) *$/;
 /** Alertmanager's pods as `kubectl get pods` lists them, and a peer that is one machine or one pod. */
 const POD = /^\S*alertmanager\S*-\d+ +\d\/\d +Running /;
 const PEER_FLAG = /--cluster\.peer[= ]"?(?:\d+\.\d|[\w-]+-\d+[.:])/g;
@@ -24,6 +27,7 @@ export function readRingPage(lines: readonly string[], at: number, command: Comm
   if (OWN_METRIC.test(line) && METRIC.test(line)) return readMetrics(lines, at);
   if (PAGE.test(line) && lines.slice(at, at + HEAD_LINES).some((each) => TITLE.test(each)))
     return readSource(lines, at, command);
+  if (PEERS_HEADER.test(line)) return readPeers(lines, at, command);
   const rows = RING_HEADER.test(line) ? readInstances(lines, at, command) : readDeployed(lines, at);
   if (rows !== undefined) return rows;
   const keys: string[] = [];
@@ -50,6 +54,19 @@ function readInstances(lines: readonly string[], at: number, command: Command): 
   return records.length === 0
     ? undefined
     : { kind: "found", next, ...findRecords(records, command), unreadAt };
+}
+
+function readPeers(lines: readonly string[], at: number, command: Command): Block | undefined {
+  const peers: unknown[] = [];
+  let next = at + 1;
+  for (; PEER_ROW.test(lines[next] ?? ""); next += 1) {
+    const [, address, name] = PEER_ROW.exec(lines[next] ?? "") ?? [];
+    peers.push({ name, address });
+  }
+  const unreadAt = (lines[next] ?? "") === "" || promptOf(lines[next] ?? "") !== undefined ? [] : [next];
+  return peers.length === 0
+    ? undefined
+    : { kind: "found", next, ...findRecords({ peers }, command), unreadAt };
 }
 
 function readDeployed(lines: readonly string[], at: number): Block | undefined {
