@@ -162,7 +162,15 @@ export function verdictPart(view: PoolView): Block[] {
     .sort()
     .map((state) => `${states.filter((each) => each === state).length} ${state}`);
   const caution = hasReason(verdict, "question") ? view.census?.question?.caution : undefined;
-  return [title(t`${verdictText(verdict)} Members: ${counts.join(", ")}.`), detail(caution ?? "")];
+  return [
+    title(t`${verdictText(verdict)} Members: ${counts.join(", ")}.`),
+    detail(caution ?? ""),
+    detail(
+      view.info.attach === "api"
+        ? t`An API doesn't report suspicions: it lists a suspected member as alive.`
+        : "",
+    ),
+  ];
 }
 
 /** Counts the findings, because each is printed in full below. */

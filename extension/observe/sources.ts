@@ -102,8 +102,8 @@ const NAMES: Readonly<Record<SourceKind, string>> = {
 
 const DETAILS: Readonly<Record<SourceKind, string>> = {
   gossip: t`Observes as a guest, without joining. Shows suspicions, incarnations, and round-trip times.`,
-  consulHttp: t`Reads one agent's member list and the Raft peers, with an ACL token. No gossip key is needed.`,
-  serfRpc: t`Reads one agent's member list, with its auth key if it has one. No gossip key is needed.`,
+  consulHttp: t`Reads one agent's member list and the Raft peers, with an ACL token. Needs no gossip key, but shows no suspicions.`,
+  serfRpc: t`Reads one agent's member list, with its auth key if it has one. Needs no gossip key, but shows no suspicions.`,
 };
 
 /** Choices for what was typed so far; without text, the three kinds of source. */

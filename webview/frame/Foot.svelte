@@ -9,7 +9,9 @@
 
   const { alive, suspect, failed, left } = $derived(countStates(view));
   const counts = $derived(
-    t`${wholeText(alive)} alive · ${suspect} suspect · ${failed} failed · ${left} left`,
+    view.info.attach === "api"
+      ? t`${wholeText(alive)} alive · ${failed} failed · ${left} left · an API doesn't report suspicions`
+      : t`${wholeText(alive)} alive · ${suspect} suspect · ${failed} failed · ${left} left`,
   );
   const answering = $derived(view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length);
 </script>

@@ -9,7 +9,6 @@
   import { t } from "../l10n.ts";
   import type { MemberCommand } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import SuspicionBar from "../suspicion/SuspicionBar.svelte";
   import { eventWords, sourceText } from "../timeline/swimlanes.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
@@ -63,7 +62,6 @@
     {#if raftText(view, id) !== ""}<span class="chip">{raftText(view, id)}</span>{/if}
   </p>
   {#if accusations.length > 0}
-    <SuspicionBar {view} sinceMs={Math.min(...accusations.map(({ sinceMs }) => sinceMs))} />
     <h3>{t`Suspected by`}</h3>
     <ul>
       {#each accusations as { accuser, sinceMs } (accuser)}
@@ -135,9 +133,8 @@
             onclick={() => dashboard.moment.moveTo(event.atMs)}
           />
           <span class="latest-words">
-            {eventWords(event)}{#if event.by !== ""}<span class="quiet">
-                , {sourceText(event)}
-              </span>{/if}
+            {eventWords(event)}
+            {#if event.by !== ""}<span class="quiet">({sourceText(event)})</span>{/if}
           </span>
         </li>
       {/each}

@@ -4,7 +4,6 @@ import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { raftRoleOf, roleOf } from "../../engine/view/role.ts";
-import { timingsOf } from "../../engine/view/timings.ts";
 import {
   memberDatacenter,
   memberName,
@@ -125,14 +124,11 @@ export function isTroubled({ state, warning }: Dot): boolean {
   return warning !== "" || state === "suspect" || state === "failed";
 }
 
-/** `failed for 4 min`, `suspect, ≤ 18 s left`. The time left assumes memberlist's default timing. */
-export function stateText({ view, state, sinceMs }: Dot, nowMs: number): string {
+/** `failed for 4 min`, `suspect for 3 s`. The time left depends on how many members agree, which a guest doesn't know. */
+export function stateText({ state, sinceMs }: Dot, nowMs: number): string {
   const word = STATE_WORDS[state];
   if (sinceMs === 0 || state === "alive") return word;
-  const leftMs = sinceMs + timingsOf(view.info, view.count).suspicionMs.longest - nowMs;
-  return state === "suspect" && leftMs > 0
-    ? t`suspect, ${unbroken(`≤ ${durationText(leftMs)}`)} left`
-    : t`${word} for ${unbroken(durationText(nowMs - sinceMs))}`;
+  return t`${word} for ${unbroken(durationText(nowMs - sinceMs))}`;
 }
 
 function unbroken(text: string): string {

@@ -1,13 +1,12 @@
 <script lang="ts">
   /** Each accused member with its accusers, and since when they accuse it. */
   import type { PoolView } from "../../engine/view/view.ts";
-  import { clockText, wholeText } from "../../engine/view/formatting.ts";
+  import { clockText, durationText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import type { AccusedRow } from "./suspicions.ts";
-  import SuspicionBar from "./SuspicionBar.svelte";
 
   let { view, rows }: { view: PoolView; rows: readonly AccusedRow[] } = $props();
 
@@ -18,16 +17,18 @@
   let most = $state(ROWS);
 </script>
 
-<Table heads={[t`Suspected member`, t`Time left to refute`, t`Suspected by, since`]}>
+<Table heads={[t`Suspected member`, t`Suspected for`, t`Suspected by, since`]}>
   {#each rows.slice(0, most) as row (row.accused)}
     <tr>
       <th scope="row">
         <Button label={row.name} look="link" onclick={() => dashboard.openMember(row.accused)} />
       </th>
-      <td><SuspicionBar {view} sinceMs={row.sinceMs} /></td>
+      <td>{durationText(view.atMs - row.sinceMs)}</td>
       <td>
         {#each row.accusers.slice(0, NAMED_MAX) as { id, name, sinceMs } (id)}
           <span class="chip">{name} <span class="quiet">{clockText(sinceMs)}</span></span>
+        {:else}
+          <span class="quiet">{t`unknown`}</span>
         {/each}
         {row.accusers.length > NAMED_MAX ? t`and ${row.accusers.length - NAMED_MAX} more` : ""}
       </td>

@@ -1,5 +1,7 @@
 <script lang="ts">
   /** Who suspects whom at this moment, and where the asked members disagree. Shows nothing while there is neither. */
+  import { durationText } from "../../engine/view/formatting.ts";
+  import { timingsOf } from "../../engine/view/timings.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
@@ -11,6 +13,7 @@
 
   const { filter } = $derived(dashboard.filter);
   const rows = $derived(accusedRows(view).filter(({ accused }) => filter.matches(view, accused)));
+  const { shortest, longest } = $derived(timingsOf(view.info, view.count).suspicionMs);
 </script>
 
 {#if rows.length > 0}
@@ -18,6 +21,9 @@
     <h2>{t`Suspected members`}</h2>
     {#each readings(view) as sentence (sentence)}<p>{sentence}</p>{/each}
     <SuspicionTable {view} {rows} />
+    <p class="quiet">
+      {t`Unless it refutes, a member fails after ${durationText(shortest)} if enough others suspect it too, and otherwise after up to ${durationText(longest)}. These are memberlist's defaults.`}
+    </p>
   </section>
 {/if}
 <Disputes {view} />

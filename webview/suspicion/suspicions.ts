@@ -1,5 +1,11 @@
 /** Who suspects whom, and what the pattern means. */
-import { memberName, type Accusation, type MemberId, type PoolView } from "../../engine/view/view.ts";
+import {
+  memberName,
+  stateOf,
+  type Accusation,
+  type MemberId,
+  type PoolView,
+} from "../../engine/view/view.ts";
 import { t } from "../l10n.ts";
 
 export interface AccusedRow {
@@ -10,9 +16,11 @@ export interface AccusedRow {
   readonly sinceMs: number;
 }
 
-/** Sorted by the number of accusers, most first. */
+/** Sorted by the number of accusers, most first. A list shows that a member is suspected, but not by which. */
 export function accusedRows(view: PoolView): AccusedRow[] {
   const byAccused = new Map<MemberId, Accusation[]>();
+  const { state, stateSinceMs } = view.columns;
+  for (let id = 0; id < view.count; id += 1) if (stateOf(state[id]) === "suspect") byAccused.set(id, []);
   for (const accusation of view.accusations) {
     byAccused.set(accusation.accused, [...(byAccused.get(accusation.accused) ?? []), accusation]);
   }
@@ -25,14 +33,14 @@ export function accusedRows(view: PoolView): AccusedRow[] {
         name: memberName(view, accuser),
         sinceMs,
       })),
-      sinceMs: Math.min(...accusations.map(({ sinceMs }) => sinceMs)),
+      sinceMs: stateSinceMs[accused] || view.atMs,
     }))
     .sort((a, b) => b.accusers.length - a.accusers.length || a.sinceMs - b.sinceMs);
 }
 
 /** Sentences that explain the pattern, if there is one. They are hints, and never certain. */
 export function readings(view: PoolView): string[] {
-  const accused = accusedRows(view);
+  const accused = accusedRows(view).filter(({ accusers }) => accusers.length > 0);
   const byAccuser = new Map<string, number>();
   for (const row of accused) {
     for (const { name } of row.accusers) byAccuser.set(name, (byAccuser.get(name) ?? 0) + 1);

@@ -181,7 +181,7 @@ export function memberIds(
 
 /** Where an event comes from: the member that accused, or the one that was asked. */
 export function sourceText({ by, isAccusation }: PoolEvent): string {
-  return isAccusation === true ? t`suspected by ${by}` : t`reported by ${by}`;
+  return isAccusation === true ? t`according to ${by}` : t`reported by ${by}`;
 }
 
 /** An event in words, such as `suspected`, with its details. */

@@ -130,17 +130,14 @@ describe("members", () => {
     expect(after(301_000)).toMatchObject([{ kind: "well" }]);
   });
 
-  it("that are suspected have an arrow and a time left only where those are known", () => {
+  it("that are suspected have an arrow and a duration only where those are known", () => {
     const view = poolOf("lan", { east: "east-c1 east-c2:suspect east-c3:suspect" });
     view.columns.stateSinceMs[2] = 0;
     const { picture, dots } = read({
       ...view,
       accusations: [{ accused: 1, accuser: 0, sinceMs: 0, incarnation: 1 }],
     });
-    expect(dots.slice(1)).toEqual([
-      "east-c2: suspect, ≤ 18 s left, suspected by east-c1",
-      "east-c3: suspect",
-    ]);
+    expect(dots.slice(1)).toEqual(["east-c2: suspect for 6 s, suspected by east-c1", "east-c3: suspect"]);
     expect(picture.suspicions).toEqual([{ from: "0 east LAN", to: "1 east LAN" }]);
   });
 

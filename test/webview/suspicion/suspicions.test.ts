@@ -1,10 +1,11 @@
 import { expect, it } from "vitest";
-import type { PoolView } from "../../../engine/view/view.ts";
+import { stateCode, type PoolView } from "../../../engine/view/view.ts";
 import { accusedRows, readings } from "../../../webview/suspicion/suspicions.ts";
 import { samplePool } from "../samplePool.ts";
 
 function accused(pairs: readonly (readonly [accuser: number, accused: number])[]): PoolView {
   const view = samplePool(20);
+  view.columns.state.fill(stateCode("alive"));
   return {
     ...view,
     accusations: pairs.map(([accuser, of]) => ({ accuser, accused: of, sinceMs: view.atMs, incarnation: 1 })),
@@ -22,6 +23,15 @@ it("lists the most accused member first", () => {
   expect(rows.map(({ name, accusers }) => [name, accusers.length])).toEqual([
     ["web-6", 2],
     ["web-5", 1],
+  ]);
+});
+
+it("lists a suspected member whose accuser is unknown", () => {
+  const view = accused([[1, 7]]);
+  view.columns.state[8] = stateCode("suspect");
+  expect(accusedRows(view).map(({ name, accusers }) => [name, accusers.length])).toEqual([
+    ["web-5", 1],
+    ["web-6", 0],
   ]);
 });
 
