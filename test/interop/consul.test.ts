@@ -48,7 +48,7 @@ describe.each([
     pools.push(pool);
     expect(shownAsListed(pool)).toEqual(byName((await agents[0]?.members()) ?? []));
     const victims = agents.slice(-KILLS).map((agent) => ({ agent, name: agent.name }));
-    await killAndExpectSuspicion(listen(pool), victims);
+    await killAndExpectSuspicion(listen(pool), agents, victims);
     await eventually("our table to equal the agent's", async () => {
       const listed = byName((await agents[0]?.members()) ?? []);
       return JSON.stringify(shownAsListed(pool)) === JSON.stringify(listed);
@@ -108,7 +108,7 @@ describe("a WAN pool with one server per datacenter", () => {
       const victims = servers
         .slice(-kills)
         .map((agent) => ({ agent, name: `${agent.name}.dc${servers.indexOf(agent) + 1}` }));
-      await killAndExpectSuspicion(listen(pool), victims, 240_000);
+      await killAndExpectSuspicion(listen(pool), servers, victims, 240_000);
       expect(pool.snapshot().traffic.packetsUnasked).toBe(0);
       expect(complaints(servers[0] as RunningAgent)).toEqual([]);
     },

@@ -62,11 +62,11 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
     });
 
     it.skipIf(isSkipped)(
-      `sees ${KILLS} killed agents fail, and suspicions before that`,
+      `sees ${KILLS} killed agents fail, and each suspicion before that`,
       async () => {
         const pool = await watch([`${net}.0/24`]);
         const victims = members.slice(-KILLS).map((agent) => ({ agent, name: agent.name }));
-        await killAndExpectSuspicion(listen(pool), victims);
+        await killAndExpectSuspicion(listen(pool), members, victims);
         const seed = members[0];
         await eventually("our table to equal the agent's, failed members too", async () => {
           const listed = byName((await seed?.members()) ?? []);

@@ -94,17 +94,23 @@ export function listen(pool: GuestPool): PoolEvent[] {
   return heard;
 }
 
+const SUSPICION_KINDS: readonly PoolEvent["kind"][] = ["memberSuspected", "memberRefuted", "memberFailed"];
+
 /**
  * Kills `victims` in pairs, the next pair after we have events about the last one. Waits until all have failed in our view,
- * and expects suspicions before failures. A guest hears gossip only in answers, so it may miss a short suspicion.
+ * and expects that each was shown as suspected before. On a busy machine, healthy agents are suspected too, so the logs of
+ * all `agents` decide which other suspicions may be shown.
  */
 export async function killAndExpectSuspicion(
   heard: readonly PoolEvent[],
+  agents: readonly RunningAgent[],
   victims: readonly { readonly agent: RunningAgent; readonly name: string }[],
   timeoutMs = 120_000,
 ): Promise<void> {
   const kindsOf = (name: string): string[] =>
-    heard.filter(({ member, kind }) => member === name && kind !== "memberJoined").map(({ kind }) => kind);
+    heard
+      .filter(({ member, kind }) => member === name && SUSPICION_KINDS.includes(kind))
+      .map(({ kind }) => kind);
   for (let pair = 0; pair < victims.length; pair += 2) {
     const two = victims.slice(pair, pair + 2);
     for (const { agent } of two) agent.signal("SIGKILL");
@@ -114,14 +120,14 @@ export async function killAndExpectSuspicion(
   }
   const isOver = (): boolean => victims.every(({ name }) => kindsOf(name).includes("memberFailed"));
   await eventually("all to fail", () => Promise.resolve(isOver()), timeoutMs);
-  const suspected = victims.filter(({ name }) => kindsOf(name).includes("memberSuspected"));
-  expect(suspected.length).toBeGreaterThanOrEqual(Math.floor(victims.length / 5));
-  for (const { name } of suspected) {
-    const kinds = kindsOf(name);
-    expect(kinds.indexOf("memberSuspected"), `${name}: ${kinds.join()}`).toBeLessThan(
-      kinds.indexOf("memberFailed"),
-    );
+  const logs = agents.map((agent) => agent.log()).join("\n");
+  const accused = [...logs.matchAll(/Suspect (\S+) has failed/g)].map(([, name]) => name);
+  for (const { name } of victims) {
+    expect(accused).toContain(name);
+    expect(kindsOf(name).join(), name).toContain("memberSuspected,memberFailed");
   }
+  const shownSuspect = heard.filter(({ kind }) => kind === "memberSuspected").map(({ member }) => member);
+  expect(shownSuspect.filter((name) => !accused.includes(name))).toEqual([]);
 }
 
 /** Warnings and errors of an agent's gossip layer, without those that killed agents cause. */
