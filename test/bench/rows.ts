@@ -10,15 +10,15 @@ export interface BenchRow {
   readonly measured: string;
   /** The yardstick and its figure in the same run, or where the yardstick comes from. */
   readonly beside: string;
-  /** The goal for `measured` or for the ratio to the yardstick. */
-  readonly goal: string;
-  readonly met: boolean;
+  /** The goal for `measured` or for the ratio to the yardstick, if there is one. */
+  readonly goal?: string;
+  readonly met?: boolean;
 }
 
 /** Prints a row, and appends it to the file that BENCH_ROWS names. */
 export function report(row: BenchRow): void {
-  const { id, what, measured, beside, goal, met } = row;
-  const verdict = met ? "met" : "MISSED";
+  const { id, what, measured, beside, goal = "", met } = row;
+  const verdict = met === undefined ? "" : met ? "met" : "MISSED";
   console.log(
     `${id.padEnd(3)} ${what.padEnd(44)} ${measured.padStart(18)}   ${beside.padEnd(34)} ${verdict.padEnd(6)} ${goal}`,
   );

@@ -18,6 +18,7 @@ const PROGRAMS = [
   "simulator",
   "cluster",
   "lag",
+  "suspicions",
   "dashboard",
   "text",
   "health",

@@ -1,0 +1,47 @@
+/** How many suspicions a guest shows in large pools, how late, and at what cost, in simulated time. */
+import { GuestInPool } from "../simulation/guestInPool.ts";
+import { killInTurn } from "../simulation/killings.ts";
+import { startPool } from "../simulation/sickPool.ts";
+import { report } from "./rows.ts";
+import { median } from "./statistics.ts";
+
+const RUNS = [
+  { size: 100, kills: 100 },
+  { size: 1_000, kills: 20 },
+];
+const REST_MS = 60_000;
+
+const seconds = (all: readonly number[]): string => `${(median(all) / 1_000).toFixed(1)} s`;
+const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(1)} kB`;
+
+for (const [at, { size, kills }] of RUNS.entries()) {
+  const pool = startPool(size, 1);
+  const [seed] = pool.members;
+  if (seed === undefined) throw new Error("the pool is empty");
+  const guest = new GuestInPool(pool, seed, 1);
+  pool.run(REST_MS);
+  const { bytes } = guest.reads;
+  pool.run(5 * REST_MS);
+  const bytesAtRest = (guest.reads.bytes - bytes) / 5;
+  const killings = killInTurn(pool, guest, kills, REST_MS);
+  const seen = killings.flatMap(({ suspectedLateMs }) => suspectedLateMs ?? []);
+  const id = `T${at + 3}`;
+  report({
+    id,
+    what: `suspicions shown in ${size} simulated members`,
+    measured: `${seen.length} of ${kills}`,
+    beside: `median ${seconds(seen)} after the first accuser`,
+  });
+  report({
+    id,
+    what: `failures shown in ${size} simulated members`,
+    measured: `median ${seconds(killings.map(({ failedLateMs }) => failedLateMs))}`,
+    beside: "after the median member",
+  });
+  report({
+    id,
+    what: `lists read for one failure in ${size} members`,
+    measured: kilobytes(median(killings.map((killing) => killing.bytes))),
+    beside: `at rest: ${kilobytes(bytesAtRest)} a minute`,
+  });
+}
