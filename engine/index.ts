@@ -36,9 +36,11 @@ export type {
   RecordingReply,
   RecordingRequest,
 } from "./observe/recording/recordingProtocol.ts";
-export { coveringRanges, MEMBER_NAME, missingRanges, refusalOfPool } from "./observe/client/admission.ts";
+export { MEMBER_NAME, refusalOfPool } from "./observe/client/admission.ts";
+export { coveringRanges, missingRanges, wanSeeds } from "./observe/client/ranges.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
 export type { Confirmation } from "./diagnose/verdict/checks.ts";
+export { waitsForUser } from "./observe/client/problems.ts";
 export { areOnePool } from "./diagnose/verdict/onePool.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
@@ -62,18 +64,20 @@ export {
   NO_REMEDIATION,
 } from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
-export type { PoolEvent } from "./view/event.ts";
-export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";
+export type { EventLog, PoolEvent } from "./view/event.ts";
+export { foreignDatacenters, isForeign, isInFinding, roleOf, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
-export { poolVerdict } from "./view/poolVerdict.ts";
+export { isAnswering, poolVerdict } from "./view/poolVerdict.ts";
 export { compareReasons, findingsOf, hasReason, outcomeOf, type Outcome } from "./view/verdict.ts";
 export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
 
 export type * from "./view/cluster.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
-export { federatedWith, wanAddressOf } from "./view/federation.ts";
+export { areLinked, federatedWith, wanAddressesOf } from "./view/federation.ts";
+export { isApiOf, listsAgentOf, raftFor } from "./view/sameCluster.ts";
+export { WholeCluster, type Place } from "./view/wholeCluster.ts";
 export { isRingView } from "./view/ring.ts";
 
 export * from "./view/view.ts";

@@ -53,7 +53,7 @@ export { isIsolationStep, resume } from "./remediate/runbook/runbook.ts";
 export { observePools, testClusterOf } from "./remediate/runbook/runbookPools.ts";
 export { runbookMarkdown } from "./remediate/runbook/runbookText.ts";
 export { runbookView } from "./remediate/runbook/runbookView.ts";
-export { forceLeaveLine } from "./remediate/runbook/leaveStyles.ts";
+export { leaveOne } from "./remediate/runbook/leaveOne.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";
 export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall/rulesView.ts";

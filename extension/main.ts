@@ -9,7 +9,8 @@ import { registerExplain } from "./explain.ts";
 import { registerLinting } from "./linting/registerLinting.ts";
 import { registerCommands } from "./log.ts";
 import { registerNotices } from "./mergeNotifications.ts";
-import { registerLastSession } from "./pools/sessions.ts";
+import { registerLastSession } from "./pools/lastSession.ts";
+import { registerSharedRaft } from "./pools/sharedRaft.ts";
 import { registerRecordingEditor } from "./recording/recordings.ts";
 import { registerLinks } from "./registerLinks.ts";
 import { createServices } from "./services.ts";
@@ -41,7 +42,8 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerNotices(services, dashboards),
     registerRunbookNotices(services, dashboards),
     registerRuleLenses(services.ruleSets),
-    registerLastSession(sessions, services.workspaceState, log),
+    registerLastSession(services),
+    registerSharedRaft(services),
     registerExplain(services.reports),
     registerLinks(services, dashboards),
     registerAssistant(services),

@@ -16,7 +16,7 @@ export function readSettings() {
     ...(bindIp === "" ? {} : { bindIp }),
     membersMax: wholeNumber(section.get(SETTINGS.maxMembers, 20_000), 100, 200_000),
     historyBytesMax: 1_048_576 * wholeNumber(section.get(SETTINGS.observeHistory, 64), 4, 1_024),
-    onStartup: section.get<"never" | "ask" | "lastSession">(SETTINGS.onStartup, "never"),
+    onStartup: section.get<"never" | "ask" | "lastSession">(SETTINGS.onStartup, "lastSession"),
     allowsMember: section.get<boolean>(SETTINGS.allowMember, true),
     updatesPerSecondMax: Math.min(10, Math.max(1, section.get(SETTINGS.dashboardUpdateRate, 4))),
     dashboard: {

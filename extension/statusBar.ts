@@ -22,13 +22,13 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
   );
   const show = (): void => {
     const { statusBarShow, mergeNotices } = readSettings();
-    const pools = statuses.list();
+    const pools = statuses.list().filter(({ partOf }) => partOf === undefined);
     // Test clusters count only while no real pool is observed.
     const real = pools.filter(({ isTest }) => !isTest);
     const isAllTest = pools.length > 0 && real.length === 0;
     const summary = barSummary(
       isAllTest ? pools : real,
-      (id) => sessions.get(id)?.view,
+      (id) => statuses.clusterOf(id)?.whole?.view ?? sessions.get(id)?.view,
       mergeNotices !== "off",
     );
     poolId = summary.poolId;

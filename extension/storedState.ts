@@ -17,6 +17,7 @@ const VERSIONS = "lanekeeper.versions";
 const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
   "lanekeeper.attachedPools": t`the pools of the last session`,
+  "lanekeeper.attachedRanges": t`the IP ranges of the last session`,
   "lanekeeper.quietPools": t`pools without notifications`,
   "lanekeeper.meantPools": t`which datacenters are one pool`,
   "lanekeeper.runbooks": t`runbooks`,

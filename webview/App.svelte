@@ -43,12 +43,15 @@
   /** The pages on which the filter has an effect. */
   const FILTERED: readonly Page[] = ["overview", "members", "timeline"];
 
+  /** The pages that show the whole cluster. The others are about the pool alone, or find the rest themselves. */
+  const WHOLE: readonly Page[] = ["members", "timeline"];
+
   let isHelpShown = $state(false);
   let arePlainKeysOn = $state(keptState().arePlainKeysOn !== false);
   const { pool, moment, selection, remedy, announcer } = dashboard;
   const { nowMs, pools, cluster } = $derived(dashboard);
   const page = $derived(dashboard.page ?? "overview");
-  const view = $derived(pool.view);
+  const view = $derived(dashboard.whole?.view);
 
   /** Of the moment that is shown, so also of a recording. */
   const status = $derived.by(() => {
@@ -132,11 +135,11 @@
     </div>
   {/if}
   {#if cluster !== undefined}<ClusterBar {cluster} {status} />{/if}
-  <OtherPools pools={pools.filter(({ id }) => id !== view?.info.id)} />
+  <OtherPools pools={pools.filter(({ id, partOf }) => id !== view?.info.id && partOf === undefined)} />
   <Messages />
   <div id="page" class="page page-{page}" role="tabpanel" aria-labelledby={`tab-${page}`}>
     {#if page === "separate" && remedy.runbook !== undefined}
-      <Separate {view} />
+      <Separate view={pool.view} />
     {:else if view === undefined}
       <NoPicture />
     {:else if view.count === 0}
@@ -147,7 +150,7 @@
         </p>
       </div>
     {:else}
-      <Shown {view} />
+      <Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} />
     {/if}
   </div>
   {#if view !== undefined}<Foot {view} {isStale} />{/if}

@@ -9,7 +9,7 @@ import type { EventLog } from "../engine/view/event.ts";
 import type { KeyringAnswer } from "../engine/view/keyring.ts";
 import type { Playback } from "../engine/view/playback.ts";
 import type { PoolUpdate } from "../engine/view/poolMirror.ts";
-import type { PoolStatus } from "../engine/view/poolStatus.ts";
+import { RANGES_NAMED_MAX, type PoolStatus } from "../engine/view/poolStatus.ts";
 import type { Remediation } from "../engine/view/remediation.ts";
 import { RULE_SCOPES, type RulesView } from "../engine/view/rules.ts";
 import type { PoolView } from "../engine/view/view.ts";
@@ -51,7 +51,12 @@ export type Push =
   /** For a recording: the moment that is shown. */
   | { readonly kind: "playback"; readonly playback: Playback }
   /** The pool is no longer watched. `isKeyWanted`: a gossip key would help. */
-  | { readonly kind: "detached"; readonly reason: string; readonly isKeyWanted?: boolean }
+  | {
+      readonly kind: "detached";
+      readonly reason: string;
+      readonly isKeyWanted?: boolean;
+      readonly mayNeedVia?: boolean;
+    }
   /** There is no view yet. `waitsFor` says why, such as `an answer of 10.1.0.4:8301`. */
   | { readonly kind: "waiting"; readonly waitsFor: string }
   | ({ readonly kind: "page" } & PageTarget)
@@ -59,12 +64,17 @@ export type Push =
    * The status of each observed pool, the worst first, so that every page can show trouble in another pool.
    */
   | { readonly kind: "pools"; readonly pools: readonly PoolStatus[] }
-  /** The other observed pools of its federation, and the views of those that have changed. */
-  | { readonly kind: "federation"; readonly ids: readonly string[]; readonly changed: readonly PostedView[] }
+  /** The other observed pools of its cluster and federation, and those of their views and events that changed. */
+  | {
+      readonly kind: "federation";
+      readonly ids: readonly string[];
+      readonly changed: readonly PostedView[];
+      readonly wanLog?: EventLog;
+    }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
   /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
   | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
-  | { readonly kind: "select"; readonly members: readonly number[] }
+  | { readonly kind: "select"; readonly pool?: string; readonly members: readonly number[] }
   /** What was selected before the page was hidden. Unlike `select`, it opens no page. */
   | { readonly kind: "selection"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
@@ -105,6 +115,7 @@ export type RulesSubject = Pick<Params<"previewRules">, "edge" | "members" | "ch
 
 const POOL_COMMANDS = [
   "observe",
+  "connectVia",
   "detach",
   "setKey",
   "saveReport",
@@ -142,6 +153,8 @@ export function requestSchemas() {
   const nothing = v.strictObject({});
   /** For ids, titles and addresses that the page has from the extension. */
   const shortText = v.pipe(v.string(), v.maxLength(400));
+  /** Another pool of the page's cluster; by default its own. */
+  const pool = v.exactOptional(shortText);
   return {
     snapshot: nothing,
     /** Shows another pool's dashboard, or with `ALL_POOLS` the page of all pools. */
@@ -150,10 +163,10 @@ export function requestSchemas() {
       page: v.exactOptional(v.picklist(PAGES)),
       member: v.exactOptional(index),
     }),
-    /** Starts *Observe Pool…* for the WAN pool of this LAN pool's servers. */
-    observeWanPool: nothing,
+    /** Allows IP ranges of the pool's `leftOut`. */
+    includeRanges: v.strictObject({ ranges: v.pipe(v.array(shortText), v.maxLength(RANGES_NAMED_MAX)) }),
     ...rulesSchemas(shortText, memberIds),
-    forceLeaveCommands: v.strictObject({ members: memberIds }),
+    forceLeaveCommands: v.strictObject({ pool, members: memberIds }),
     copy: v.strictObject({ text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
     showLog: nothing,
     openCompatibility: nothing,
@@ -177,13 +190,14 @@ export function requestSchemas() {
     sayOnePool: v.strictObject({ finding: v.string(), isMeant: v.boolean() }),
     ...runbookSchemas(shortText, memberIds),
     /** The same commands as in the Pools view; they may ask the user for more. */
-    poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS) }),
+    poolCommand: v.strictObject({ command: v.picklist(POOL_COMMANDS), pool }),
     memberCommand: v.strictObject({
       command: v.picklist(MEMBER_COMMANDS),
+      pool,
       member: index,
     }),
     /** Test clusters only, like the next three. */
-    injectFault: v.strictObject({ kind: v.picklist(["kill", "pause", "partition"]), member: index }),
+    injectFault: v.strictObject({ kind: v.picklist(["kill", "pause", "partition"]), pool, member: index }),
     undoFault: v.strictObject({ id: index }),
     steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
     /** Does to the test cluster what the commands of a runbook's action do to real hosts. */

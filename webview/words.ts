@@ -4,7 +4,7 @@
 import { isAboutHealth } from "../engine/view/findingKinds.ts";
 import { edgeOfFinding } from "../engine/view/remediation.ts";
 import { isRingView } from "../engine/view/ring.ts";
-import { raftRoleOf, type RaftRole } from "../engine/view/role.ts";
+import { isLastElected, raftRoleOf, type RaftRole } from "../engine/view/role.ts";
 import type { RuleScope } from "../engine/view/rules.ts";
 import type { FindingRow, MemberId, MemberState, PoolView } from "../engine/view/view.ts";
 import { wholeText } from "../engine/view/formatting.ts";
@@ -74,10 +74,11 @@ const RAFT_WORDS: Readonly<Record<RaftRole, string>> = {
   nonvoter: t`Raft non-voter`,
 };
 
-/** "" unless the member is known to be a Raft peer. */
+/** "" unless the member is known to be a Raft peer, or to have been elected. */
 export function raftText(view: PoolView, id: MemberId): string {
   const role = raftRoleOf(view, id);
-  return role === undefined ? "" : RAFT_WORDS[role];
+  if (role !== undefined) return RAFT_WORDS[role];
+  return isLastElected(view, id) ? t`last leader heard of` : "";
 }
 
 /** The label for a member that doesn't belong in this pool. Members of a ring have no datacenter. */

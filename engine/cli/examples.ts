@@ -7,6 +7,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper observe 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
     "lanekeeper observe --http https://10.1.0.4:8501 --token-file token.txt --once --format json",
     "lanekeeper observe 10.1.0.4:8301 --cidr 10.1.0.0/16 --via ssh://bastion",
+    "lanekeeper observe 10.1.0.4:8301 --key-file key.txt --cidr 10.0.0.0/8 --federation",
     "lanekeeper observe --kube prod/loki",
     "lanekeeper observe 10.1.0.4:8301 10.2.0.4:8301 --metrics 9461",
     "lanekeeper observe --webhook http://10.9.0.3:9093 --webhook-format alertmanager --webhook-test",

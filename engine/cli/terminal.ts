@@ -4,6 +4,7 @@ import { hideSecrets } from "../base/hideSecrets.ts";
 import { msg, t, textOf, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
+import { adviceWithFlags } from "../observe/client/problems.ts";
 import type { PoolProblem } from "../view/view.ts";
 
 /** Prints to stderr, with secrets hidden and control characters escaped. */
@@ -68,11 +69,9 @@ export function problemText(problem: PoolProblem): string {
 }
 
 /** What happened, and what to do about it, each as a sentence. */
-export function describeProblem({
-  kind,
-  message,
-  advice,
-}: PoolProblem): Pick<PoolProblem, "message" | "advice"> {
+export function describeProblem(problem: PoolProblem): Pick<PoolProblem, "message" | "advice"> {
+  const { kind, message } = problem;
+  const advice = adviceWithFlags(problem);
   const option = OPTIONS[kind];
   return { message, advice: option === undefined ? advice : msg`${advice} The option is ${option}.` };
 }

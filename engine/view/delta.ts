@@ -55,6 +55,7 @@ export interface ViewDelta {
   readonly traffic?: OwnTraffic;
   readonly vitals?: Vitals;
   readonly raft?: readonly ReportedRaft[];
+  readonly lastElected?: MemberId;
 }
 
 /** Whether `delta` is the next one for `view`. */
@@ -67,6 +68,7 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
   assert(follows(view, delta), "a delta is applied to the view that it continues");
   const raft = delta.raft ?? view.raft;
   const census = delta.census ?? view.census;
+  const lastElected = delta.lastElected ?? view.lastElected;
   const vitals = delta.vitals ?? view.vitals;
   return {
     revision: delta.revision,
@@ -84,6 +86,7 @@ export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
     problems: delta.problems ?? view.problems,
     traffic: delta.traffic ?? view.traffic,
     ...(raft === undefined ? {} : { raft }),
+    ...(lastElected === undefined ? {} : { lastElected }),
     ...(census === undefined ? {} : { census }),
     ...(vitals === undefined ? {} : { vitals }),
   };

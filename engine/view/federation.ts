@@ -17,7 +17,7 @@ export function serverKey({ name, datacenter, tags, ip }: MemberRow): string {
   return `${wanName} ${tags["id"] ?? ip}`;
 }
 
-function areLinked(wan: PoolView, lan: PoolView): boolean {
+export function areLinked(wan: PoolView, lan: PoolView): boolean {
   if (wan.info.poolType !== "wan" || lan.info.poolType !== "lan") return false;
   const keys = new Set(serversOf(wan).map(serverKey));
   return serversOf(lan).some((server) => keys.has(serverKey(server)));
@@ -29,11 +29,13 @@ export function federatedWith(view: PoolView, others: readonly PoolView[]): Pool
   return wan === undefined ? [] : others.filter((other) => other === wan || areLinked(wan, other));
 }
 
-/** Where an alive server of a Consul LAN pool listens for its WAN pool, if one does. */
-export function wanAddressOf(view: PoolView): { readonly ip: string; readonly port: number } | undefined {
-  if (view.info.poolType !== "lan") return undefined;
-  return serversOf(view)
-    .filter(({ state }) => state === "alive")
-    .map(({ ip, tags }) => ({ ip, port: Number(tags["wan_join_port"]) }))
-    .find(({ port }) => Number.isInteger(port) && port > 0 && port < 65_536);
+/** Where the alive servers of a Consul LAN pool listen for their WAN pool. */
+export function wanAddressesOf(view: PoolView): { readonly ip: string; readonly port: number }[] {
+  return (view.info.poolType === "lan" ? serversOf(view) : []).flatMap(
+    ({ state, ip, port: lanPort, tags }) => {
+      const port = Number(tags["wan_join_port"]);
+      const isPort = Number.isInteger(port) && port > 0 && port < 65_536 && port !== lanPort;
+      return state === "alive" && isPort ? [{ ip, port }] : [];
+    },
+  );
 }

@@ -8,7 +8,7 @@ import type { Via } from "../base/via.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
-import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView } from "./view.ts";
+import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView, ReportedRaft } from "./view.ts";
 import type { AgentMetricsAnswer } from "./vitals.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
@@ -156,6 +156,8 @@ export type WorkerCommand =
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
+  /** For a guest: all that APIs of its cluster report of Raft now. */
+  | { readonly kind: "raft"; readonly raft: readonly ReportedRaft[] }
   /** Asks for a snapshot again, after a gap. */
   | { readonly kind: "snapshot" }
   /** Answered by `detached`; the thread ends by itself. */

@@ -19,6 +19,12 @@ export interface PoolStatus {
   readonly meant?: readonly MeantPool[];
   /** Other observed pools that have turned out to be this one. */
   readonly sameAs?: readonly Pick<PoolStatus, "id" | "name" | "address">[];
+  /** Set for a WAN pool or an API that adds to another pool: the id of that one, whose status covers both. */
+  readonly partOf?: string | undefined;
+  /** IP ranges whose members are listed, but not contacted. */
+  readonly leftOut?: readonly string[];
+  /** Why the WAN pool that its servers advertise isn't read. */
+  readonly wanNote?: string | undefined;
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
   /** Undefined if it is not known. */
@@ -49,10 +55,16 @@ export interface MeantPool {
 }
 
 /** The parts of a status that don't come from the view. */
-export type PoolTitle = Pick<PoolStatus, "id" | "name" | "address" | "environment" | "meant" | "sameAs">;
+export type PoolTitle = Pick<
+  PoolStatus,
+  "id" | "name" | "address" | "environment" | "meant" | "sameAs" | "partOf" | "leftOut" | "wanNote"
+>;
 
 /** The most names that a row or the status bar has room for. */
 export const NAMED_MAX = 2;
+
+/** One click confirms at most so many IP ranges, because its label has to name them all. */
+export const RANGES_NAMED_MAX = 3;
 
 /** `view` is undefined before the first answer. `isFailing`: a problem keeps the observer from asking. */
 export function poolStatus(

@@ -359,6 +359,12 @@ export function mergeStart(
   return undefined;
 }
 
+/** Without the lists from before this member went down. In a large pool, minutes pass until each is read again. */
+export function withListsSince(view: PoolView, id: MemberId): PoolView {
+  const sinceMs = GONE.includes(stateOf(view.columns.state[id])) ? (view.columns.stateSinceMs[id] ?? 0) : 0;
+  return { ...view, reporters: view.reporters.filter(({ answeredAtMs }) => answeredAtMs >= sinceMs) };
+}
+
 /** Why these members can't be force-left now; "" if they can. */
 export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[]): string {
   const chosen = new Set(members);

@@ -40,6 +40,11 @@ export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }
 
+/** Whether it is the last leader heard of by gossip. Once Raft is read, only Raft says who leads. */
+export function isLastElected(view: PoolView, id: MemberId): boolean {
+  return view.lastElected === id && (view.raft ?? []).length === 0 && roleOf(view, id) === "server";
+}
+
 /** Cached by the list of edges, which is a new object whenever it changes. */
 const crossing = new WeakMap<PoolView["edges"], ReadonlySet<MemberId>>();
 

@@ -181,6 +181,8 @@ export interface PoolProblem {
   readonly message: Message;
   /** What to do about it. */
   readonly advice: Message;
+  /** Set if connecting through a bastion may help. A terminal then names its flag, and the editor has a button. */
+  readonly mayNeedVia?: true;
 }
 
 /** A finding about the pool, and how certain it is. Made by `observe/client/liveFindings.ts`. */
@@ -225,10 +227,13 @@ export interface PoolView {
   readonly traffic: OwnTraffic;
   /** Absent if the source does not count messages: an API, pasted output, a recording. */
   readonly vitals?: Vitals;
-  /**
-   * Raft evidence, one entry per server that was asked; absent for pools that are watched by gossip alone.
-   */
+  /** One entry per API that was asked, also for a guest beside it; absent or empty with gossip alone. */
   readonly raft?: readonly ReportedRaft[];
+  /**
+   * The last server whose election Consul announced by gossip; absent in recordings. No announcement says that a
+   * leader is lost, so this never shows that there is one now.
+   */
+  readonly lastElected?: MemberId;
 }
 
 /** What the observer itself has sent and received, and its limits. */
@@ -287,6 +292,11 @@ export function addressOf({ columns, strings }: PoolView, id: MemberId): string 
 
 export function memberName({ columns, strings }: PoolView, id: MemberId): string {
   return strings[columns.name[id] ?? 0] ?? "";
+}
+
+export function findMember({ columns, strings, count }: PoolView, name: string): MemberId | undefined {
+  const id = columns.name.subarray(0, count).indexOf(strings.indexOf(name));
+  return id < 0 ? undefined : id;
 }
 
 /** "" for a member without one. */

@@ -76,6 +76,8 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
       return planJoin(command.request, command.name);
     case "join":
       return join();
+    case "raft":
+      return pool?.setRaft?.(command.raft);
     case "snapshot":
       if (pool !== undefined) reply({ kind: "snapshot", view: pool.snapshot() });
       return;

@@ -19,13 +19,15 @@ import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
-import { FederationFeed, relatedViews } from "./federationFeed.ts";
+import { FederationFeed, relatedPools } from "./federationFeed.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
 
 /** What to show when a panel is opened: a page, or a selected member. */
 export interface DashboardTarget extends Omit<PageTarget, "page"> {
   readonly member?: number;
+  /** The pool that `member` is an id of, if it is another one of the cluster. */
+  readonly of?: string;
   /** A page's name, of this release or an earlier one. */
   readonly page?: string;
   /** Leaves the focus where it is, such as in the tree, whose keys need it. */
@@ -121,7 +123,7 @@ export class DashboardPanel {
     if (this.state === "closed") return;
     this.state = "ready";
     this.sentPools = "";
-    this.federation = new FederationFeed();
+    this.sendRelated(new FederationFeed());
     this.sendPools();
     this.sentRemediation = "";
     this.sendRemediation();
@@ -130,7 +132,7 @@ export class DashboardPanel {
   }
 
   private aim(): void {
-    const { member, runbook, rules } = this.target;
+    const { member, of = this.poolId, runbook, rules } = this.target;
     const page = pageOf(this.target.page);
     this.target = {};
     if (page !== undefined)
@@ -140,7 +142,7 @@ export class DashboardPanel {
         ...(runbook === undefined ? {} : { runbook }),
         ...(rules && { rules }),
       });
-    else if (member !== undefined) this.push({ kind: "select", members: [member] });
+    else if (member !== undefined) this.push({ kind: "select", pool: of, members: [member] });
   }
 
   controlRecording(command: RecordingCommand): void {
@@ -152,11 +154,13 @@ export class DashboardPanel {
     if (this.recording !== undefined) return this.controlRecording({ kind: "moveTo", atMs });
     this.pastMs = atMs;
     this.sendSnapshot();
+    this.sendRelated(new FederationFeed());
   }
 
   goLive(): void {
     this.pastMs = undefined;
     this.sendSnapshot();
+    this.sendRelated(new FederationFeed());
   }
 
   handle(update: RecordingUpdate): void {
@@ -176,12 +180,24 @@ export class DashboardPanel {
     const pools = this.services.statuses.list();
     this.showTitle(pools.find(({ id }) => id === this.poolId));
     if (this.state !== "ready") return;
-    const related = this.federation.next(relatedViews(this.services, this.poolId), Date.now());
-    if (related !== undefined) this.push(related);
+    if (this.pastMs === undefined) this.sendRelated(this.federation);
     const text = JSON.stringify(pools);
     if (text === this.sentPools) return;
     this.sentPools = text;
     this.push({ kind: "pools", pools });
+  }
+
+  /** A new feed sends them all again. */
+  private sendRelated(feed: FederationFeed): void {
+    this.federation = feed;
+    const related = relatedPools(this.services, this.poolId);
+    const wanLog = related.find(({ view }) => view?.info.poolType === "wan")?.mirror.events.log();
+    const push = feed.next(
+      related.flatMap((session) => this.viewOf(session) ?? []),
+      Date.now(),
+      wanLog,
+    );
+    if (push !== undefined) this.push(push);
   }
 
   private showTitle(status: PoolStatus | undefined): void {
@@ -224,7 +240,14 @@ export class DashboardPanel {
   async agentMetrics(): Promise<AgentMetricsAnswer> {
     if (this.recording !== undefined)
       return { kind: "unknown", reason: t`Not available in a recording, because no agent is asked.` };
-    return this.session?.agentMetrics() ?? NOT_OBSERVED;
+    return this.apiSession?.agentMetrics() ?? NOT_OBSERVED;
+  }
+
+  get apiSession(): PoolSession | undefined {
+    const { session } = this;
+    const cluster = this.services.statuses.clusterOf(this.poolId);
+    const own = cluster !== undefined && cluster.main === session ? [session, ...cluster.parts] : [];
+    return own.find(({ pool }) => pool.api !== undefined) ?? session;
   }
 
   get session(): PoolSession | undefined {
@@ -261,9 +284,14 @@ export class DashboardPanel {
     this.push({ kind: "remediation", remediation });
   }
 
-  private pushProblem({ kind, message, advice }: PoolProblem): void {
+  private pushProblem({ kind, message, advice, mayNeedVia }: PoolProblem): void {
     const isKeyWanted = kind === "wrongKey" || kind === "keyNeeded";
-    this.push({ kind: "detached", reason: t`${message} ${advice}`, isKeyWanted });
+    this.push({
+      kind: "detached",
+      reason: t`${message} ${advice}`,
+      isKeyWanted,
+      mayNeedVia: mayNeedVia === true,
+    });
   }
 
   private push(push: Push): void {

@@ -27,12 +27,13 @@ import type { TestClusters } from "../testClusters/testClusters.ts";
 import { rulesHandlers } from "../unmix/firewall.ts";
 import { grantAccess } from "../unmix/grantAccess.ts";
 import type { Remediations } from "../unmix/remediations.ts";
-import { observeWanPool } from "./observeWanPool.ts";
 
 /** The part of a panel that the handlers need. */
 export interface PanelPort {
   readonly poolId: string;
   readonly session: PoolSession | undefined;
+  /** The API that adds to the pool, or else `session`. */
+  readonly apiSession: PoolSession | undefined;
   sendFirstSnapshot(): void;
   agentMetrics(): Promise<AgentMetricsAnswer>;
   moveTo(atMs: number): void;
@@ -44,6 +45,7 @@ export interface PanelPort {
 
 const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
   observe: COMMANDS.observePool,
+  connectVia: COMMANDS.observePool,
   detach: COMMANDS.detachPool,
   setKey: COMMANDS.setKey,
   checkHealth: COMMANDS.checkHealth,
@@ -65,10 +67,11 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     ...rulesHandlers(services, poolId),
     ...timeHandlers(panel),
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
-    observeWanPool: () => observeWanPool(services, poolId),
+    includeRanges: ({ ranges }) => run(INCLUDE_MEMBERS, { poolId, ranges }),
     openPool: ({ pool, ...target }) => run(COMMANDS.openDashboard, { poolId: pool, ...target }),
     chooseRuleSides: () => run(REMEDY_COMMANDS.generateFirewall, { poolId }),
-    forceLeaveCommands: ({ members }) => run(REMEDY_COMMANDS.generateForceLeave, { poolId, members }),
+    forceLeaveCommands: ({ pool = poolId, members }) =>
+      run(REMEDY_COMMANDS.generateForceLeave, { poolId: pool, members }),
     copy: async ({ text }) => {
       await vscode.env.clipboard.writeText(text);
     },
@@ -77,10 +80,12 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     openCompatibility: () => run(COMMANDS.showCompatibility),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),
     agentMetrics: () => panel.agentMetrics(),
-    keyring: async () => panel.session?.keyring() ?? NOT_OBSERVED,
+    keyring: async () => panel.apiSession?.keyring() ?? NOT_OBSERVED,
     wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
-    poolCommand: ({ command }) => run(POOL_COMMAND_IDS[command], { poolId }),
-    memberCommand: ({ command, member }) => run(MEMBER_COMMAND_IDS[command], { poolId, member }),
+    poolCommand: ({ command, pool = poolId }) =>
+      run(POOL_COMMAND_IDS[command], { poolId: pool, asksVia: command === "connectVia" }),
+    memberCommand: ({ command, pool = poolId, member }) =>
+      run(MEMBER_COMMAND_IDS[command], { poolId: pool, member }),
   };
 }
 
@@ -170,8 +175,8 @@ function clusterHandlers(
     return found;
   };
   return {
-    injectFault: async ({ kind, member }) => {
-      const view = cluster().sessionOf(poolId)?.view;
+    injectFault: async ({ kind, pool = poolId, member }) => {
+      const view = cluster().sessionOf(pool)?.view;
       if (view === undefined) return;
       const { name, datacenter } = memberRow(view, member);
       // In the WAN pool, a server's name ends with its datacenter.

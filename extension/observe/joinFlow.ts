@@ -32,7 +32,7 @@ export function joinChoices(sessions: Sessions) {
 }
 
 function guestsOf(sessions: Sessions): PoolSession[] {
-  return sessions.list().filter(({ role, pool }) => role === "guest" && pool.api === undefined);
+  return sessions.named().filter(({ role, pool }) => role === "guest" && pool.api === undefined);
 }
 
 async function joinPool(sessions: Sessions, { pool, view }: PoolSession): Promise<void> {

@@ -20,8 +20,9 @@ export interface ObserveDraft {
   sourceKind: SourceKind;
   /** The parsed address; undefined until one was typed. */
   source: PoolAddress | undefined;
-  /** What the connections go through; "toAsk" until the user has named it. */
-  via: Via | "toAsk" | undefined;
+  /** What the connections go through, and whether a step of its own asks for that. */
+  via: Via | undefined;
+  asksVia: boolean;
   choice: PoolChoice;
   /** The kind of pool came with the address, and the user chose to observe it at once. */
   isChosen: boolean;
@@ -71,6 +72,7 @@ export function startDraft(known: KnownPool | undefined): ObserveDraft {
     source:
       known === undefined ? undefined : { kind: sourceKind, host: known.host, port: known.port, ...url },
     via: known?.via,
+    asksVia: known?.via !== undefined,
     choice: choice ?? POOL_CHOICES[0],
     isChosen: false,
     key: undefined,
@@ -110,7 +112,7 @@ export function poolOf(draft: ObserveDraft): KnownPool {
   const api = apiOf(draft);
   const way = {
     ...(api === undefined ? {} : { api }),
-    ...(typeof draft.via === "object" ? { via: draft.via } : {}),
+    ...(draft.via === undefined ? {} : { via: draft.via }),
   };
   const location = { poolType: choice.poolType, host, port, label, ...way };
   const id = poolId(location);

@@ -4,10 +4,11 @@
  * attaches.
  */
 import * as vscode from "vscode";
-import { formatVia, unreachable } from "../../engine/index.ts";
+import { formatVia, rosterOfView, unreachable } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
+import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { inputStep, runSteps, typedPickStep, type StepFrame } from "../quickInput.ts";
@@ -29,6 +30,7 @@ import {
   viaChoices,
   type FoundSeed,
   type PoolAddress,
+  type SourceChoice,
 } from "./sources.ts";
 import {
   askAtOnce,
@@ -54,15 +56,36 @@ export function observePool(
   known?: KnownPool,
   asBefore = false,
 ): Promise<string | undefined> {
-  return sessions.logins.keptDuring(() => askAndAttach({ sessions, secrets, seeds }, known, asBefore));
+  return sessions.logins.keptDuring(async () => {
+    const draft = startDraft(known);
+    const isSecretKnown = known !== undefined && (await secrets.isSettled(known.id));
+    const first = asBefore ? stepsOf(draft).length - (isSecretKnown ? 1 : 2) : 0;
+    return askAndAttach({ sessions, secrets, seeds }, draft, first);
+  });
 }
 
-async function askAndAttach(services: StepServices, known: KnownPool | undefined, asBefore: boolean) {
+/** Asks for a bastion, and observes the pool through it with the key that it has. */
+export async function observeThroughBastion(
+  { sessions, secrets }: Pick<StepServices, "sessions" | "secrets">,
+  { pool, view }: PoolSession,
+): Promise<string | undefined> {
+  // The bastion needs a member's own address, not that of a tunnel on this machine.
+  const isTunnel = view?.problems.some(({ kind }) => kind === "tunnel" || kind === "tunnelOnly") === true;
+  const member = isTunnel ? rosterOfView(view).members.find(({ state }) => state === "alive") : undefined;
+  const draft = startDraft(member === undefined ? pool : { ...pool, host: member.ip, port: member.port });
+  const [key] = await secrets.keys(pool.id);
+  draft.key = key && Buffer.from(key).toString("base64");
+  draft.asksVia = true;
+  draft.isChosen = pool.api === undefined;
+  const id = await sessions.logins.keptDuring(() => askAndAttach({ sessions, secrets, seeds: [] }, draft, 1));
+  if (id !== undefined && id !== pool.id) await sessions.detach(pool.id);
+  return id;
+}
+
+/** `first`: the step to begin with. */
+async function askAndAttach(services: StepServices, draft: ObserveDraft, first: number) {
   const { sessions, secrets } = services;
-  const draft = startDraft(known);
   const steps = () => stepsOf(draft).map((step) => (frame: StepFrame) => step(frame, draft, services));
-  const isSecretKnown = known !== undefined && (await secrets.isSettled(known.id));
-  const first = asBefore ? steps().length - (isSecretKnown ? 1 : 2) : 0;
   if (!draft.isKubernetes && !(await runSteps(t`Observe Pool`, steps, first))) return undefined;
   if (draft.isKubernetes) return observeInKubernetes(sessions, secrets, draft.known);
   const pool = poolOf(draft);
@@ -81,15 +104,15 @@ function stepsOf({
   sourceKind,
   source,
   address,
-  via,
+  asksVia,
   isChosen,
   isKubernetes,
 }: ObserveDraft): readonly ObserveStep[] {
   if (isKubernetes) return [askSource];
-  const first = [askSource, ...(address === "" ? [askAddress] : []), ...(via === undefined ? [] : [askVia])];
+  const first = [askSource, ...(address === "" ? [askAddress] : []), ...(asksVia ? [askVia] : [])];
   switch (sourceKind) {
     case "gossip":
-      return isChosen ? [askSource, askAtOnce] : [...first, askPoolKind, askKey, confirmBudget];
+      return isChosen ? [...first, askAtOnce] : [...first, askPoolKind, askKey, confirmBudget];
     case "consulHttp": {
       const tls = source?.url?.startsWith("https:") === true ? [askTls] : [];
       return [...first, chooseApiPool, ...tls, askToken, confirmReading];
@@ -152,19 +175,30 @@ const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) => {
     void vscode.commands.executeCommand(COMMANDS.joinPool, { poolId: result.value.poolId });
     return { kind: "cancelled" };
   }
-  const { address, choice, pool } = result.value;
+  takeSource(draft, result.value);
+  return result;
+};
+
+interface PickedSource {
+  readonly address: string;
+  readonly choice: SourceChoice | undefined;
+  readonly pool: KnownPool | undefined;
+}
+
+function takeSource(draft: ObserveDraft, picked: PickedSource): void {
+  const { address, choice, pool } = picked;
   if (pool !== undefined) Object.assign(draft, startDraft(pool));
-  else if ("isKubernetes" in result.value) Object.assign(draft, { isKubernetes: true, known: undefined });
+  else if ("isKubernetes" in picked) Object.assign(draft, { isKubernetes: true, known: undefined });
   else if (choice?.source !== undefined) setSource(draft, address, choice.source);
   else if (choice !== undefined)
     Object.assign(draft, { address: "", source: undefined, sourceKind: choice.kind });
-  if (pool === undefined) draft.via = choice?.asksVia === true ? (draft.via ?? "toAsk") : undefined;
+  if (pool === undefined) draft.asksVia = choice?.asksVia === true;
+  if (!draft.asksVia) draft.via = undefined;
   // Clear default ranges that the user never saw.
   if (draft.isChosen && pool === undefined) draft.cidrs = "";
   draft.isChosen = choice?.pool !== undefined;
   draft.choice = choice?.pool ?? draft.choice;
-  return result;
-};
+}
 
 const askAddress: ObserveStep = async (frame, draft) => {
   let source: PoolAddress | undefined;

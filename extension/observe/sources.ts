@@ -145,13 +145,16 @@ export function sourceChoices(text: string): readonly SourceChoice[] {
   });
 }
 
+export const VIA_ITEM = {
+  label: t`$(remote) Through SSH or a SOCKS proxy…`,
+  detail: t`For a pool behind a bastion. Uses your own ssh and its config.`,
+};
+
 /** The choice to reach a typed address through SSH or SOCKS; none if the text isn't an address. */
 export function viaChoices(text: string): readonly SourceChoice[] {
   const [first] = sourceChoices(text);
   if (first?.source === undefined) return [];
-  const label = t`$(remote) Through SSH or a SOCKS proxy…`;
-  const detail = t`For a pool behind a bastion. Uses your own ssh and its config.`;
-  return [{ kind: first.kind, source: first.source, location: "", label, detail, asksVia: true }];
+  return [{ kind: first.kind, source: first.source, location: "", ...VIA_ITEM, asksVia: true }];
 }
 
 /**

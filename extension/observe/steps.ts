@@ -23,7 +23,7 @@ import {
 } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { cidrsProblem, poolOf, typedSecrets, type ObserveDraft, type ObserveStep } from "./observeDraft.ts";
-import { guessPool, ownRanges, POOL_CHOICES } from "./sources.ts";
+import { guessPool, ownRanges, POOL_CHOICES, VIA_ITEM } from "./sources.ts";
 
 /** Source: memberlist label.go, LabelMaxSize. */
 const LABEL_BYTES_MAX = 255;
@@ -33,7 +33,7 @@ export const askVia: ObserveStep = async (frame, draft) => {
   const result = await inputStep(frame, {
     prompt: t`The bastion, as you name it to ssh, or socks5://HOST:PORT`,
     placeholder: t`ssh://bastion`,
-    value: typeof draft.via === "object" ? formatVia(draft.via) : "",
+    value: draft.via === undefined ? "" : formatVia(draft.via),
     check: (value) => {
       const via = read(value);
       return via.ok ? undefined : via.error;
@@ -126,8 +126,12 @@ const askPool: ObserveStep = async (frame, draft, services) => {
     take: after(askLabel),
   };
   const ways = problem.kind === "labelMismatch" ? [setLabel] : problem.kind === "wrongKey" ? [setKey] : [];
-  return showProblem(frame, problem, again, ways);
+  return showProblem(frame, problem, again, [...ways, ...viaWays(problem, draft, after(askVia))]);
 };
+
+function viaWays({ mayNeedVia }: PoolProblem, { via }: ObserveDraft, take: WayOut["take"]): WayOut[] {
+  return mayNeedVia && via === undefined ? [{ ...VIA_ITEM, take }] : [];
+}
 
 const askLabel: ObserveStep = async (frame, draft) => {
   const result = await inputStep(frame, {
@@ -154,7 +158,7 @@ async function askCidrs(frame: StepFrame, draft: ObserveDraft, report: Preflight
 
 /** One sentence: who answered, what watching costs at most, and what the ranges are for. */
 function budgetText(report: PreflightReport): string {
-  const answered = t`${report.answeredBy} answered with ${countText(report.members, "member")}. Observing sends at most ${report.budgetPacketsPerSecond} packets and ${report.budgetBytesPerSecond} bytes per second, only to the IP ranges above.`;
+  const answered = t`${report.answeredBy} answered with ${countText(report.members, "member")}. Observing sends at most ${report.budgetPacketsPerSecond} packets and ${report.budgetBytesPerSecond} bytes per second and pool, only to the IP ranges above.`;
   return textOf(joinMessages([answered, ...report.warnings.map(({ message }) => message)]));
 }
 
@@ -254,7 +258,12 @@ export const confirmReading: ObserveStep = async (frame, draft, services) => {
   const { sessions } = services;
   const answer = await preflight(sessions, poolOf(draft), typedSecrets(draft));
   if (answer === undefined) return { kind: "back" };
-  if (!answer.ok) return showProblem(frame, answer.problem, () => confirmReading(frame, draft, services));
+  const again = () => confirmReading(frame, draft, services);
+  const afterVia = async () => {
+    const result = await askVia(frame, draft, services);
+    return result.kind === "next" ? again() : result;
+  };
+  if (!answer.ok) return showProblem(frame, answer.problem, again, viaWays(answer.problem, draft, afterVia));
   const { report } = answer;
   draft.report = report;
   const warnings = report.warnings.map(({ message, advice }) => ({

@@ -12,19 +12,23 @@ import { askText, chooseOne, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
-import type { KnownPool } from "./pool.ts";
+import { isNamed, type KnownPool } from "./pool.ts";
 import { choosePool } from "./poolPick.ts";
 import { keyProblem, parseGossipKey, type PoolSecrets } from "./secrets.ts";
 import { detachPool, type Sessions } from "./sessions.ts";
 
 export function registerMemberCommands(services: Services, dashboards: Dashboards, tree: PoolsView): void {
-  const { sessions, secrets, log } = services;
+  const { sessions, statuses, secrets, log } = services;
   onCommand(COMMANDS.detachPool, async (row?: TreeRow) => {
     const pool = await choosePool(attachedPools(sessions), row, sessions.inFront);
-    if (pool !== undefined) await detachPool(sessions, pool.id);
+    if (pool === undefined) return;
+    const { main, parts = [] } = statuses.clusterOf(pool.id) ?? {};
+    for (const part of main?.pool.id === pool.id ? parts : [])
+      if (isNamed(part.pool)) await sessions.detach(part.pool.id);
+    await detachPool(sessions, pool.id);
   });
   onCommand(COMMANDS.openDashboard, async (row?: TreeRow & DashboardTarget) => {
-    const pools = attachedPools(sessions);
+    const pools = attachedPools(sessions).filter(({ id }) => statuses.get(id)?.partOf === undefined);
     // From the palette with several pools, open the page of all pools instead of asking.
     const poolId = row?.poolId ?? (pools.length > 1 ? ALL_POOLS : (await choosePool(pools, row))?.id);
     if (poolId !== undefined) await dashboards.open(poolId, row ?? {});
@@ -70,7 +74,7 @@ async function choosePage(): Promise<Page | undefined> {
 }
 
 function attachedPools(sessions: Sessions): readonly KnownPool[] {
-  return sessions.list().map(({ pool }) => pool);
+  return sessions.named().map(({ pool }) => pool);
 }
 
 /**

@@ -5,16 +5,16 @@ import { ALL_POOLS } from "../../webview/protocol.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
-import { observePool } from "../observe/observeFlow.ts";
+import { observePool, observeThroughBastion } from "../observe/observeFlow.ts";
 import { workspaceSeeds } from "../observe/sources.ts";
 import type { Services } from "../services.ts";
 import type { PoolsView } from "../trees/views.ts";
 import { confirmRanges } from "../unmix/grantAccess.ts";
-import type { KnownPool } from "./pool.ts";
+import { namedId, type KnownPool } from "./pool.ts";
 import { noPool, type PoolArgument } from "./poolPick.ts";
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {
-  const { sessions, secrets, linting, clusters } = services;
+  const { sessions, statuses, secrets, linting, clusters } = services;
   const ask = (known?: KnownPool): Promise<string | undefined> =>
     observePool(sessions, secrets, workspaceSeeds(linting.fleet), known, known !== undefined);
   const idle = (poolId: string | undefined): KnownPool | undefined =>
@@ -33,22 +33,40 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     return poolId;
   };
 
-  const show = async (poolId: string | undefined, isWanted = false): Promise<string | undefined> => {
-    if (poolId === undefined) return undefined;
+  /** Only its first answer shows whether an API belongs to a cluster that is observed already. */
+  const mainOf = async (poolId: string): Promise<string> => {
+    const session = sessions.get(poolId);
+    if (session?.pool.api === undefined || sessions.list().length === 1) return poolId;
+    await session.settled();
+    statuses.renew();
+    return statuses.get(poolId)?.partOf ?? poolId;
+  };
+
+  const show = async (observed: string | undefined, isWanted = false): Promise<string | undefined> => {
+    if (observed === undefined) return undefined;
+    const poolId = await mainOf(observed);
     // Revealing a row of a hidden view would open the side bar.
     if (tree.view.visible) void tree.reveal(poolId, { select: false });
     const isFileInFront =
       vscode.window.tabGroups.activeTabGroup.activeTab?.input instanceof vscode.TabInputText;
     if (isWanted || !isFileInFront) await dashboards.open(poolId);
-    return poolId;
+    return observed;
   };
 
-  onCommand(COMMANDS.observePool, async (about?: PoolArgument) => {
+  onCommand(COMMANDS.observePool, async (about?: PoolArgument & { readonly asksVia?: boolean }) => {
+    const unreached = about?.asksVia === true ? sessions.get(namedId(about.poolId)) : undefined;
+    if (unreached !== undefined) return show(await observeThroughBastion(services, unreached), true);
     // The button in the view's title gets the row that happens to have the focus.
     const isNew = about === undefined || "contextValue" in about || ["", ALL_POOLS].includes(about.poolId);
-    return isNew ? show(await ask()) : show(await observeAgain(about.poolId), true);
+    return isNew ? show(await ask()) : show(await observeAgain(namedId(about.poolId)), true);
   });
-  onCommand(INCLUDE_MEMBERS, ({ poolId }: PoolArgument) => confirmRanges(sessions, poolId));
+  // With `ranges`, the user has clicked a label that names them.
+  onCommand(INCLUDE_MEMBERS, ({ poolId, ranges }: PoolArgument & { readonly ranges?: readonly string[] }) => {
+    if (ranges === undefined) return confirmRanges(sessions, poolId);
+    const { leftOut = [] } = statuses.get(poolId) ?? {};
+    const offered = ranges.filter((range) => leftOut.includes(range));
+    return offered.length === 0 ? undefined : sessions.allow(poolId, offered);
+  });
   onCommand(COMMANDS.addPool, async () => show(await ask()));
   onCommand(COMMANDS.checkPool, async (about?: PoolArgument) => show(await ask(idle(about?.poolId))));
 }

@@ -9,6 +9,7 @@ import {
   type TlsIdentity,
   type Via,
 } from "../../engine/index.ts";
+import { t } from "../../webview/l10n.ts";
 
 /** An agent's API through which a pool is observed. Files are kept as paths; secrets are in SecretStorage. */
 export type KnownApi =
@@ -49,6 +50,39 @@ export function poolId(pool: PoolLocation & Pick<KnownPool, "poolType" | "label"
   const way = pool.api === undefined ? "" : pool.api.kind === "serfRpc" ? "rpc/" : "api/";
   const via = pool.via === undefined ? "" : `${formatVia(pool.via)}/`;
   return `${via}${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
+}
+
+const WAN_OF = "wan-of/";
+
+/**
+ * The WAN pool that is observed along with a LAN pool, at `seed` or through the same API. It is never stored, and
+ * has no secrets or IP ranges of its own.
+ */
+export function wanPoolOf(lan: KnownPool, seed: Pick<KnownPool, "host" | "port">): KnownPool {
+  const name = t`${lan.name.replace(/ LAN$/, "")} WAN`;
+  return {
+    ...lan,
+    host: seed.host,
+    port: seed.port,
+    id: WAN_OF + lan.id,
+    name,
+    kind: "consul",
+    poolType: "wan",
+  };
+}
+
+/** The id of the pool that the user named: the same, unless the pool was made by `wanPoolOf`. */
+export function namedId(id: string): string {
+  return id.startsWith(WAN_OF) ? id.slice(WAN_OF.length) : id;
+}
+
+export function isNamed({ id }: KnownPool): boolean {
+  return namedId(id) === id;
+}
+
+/** Behind another bastion, the same addresses may be of other hosts. */
+export function isReachedAlike(a: KnownPool, b: KnownPool): boolean {
+  return (a.via && formatVia(a.via)) === (b.via && formatVia(b.via));
 }
 
 /** `host:port` or the URL, as shown. */

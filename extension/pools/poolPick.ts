@@ -7,22 +7,25 @@ import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { NeedsFirst } from "../log.ts";
 import { chooseOne } from "../quickInput.ts";
-import { seedText, type KnownPool } from "./pool.ts";
+import { isNamed, namedId, seedText, type KnownPool } from "./pool.ts";
 
 /** A command's argument that names a pool: a tree's row, or a request of the dashboard. */
 export interface PoolArgument {
   readonly poolId: string;
 }
 
-/** `inFront`: id of the pool whose dashboard has the focus. */
+/** `inFront`: id of the pool whose dashboard has the focus. A WAN pool that isn't offered means its LAN pool. */
 export async function choosePool(
   pools: readonly KnownPool[],
   about: PoolArgument | undefined,
   inFront?: string,
 ): Promise<KnownPool | undefined> {
-  if (about !== undefined) return pools.find(({ id }) => id === about.poolId);
-  const shown = pools.find(({ id }) => id === inFront);
-  if (shown !== undefined) return shown;
+  const find = (wanted = ""): KnownPool | undefined =>
+    pools.find(({ id }) => id === wanted) ?? pools.find(({ id }) => id === namedId(wanted));
+  if (about !== undefined) return find(about.poolId);
+  const [only, ...more] = pools.filter(isNamed);
+  const evident = find(inFront) ?? (more.length === 0 ? only : undefined);
+  if (evident !== undefined) return evident;
   if (pools.length === 0) throw noPool();
   return chooseOne(pools, t`Which pool?`, poolItem);
 }

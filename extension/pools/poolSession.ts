@@ -116,6 +116,14 @@ export class PoolSession {
     return this.state.kind === "ended";
   }
 
+  /** Resolves when the pool has answered, or failed to. */
+  async settled(): Promise<void> {
+    if (this.view !== undefined || this.problem !== undefined || this.hasEnded) return;
+    await new Promise<void>((resolve) => {
+      const stop = this.onUpdate(() => (stop(), resolve()));
+    });
+  }
+
   /** Calls the listener with every update until the returned function is called. */
   onUpdate(listener: (update: SessionUpdate) => void): () => void {
     this.listeners.add(listener);

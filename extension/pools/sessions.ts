@@ -14,11 +14,19 @@ import {
   type WorkerCommand,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { messageOf, type Log } from "../log.ts";
-import { askInNotification, cancellable } from "../quickInput.ts";
+import type { Log } from "../log.ts";
+import { cancellable } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { declaredPools } from "./declaredPools.ts";
-import { readTlsFiles, createAttachRequest, seedText, type AttachSecrets, type KnownPool } from "./pool.ts";
+import {
+  readTlsFiles,
+  createAttachRequest,
+  isNamed,
+  namedId,
+  seedText,
+  type AttachSecrets,
+  type KnownPool,
+} from "./pool.ts";
 import {
   PendingJoin,
   PoolSession,
@@ -83,9 +91,14 @@ export class Sessions implements vscode.Disposable {
     });
   }
 
-  /** Attached pools, oldest first. */
+  /** Attached pools, oldest first, with the WAN pools that came with them. */
   list(): readonly PoolSession[] {
     return [...this.attached.values()];
+  }
+
+  /** The attached pools that the user named, and those of test clusters. */
+  named(): readonly PoolSession[] {
+    return this.list().filter(({ pool }) => isNamed(pool));
   }
 
   /** Pools of the settings and remembered ones that are not attached now. */
@@ -98,7 +111,7 @@ export class Sessions implements vscode.Disposable {
    * them.
    */
   ownPools(): readonly KnownPool[] {
-    const attached = this.list().filter(({ role }) => role !== "followed");
+    const attached = this.named().filter(({ role }) => role !== "followed");
     return [...attached.map(({ pool }) => pool), ...this.detachedPools()];
   }
 
@@ -191,11 +204,11 @@ export class Sessions implements vscode.Disposable {
   }
 
   /**
-   * Observes an API for a caller that ends the session itself. The token is the one stored under `tokenId`.
+   * Observes a pool for a caller that ends the session itself, with the secrets stored under `secretsId`.
    */
-  async observeUnlisted(pool: KnownPool, tokenId: string): Promise<PoolSession> {
+  async observeUnlisted(pool: KnownPool, secretsId: string): Promise<PoolSession> {
     requireNetwork();
-    return this.startSession(pool, await this.secretsOf({ ...pool, id: tokenId }));
+    return this.startSession(pool, await this.secretsOf({ ...pool, id: secretsId }));
   }
 
   private startSession(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
@@ -288,12 +301,10 @@ export class Sessions implements vscode.Disposable {
 
   /** Observes the pool again with more IP ranges; resolves when it has answered, or failed to. */
   async allow(id: string, ranges: readonly string[]): Promise<void> {
-    const pool = this.attached.get(id)?.pool;
+    const pool = this.attached.get(namedId(id))?.pool;
     if (pool === undefined) return;
     await this.update({ ...pool, confirmedCidrs: [...new Set([...pool.confirmedCidrs, ...ranges])] });
-    const session = this.attached.get(id);
-    if (session?.view === undefined && session?.problem === undefined && session?.hasEnded === false)
-      await new Promise((resolve) => session.onUpdate(resolve));
+    await this.attached.get(pool.id)?.settled();
   }
 
   async detach(id: string): Promise<void> {
@@ -344,8 +355,8 @@ export class Sessions implements vscode.Disposable {
     if (problem !== undefined) throw new Error(textOf(problem.message));
     return {
       sshSocket: this.logins.socketOf(pool.via),
-      keys: await this.secrets.keys(pool.id),
-      token: await this.secrets.token(pool.id),
+      keys: await this.secrets.keys(namedId(pool.id)),
+      token: await this.secrets.token(namedId(pool.id)),
       tls: await readTlsFiles(pool.api),
     };
   }
@@ -403,52 +414,4 @@ export async function detachPool(sessions: Sessions, id: string): Promise<void> 
     cancel.onCancellationRequested(() => void session.worker.kill());
     await sessions.detach(id);
   });
-}
-
-/** Workspace state entry with the ids of attached pools. */
-const ATTACHED = "lanekeeper.attachedPools";
-
-/**
- * Keeps a list of the attached pools, and attaches those of the last session again if `observe.onStartup`
- * says so.
- */
-export function registerLastSession(
-  sessions: Sessions,
-  memento: vscode.Memento,
-  log: Log,
-): vscode.Disposable {
-  const ids = memento.get<readonly string[]>(ATTACHED, []);
-  const pools = sessions.detachedPools().filter(({ id }) => ids.includes(id));
-  const { onStartup } = readSettings();
-  // A workspace may set `onStartup`, but only the user may start a program.
-  const asks =
-    onStartup === "ask" || pools.some(({ api, via }) => api?.kind === "kubernetes" || via !== undefined);
-  const start = (): void => {
-    if (onStartup !== "never" && pools.length > 0) void reattach(sessions, pools, asks, log);
-  };
-  if (vscode.workspace.isTrusted) start();
-  return vscode.Disposable.from(
-    vscode.workspace.onDidGrantWorkspaceTrust(start),
-    sessions.onListChange(() => {
-      const attached = sessions.list().flatMap(({ pool, hasEnded }) => (hasEnded ? [] : [pool.id]));
-      // Closing the window detaches all pools, but the next session needs the list from before that.
-      if (!sessions.isClosing) void memento.update(ATTACHED, attached);
-    }),
-  );
-}
-
-async function reattach(
-  sessions: Sessions,
-  pools: readonly KnownPool[],
-  asks: boolean,
-  log: Log,
-): Promise<void> {
-  const names = pools.map(({ name }) => name).join(", ");
-  if (
-    asks &&
-    !(await askInNotification(t`Observed when this window was last closed: ${names}`, t`Observe Again`))
-  )
-    return;
-  for (const pool of pools)
-    await sessions.attach(pool).catch((cause: unknown) => log.error(`${pool.name}: ${messageOf(cause)}`));
 }

@@ -1,7 +1,6 @@
 /** Makes the rows of the *Pools* tree from the view of a pool. No VS Code here. */
 import { isMerge } from "../../engine/view/findingKinds.ts";
 import {
-  series,
   compareNames,
   countStates,
   durationText,
@@ -15,20 +14,22 @@ import {
   memberDatacenter,
   memberName,
   memberRow,
-  missingRanges,
+  RANGES_NAMED_MAX,
   momentText,
   sortedByName,
   stateOf,
   type FindingRow,
   type MemberId,
   type PoolInfo,
+  type PoolProblem,
   type PoolStatus,
   type PoolView,
+  type WholeCluster,
 } from "../../engine/index.ts";
-import { t, textOf, type Message } from "../../webview/l10n.ts";
+import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, countText, datacenterText, raftText, STATE_WORDS } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
-import { seedText, type KnownPool } from "../pools/pool.ts";
+import { isNamed, seedText, type KnownPool } from "../pools/pool.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
 import type { RowIcon, TreeRow } from "./treeRow.ts";
 
@@ -40,8 +41,12 @@ const FINDINGS_MAX = 5;
 /** What the tree needs to know of a pool. */
 export interface PoolFacts {
   readonly pool: KnownPool;
+  /** That of `whole`, if there is one. */
   readonly view: PoolView | undefined;
-  readonly problem: { readonly message: Message; readonly advice: Message } | undefined;
+  readonly whole?: WholeCluster | undefined;
+  /** The WAN pool and the APIs that add to it. */
+  readonly parts?: readonly PoolFacts[];
+  readonly problem: Omit<PoolProblem, "kind"> | undefined;
   /** Absent until it is known. */
   readonly status?: PoolStatus | undefined;
   /** The recording that is being written, if there is one. */
@@ -67,15 +72,22 @@ export function poolRow(facts: PoolFacts): TreeRow {
   const way = view?.info.attach ?? (pool.api === undefined ? "shadow" : "api");
   return {
     id: pool.id,
-    label: status?.name ?? pool.name,
+    label: apiLabel(facts) ?? status?.name ?? pool.name,
     description: poolText(facts),
     icon: status?.reasons[0]?.kind === "silent" ? "silent" : ICONS[status?.outcome ?? "unknown"],
-    contextValue: `pool.attached.${way}${recording === undefined ? "" : ".recording"}`,
-    expansion: "expanded",
+    contextValue: `pool.attached.${isNamed(pool) ? way : "wan"}${recording === undefined ? "" : ".recording"}`,
+    expansion: status?.partOf === undefined || poolChildren(facts).length > 0 ? "expanded" : undefined,
     poolId: pool.id,
     click: openDashboard(pool, {}),
     tooltip: [pool.name, poolText(facts), WAYS[way].means, seedText(pool)].join("\n"),
   };
+}
+
+/** An API that adds to a cluster has the cluster's name, which would read as a second cluster. */
+function apiLabel({ pool, view, status }: PoolFacts): string | undefined {
+  const agent = view?.reporters[0]?.member;
+  if (view === undefined || agent === undefined || status?.partOf === undefined) return undefined;
+  return pool.api !== undefined && isNamed(pool) ? t`API of ${memberName(view, agent)}` : undefined;
 }
 
 /** The worst comes first, because a narrow view cuts off the end. */
@@ -86,7 +98,11 @@ function poolText(facts: PoolFacts): string {
   return joined(
     status === undefined ? "" : statusText(status),
     isStale(facts) ? t`last ${alive} alive` : t`${alive} alive`,
-    WAYS[view.info.attach].word,
+    [
+      ...new Set(
+        [facts, ...(facts.parts ?? [])].flatMap(({ view }) => (view ? WAYS[view.info.attach].word : [])),
+      ),
+    ].join(" + "),
     pool.environment === "production" ? t`production` : "",
   );
 }
@@ -204,7 +220,8 @@ export function memberFacts(
   ].filter((fact): fact is [string, string] => fact[1] !== "");
 }
 
-function poolChildren(facts: PoolFacts): TreeRow[] {
+/** The rows about how a pool is read. */
+function readingRows(facts: PoolFacts): TreeRow[] {
   const { pool, view, problem, recording } = facts;
   const rows: TreeRow[] = recording === undefined ? [] : [runningRow(pool, recording)];
   const problems = [...(problem === undefined ? [] : [problem]), ...(view?.problems ?? [])];
@@ -214,22 +231,41 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
     const detail = t`${other.address}: each lists the other as alive`;
     rows.push(group(facts, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
   }
-  if (view === undefined) return rows;
-  rows.push(...view.findings.slice(0, FINDINGS_MAX).map((finding) => findingRow(facts, view, finding)));
-  const ranges = view.info.attach === "shadow" ? rangesLeftOut(pool, view) : [];
+  if (problems.some(({ mayNeedVia }) => mayNeedVia)) {
+    const row = group(facts, "via", "note", t`Connect Through SSH…`, "");
+    rows.push({ ...row, click: [COMMANDS.observePool, { poolId: pool.id, asksVia: true }] });
+  }
+  return rows;
+}
+
+function unreadRows(facts: PoolFacts): TreeRow[] {
+  const { pool, status } = facts;
+  const rows = status?.wanNote === undefined ? [] : [group(facts, "wanNote", "note", status.wanNote, "")];
+  const ranges = status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? [];
   if (ranges.length > 0) {
     const row = group(
       facts,
       "leftOut",
       "note",
-      t`Include ${series(ranges, 3)}…`,
+      t`Include ${ranges.join(", ")}`,
       t`listed, but not contacted`,
     );
-    rows.push({ ...row, click: [INCLUDE_MEMBERS, { poolId: pool.id }] });
+    rows.push({ ...row, click: [INCLUDE_MEMBERS, { poolId: pool.id, ranges }] });
   }
+  return rows;
+}
+
+function poolChildren(facts: PoolFacts): TreeRow[] {
+  const { view, whole, status, parts = [] } = facts;
+  const rows = readingRows(facts);
+  if (view === undefined || status?.partOf !== undefined)
+    return [...rows, ...unreadRows(facts), ...parts.map(poolRow)];
+  rows.push(...view.findings.slice(0, FINDINGS_MAX).map((finding) => findingRow(facts, view, finding)));
+  rows.push(...unreadRows(facts));
   const attention = attentionIds(view).length;
   const needy = group(facts, "attention", "attention", t`Needs attention`, `${attention}`);
   if (attention > 0) rows.push({ ...needy, expansion: "expanded" });
+  const own = new Map(whole === undefined ? [] : datacenters(whole.own));
   const foreign = foreignDatacenters(view);
   const hasRules = view.findings.every((finding) => offersRules(view, finding));
   for (const [datacenter, count] of datacenters(view)) {
@@ -237,35 +273,27 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
     const row = group(facts, key, "group", datacenterText(datacenter), countText(count, "member"));
     const description = `${row.description} · ${t`other datacenter`}`;
     const contextValue = isRingView(view) ? "ring" : hasRules ? "dc.foreign" : "dc";
-    rows.push(foreign.has(datacenter) ? { ...row, icon: "merge", description, contextValue } : row);
+    // Rules and force-leave for a datacenter of the WAN pool are in the menu of that pool's row.
+    const isRemote = whole !== undefined && !own.has(datacenter);
+    if (foreign.has(datacenter)) rows.push({ ...row, icon: "merge", description, contextValue });
+    else rows.push(isRemote ? { ...row, contextValue: "remote" } : row);
   }
-  return rows;
+  return [...rows, ...parts.map(poolRow)];
 }
 
 /** A tree shows no Markdown, so commands lose their backticks. */
-function findingRow(facts: PoolFacts, view: PoolView, finding: FindingRow): TreeRow {
-  const { id, sentence, certainty, firstStep } = finding;
+function findingRow(facts: PoolFacts, whole: PoolView, shown: FindingRow): TreeRow {
+  const { id, sentence, certainty, firstStep } = shown;
+  const { view, finding } = facts.whole?.sourceOf(shown) ?? { view: whole, finding: shown };
   const label = textOf(sentence).replaceAll("`", "");
   const icon = isMerge(finding) ? "merge" : "problem";
   return {
     ...group(facts, `finding/${encodeURIComponent(id)}`, icon, label, CERTAINTY_LABELS[certainty]),
     contextValue: !isMerge(finding) ? "finding" : offersRules(view, finding) ? "merge" : "merge.noRules",
+    poolId: facts.whole === undefined ? facts.pool.id : view.info.id,
     click: openDashboard(facts.pool, { page: "overview" }),
     tooltip: firstStep === "" ? label : `${label}\n${t`First step: ${firstStep}`.replaceAll("`", "")}`,
   };
-}
-
-/** By pool, for as long as its number of members stays: parsing every address takes too long for each delta. */
-const leftOut = new WeakMap<KnownPool, { readonly count: number; readonly ranges: readonly string[] }>();
-
-/** The IP ranges of members that the user hasn't allowed to contact. */
-function rangesLeftOut(pool: KnownPool, { count, columns, strings }: PoolView): readonly string[] {
-  const before = leftOut.get(pool);
-  if (before?.count === count) return before.ranges;
-  const ips = Array.from({ length: count }, (_, id) => strings[columns.ip[id] ?? 0] ?? "");
-  const ranges = missingRanges(ips, pool.confirmedCidrs);
-  leftOut.set(pool, { count, ranges });
-  return ranges;
 }
 
 /** A row that isn't a member. The first word of its key says what it is. */
@@ -284,7 +312,10 @@ function group({ pool }: PoolFacts, key: string, icon: RowIcon, label: string, d
 }
 
 function memberItem(facts: PoolFacts, view: PoolView, id: MemberId, location: string): TreeRow {
-  const { pool } = facts;
+  const { pool, whole } = facts;
+  const place = whole?.placeOf(id);
+  const [poolId, member] = place === undefined ? [pool.id, id] : [place.view.info.id, place.id];
+  const of = poolId === pool.id ? {} : { of: poolId };
   const { name, state, stateSinceMs, address } = memberRow(view, id);
   const word = STATE_WORDS[state];
   const isTimed = state !== "alive" && stateSinceMs !== 0;
@@ -292,7 +323,7 @@ function memberItem(facts: PoolFacts, view: PoolView, id: MemberId, location: st
   const isOther = isForeign(view, id);
   const isAbout = location === "attention" && state === "alive";
   return {
-    id: `${pool.id}/${location}/m${id}`,
+    id: `${pool.id}/${location}/m${member}${of.of ?? ""}`,
     label: name,
     description: joined(
       isStale(facts) ? t`was ${word}` : now,
@@ -310,9 +341,9 @@ function memberItem(facts: PoolFacts, view: PoolView, id: MemberId, location: st
             ? "problem"
             : state,
     contextValue: `member.${state}`,
-    poolId: pool.id,
-    member: id,
-    click: openDashboard(pool, { member: id }),
+    poolId,
+    member,
+    click: openDashboard(pool, { member, ...of }),
   };
 }
 

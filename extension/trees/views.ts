@@ -31,7 +31,7 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     ...ruleSets.list().map((set) => ruleSetRow(set, Date.now())),
   ];
   const rows = (): TreeRow[] => [
-    ...poolRows(sessions.list().filter(({ pool }) => clusters.ofPool(pool.id) === undefined)),
+    ...poolRows(mainPools(services).filter(({ pool }) => clusters.ofPool(pool.id) === undefined)),
     ...clusterRows(),
     ...remedyRows(),
     ...byName(sessions.detachedPools().map(detachedRow)),
@@ -74,8 +74,11 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
 }
 
 /** Also sets the context keys that depend on the same things. */
-function renewBadge({ sessions, runbooks, ruleSets }: Services, view: vscode.TreeView<TreeRow>): void {
-  const real = sessions.list().flatMap(({ view }) => (view === undefined || isTest(view) ? [] : [view]));
+function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
+  const { sessions, runbooks, ruleSets } = services;
+  const real = mainPools(services)
+    .flatMap((session) => poolFacts(services, session).view ?? [])
+    .filter((each) => !isTest(each));
   setContext(CONTEXTS.isAttached, sessions.list().length > 0);
   setContext(CONTEXTS.hasSeenPool, real.length > 0);
   setContext(CONTEXTS.hasRunbook, runbooks.list().length > 0);
@@ -86,10 +89,25 @@ function renewBadge({ sessions, runbooks, ruleSets }: Services, view: vscode.Tre
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function poolFacts({ statuses, recordings }: Services, session: PoolSession): PoolFacts {
+/** One for each cluster. */
+function mainPools({ sessions, statuses }: Services): PoolSession[] {
+  return sessions.list().filter(({ pool }) => statuses.get(pool.id)?.partOf === undefined);
+}
+
+function poolFacts(services: Services, session: PoolSession): PoolFacts {
+  const { statuses, recordings } = services;
   const { pool, view, problem } = session;
-  const recording = recordings.running.get(pool.id);
-  return { pool, view, problem, recording, status: statuses.get(pool.id) };
+  const own = {
+    pool,
+    view,
+    problem,
+    recording: recordings.running.get(pool.id),
+    status: statuses.get(pool.id),
+  };
+  const cluster = statuses.clusterOf(pool.id);
+  if (cluster?.main !== session) return own;
+  const { whole, parts } = cluster;
+  return { ...own, view: whole?.view ?? view, whole, parts: parts.map((part) => poolFacts(services, part)) };
 }
 
 /** The lanes that the workspace's configs describe. */

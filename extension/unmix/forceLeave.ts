@@ -3,58 +3,103 @@
  * it can't work yet.
  */
 import * as vscode from "vscode";
-import { rosterOfView } from "../../engine/index.ts";
+import {
+  isAnswering,
+  memberRow,
+  rosterOfView,
+  stateOf,
+  type MemberId,
+  type Place,
+  type PoolView,
+} from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
-import { askInNotification, showStatusMessage } from "../quickInput.ts";
+import { askInNotification, pickOne, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
-import type { Click } from "./click.ts";
-import { chooseSides, onClick, withAllAssigned } from "./sides.ts";
+import { onlyMerge, type Click } from "./click.ts";
+import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
 
 export function registerForceLeave(services: Services): void {
   onClick(REMEDY_COMMANDS.generateForceLeave, (click) => generateForceLeave(services, click));
 }
 
-async function generateForceLeave({ sessions }: Services, click: Click): Promise<void> {
+async function generateForceLeave(services: Services, click: Click): Promise<void> {
+  const view = await chooseView(services.sessions, click);
+  if (view === undefined) return;
+  if (rosterOfView(view).kind === "ring") throw new Error(textOf((await loadTools()).RING_WAY));
+  const member = await chooseMember(view, click);
+  if (member === "sides")
+    await openScripts(services, "poolId" in click ? click : { kind: "pool", poolId: view.info.id });
+  else if (member !== undefined) await offerLine(services, view, member);
+}
+
+/** The member that was clicked, or a failed one that the user picks. Undefined if the user cancelled. */
+async function chooseMember(view: PoolView, click: Click): Promise<MemberId | "sides" | undefined> {
+  if (click.kind === "members") return click.members.length === 1 ? click.members[0] : "sides";
+  if ((click.kind !== "pool" && click.kind !== "palette") || onlyMerge(view) !== undefined) return "sides";
+  const failed = [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) === "failed");
+  if (failed.length <= 1) return failed[0] ?? "sides";
+  const items = failed.map((id) => {
+    const { name, address } = memberRow(view, id);
+    return { label: name, description: address, id };
+  });
+  const side = { label: t`All Members of One Side…`, id: "sides" as const };
+  return (await pickOne([side, ...items], { placeHolder: t`Which failed member is gone for good?` }))?.id;
+}
+
+function needsRunbook(text: string, { info }: PoolView): NeedsFirst {
+  return new NeedsFirst(text, t`Separate Pools…`, UNMIX_COMMANDS.start, [{ poolId: info.id }]);
+}
+
+async function openScripts({ sessions }: Services, click: Click): Promise<void> {
   const chosen = await chooseSides(sessions, click);
   if (chosen === undefined) return;
   const { view } = chosen;
   const roster = rosterOfView(view);
   const tools = await loadTools();
-  if (roster.kind === "ring") throw new Error(textOf(tools.RING_WAY));
   const sides = await withAllAssigned(roster, chosen.sides);
   if (sides === undefined) return;
   const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
-  const { plan, sets, onlyName, obstacle } = tools.requestForceLeave({ roster, view }, sides, {
+  const { plan, sets, obstacle } = tools.requestForceLeave({ roster, view }, sides, {
     batchSize,
     pauseSeconds,
   });
   const ready = sets.filter(({ targets }) => targets.length > 0);
-  if (obstacle !== "")
-    throw new NeedsFirst(obstacle, t`Separate Pools…`, UNMIX_COMMANDS.start, [{ poolId: view.info.id }]);
+  if (obstacle !== "") throw needsRunbook(obstacle, view);
   const [refused] = sets.flatMap((set) => set.refused);
   if (ready.length === 0 && refused !== undefined)
     throw new Error(t`${refused.name} can't be force-left: ${refused.reason}. ${refused.advice}`);
-  if (onlyName !== undefined) return offerLine(tools.forceLeaveLine(plan, onlyName));
   // The script to run first is opened last, so that it is in front.
   for (const file of ready.flatMap((set) => tools.forceLeaveFiles(plan, set)).reverse())
     await openDocument(file);
 }
 
-async function offerLine(line: string): Promise<void> {
-  // A notification turns `[text](command:…)` into a link, and the line has a name from the network.
-  const shown = line.replaceAll("](", "] (");
-  if (
-    !(await askInNotification(
-      t`If the member is gone for good, run this on a live agent: ${shown}`,
-      t`Copy Command`,
-    ))
-  )
-    return;
+async function offerLine(services: Services, view: PoolView, id: MemberId): Promise<void> {
+  const leave = (await loadTools()).leaveOne(view, id);
+  if (!leave.ok) {
+    const text = withoutLinks(leave.error.text);
+    throw leave.error.needsRunbook ? needsRunbook(text, view) : new Error(text);
+  }
+  const running = services.statuses.clusterOf(view.info.id)?.whole?.otherPlaces({ view, id }).find(isAlive);
+  if (running !== undefined)
+    throw new Error(
+      t`This member is alive in ${running.view.info.name}. Check the network, or stop it first.`,
+    );
+  const { advice, line } = leave.value;
+  if (!(await askInNotification(withoutLinks(`${advice} ${line}`), t`Copy Command`))) return;
   await vscode.env.clipboard.writeText(line);
   showStatusMessage(t`Copied the force-leave command`);
+}
+
+function isAlive({ view, id }: Place): boolean {
+  return isAnswering(view) && stateOf(view.columns.state[id]) === "alive";
+}
+
+/** A notification turns `[text](command:…)` into a link, and the text has names from the network. */
+function withoutLinks(text: string): string {
+  return text.replaceAll("](", "] (");
 }

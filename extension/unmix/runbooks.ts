@@ -19,6 +19,7 @@ import {
 import { formatAddress } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { KnownPool } from "../pools/pool.ts";
+import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { newerText } from "../storedState.ts";
@@ -118,6 +119,11 @@ export class Runbooks implements vscode.Disposable {
     const hasSeed = ({ host, port }: KnownPool): boolean =>
       journal.case.members.some((member) => member.ip === host && member.port === port);
     return pools.find(({ id }) => id === poolId) ?? pools.find(hasSeed);
+  }
+
+  /** The servers' APIs that runbooks are reading. */
+  raftSessions(): PoolSession[] {
+    return [...this.transients.values()].flatMap(({ readers }) => readers?.list() ?? []);
   }
 
   /** Adds a runbook as the first one. Beyond `RUNBOOKS_MAX`, the oldest is dropped. */

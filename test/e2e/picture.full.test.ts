@@ -98,11 +98,6 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     const east = await startCluster("east", "east", 1, 3, 3);
     await agents.get("east-s1")?.command("join", "-wan", await startCluster("west", "west", 2, 1, 0));
     const page = await observe(`${east}:8301`);
-    await page.getByRole("button", { name: "Observe the WAN Pool…" }).click();
-    await workbench.quickInput.locator('input[type="password"]').waitFor();
-    await workbench.answer();
-    await workbench.page.locator(".quick-input-message", { hasText: "answered with 4 members" }).waitFor();
-    await workbench.answer();
     await headline(page, "7 members are alive in the federation of east and west");
     await page.locator(".link-label.kind-well", { hasText: /\d ms/ }).waitFor();
     await look(page, "federation");
@@ -165,7 +160,6 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
         // VS Code runs on the router, which still reaches both subnets.
         const page = await observe(serf.address("a1"), { namespace: serf.lab.namespace("rt") });
         await workbench.row("Include").first().click();
-        await workbench.choice("Include These Members").click();
         await serf.lab.exec("rt", "sysctl", ["-qw", "net.ipv4.ip_forward=0"]);
         await headline(page, "east is split in two");
         await page.locator(".group", { hasText: /2 alive.*b1: alive.*b2: alive/s }).waitFor();

@@ -5,6 +5,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { keepState, keptState } from "../vscodeApi.ts";
+  import ConnectVia from "./ConnectVia.svelte";
 
   const { pool, filter } = dashboard;
   let accepted = $state.raw(keptState().buildsAccepted ?? []);
@@ -38,7 +39,10 @@
   </p>
 {/if}
 {#each pool.view?.problems ?? [] as problem, at (at)}
-  <p class="message" role="status">⚠ {t`${problem.message} ${problem.advice}`}</p>
+  <p class="message" role="status">
+    ⚠ {t`${problem.message} ${problem.advice}`}
+    {#if problem.mayNeedVia && pool.isLive}<ConnectVia look="link" />{/if}
+  </p>
 {/each}
 {#if pool.lack?.kind === "detached" && pool.view !== undefined}
   <p class="message" role="status">

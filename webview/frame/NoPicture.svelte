@@ -4,6 +4,7 @@
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import ConnectVia from "./ConnectVia.svelte";
 
   /** After this time, ms, the page says what it waits for. */
   const PATIENCE_MS = 2_000;
@@ -33,6 +34,7 @@
           look={lack.isKeyWanted === true ? "secondary" : "primary"}
           onclick={() => command("observe")}
         />
+        {#if lack.mayNeedVia === true}<ConnectVia look="secondary" />{/if}
       {/if}
       <Button label={t`Show Log`} onclick={() => dashboard.send("showLog", {})} />
     </p>

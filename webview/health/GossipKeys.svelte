@@ -33,7 +33,7 @@
   <h2>{t`Gossip Keys`}</h2>
   {#if view.info.encrypted === false}
     <p>{t`This pool's gossip isn't encrypted.`}</p>
-  {:else if view.info.attach !== "api" || view.info.kind !== "consul"}
+  {:else if dashboard.api?.info.kind !== "consul"}
     <p>{t`Unknown. Lanekeeper can list keys only for a pool that you observe through Consul's HTTP API.`}</p>
   {:else}
     <p class="quiet">

@@ -7,6 +7,7 @@
   import { passFocus } from "../controls/passFocus.ts";
   import StateBadge from "../controls/StateBadge.svelte";
   import { t } from "../l10n.ts";
+  import { isOwn } from "../overview/open.ts";
   import type { MemberCommand } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { eventWords, sourceText } from "../timeline/swimlanes.ts";
@@ -32,12 +33,16 @@
     const memberlist = t`memberlist ${wire} (${wireMin} to ${wireMax})`;
     return serfMax === 0 ? memberlist : t`${memberlist}, Serf ${serf} (${serfMin} to ${serfMax})`;
   });
-  const told = $derived(dashboard.pool.log.events.filter(({ member: name }) => name === member.name));
+  const told = $derived(
+    (isOwn(view) || view.info.poolType === "wan" ? dashboard.log.events : []).filter(
+      ({ member: name }) => name === member.name,
+    ),
+  );
   const events = $derived(told.slice(-EVENTS_MAX).reverse());
   const refutes = $derived(told.filter(({ kind }) => kind === "memberRefuted").length);
 
   function run(command: MemberCommand): void {
-    dashboard.send("memberCommand", { command, member: id });
+    dashboard.send("memberCommand", { command, pool: view.info.id, member: id });
   }
 </script>
 
@@ -95,7 +100,7 @@
           {label}
           look="tool"
           {title}
-          onclick={() => dashboard.send("injectFault", { kind, member: id })}
+          onclick={() => dashboard.send("injectFault", { kind, pool: view.info.id, member: id })}
         />
       {/each}
     </p>

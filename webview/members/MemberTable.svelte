@@ -68,7 +68,8 @@
   /** Data for VS Code's context menu of a member, which opens by a right click, or by Shift+F10 on the focused one. */
   function contextOf(id: MemberId | undefined): string | undefined {
     if (id === undefined) return undefined;
-    const about = { poolId: view.info.id, member: id, members: [id] };
+    const place = dashboard.whole?.placeOf(id) ?? { view, id };
+    const about = { poolId: place.view.info.id, member: place.id, members: [place.id] };
     return JSON.stringify({ webviewSection: "member", preventDefaultContextMenuItems: true, ...about });
   }
 

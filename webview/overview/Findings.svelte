@@ -5,7 +5,8 @@
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
   import { isOver } from "../../engine/view/poolVerdict.ts";
-  import { memberName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
+  import { memberName, stateOf, type FindingRow } from "../../engine/view/view.ts";
+  import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
@@ -18,22 +19,31 @@
   import { CERTAINTY_LABELS, toBeCertainText } from "../words.ts";
   import { actionsOf, type FindingAction } from "./findingActions.ts";
 
-  let { view, findings = view.findings }: { view: PoolView; findings?: readonly FindingRow[] } = $props();
+  let { whole, findings }: { whole: WholeCluster; findings: readonly FindingRow[] } = $props();
+  const { view, own } = $derived(whole);
 
   const FINDINGS_MAX = 5;
   const NAMED_MAX = 5;
   const { pool, remedy, selection } = dashboard;
   let isAllShown = $state(false);
-  const firstMerge = $derived(findings.find((finding) => edgeOfFinding(view, finding) !== undefined));
+  const firstMerge = $derived(
+    findings.find((each) => own.findings.includes(each) && edgeOfFinding(own, each)),
+  );
   const situation = $derived({
     isObserved: pool.playback === undefined && pool.lack?.kind !== "detached",
     hasRunbook: remedy.runbook?.now !== undefined,
   });
 
-  const command = (name: PoolCommand) => () => dashboard.send("poolCommand", { command: name });
+  const poolOf = (finding: FindingRow): string => whole.sourceOf(finding).view.info.id;
+  const command = (name: PoolCommand) => (finding: FindingRow) =>
+    dashboard.send("poolCommand", { command: name, pool: poolOf(finding) });
   const ACTIONS: Readonly<Record<FindingAction, readonly [label: string, (finding: FindingRow) => void]>> = {
     startRunbook: [t`Start Runbook…`, () => dashboard.send("startRunbook", {})],
     openRunbook: [t`Open Runbook`, () => dashboard.goTo("separate")],
+    otherPool: [
+      t`How to Separate`,
+      (finding) => dashboard.send("openPool", { pool: poolOf(finding), page: "separate" }),
+    ],
     rules: [
       t`Firewall Rules`,
       (finding) => dashboard.showRules({ edge: edgeOfFinding(view, finding)?.id ?? "" }),
@@ -60,25 +70,27 @@
     const noticedMs = events.find((event) => event.finding === finding.id)?.atMs ?? finding.sinceMs;
     const last = {
       atMs: view.atMs,
-      alive: countAlive(view, finding),
+      alive: countAlive(own, finding),
       merge: isOver(view, finding) ? undefined : finding,
     };
-    const contact = firstContact(view, finding, fromMs);
+    const contact = firstContact(own, finding, fromMs);
     const lines = remedy.current.joinLines?.lines ?? [];
     const response = { runbook: remedy.runbook, lines, isRedacted: false };
-    dashboard.copy(incidentSummary({ view, finding, fromMs, noticedMs, contact, last }, response));
+    dashboard.copy(incidentSummary({ view: own, finding, fromMs, noticedMs, contact, last }, response));
   }
 </script>
 
 <ul class="findings">
   {#each isAllShown ? findings : findings.slice(0, FINDINGS_MAX) as finding (finding.id)}
     {@const { certainty, members, evidence } = finding}
-    {@const contact = isMerge(finding) ? firstContact(view, finding, pool.log.fromMs) : undefined}
-    {@const actions = actionsOf(view, finding, situation).map((id) => {
+    {@const source = whole.sourceOf(finding)}
+    {@const isOwn = source.view === own}
+    {@const contact = isMerge(finding) && isOwn ? firstContact(own, finding, pool.log.fromMs) : undefined}
+    {@const actions = actionsOf(source.view, source.finding, { ...situation, isOwn }).map((id) => {
       const [label, run] = ACTIONS[id];
       return { id, label, run: () => run(finding) };
     })}
-    {@const buttons = actions[1]?.id === "rules" && isIsolationNext(view, finding) ? 2 : 1}
+    {@const buttons = actions[1]?.id === "rules" && isIsolationNext(own, finding) ? 2 : 1}
     <li class="finding" class:is-merge={isMerge(finding)}>
       <p class="finding-sentence">
         <span class="certainty certainty-{certainty}">{CERTAINTY_LABELS[certainty]}</span>
@@ -94,6 +106,7 @@
           </span>
         {/each}
         {#if members.length > NAMED_MAX}<span>{t`and ${members.length - NAMED_MAX} more`}</span>{/if}
+        {#if !isOwn}<span>{t`in ${source.view.info.name}`}</span>{/if}
         <span>
           {contact !== undefined && contact.atMs === undefined
             ? t`since before observing began at ${clockText(pool.log.fromMs)}`
@@ -102,7 +115,7 @@
         </span>
       </p>
       {#if finding.toBeCertain !== ""}<p class="quiet">
-          <Sentence text={toBeCertainText(view, finding)} />
+          <Sentence text={toBeCertainText(source.view, source.finding)} />
         </p>{/if}
       {#if finding.firstStep !== ""}
         <p><strong>{t`First step:`}</strong> <Sentence text={finding.firstStep} /></p>

@@ -65,7 +65,7 @@
           onclick={() => openMember(view, id)}
           {onkeydown}
         >
-          <Glyph {state} isServer={dot.isServer} isLeader={dot.isLeader} anchor={dot.key} />
+          <Glyph {state} isServer={dot.isServer} leader={dot.leader} anchor={dot.key} />
           <span class="unseen">{text}</span>
           <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>
           {#if warning !== ""}<span class="dot-note state-suspect" aria-hidden="true">⚠ {warning}</span>{/if}

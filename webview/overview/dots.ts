@@ -3,7 +3,7 @@ import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { raftRoleOf, roleOf } from "../../engine/view/role.ts";
+import { isLastElected, raftRoleOf, roleOf } from "../../engine/view/role.ts";
 import {
   memberDatacenter,
   memberName,
@@ -26,7 +26,8 @@ export interface Dot {
   readonly name: string;
   readonly state: MemberState;
   readonly isServer: boolean;
-  readonly isLeader: boolean;
+  /** `heardOf`: it was elected last, but may no longer lead. */
+  readonly leader: "now" | "heardOf" | undefined;
   /** What a finding or the WAN pool says about it, whatever its state: `Flapping`. "" if nothing. */
   readonly warning: string;
   /** The members that are known to suspect it. */
@@ -78,7 +79,7 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
         name: shortName(view, id),
         state,
         isServer: roleOf(view, id) === "server",
-        isLeader: state === "alive" && raftRoleOf(view, id) === "leader",
+        leader: leaderOf(view, id, state),
         warning: warnings.get(id) ?? "",
         accusers: state === "suspect" ? accusersOf(view, id) : [],
         sinceMs: group.states[id] === view.columns.state[id] ? (view.columns.stateSinceMs[id] ?? 0) : 0,
@@ -86,6 +87,16 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
     })
     .sort((a, b) => Number(b.isServer) - Number(a.isServer) || compareNames(a.name, b.name));
 }
+
+function leaderOf(view: PoolView, id: MemberId, state: MemberState): Dot["leader"] {
+  if (isLastElected(view, id)) return "heardOf";
+  return state === "alive" && raftRoleOf(view, id) === "leader" ? "now" : undefined;
+}
+
+export const LEADERS = {
+  now: { star: "★", words: t`leader` },
+  heardOf: { star: "☆", words: t`last leader heard of` },
+} as const;
 
 function notable(group: Group, warnings: ReadonlyMap<MemberId, string>, isBrief: boolean): MemberId[] {
   const { view, ids, states } = group;
@@ -139,7 +150,7 @@ function unbroken(text: string): string {
 export function dotText(dot: Dot, nowMs: number): string {
   const accusers = dot.accusers.slice(0, 3).map((id) => shortName(dot.view, id));
   return [
-    dot.isLeader ? t`leader` : dot.isServer ? t`server` : "",
+    dot.leader !== undefined ? LEADERS[dot.leader].words : dot.isServer ? t`server` : "",
     stateText(dot, nowMs),
     accusers.length === 0 ? "" : t`suspected by ${accusers.join(", ")}`,
     dot.warning,

@@ -8,6 +8,7 @@ import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 export type FindingAction =
   | "startRunbook"
   | "openRunbook"
+  | "otherPool"
   | "rules"
   | "includeMembers"
   | "onePool"
@@ -22,6 +23,8 @@ export interface Situation {
   readonly isObserved: boolean;
   /** Whether a runbook of this pool is unfinished. */
   readonly hasRunbook: boolean;
+  /** False for a finding of another pool of the cluster, which is separated on its own page. */
+  readonly isOwn?: boolean;
 }
 
 export function actionsOf(view: PoolView, finding: FindingRow, situation: Situation): FindingAction[] {
@@ -31,7 +34,8 @@ export function actionsOf(view: PoolView, finding: FindingRow, situation: Situat
 
 type Offered = readonly (FindingAction | false)[];
 
-function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook }: Situation): Offered {
+function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook, isOwn }: Situation): Offered {
+  if (isOwn === false) return ["otherPool"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
   const isAsked = view.reporters.some(
     ({ member }) => member !== undefined && finding.members.includes(member),

@@ -1,7 +1,8 @@
 /** The verdicts on the pools of the picture, in its words: what is wrong and where, the worst first. */
 import { escapeControlChars, listed, wholeText } from "../../engine/view/formatting.ts";
 import { compareReasons, findingsOf, outcomeOf, type Reason } from "../../engine/view/verdict.ts";
-import { stateCode, type FindingRow } from "../../engine/view/view.ts";
+import { findMember, stateCode, type FindingRow } from "../../engine/view/view.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t, textOf } from "../l10n.ts";
 import { shortName } from "./dots.ts";
 import type { Group } from "./groups.ts";
@@ -15,16 +16,16 @@ export interface Headline {
 
 const KINDS = { merged: "merge", trouble: "degraded", unknown: "question", well: "well" } as const;
 
-/** Never empty. */
+/** Never empty. What two pools both show is said once, by the one from which the whole cluster has it. */
 export function headlinesOf(picture: Picture): Headline[] {
-  const { pools, hidden } = picture;
+  const { whole, pools, hidden } = picture;
   const reasons = pools
     .flatMap((pool) => pool.verdict.reasons.map((reason) => ({ pool, reason })))
+    .filter(({ pool, reason }) => !isRepeated(reason, pool, whole))
     .sort((a, b) => compareReasons(a.reason, b.reason));
+  const said = reasons.flatMap(({ pool, reason }) => linesOf(reason, pool, picture));
   const lines = [
-    ...(reasons.length === 0
-      ? [allAlive(picture)]
-      : reasons.flatMap(({ pool, reason }) => linesOf(reason, pool, picture))),
+    ...(said.length === 0 ? [allAlive(picture)] : said),
     ...(hidden === 0
       ? []
       : [{ kind: "question", text: t`${hidden} more groups aren't drawn. See Members.` } as const]),
@@ -34,8 +35,19 @@ export function headlinesOf(picture: Picture): Headline[] {
     .map(({ kind, text }) => ({ kind, text: escapeControlChars(text) }));
 }
 
+function isRepeated(
+  { kind, finding, names = [] }: Reason<FindingRow>,
+  { view }: DividedPool,
+  whole: WholeCluster,
+): boolean {
+  if (finding !== undefined) return !whole.showsFinding(view, finding);
+  return (
+    kind === "returned" && !names.some((name) => whole.shows({ view, id: findMember(view, name) ?? -1 }))
+  );
+}
+
 /** A link that shows the reason has the better words for it: it knows the names of both ends. */
-function linesOf(reason: Reason<FindingRow>, pool: DividedPool, { pools, links }: Picture): Headline[] {
+function linesOf(reason: Reason<FindingRow>, pool: DividedPool, { whole, links }: Picture): Headline[] {
   const { name } = pool.view.info;
   const kind = KINDS[outcomeOf(reason)];
   if (reason.kind === "silent")
@@ -51,9 +63,12 @@ function linesOf(reason: Reason<FindingRow>, pool: DividedPool, { pools, links }
     const isDoubtful = reason.finding.certainty === "possible";
     return [{ kind, text: isDoubtful ? t`Possibly: ${reason.sentence}` : textOf(reason.sentence) }];
   }
-  const line = (text: string): Headline => ({ kind, text: pools.length === 1 ? text : `${name}: ${text}` });
+  const line = (text: string): Headline => ({
+    kind,
+    text: pool.view === whole.own ? text : `${name}: ${text}`,
+  });
   if (reason.kind === "failed" || reason.kind === "suspect")
-    return [...shown, ...aboutOthers(pool, reason.kind).map(line)];
+    return [...shown, ...aboutOthers(pool, reason.kind, whole).map(line)];
   return shown.length > 0 ? shown : [line(textOf(reason.sentence))];
 }
 
@@ -65,14 +80,19 @@ function isAbout(link: Link, { kind, finding }: Reason<FindingRow>): boolean {
 }
 
 /** The members in this state for which no link or finding has said why, in one sentence or none. */
-function aboutOthers({ view, groups, links, verdict }: DividedPool, state: "failed" | "suspect"): string[] {
+function aboutOthers(
+  { view, groups, links, verdict }: DividedPool,
+  state: "failed" | "suspect",
+  whole: WholeCluster,
+): string[] {
   const isExplained = (group: Group): boolean =>
     links.some(({ to, kind }) => to === group && to.by !== "split" && ["broken", "separated"].includes(kind));
   const named = new Set(findingsOf(verdict, "problem").flatMap(({ members }) => members));
   const code = stateCode(state);
   const ids = groups
     .filter((group) => !isExplained(group))
-    .flatMap((group) => group.ids.filter((id) => group.states[id] === code && !named.has(id)));
+    .flatMap((group) => group.ids.filter((id) => group.states[id] === code && !named.has(id)))
+    .filter((id) => whole.shows({ view, id }));
   if (ids.length === 0) return [];
   const names = listed(ids.map((id) => shortName(view, id)));
   return [

@@ -2,22 +2,19 @@
 import { isWanPool } from "../../engine/base/products.ts";
 import { wholeText } from "../../engine/view/formatting.ts";
 import { poolVerdict, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
-import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import { roleOf } from "../../engine/view/role.ts";
 import { MEMBER_STATES, type MemberId, type PoolView, type StateCounts } from "../../engine/view/view.ts";
+import { WholeCluster, type OtherPool } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { STATE_WORDS } from "../words.ts";
 import { dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
-export interface ObservedPool extends Pick<PoolStatus, "meant" | "sameAs"> {
+export interface DividedPool {
   readonly view: PoolView;
   /** It no longer answers, or is no longer observed. */
   readonly isStale: boolean;
-}
-
-export interface DividedPool extends ObservedPool {
   readonly verdict: PoolVerdict;
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
@@ -38,6 +35,7 @@ export interface Card extends Group {
 }
 
 export interface Picture {
+  readonly whole: WholeCluster;
   readonly pools: readonly DividedPool[];
   /** The first is the one from which the pool is seen. */
   readonly cards: readonly Card[];
@@ -56,9 +54,9 @@ const BRIEF_FROM = 5;
 /** More would hide the members. Those who suspected first are drawn first. */
 const ARROWS_MAX = 3;
 
-/** The first of `pools` is the page's own. */
-export function pictureOf(pools: readonly ObservedPool[]): Picture {
-  const divided = pools.map(divide);
+/** The first of the pools is the page's own. */
+export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]): Picture {
+  const divided = [own, ...others].map(divide);
   const all = chooseGroups(divided);
   const groups = all.slice(0, CARDS_MAX);
   const isBrief = groups.length >= BRIEF_FROM;
@@ -86,6 +84,7 @@ export function pictureOf(pools: readonly ObservedPool[]): Picture {
     .filter(({ key }, index, others) => others.findIndex((other) => other.key === key) === index)
     .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key));
   return {
+    whole: new WholeCluster(own.view, others),
     pools: divided,
     cards,
     hidden: all.length - groups.length,
@@ -95,7 +94,7 @@ export function pictureOf(pools: readonly ObservedPool[]): Picture {
   };
 }
 
-function divide({ view, meant = [], sameAs = [], isStale }: ObservedPool): DividedPool {
+function divide({ view, meant = [], sameAs = [], isFailing: isStale = false }: OtherPool): DividedPool {
   const answered = meant.map(({ finding }) => finding);
   const groups = groupsOf(view, answered);
   const verdict = poolVerdict(view, { isFailing: isStale, meant, sameAs });

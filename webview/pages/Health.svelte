@@ -26,7 +26,7 @@
   <PictureSwitch />
 </div>
 <div class="health-page">
-  {#if view.info.attach === "api"}<AgentMetrics />{/if}
+  {#if dashboard.api !== undefined}<AgentMetrics />{/if}
   {#each charts as chart (chart.id)}
     <ChartCard {chart} />
   {/each}

@@ -31,6 +31,11 @@
   const shown = $derived(shownIds(view, filter.filter, isReapedShown));
   const ids = $derived(sortIds(view, shown, sorts));
   const selected = $derived([...selection.ids]);
+  const places = $derived(selected.map((id) => dashboard.whole?.placeOf(id) ?? { view, id }));
+  /** The pool of the selected members. Commands are for one pool, so there are none for members of several. */
+  const source = $derived(
+    places.every((place) => place.view === places[0]?.view) ? places[0]?.view : undefined,
+  );
   /** The same height as in `adapt.css`. */
   const low = new MediaQuery("max-height: 480px");
   const isCompact = $derived(low.current || pool.settings.density === "compact");
@@ -57,27 +62,32 @@
       <MemberTable {ids} count={shown.length} {view} {columns} {sorts} {onsort} {isCompact} />
     {/key}
   {/if}
-  {#if selected.length === 1 && selected[0] !== undefined}
-    <MemberDetails {view} id={selected[0]} />
+  {#if places.length === 1 && places[0] !== undefined}
+    <MemberDetails {...places[0]} />
   {/if}
 </div>
 {#if view.count === 1}<p class="hint">{t`This pool has one member, the one that was asked.`}</p>{/if}
 {#if selected.length > 0}
   <div class="bulk" role="toolbar" aria-label={t`Selected members`}>
     <span>{selectedText(selected.length)}</span>
-    <Button
-      label={t`Separate These Members…`}
-      needsPool
-      onclick={() => dashboard.send("startRunbook", { members: selected })}
-    />
-    {#if !isRing}
+    {#if source !== undefined && source === pool.view}
       <Button
-        label={t`Firewall Rules`}
+        label={t`Separate These Members…`}
         needsPool
-        onclick={() => dashboard.showRules({ members: selected })}
+        onclick={() => dashboard.send("startRunbook", { members: selected })}
       />
-      <ForceLeave {view} members={selected} />
+      {#if !isRing}
+        <Button
+          label={t`Firewall Rules`}
+          needsPool
+          onclick={() => dashboard.showRules({ members: selected })}
+        />
+      {/if}
     {/if}
+    {#if source !== undefined && !isRing}<ForceLeave
+        view={source}
+        members={places.map(({ id }) => id)}
+      />{/if}
     <Button label={t`Clear Selection`} look="link" onclick={() => selection.clear()} />
   </div>
 {/if}

@@ -1,9 +1,7 @@
 <script lang="ts">
   /** The Overview page: what is wrong and where, in a sentence, in a picture, and in findings. */
-  import { wanAddressOf } from "../../engine/view/federation.ts";
   import { offersRules } from "../../engine/view/remediation.ts";
-  import { hasReason } from "../../engine/view/verdict.ts";
-  import { isTest, type PoolView } from "../../engine/view/view.ts";
+  import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -15,9 +13,11 @@
   import Legend from "../overview/Legend.svelte";
   import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import { isOwn } from "../overview/open.ts";
-  import { pictureOf, type ObservedPool } from "../overview/picture.ts";
+  import { pictureOf } from "../overview/picture.ts";
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
+  import RecentChanges from "../overview/RecentChanges.svelte";
+  import Unread from "../overview/Unread.svelte";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -25,21 +25,13 @@
 
   const HEADLINES_MAX = 4;
   const { pool, federation } = dashboard;
-  const picture = $derived(pictureOf([view, ...(pool.isLive ? federation.views : [])].map(observed)));
+  const others = $derived(federation.views.map((each) => dashboard.observed(each)));
+  const picture = $derived(pictureOf([dashboard.observed(view), ...others]));
+  const { whole } = $derived(picture);
   const [headline, ...more] = $derived(headlinesOf(picture));
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
-  const isWanOffered = $derived(
-    pool.isLive && !isTest(view) && picture.pools.length === 1 && wanAddressOf(view) !== undefined,
-  );
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
-
-  function observed(each: PoolView): ObservedPool {
-    const status = dashboard.pools.find(({ id }) => id === each.info.id);
-    const isSilent = status !== undefined && hasReason(status, "silent");
-    const isStale = (isSilent && pool.isLive) || (each === view && pool.lack?.kind === "detached");
-    return { view: each, meant: status?.meant ?? [], sameAs: status?.sameAs ?? [], isStale };
-  }
 
   function onrules({ key, to, finding }: Link): void {
     if (!isOwn(to.view)) dashboard.send("openPool", { pool: to.view.info.id, page: "separate" });
@@ -74,14 +66,6 @@
     </Later>
     <div class="picture-foot">
       {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
-      {#if isWanOffered}
-        <Button
-          label={t`Observe the WAN Pool…`}
-          look="tool"
-          title={t`Adds the other datacenters of the federation to this picture.`}
-          onclick={() => dashboard.send("observeWanPool", {})}
-        />
-      {/if}
       {#if pool.isLive && ["shadow", "member", "cluster"].includes(view.info.attach)}
         <Button
           label={t`Check Pool Health…`}
@@ -97,27 +81,18 @@
       />
     </div>
   </section>
+  {#if pool.isLive}<Unread status={dashboard.statusOf(view.info.id)} />{/if}
   {#if rulesLink !== undefined}
     <div class="link-rules" tabindex="-1" use:passFocus {@attach reveal}>
       <RulesPreview {view} subject={sidesOf(rulesLink)} onclose={() => (rulesKey = "")} />
     </div>
   {/if}
   <Question {view} />
-  {#each picture.pools
-    .slice(1)
-    .filter((each) => each.view.findings.length > 0) as { view: { info } } (info.id)}
-    <p>
-      <Button
-        label={t`Findings of ${info.name}`}
-        look="link"
-        onclick={() => dashboard.send("openPool", { pool: info.id, page: "overview" })}
-      />
-    </p>
-  {/each}
-  {#if view.findings.length > 0}
+  {#if whole.view.findings.length > 0}
     <section aria-label={t`Findings`}>
       <h2>{t`Findings`}</h2>
-      <Later><Findings {view} /></Later>
+      <Later><Findings findings={whole.view.findings} {whole} /></Later>
     </section>
   {/if}
+  <Later><RecentChanges view={whole.view} {nowMs} /></Later>
 </div>

@@ -35,7 +35,7 @@
   const { filter, moment, pool } = dashboard;
   /** The moment at which all pages stand still; undefined while they are live. */
   const atMs = $derived(moment.atMs);
-  const log = $derived(pool.log);
+  const log = $derived(dashboard.log);
   const all = $derived({ fromMs: log.fromMs, toMs: Math.max(pool.lastMs, log.events.at(-1)?.atMs ?? 0) });
   const shown = $derived(windowOf(zoom, all));
   const ids = $derived(memberIds(view, log));

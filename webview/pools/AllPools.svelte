@@ -8,7 +8,8 @@
   import { encryptionText } from "../words.ts";
   import { nextStepOf, OUTCOME_SIGNS, summaryOf } from "./rows.ts";
 
-  const { pools, nowMs, error } = $derived(dashboard);
+  const { nowMs, error } = $derived(dashboard);
+  const pools = $derived(dashboard.pools.filter(({ partOf }) => partOf === undefined));
 
   dashboard.connect();
 

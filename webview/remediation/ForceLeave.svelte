@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The button for force-leave commands. While they can't work, it is disabled and says why. */
-  import { forceLeaveObstacle } from "../../engine/view/remediation.ts";
+  import { forceLeaveObstacle, withListsSince } from "../../engine/view/remediation.ts";
   import type { MemberId, PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
@@ -8,7 +8,10 @@
 
   let { view, members }: { view: PoolView; members: readonly MemberId[] } = $props();
 
-  const obstacle = $derived(forceLeaveObstacle(view, members));
+  const [first = 0] = $derived(members);
+  const obstacle = $derived(
+    forceLeaveObstacle(members.length === 1 ? withListsSince(view, first) : view, members),
+  );
   const id = $props.id();
 </script>
 
@@ -17,6 +20,6 @@
   needsPool
   {obstacle}
   aria-describedby={id}
-  onclick={() => dashboard.send("forceLeaveCommands", { members })}
+  onclick={() => dashboard.send("forceLeaveCommands", { pool: view.info.id, members })}
 />
 <span {id} class="quiet remedy">{obstacle}</span>

@@ -28,6 +28,13 @@ export class SelectionState {
     this.ids = idSet(ids);
   }
 
+  /** Gives the members their new ids; undefined drops one. */
+  move(to: (id: MemberId) => MemberId | undefined): void {
+    if ([...this.ids].some((id) => to(id) !== id)) this.restore([...this.ids].flatMap((id) => to(id) ?? []));
+    if (this.focus !== undefined) this.focus = to(this.focus);
+    if (this.anchor !== undefined) this.anchor = to(this.anchor);
+  }
+
   /** Plain click: selects only this member. */
   choose(id: MemberId): void {
     this.select([id]);

@@ -3,7 +3,9 @@
  */
 import { onMount } from "svelte";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-import type { MemberId } from "../../engine/view/view.ts";
+import { hasReason } from "../../engine/view/verdict.ts";
+import type { MemberId, PoolView } from "../../engine/view/view.ts";
+import { WholeCluster, type OtherPool, type Place } from "../../engine/view/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
 import {
   pageOf,
@@ -36,7 +38,10 @@ class Dashboard {
   readonly federation = new FederationState();
   readonly filter = new FilterState();
   readonly picture = new PictureState();
-  readonly selection = new SelectionState((members) => this.send("noteSelected", { members }));
+  /** By the ids of `whole`. */
+  readonly selection = new SelectionState((ids) =>
+    this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) }),
+  );
   readonly remedy = new RemedyState();
   readonly announcer = new Announcer();
   /** Undefined until the user or the settings have chosen one. */
@@ -49,6 +54,38 @@ class Dashboard {
   pools = $state.raw<readonly PoolStatus[]>([]);
   /** The test cluster that the pool is in, if this page can steer it. */
   cluster = $state.raw<ShownCluster | undefined>();
+  /** The pool with the others of its cluster, as the pages show and count it. */
+  readonly whole = $derived(
+    this.pool.view &&
+      new WholeCluster(
+        this.pool.view,
+        this.federation.views.map((view) => this.observed(view)),
+      ),
+  );
+  /** The events of `whole`. */
+  readonly log = $derived(this.whole?.log(this.pool.log, this.federation.wanLog) ?? this.pool.log);
+  /** The view of the API that can be asked about this pool, if there is one. */
+  readonly api = $derived(
+    [
+      this.pool.view,
+      ...this.federation.views.filter(
+        ({ info }) => this.statusOf(info.id)?.partOf === this.pool.view?.info.id,
+      ),
+    ].find((view) => view?.info.attach === "api"),
+  );
+
+  statusOf(poolId: string): PoolStatus | undefined {
+    return this.pools.find(({ id }) => id === poolId);
+  }
+
+  /** A pool with what its view doesn't know about itself. */
+  observed(view: PoolView): OtherPool {
+    const { pool } = this;
+    const status = this.statusOf(view.info.id);
+    const isSilent = status !== undefined && hasReason(status, "silent") && pool.isLive;
+    const isFailing = isSilent || (view === pool.view && pool.lack?.kind === "detached");
+    return { view, meant: status?.meant ?? [], sameAs: status?.sameAs ?? [], isFailing };
+  }
 
   /** For the outermost component: listens to the extension while that is mounted. */
   connect(): void {
@@ -89,6 +126,10 @@ class Dashboard {
     this.goTo("members");
   }
 
+  openPlace(place: Place): void {
+    this.openMember(this.whole?.rowOf(place));
+  }
+
   showRules(subject: RulesSubject): void {
     this.goTo("separate", subject);
   }
@@ -98,7 +139,17 @@ class Dashboard {
     this.goTo("members");
   }
 
+  /** The rows of other pools' members move when a pool grows, and the selection has to stay with its members. */
   private handle(push: PostedPush): void {
+    const { whole: before, selection } = this;
+    this.apply(push);
+    const { whole } = this;
+    if (before === undefined || whole === undefined || push.kind === "select" || push.kind === "selection")
+      return;
+    if (before.view.count > before.own.count) selection.move((id) => whole.rowOf(before.placeOf(id)));
+  }
+
+  private apply(push: PostedPush): void {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
     pool.handle(push);
@@ -107,7 +158,8 @@ class Dashboard {
       this.selection.restore([]);
       remedy.rules = undefined;
     }
-    if (pool.view !== undefined && pool.isLive) this.announcer.handle(pool.view, Date.now(), isFirst);
+    if (pool.view !== undefined && pool.isLive)
+      this.announcer.handle(this.whole?.view ?? pool.view, Date.now(), isFirst);
     if (push.kind === "snapshot") {
       // For a recording, the `playback` push below carries the moment.
       if (pool.playback === undefined) moment.finishRequest();
@@ -121,7 +173,11 @@ class Dashboard {
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
     else if (push.kind === "selection") this.selection.restore(push.members);
-    else if (push.kind === "select") this.openMember(push.members[0]);
+    else if (push.kind === "select") {
+      const view = this.federation.views.find(({ info }) => info.id === push.pool) ?? pool.view;
+      const [id] = push.members;
+      if (view !== undefined && id !== undefined) this.openPlace({ view, id });
+    }
   }
 }
 

@@ -1,13 +1,16 @@
-/** The other observed pools of this pool's federation, which the picture shows too. */
+/** The other observed pools of this pool's cluster and federation. */
+import type { EventLog } from "../../engine/view/event.ts";
 import type { PoolView } from "../../engine/view/view.ts";
 import { decodeView } from "../channel.ts";
 import type { PostedPush } from "../protocol.ts";
 
 export class FederationState {
   views = $state.raw<readonly PoolView[]>([]);
+  wanLog = $state.raw<EventLog | undefined>();
 
-  handle({ ids, changed }: Extract<PostedPush, { kind: "federation" }>): void {
+  handle({ ids, changed, wanLog }: Extract<PostedPush, { kind: "federation" }>): void {
     const known = [...changed.map(decodeView), ...this.views];
     this.views = ids.flatMap((id) => known.find(({ info }) => info.id === id) ?? []);
+    this.wanLog = wanLog ?? this.wanLog;
   }
 }

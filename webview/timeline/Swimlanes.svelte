@@ -22,8 +22,8 @@
     onmoment: (atMs: number | undefined) => void;
     onmember: (member: string) => void;
     /** `onzoom` shows `factor` times as much time around a moment; `onmove` moves by a part of the shown time. */
-    onzoom: (factor: number, atMs: number) => void;
-    onmove: (byPart: number) => void;
+    onzoom?: (factor: number, atMs: number) => void;
+    onmove?: (byPart: number) => void;
   }
   let { lanes, marks, window: shown, nowMs, atMs, onmoment, onmember, onzoom, onmove }: Props = $props();
 
@@ -73,10 +73,10 @@
       ArrowUp: () => choose((row ?? keys.length) - 1),
       Home: () => choose(0),
       End: () => choose(last),
-      ArrowLeft: () => (event.ctrlKey ? onmove(-0.5) : step(-1)),
-      ArrowRight: () => (event.ctrlKey ? onmove(0.5) : step(1)),
-      "+": () => onzoom(0.5, atMs ?? shown.toMs),
-      "-": () => onzoom(2, atMs ?? shown.toMs),
+      ArrowLeft: () => (event.ctrlKey ? onmove?.(-0.5) : step(-1)),
+      ArrowRight: () => (event.ctrlKey ? onmove?.(0.5) : step(1)),
+      "+": () => onzoom?.(0.5, atMs ?? shown.toMs),
+      "-": () => onzoom?.(2, atMs ?? shown.toMs),
       Enter: () => lane !== undefined && onmember(lane.member),
     };
     const act = acts[event.key];
@@ -92,7 +92,7 @@
   }
 
   function onwheel(event: WheelEvent): void {
-    if (!event.ctrlKey) return;
+    if (!event.ctrlKey || onzoom === undefined) return;
     event.preventDefault();
     onzoom(event.deltaY > 0 ? 1.25 : 0.8, timeAt(picture, event.offsetX));
   }

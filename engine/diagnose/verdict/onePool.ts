@@ -1,7 +1,7 @@
 /** Reports a merge if the user named two pools, but their members list each other. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
-import { memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
+import { findMember, memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
 import { toPool } from "./pools.ts";
@@ -71,9 +71,8 @@ function listing(lister: NamedPool, { name, view }: NamedPool): Listing | undefi
   const self = view.reporters[0].member;
   if (self === undefined) return listingOfAll(lister, { name, view });
   const asked = memberRow(view, self);
-  const { count, columns, strings } = lister.view;
-  const id = columns.name.subarray(0, count).indexOf(strings.indexOf(asked.name));
-  if (id < 0) return undefined;
+  const id = findMember(lister.view, asked.name);
+  if (id === undefined) return undefined;
   const { address, state } = memberRow(lister.view, id);
   if (address !== asked.address || state !== "alive") return undefined;
   return { isCertain: true, evidence: msg`${lister.name} lists ${asked.name}, which is ${name}, as alive` };

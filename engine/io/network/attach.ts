@@ -23,12 +23,12 @@ import { SerfAgent } from "./serfAgent.ts";
 import type { Tunnel } from "./tunnel.ts";
 import {
   consequencesOfJoining,
-  coveringRanges,
   refusalOfPool,
   refusalToJoin,
   type JoinIdentity,
 } from "../../observe/client/admission.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
+import { coveringRanges } from "../../observe/client/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/tunnels.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
 import {

@@ -7,7 +7,7 @@ import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
-import type { PoolInfo, PoolProblem, OwnTraffic } from "../../view/view.ts";
+import type { PoolInfo, PoolProblem, OwnTraffic, ReportedRaft } from "../../view/view.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../../observe/client/budget.ts";
@@ -141,6 +141,10 @@ export class GuestPool extends FedPool implements PoolSource {
 
   wireMessages(request: WireRequest): WireAnswer {
     return this.tap.answer(request);
+  }
+
+  setRaft(raft: readonly ReportedRaft[]): void {
+    this.observer.raft.set(raft);
   }
 
   detach(): Promise<void> {

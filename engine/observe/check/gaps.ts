@@ -1,7 +1,8 @@
 /** The reasons why a check can't call a pool healthy, although the table of causes may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { HealthFinding } from "../../diagnose/health/signals.ts";
-import { coveringRanges } from "../client/admission.ts";
+import { adviceWithFlags } from "../client/problems.ts";
+import { coveringRanges } from "../client/ranges.ts";
 import type { KnownMember } from "./memberList.ts";
 import type { Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
@@ -52,7 +53,9 @@ export function notChecked(
 
 function seedProblems({ exchanges }: Results): Message[] {
   return exchanges.flatMap(({ request, problem }) =>
-    request.to.name === "" && problem !== undefined ? [msg`${problem.message} ${problem.advice}`] : [],
+    request.to.name === "" && problem !== undefined
+      ? [msg`${problem.message} ${adviceWithFlags(problem)}`]
+      : [],
   );
 }
 

@@ -2,17 +2,7 @@
  * Decides whether Lanekeeper may join a pool as a member, from what it saw there as a guest, and describes
  * the consequences of joining. Source: consul leader.go, shouldHandleMember; serf config.go.
  */
-import {
-  isLoopback,
-  addressRange,
-  cidrContains,
-  formatAddress,
-  formatCidr,
-  networkBase,
-  parseCidr,
-  type Address,
-  type Cidr,
-} from "../../base/address.ts";
+import { isLoopback, addressRange, formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { joinMessages, listed, msg, term, textOf, type Message } from "../../base/message.ts";
 import { agentProductOf, productOfRole, PRODUCTS } from "../../base/products.ts";
 import { isConsulServer, type PoolLane } from "../../protocol/products/mergeGuards.ts";
@@ -191,28 +181,4 @@ function rowsOf(view: PoolView): MemberRow[] {
 
 function refused(message: Message, advice: Message): PoolProblem {
   return { kind: "refused", message, advice };
-}
-
-/** The most ranges to propose. They are /24 for IPv4 and /64 for IPv6, which a person can still review. */
-const RANGES_MAX = 50;
-
-/**
- * The ranges that cover these addresses, in order of appearance. The user confirms them before any member in
- * them is contacted.
- */
-export function coveringRanges(ips: readonly string[]): string[] {
-  const ranges = new Set<string>();
-  for (const ip of ips) {
-    if (ip === "") continue;
-    const prefixBits = ip.includes(":") ? 64 : 24;
-    ranges.add(formatCidr({ base: networkBase(ip, prefixBits), prefixBits }));
-    if (ranges.size >= RANGES_MAX) break;
-  }
-  return [...ranges];
-}
-
-/** The ranges of the addresses that no confirmed range covers. Members there are never contacted. */
-export function missingRanges(ips: readonly string[], confirmed: readonly string[]): string[] {
-  const cidrs = confirmed.map(parseCidr).flatMap((cidr) => (cidr.ok ? [cidr.value] : []));
-  return coveringRanges(ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip))));
 }

@@ -3,7 +3,7 @@
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { CONSUL, productOfPort, PRODUCTS, SERF } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { CHECK_MACOS, checkTunnel, problem, usualService } from "./problems.ts";
+import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
 
 type TlsFailure = "plainServer" | "untrusted" | "wrongName" | "expired" | "clientCertificate";
 
@@ -37,13 +37,13 @@ export function apiFailure(address: string, failure: HostFailure, detail: Messag
     case "refused":
       return problem("noListener", msg`Nothing listens on ${hostAndPort} (connection refused).`, checkPort);
     case "unreachable":
-      return problem(
+      return outOfReach(
         "unreachable",
         msg`${hostAndPort} cannot be reached from this machine.`,
         joinMessages([CHECK_ROUTE, CHECK_MACOS]),
       );
     case "timeout":
-      return problem(
+      return outOfReach(
         "timeout",
         withUsualService(
           address,
@@ -74,7 +74,7 @@ export function apiFailure(address: string, failure: HostFailure, detail: Messag
     case "tooLarge":
       return problem("tooLarge", msg`The answer of ${hostAndPort} is refused: ${detail}.`, checkPort);
     case "failed":
-      return problem("unreachable", msg`${hostAndPort} could not be asked: ${detail}.`, CHECK_ROUTE);
+      return outOfReach("unreachable", msg`${hostAndPort} could not be asked: ${detail}.`, CHECK_ROUTE);
     default:
       return problem("tls", ...tlsFailure(hostAndPort, failure, detail));
   }
@@ -286,9 +286,9 @@ function hostPort(address: string): string {
 
 const CHECK_API_PORT = msg`Check host and port: Consul's HTTP API is on 8500, HTTPS often on 8501.`;
 const CHECK_RPC_PORT = msg`Check host and port: Serf's RPC listens on 7373 (-rpc-addr).`;
-const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the agent. Behind a bastion, use \`--via ssh://BASTION\`.`;
+const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the agent.`;
 const PLAIN_PORT = msg`Use its HTTPS port; or http:// for this port, and no TLS for it in CONSUL_HTTP_SSL, CONSUL_HTTP_ADDR and NOMAD_ADDR.`;
-const CHECK_SLOW = msg`Ask another agent if this one is busy; else check the route and the firewall between this machine and the agent. Behind a bastion, use \`--via ssh://BASTION\`.`;
+const CHECK_SLOW = msg`Ask another agent if this one is busy; else check the route and the firewall between this machine and the agent.`;
 const GIVE_CA = msg`Give the certificate of the CA that signed it. Lanekeeper always verifies certificates, even if CONSUL_HTTP_SSL_VERIFY or NOMAD_SKIP_VERIFY turn that off.`;
 const GIVE_NAME = msg`Give the name in the certificate, such as server.dc1.consul, as the server name.`;
 const GIVE_CLIENT = msg`Give a client certificate and its key, signed by the agents' CA.`;

@@ -5,14 +5,7 @@
  * The messages are a UDP ping, a TCP ping, an indirect ping, and a push/pull without nodes or user state and
  * with join = false, which changes no membership. Source: memberlist net.go, readStream and mergeRemoteState.
  */
-import {
-  addressRange,
-  cidrContains,
-  formatAddress,
-  isLoopback,
-  type Address,
-  type Cidr,
-} from "../../base/address.ts";
+import { cidrContains, formatAddress, isLoopback, type Address, type Cidr } from "../../base/address.ts";
 import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/bytes.ts";
 import type { Outbox, StreamId } from "../../base/machine.ts";
@@ -23,6 +16,7 @@ import { MESSAGE_TYPE, type StreamMessage } from "../../protocol/wire/messages.t
 import { sealPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { RING_STREAM_START, sealStream } from "../../protocol/wire/stream.ts";
 import { MessageTally } from "../../protocol/wire/tally.ts";
+import { refusalToContact } from "./ranges.ts";
 
 /** The size of a full gossip packet. Source: memberlist config.go, UDPBufferSize. */
 export const PADDED_PACKET_BYTES = 1_400;
@@ -79,28 +73,17 @@ export class GuestTransport {
    * apply.
    */
   addSeed(seed: Address): void {
-    if (this.refusal(seed) === undefined) this.seeds.add(formatAddress(seed));
+    if (refusalToContact(seed, this.seedIsLoopback) === undefined) this.seeds.add(formatAddress(seed));
   }
 
   /** The endpoint of an address, or why nothing may be sent there. */
   admit(address: Address): Endpoint | string {
     const text = formatAddress(address);
     if (this.seeds.has(text)) return new Endpoint(address, this);
-    const refusal = this.refusal(address);
+    const refusal = refusalToContact(address, this.seedIsLoopback);
     if (refusal !== undefined) return refusal;
     if (this.confirmed.some((cidr) => cidrContains(cidr, address.ip))) return new Endpoint(address, this);
     return t`${text} is outside the ranges that you allowed`;
-  }
-
-  /** Why nothing may be sent to an address, whatever ranges were confirmed. */
-  private refusal(address: Address): string | undefined {
-    const text = formatAddress(address);
-    const range = address.port === 0 || address.ip === "" ? "incomplete" : addressRange(address.ip);
-    if (range === "loopback" && !this.seedIsLoopback)
-      return t`${text} is a loopback address, but the first member's isn't`;
-    return ["linkLocal", "multicast", "broadcast", "unspecified", "incomplete"].includes(range)
-      ? t`${text} is ${range}: nothing is ever sent there`
-      : undefined;
   }
 
   /** Sends one datagram. */

@@ -13,7 +13,7 @@ import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type SerfStatus, type Tags } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem, RaftPeer } from "../../view/view.ts";
+import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem } from "../../view/view.ts";
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { ListedStates, answerOfKnown, memberAt, stateOfRow, stateIn, type AgentReading } from "./answer.ts";
@@ -34,6 +34,7 @@ import { SeenIdentities } from "./seenIdentities.ts";
 import { MemberLimit } from "./memberLimit.ts";
 import { ViewBuilder } from "./viewBuilder.ts";
 import { LiveFindings } from "./liveFindings.ts";
+import { KnownRaft } from "./knownRaft.ts";
 import { Origins } from "./origins.ts";
 import type { RingSummary } from "./ringSummary.ts";
 import { Silence, Reporters } from "./reporters.ts";
@@ -41,8 +42,6 @@ import { Silence, Reporters } from "./reporters.ts";
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
 
 const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
-
-const RAFT_KNOWN_MS = 600_000;
 
 const STATE_OF_STATUS: Readonly<Record<SerfStatus, MemberState>> = {
   none: "unknown",
@@ -57,6 +56,7 @@ type Source = string | { readonly accuser: string };
 
 export class Observer {
   readonly viewBuilder: ViewBuilder;
+  readonly raft: KnownRaft;
   private readonly reporters = new Reporters();
   private readonly partition = new PartitionSide(this.reporters);
   private readonly accusations: Accusations;
@@ -73,6 +73,7 @@ export class Observer {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
     this.findings = new LiveFindings(this.viewBuilder);
+    this.raft = new KnownRaft(this.viewBuilder, () => this.findings.touch());
     this.origins = new Origins(this.viewBuilder);
     this.silence = new Silence(this.viewBuilder, this.reporters);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
@@ -117,6 +118,7 @@ export class Observer {
     }
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf)) this.findings.touch();
     if (rings !== undefined) this.findings.handleRings(nowMs, rings);
+    if (serf !== undefined) this.raft.handleUserState(rows.userState);
     this.rememberAnswer(nowMs, reporter, answer);
     this.findings.evaluate(nowMs);
   }
@@ -220,7 +222,7 @@ export class Observer {
     const info = this.viewBuilder.get("info");
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
       this.viewBuilder.set("info", { ...info, encrypted: rest.isEncrypted });
-    this.handleRaft(nowMs, reporter, rest.raft);
+    this.raft.handlePeers(nowMs, reporter, rest.raft);
     this.findings.handleReading(nowMs, rest);
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.viewBuilder.table.find(name);
@@ -231,14 +233,6 @@ export class Observer {
       this.findings.touch();
     this.silence.answered(nowMs, reporter);
     this.findings.evaluate(nowMs);
-  }
-
-  /** If Raft's peers cannot be read for `RAFT_KNOWN_MS`, they count as unknown. */
-  private handleRaft(nowMs: number, reporter: string, peers: readonly RaftPeer[] | undefined): void {
-    const [held] = this.viewBuilder.get("raft") ?? [];
-    if (peers === undefined && (held === undefined || nowMs - held.readAtMs < RAFT_KNOWN_MS)) return;
-    if (JSON.stringify(held?.peers) !== JSON.stringify(peers)) this.findings.touch();
-    this.viewBuilder.set("raft", peers === undefined ? [] : [{ reporter, readAtMs: nowMs, peers }]);
   }
 
   /**

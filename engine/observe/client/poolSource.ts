@@ -6,7 +6,7 @@ import { MESSAGE_KINDS, type AgentMetricsAnswer, type MessageKind, type Vitals }
 import type { PoolEvent } from "../../view/event.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
-import type { PoolView } from "../../view/view.ts";
+import type { PoolView, ReportedRaft } from "../../view/view.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
@@ -33,6 +33,8 @@ export interface PoolSource {
   keyring?(): Promise<KeyringAnswer>;
   /** The messages sent and received since the last request; absent if the source sees no packets. */
   wireMessages?(request: WireRequest): WireAnswer;
+  /** Takes what APIs of the same cluster report of Raft; absent unless it is a guest. */
+  setRaft?(raft: readonly ReportedRaft[]): void;
   /** Stops and frees everything; a member leaves gracefully first. */
   detach(): Promise<void>;
 }

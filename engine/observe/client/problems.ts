@@ -38,7 +38,7 @@ export function streamProblem(
     case "refused":
       return problem("noListener", msg`Nothing listens on ${address} (connection refused).`, CHECK_PORT);
     case "unreachable":
-      return problem(
+      return outOfReach(
         "unreachable",
         msg`${address} cannot be reached from this machine.`,
         joinMessages([CHECK_ROUTE, CHECK_MACOS]),
@@ -56,7 +56,7 @@ export function streamProblem(
             msg`${address} accepted the connection, but did not answer in time.`,
             joinMessages([checkTunnel(address), CHECK_PORT, CHECK_TLS]),
           )
-        : problem("timeout", msg`${address} did not answer in time.`, CHECK_ROUTE);
+        : outOfReach("timeout", msg`${address} did not answer in time.`, CHECK_ROUTE);
     case "ended":
     case "reset":
     case "failed":
@@ -185,7 +185,7 @@ export function isAboutKey({ kind }: PoolProblem): boolean {
 }
 
 const CHECK_PORT = msg`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8302, Nomad 4648.`;
-const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the member. Behind a bastion, use \`--via ssh://BASTION\`.`;
+const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the member.`;
 /** Since macOS 15, a program without this permission gets EHOSTUNREACH. */
 export const CHECK_MACOS = msg`On macOS, also allow VS Code or your terminal in System Settings > Privacy & Security > Local Network.`;
 const CHECK_TLS = msg`If the pool gossips over TLS (\`tls_enabled\`, \`--cluster.tls-config\`), Lanekeeper can't ask it: give its member page to \`lanekeeper diagnose\`.`;
@@ -270,6 +270,15 @@ function bannerOf(head: Uint8Array): Message | undefined {
 
 export function problem(kind: PoolProblem["kind"], message: Message, advice: Message): PoolProblem {
   return { kind, message: mapArguments(message, hideSecrets), advice };
+}
+
+export function outOfReach(kind: PoolProblem["kind"], message: Message, advice: Message): PoolProblem {
+  return { ...problem(kind, message, advice), mayNeedVia: true };
+}
+
+/** The advice for a reader who has no buttons. */
+export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
+  return mayNeedVia ? msg`${advice} Behind a bastion, use \`--via ssh://BASTION\`.` : advice;
 }
 
 export interface PoolProblemsChanged {

@@ -7,7 +7,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { formatVia, sshCommand, type Via } from "../../base/via.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { problem } from "./problems.ts";
+import { outOfReach, problem } from "./problems.ts";
 
 /**
  * Whether an address on loopback leads elsewhere, as with `ssh -L` or `kubectl port-forward`. An agent on this
@@ -98,12 +98,12 @@ export class Reach {
 }
 
 function tunnelSeen(address: string, isOnlyWay: boolean): PoolProblem {
-  return problem(
+  return outOfReach(
     isOnlyWay ? "tunnelOnly" : "tunnel",
     isOnlyWay
       ? msg`${address} looks like a tunnel, and this machine reaches no member at its own address.`
       : msg`${address} looks like a tunnel: no member has this address.`,
-    msg`A tunnel shows one member's list. To read every member, give a member's own address and \`--via ssh://BASTION\`.`,
+    msg`A tunnel shows one member's list. To read every member, give a member's own address.`,
   );
 }
 

@@ -4,7 +4,7 @@
 import { formatAddress, isLoopback, parseHostPort } from "../../base/address.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { coveringRanges, missingRanges } from "../../observe/client/admission.ts";
+import { coveringRanges, missingRanges } from "../../observe/client/ranges.ts";
 import { looksLikeTunnel, splitMember } from "../../observe/client/tunnels.ts";
 import { parseApiUrl } from "../../protocol/products/apiUrl.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";

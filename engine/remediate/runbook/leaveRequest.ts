@@ -23,8 +23,6 @@ export interface LeaveAnswer {
   readonly plan: LeavePlan;
   /** The sides on which commands run. Against "the rest", only the chosen members leave. */
   readonly sets: readonly LeaveSet[];
-  /** The name of the chosen member, if it is the only one. */
-  readonly onlyName: string | undefined;
   /** What must happen before any commands are given; "" if nothing. */
   readonly obstacle: string;
 }
@@ -48,14 +46,13 @@ export function requestForceLeave(
   );
   const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
   const leaving = sides.rest === "b" ? split.a : split.b;
-  const onlyName = sides.rest !== undefined && leaving.length === 1 ? leaving[0]?.name : undefined;
+  const isOne = sides.rest !== undefined && leaving.length === 1;
   // A script for several names checks each one again where it runs, and leaves out those that still answer.
-  const isScript = onlyName === undefined && sets.some(({ targets }) => targets.length > 0);
+  const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);
   const ids = leaving.map(({ id }) => id);
   return {
     plan,
     sets,
-    onlyName,
     obstacle: view === undefined || isScript ? "" : forceLeaveObstacle(view, ids),
   };
 }

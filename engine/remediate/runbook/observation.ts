@@ -129,7 +129,8 @@ export function observeView(
   return {
     atMs: view.atMs - aheadMs,
     lists,
-    raft: (view.raft ?? []).map(({ reporter, readAtMs, peers }) => ({
+    // A guest has Raft from APIs, which are read by themselves.
+    raft: (view.info.attach === "shadow" ? [] : (view.raft ?? [])).map(({ reporter, readAtMs, peers }) => ({
       server: toCase.get(byAddress.get(reporter) ?? -1),
       atMs: readAtMs - aheadMs,
       peers: raftMembers(runbookCase, peers),

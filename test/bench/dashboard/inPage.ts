@@ -43,7 +43,7 @@ function changed(view: PoolView, round: number): PoolView {
 function measure(): PageTimes {
   const view = samplePool(MEMBERS);
   const update = timed((round) => {
-    const picture = pictureOf([{ view: changed(view, round), isStale: false }]);
+    const picture = pictureOf([{ view: changed(view, round) }]);
     headlinesOf(picture);
     for (const card of picture.cards) crowdPaths(card, gridFor(card.ids.length, WIDTH_PX, 260), () => true);
   });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { federatedWith, wanAddressOf } from "../../../engine/view/federation.ts";
+import { federatedWith, wanAddressesOf } from "../../../engine/view/federation.ts";
 import { poolOf } from "../../webview/overview/scenes.ts";
 
 const east = poolOf("lan", { east: "east-c1 east-s1:failed east-s2" });
@@ -18,7 +18,7 @@ it("a cluster with the same names but other node ids isn't part of it", () => {
 });
 
 it("the WAN pool is offered at an alive server", () => {
-  expect(wanAddressOf(east)).toEqual({ ip: "10.1.0.2", port: 8302 });
-  expect(wanAddressOf(wan)).toBeUndefined();
-  expect(wanAddressOf(poolOf("lan", { east: "east-c1" }))).toBeUndefined();
+  expect(wanAddressesOf(east)).toEqual([{ ip: "10.1.0.2", port: 8302 }]);
+  expect(wanAddressesOf(wan)).toEqual([]);
+  expect(wanAddressesOf(poolOf("lan", { east: "east-c1" }))).toEqual([]);
 });

@@ -119,7 +119,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     view.atMs,
   );
   const metrics = expositionText(poolFamilies([{ name: "a", id: "a", view, counters: new PoolMeter() }]));
-  const [headline] = headlinesOf(pictureOf([{ view, isStale: false }]));
+  const [headline] = headlinesOf(pictureOf([{ view }]));
   return {
     // Also what assistants get. The findings follow, and say it all for a merge.
     terminal: reading(toTerminal(verdictPart(view)).trim(), {
@@ -210,7 +210,7 @@ it("calls neither of two observed pools well if they are one", () => {
     Array(2).fill('verdict="unknown"'),
   );
   const sameAs = [{ id: "b", name: "b", address: "" }];
-  expect(headlinesOf(pictureOf([{ view, sameAs, isStale: false }]))).toMatchObject([{ kind: "question" }]);
+  expect(headlinesOf(pictureOf([{ view, sameAs }]))).toMatchObject([{ kind: "question" }]);
 });
 
 describe("a finding", () => {

@@ -11,7 +11,8 @@ import {
   type PoolFacts,
 } from "../../../extension/trees/poolRows.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
-import { KNOWN_POOL } from "../samplePool.ts";
+import { rangesLeftOut } from "../../../extension/pools/observedClusters.ts";
+import { idleSession, KNOWN_POOL } from "../samplePool.ts";
 
 const pool = { ...KNOWN_POOL, confirmedCidrs: ["10.0.0.0/8"] };
 
@@ -74,12 +75,20 @@ it("shows no member as alive once the pool has stopped answering", () => {
 });
 
 it("offers to contact members outside the allowed ranges, for as long as there are some", () => {
-  const facts = { ...factsOf(5), pool: { ...pool, confirmedCidrs: ["10.1.0.0/16"] } };
+  const session = idleSession({ ...pool, confirmedCidrs: ["10.1.0.0/16"] });
+  session.handle({ kind: "snapshot", view: samplePool(5) });
+  const title = {
+    ...pool,
+    address: "",
+    environment: "unknown",
+    leftOut: rangesLeftOut(session, []),
+  } as const;
+  const facts = { ...factsOf(5), status: poolStatus(title, session.view, false, 0) };
   expect(
     childRows(facts, poolRow(facts)).find(({ contextValue }) => contextValue === "leftOut"),
   ).toMatchObject({
-    label: "Include 10.2.0.0/24…",
-    click: ["lanekeeper.pool.includeMembers", { poolId: pool.id }],
+    label: "Include 10.2.0.0/24",
+    click: ["lanekeeper.pool.includeMembers", { poolId: pool.id, ranges: ["10.2.0.0/24"] }],
   });
 });
 

@@ -2,15 +2,17 @@ import { describe, expect, it } from "vitest";
 import { ORIGINS } from "../../../engine/view/columns.ts";
 import type { Coordinate, PoolView } from "../../../engine/view/view.ts";
 import { dotText } from "../../../webview/overview/dots.ts";
+import type { OtherPool } from "../../../engine/view/wholeCluster.ts";
 import { headlinesOf } from "../../../webview/overview/headline.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
-import { countsText, pictureOf, type ObservedPool } from "../../../webview/overview/picture.ts";
+import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
 
 /** The picture as lines of text. */
-function read(...pools: (PoolView | ObservedPool)[]) {
-  const picture = pictureOf(pools.map((pool) => ("view" in pool ? pool : { view: pool, isStale: false })));
+function read(own: PoolView | OtherPool, ...others: (PoolView | OtherPool)[]) {
+  const observed = (pool: PoolView | OtherPool): OtherPool => ("view" in pool ? pool : { view: pool });
+  const picture = pictureOf([observed(own), ...others.map(observed)]);
   return {
     picture,
     headlines: headlinesOf(picture).map(({ kind, text }) => `${kind}: ${text}`),
@@ -32,8 +34,8 @@ describe("a federation", () => {
     for (const pools of [
       [EAST, WAN],
       [WAN, EAST],
-    ])
-      expect(read(...pools)).toMatchObject({
+    ] as const)
+      expect(read(pools[0], pools[1])).toMatchObject({
         headlines: ["well: No problems seen: 4 members are alive in the federation of east and west."],
         cards: ["east: 3 alive", "west: servers: 1 alive"],
         links: ["east west well"],
@@ -70,7 +72,7 @@ describe("a federation", () => {
   });
 
   it("has no healthy link in a pool that no longer answers", () => {
-    expect(read(EAST, { view: WAN, isStale: true }).links).toEqual(["east west question no current data"]);
+    expect(read(EAST, { view: WAN, isFailing: true }).links).toEqual(["east west question no current data"]);
   });
 
   it("shows a datacenter from its own pool once its members have left this one", () => {
@@ -227,18 +229,16 @@ describe("a merge", () => {
 
   it("is only a question without a finding, until the user has answered it", () => {
     expect(read(asked).links).toEqual(["prod-* stage-* question"]);
-    expect(read({ view: asked, isStale: false, meant: [{ finding: "q", sides: [] }] }).cards).toEqual([
-      "dc1: 4 alive",
-    ]);
+    expect(read({ view: asked, meant: [{ finding: "q" }] }).cards).toEqual(["dc1: 4 alive"]);
   });
 });
 
-it.each<[string, (PoolView | ObservedPool)[]]>([
+it.each<[string, Parameters<typeof read>]>([
   ["a failed member", [poolOf("lan", { east: "a-1 a-2:failed" })]],
   ["a failed member in another pool of the federation", [WAN, poolOf("lan", { west: "west-s1 a-2:failed" })]],
   ["a failed server that only the WAN pool lists", [EAST, poolOf("wan", { east: "east-s1 east-s2:failed" })]],
   ["any finding", [withFinding(EAST, "something-new", /^$/, { certainty: "possible" })]],
-  ["a pool that no longer answers", [EAST, { view: WAN, isStale: true }]],
+  ["a pool that no longer answers", [EAST, { view: WAN, isFailing: true }]],
   ["a filtered list", [{ ...EAST, problems: [{ kind: "partial", message: "", advice: "" }] }]],
   ["no alive member", [poolOf("lan", { east: "a-1:left" })]],
 ])("the headline gives no all-clear with %s", (_, pools) => {

@@ -1,6 +1,7 @@
 /** Made-up Consul pools for tests of the picture, written as a few lines each. */
 import { allocateColumns } from "../../../engine/view/columns.ts";
 import {
+  findMember,
   memberName,
   NO_TRAFFIC,
   stateCode,
@@ -92,4 +93,17 @@ export function withSplit(view: PoolView): PoolView {
     },
   );
   return withFinding({ ...view, reporters }, "split", /^$/);
+}
+
+/** The pool as this member answered, as a guest or through its API. */
+export function askedAt(view: PoolView, name: string, attach: "shadow" | "api" = "shadow"): PoolView {
+  const { state: states, incarnation: incarnations } = view.columns;
+  const answer = { address: name, answeredAtMs: view.atMs, problem: undefined, states, incarnations };
+  const info = { ...view.info, attach, id: attach === "api" ? `api/${name}` : view.info.id };
+  return { ...view, info, reporters: [{ ...answer, member: findMember(view, name) }] };
+}
+
+/** Another cluster that was built with the same names and addresses. */
+export function namesakeOf(view: PoolView): PoolView {
+  return { ...view, strings: view.strings.map((text) => text.replace("id-", "other-")) };
 }

@@ -1,7 +1,5 @@
 /** Answers the requests of a page in a plain browser. It never writes anything, but names the command that would. */
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
-import { formatAddress } from "../../../base/address.ts";
-import { wanAddressOf } from "../../../view/federation.ts";
 import { LENGTH_MAX } from "../../../view/filter.ts";
 import { NO_KEYRING } from "../../../view/keyring.ts";
 import { memberRow, type MemberId, type PoolView } from "../../../view/view.ts";
@@ -63,12 +61,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     typeCommand: runbook,
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
-    observeWanPool: () => {
-      const address = wanAddressOf(pool.snapshot());
-      return referToTerminal(
-        `dashboard ${address === undefined ? "SERVER:8302" : quoteIfNeeded(formatAddress(address))}`,
-      );
-    },
+    includeRanges: () => poolCommand("includeMembers", ""),
     openPool: () => refuse("This page shows only the pool that the command was started for."),
     verifyIsolation: () => {
       const view = pool.snapshot();
@@ -100,6 +93,7 @@ function rulesHandlers(pool: PoolSource, from: () => string) {
 
 function poolCommand(command: PoolCommand, checkArguments: string): Promise<never> {
   if (command === "checkHealth") return referToTerminal(`check-pool ${checkArguments}`);
+  if (command === "connectVia") return refuse("Run this command again with --via ssh://BASTION.");
   if (command === "includeMembers")
     return refuse("To contact more members, run this command again with --cidr.");
   return refuse(

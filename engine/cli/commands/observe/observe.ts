@@ -13,6 +13,7 @@ import { apiFlagsOf, type ApiFlags, type RepeatedApis } from "../../../io/networ
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { alarmReceiver, sendTestAlarm, type WebhookOptions } from "./alarmReceiver.ts";
+import { observeFederation, wrongFederation } from "./federation.ts";
 import { HealthSummary } from "./healthSummary.ts";
 import { MergeAlarm } from "./mergeAlarm.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
@@ -61,6 +62,7 @@ export interface ObserveOptions extends PoolAccess, WebhookOptions {
   /** `ip:port` to listen at as a member. */
   readonly bind?: string;
   readonly once?: boolean;
+  readonly federation?: boolean;
   /** File to write a recording to; with pseudonyms unless `redact` is false. */
   readonly record?: string;
   readonly redact?: boolean;
@@ -80,6 +82,8 @@ export interface Watch {
   /** Compares this pool with the others; absent if it is the only one. */
   readonly comparison?: PoolComparison | undefined;
   readonly alarm?: MergeAlarm | undefined;
+  /** Called once its members are printed. */
+  readonly onShown?: (view: PoolView, request: AttachRequest) => void;
 }
 
 /** The exit code of `--once` for merged pools. */
@@ -119,6 +123,7 @@ export async function observeOnePool(
     for (const problem of view.problems) warn(problemText(problem));
     const words = new PoolWords(address, options);
     print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
+    watch.onShown?.(view, request.value);
     const isOne = compare(view, options, { ...watch, words });
     if (options.once === true) return isOne || mergesOf(poolVerdict(view)).length > 0 ? MERGED : 0;
     await follow(pool, options, stopped, { ...watch, words });
@@ -316,12 +321,27 @@ export async function runObserve(
   const comparison = given.length > 1 && kube === undefined ? new PoolComparison() : undefined;
   const alarms: MergeAlarm[] = [];
   try {
-    const codes = given.map(({ name, address, api }) => {
-      const title = given.length > 1 || kube !== undefined ? name : "";
+    const watchOf = (name: string): Watch => {
+      const title = given.length > 1 || kube !== undefined || options.federation === true ? name : "";
       const metered = metrics?.add(name);
       const alarm = webhook && new MergeAlarm(webhook.value, name, warn, [...alarms]);
       if (alarm !== undefined && comparison !== undefined) alarms.push(alarm);
-      return observeOnePool(address, { ...options, ...api }, stopped, { title, metered, comparison, alarm });
+      return { title, metered, comparison, alarm };
+    };
+    const codes = given.map(async ({ name, address, api }) => {
+      const own = { ...options, ...api };
+      let wanCode = Promise.resolve(0);
+      const onShown: Watch["onShown"] = (view, request) => {
+        if (options.federation !== true) return;
+        const watch = watchOf(`${name} WAN`);
+        wanCode = observeFederation(view, request, options.output, (seed) =>
+          observeOnePool(seed, { ...own, poolType: "wan" }, stopped, watch),
+        );
+      };
+      return Math.max(
+        await observeOnePool(address, own, stopped, { ...watchOf(name), onShown }),
+        await wanCode,
+      );
     });
     return Math.max(...(await Promise.all(codes)));
   } finally {
@@ -337,7 +357,8 @@ function wrongUse(addresses: readonly string[], options: ObserveOptions): string
     return "--metrics needs a pool that is observed continuously; leave out --once";
   if (options.webhook !== undefined && options.once === true)
     return "--webhook is called while a pool is observed; with --once, use the exit code";
-  if (addresses.length < 2) return undefined;
+  const federation = wrongFederation(addresses.length, options);
+  if (federation !== undefined || addresses.length < 2) return federation;
   if (options.record !== undefined) return "--record saves one pool; run the command once for each pool";
   if (options.attach === "member") return "--attach member joins one pool, never two";
   return undefined;

@@ -5,9 +5,8 @@ import {
   laneOf,
   refusalToJoin,
   type JoinIdentity,
-  coveringRanges,
-  missingRanges,
 } from "../../../../engine/observe/client/admission.ts";
+import { coveringRanges, missingRanges } from "../../../../engine/observe/client/ranges.ts";
 import { OBSERVER_TAGS } from "../../../../engine/protocol/products/tags.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { encodeTags } from "../../../../engine/protocol/serf/tags.ts";

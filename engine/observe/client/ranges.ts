@@ -1,0 +1,61 @@
+/** Which addresses may be contacted, and the IP ranges that the user is asked to confirm for the others. */
+import {
+  addressRange,
+  cidrContains,
+  formatAddress,
+  formatCidr,
+  isLoopback,
+  networkBase,
+  parseCidr,
+  type Address,
+} from "../../base/address.ts";
+import { t } from "../../base/message.ts";
+import { wanAddressesOf } from "../../view/federation.ts";
+import type { PoolView } from "../../view/view.ts";
+
+/** Why nothing may be sent to an address, whatever ranges were confirmed. */
+export function refusalToContact(address: Address, isSeedLoopback: boolean): string | undefined {
+  const text = formatAddress(address);
+  const range = address.port === 0 || address.ip === "" ? "incomplete" : addressRange(address.ip);
+  if (range === "loopback" && !isSeedLoopback)
+    return t`${text} is a loopback address, but the first member's isn't`;
+  return ["linkLocal", "multicast", "broadcast", "unspecified", "incomplete"].includes(range)
+    ? t`${text} is ${range}: nothing is ever sent there`
+    : undefined;
+}
+
+/**
+ * Where the WAN pool of this LAN pool may be asked. A guest asks its seed whatever the ranges are, but members
+ * named these addresses, not the user. `seedHost` is the one that the user named.
+ */
+export function wanSeeds(view: PoolView, seedHost: string, confirmed: readonly string[]): Address[] {
+  return wanAddressesOf(view).filter(
+    (address) =>
+      refusalToContact(address, isLoopback(seedHost)) === undefined &&
+      missingRanges([address.ip], confirmed).length === 0,
+  );
+}
+
+/** The most ranges to propose. They are /24 for IPv4 and /64 for IPv6, which a person can still review. */
+const RANGES_MAX = 50;
+
+/**
+ * The ranges that cover these addresses, in order of appearance. The user confirms them before any member in
+ * them is contacted.
+ */
+export function coveringRanges(ips: readonly string[]): string[] {
+  const ranges = new Set<string>();
+  for (const ip of ips) {
+    if (ip === "") continue;
+    const prefixBits = ip.includes(":") ? 64 : 24;
+    ranges.add(formatCidr({ base: networkBase(ip, prefixBits), prefixBits }));
+    if (ranges.size >= RANGES_MAX) break;
+  }
+  return [...ranges];
+}
+
+/** The ranges of the addresses that no confirmed range covers. Members there are never contacted. */
+export function missingRanges(ips: readonly string[], confirmed: readonly string[]): string[] {
+  const cidrs = confirmed.map(parseCidr).flatMap((cidr) => (cidr.ok ? [cidr.value] : []));
+  return coveringRanges(ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip))));
+}

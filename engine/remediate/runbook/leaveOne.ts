@@ -1,0 +1,79 @@
+/** The force-leave command for one member of a live pool: where to run it and what it costs, or why not. */
+import { t } from "../../base/message.ts";
+import { hasRaft, isWanPool } from "../../base/products.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { membersAgainstRest } from "../../diagnose/census/sides.ts";
+import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
+import { withListsSince } from "../../view/remediation.ts";
+import type { MemberId, PoolView } from "../../view/view.ts";
+import { lineText } from "../firewall/plainText.ts";
+import { rosterOfView, type Roster } from "../firewall/roster.ts";
+import { knowsWanFlag, LEAVE_DEFAULTS } from "./forceLeave.ts";
+import { requestForceLeave } from "./leaveRequest.ts";
+import { forceLeaveLine } from "./leaveStyles.ts";
+
+export interface OneLeave {
+  readonly line: string;
+  /** What to consider first, and where to run the line. It ends with a colon. */
+  readonly advice: string;
+}
+
+export interface LeaveRefusal {
+  readonly text: string;
+  /** Whether separating pools is the way on. */
+  readonly needsRunbook: boolean;
+}
+
+export function leaveOne(view: PoolView, id: MemberId): Result<OneLeave, LeaveRefusal> {
+  const refuse = (text: string, needsRunbook = false) => fail({ text, needsRunbook });
+  const roster = rosterOfView(view);
+  const member = roster.members.find((each) => each.id === id);
+  if (member === undefined) return refuse(t`This member is no longer listed.`);
+  const name = lineText(member.name, 128);
+  if (view.findings.some(({ kind, members }) => kind === "nameConflict" && members.includes(id)))
+    return refuse(
+      t`Two agents use the name ${name}, and a force-leave would hit both. Rename one of them first.`,
+    );
+  const { plan, sets, obstacle } = requestForceLeave(
+    { roster, view: withListsSince(view, id) },
+    membersAgainstRest(name, [id]),
+    LEAVE_DEFAULTS,
+  );
+  if (obstacle !== "") return refuse(obstacle, true);
+  const isWan = isWanPool(roster.kind, roster.poolType);
+  if (isWan && roster.members.some((each) => each.ip !== "" && !knowsWanFlag(each)))
+    return refuse(inOwnDatacenter(roster, member));
+  const [refused] = sets.flatMap((set) => set.refused);
+  if (refused !== undefined)
+    return refuse(t`${name} can't be force-left: ${refused.reason}. ${refused.advice}`);
+  // Other clusters may have a member of this name, so the advice names an agent of this one.
+  const alive = roster.members.filter(({ state, ip }) => state === "alive" && ip !== "");
+  const agent = alive.find(isServer) ?? alive[0];
+  const where =
+    agent === undefined ? t`a live agent of this pool` : t`${lineText(agent.name, 128)} (${agent.ip})`;
+  const cost = isWan ? t`This removes it from the WAN pool only.` : costOf(roster, member);
+  const advice = t`${cost} If ${name} is gone for good, run this on ${where}:`.trimStart();
+  return ok({ line: forceLeaveLine(plan, member.name), advice });
+}
+
+function inOwnDatacenter(roster: Roster, member: RosterMember): string {
+  const datacenter = clusterName(member);
+  const node = nodeOfWanName(member.name, datacenter) ?? member.name;
+  const line = forceLeaveLine({ kind: roster.kind, poolType: "lan", partition: "" }, node);
+  return t`Before Consul 1.11, only its own datacenter can force-leave a server. If it can come back, start it
+    again. If it is gone for good, run this on a live server of ${lineText(datacenter, 64)}: ${lineText(line, 400)}`;
+}
+
+/** "" unless it is, or may be, a server. A member that failed before observing began has no tags. */
+function costOf({ kind, members }: Roster, member: RosterMember): string {
+  const name = lineText(member.name, 128);
+  if (!hasRaft(kind)) return "";
+  const cost = t`A force-leave takes a server out of Raft, and doesn't restore a lost quorum.`;
+  if (member.ip === "")
+    return t`${name} may be a server. If it can come back, start it again instead. ${cost}`;
+  if (!isServer(member)) return "";
+  const servers = members.filter((each) => isServer(each) && clusterName(each) === clusterName(member));
+  const alive = servers.filter(({ state }) => state === "alive").length;
+  return t`${name} is a server, and ${alive}{1 other is|# others are} alive. If it can come back, start it again instead. ${cost}`;
+}

@@ -1,0 +1,195 @@
+/** One address and one key of a real Consul federation, through a dead datacenter and a reload of the window. */
+import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import type { Frame } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { axeFindings } from "../support/vscode/accessibility.ts";
+import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
+
+const isSkipped = skip(
+  "vscode",
+  canBoot() && findAgent("consul") !== undefined,
+  "chromium or consul is not installed",
+);
+const key = randomBytes(32).toString("base64");
+const folder = mkdtempSync(path.join(tmpdir(), "lk-federation-"));
+const agents = new Map<string, RunningAgent>();
+/** Lanekeeper's address. Agents log each connection with the address that it comes from. */
+const HERE = `${LOOPBACK}.9.9`;
+const [EAST, WEST] = [`${LOOPBACK}.1`, `${LOOPBACK}.2`];
+/** So that a dead datacenter fails within seconds, not minutes. */
+const extra = { gossip_wan: { probe_interval: "1s", probe_timeout: "500ms", suspicion_mult: 3 } };
+let workbench: Workbench;
+let page: Frame;
+
+async function start(datacenter: string, subnet: string, servers: number, clients: number): Promise<void> {
+  for (let at = 1; at <= servers + clients; at += 1) {
+    const server = at <= servers;
+    const name = server ? `${datacenter}-s${at}` : `${datacenter}-c${at - servers}`;
+    const joins = at > 1 ? { join: `${subnet}.1` } : subnet === EAST ? {} : { joinWan: `${EAST}.1` };
+    const options = { name, datacenter, server, key, extra, bootstrapExpect: servers, ...joins };
+    agents.set(name, await startConsul({ ...options, ip: `${subnet}.${at}` }));
+  }
+}
+
+async function leader(): Promise<string> {
+  return eventually("a leader", async () => {
+    const peers = await agents
+      .get("east-s1")
+      ?.command("operator", "raft", "list-peers")
+      .catch(() => "");
+    return /^(\S+) .* leader /m.exec(peers ?? "")?.[1];
+  });
+}
+
+function observeOnce(...words: string[]): Promise<{ code: number; text: string }> {
+  const args = [
+    "dist/lanekeeper.mjs",
+    "observe",
+    `${EAST}.1:8301`,
+    "--key-file",
+    path.join(folder, "key"),
+    "--once",
+  ];
+  return new Promise((resolve) => {
+    execFile(process.execPath, [...args, ...words], (error, stdout, stderr) =>
+      resolve({ code: Number(error?.code ?? 0), text: stdout + stderr }),
+    );
+  });
+}
+
+const isAsked = (name: string): boolean => agents.get(name)?.log().includes(`from=${HERE}`) === true;
+const foot = (text: string): Promise<void> => page.locator(".foot", { hasText: text }).waitFor();
+const topRows = () => workbench.page.locator('.monaco-list-row[aria-level="1"]', { hasText: "east" });
+
+async function clickMenu(title: string): Promise<void> {
+  const item = workbench.page.locator(".context-view .action-label", { hasText: title });
+  await item.waitFor();
+  await eventually("the menu to take the click", async () => {
+    await item.click({ timeout: 1_000 }).catch(() => undefined);
+    return (await item.count()) === 0;
+  });
+}
+
+beforeAll(async () => {
+  if (isSkipped) return;
+  writeFileSync(path.join(folder, "key"), key);
+  await start("east", EAST, 3, 1);
+  await start("west", WEST, 1, 0);
+  await start("north", `${LOOPBACK}.3`, 1, 0);
+  await eventually("the federation", async () => (await agents.get("east-s1")?.members(true))?.length === 5);
+  workbench = await Workbench.open({ folder, extension: path.resolve(".") });
+  // In a browser, VS Code keeps secrets beyond a reload only if its host gives it this half of their key.
+  const body = randomBytes(32);
+  await workbench.page.route("**/mint-key", (route) => route.fulfill({ body }));
+  workbench.setForMachine({ "lanekeeper.observe.bindAddress": HERE });
+}, 300_000);
+
+afterAll(async () => {
+  await Promise.all([...agents.values()].map((agent) => agent.stop()));
+  if (!isSkipped) await workbench.close();
+  rmSync(folder, { recursive: true });
+});
+
+describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () => {
+  it("is printed by `observe --federation`, within --cidr only", async () => {
+    const elected = await leader();
+    expect((await observeOnce()).text).not.toMatch(/leader|west/);
+    const unconfirmed = await observeOnce("--federation");
+    expect(unconfirmed.text).toContain(`Add --cidr ${EAST}.0/24`);
+    expect(unconfirmed.code).toBe(1);
+    const { code, text } = await observeOnce("--federation", "--cidr", `${EAST}.0/24`);
+    expect(text).toMatch(
+      new RegExp(`east-c1.*Last leader heard of: ${elected}\\..*WAN.*west-s1\\.west`, "s"),
+    );
+    expect(code).toBe(0);
+  });
+
+  it("is one row and one picture after one address and one key, with the last leader heard of", async () => {
+    await workbench.showViews();
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, `${EAST}.1:8301`);
+    await workbench.quickInput.locator('input[type="password"]').fill(key);
+    await workbench.answer();
+    page = await workbench.webview(".drawing");
+    await page.locator(".headline h2", { hasText: "6 members are alive in the federation" }).waitFor();
+    await foot("6 alive · 0 suspect · 0 failed");
+    await page.getByRole("button", { name: `${await leader()}: last leader heard of` }).waitFor();
+    await expect
+      .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
+      .toEqual([expect.stringContaining("6 alive")]);
+    await workbench.screenshot("federation-healthy");
+  });
+
+  it("contacts another datacenter only after one click", async () => {
+    // Long enough to read each of the five servers once.
+    await pause(26_000);
+    expect(["east-s2", "west-s1", "north-s1"].filter(isAsked)).toEqual(["east-s2"]);
+    await page.getByRole("button", { name: new RegExp(`^Include .*${WEST}.0/24`) }).click();
+    await eventually("a request to west", () => Promise.resolve(isAsked("west-s1")));
+  });
+
+  it("takes the leader from an API of the same cluster, in the same row", async () => {
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, `http://${EAST}.2:8500`);
+    await workbench.choice("Consul LAN").click();
+    await workbench.quickInput.locator('input[type="password"]').waitFor();
+    await workbench.answer();
+    await workbench.choice("reads this agent every").click();
+    await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
+    await expect
+      .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
+      .toEqual([expect.stringContaining("guest + api")]);
+    await workbench.screenshot("federation-api");
+  });
+
+  it("counts a dead datacenter in headline, footer, findings, recent changes and Members", async () => {
+    await agents.get("west-s1")?.stop();
+    await page.locator(".headline", { hasText: "west is unreachable" }).waitFor();
+    await foot("5 alive · 0 suspect · 1 failed");
+    await page.locator(".finding", { hasText: "west" }).first().waitFor();
+    await page.locator(".swimlanes").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await workbench.screenshot("federation-west-dead");
+    await page.getByRole("button", { name: /^west-s1: .*failed/ }).click();
+    await page.getByRole("row", { name: /west-s1\.west.*failed/, selected: true }).waitFor();
+    await page.locator(".details", { hasText: "west-s1.west" }).waitFor();
+    await workbench.screenshot("federation-members");
+    await page.getByRole("tab", { name: "Overview" }).click();
+  });
+
+  it("gives the force-leave command of one failed member, which works", async () => {
+    await agents.get("east-c1")?.stop();
+    await workbench
+      .row(/^east-c1.*failed/)
+      .first()
+      .click({ button: "right" });
+    await clickMenu("Force-Leave");
+    const notice = workbench.notice("If east-c1 is gone for good");
+    await notice.waitFor();
+    await workbench.screenshot("federation-force-leave");
+    await notice.getByRole("button", { name: "Copy Command" }).click();
+    await expect
+      .poll(() => workbench.clipboard(), { timeout: PATIENCE_MS })
+      .toBe("consul force-leave east-c1");
+    await agents.get("east-s1")?.command("force-leave", "east-c1");
+    await foot("1 failed · 1 left");
+  });
+
+  it("is observed again after a reload, with its key, its ranges and its API", async () => {
+    await workbench.page.reload();
+    await workbench.row(/^east LAN.*4 alive.*guest \+ api/).waitFor();
+    await topRows().click();
+    page = await workbench.webview(".drawing");
+    await foot("4 alive · 0 suspect · 1 failed · 1 left");
+    expect([await topRows().count(), await workbench.row("Include").count()]).toEqual([1, 0]);
+    await workbench.screenshot("federation-reloaded");
+  });
+});

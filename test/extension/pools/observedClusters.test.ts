@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { ClusterFinder } from "../../../extension/pools/observedClusters.ts";
+import type { KnownPool } from "../../../extension/pools/pool.ts";
+import type { PoolSession } from "../../../extension/pools/poolSession.ts";
+import { askedAt, namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
+import { idleSession, KNOWN_POOL } from "../samplePool.ts";
+
+const EAST = poolOf("lan", { east: "east-s1 east-s2" });
+const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });
+const API = askedAt(EAST, "east-s2", "api");
+
+function observing(view: PoolView, more: Partial<KnownPool> = {}): PoolSession {
+  const api = view.info.attach === "api" ? { api: { kind: "consulHttp", url: "" } as const } : {};
+  const session = idleSession({ ...KNOWN_POOL, id: view.info.id, ...api, ...more });
+  session.handle({ kind: "snapshot", view });
+  return session;
+}
+
+function rows(sessions: PoolSession[], finder = new ClusterFinder()): string[] {
+  return finder
+    .find(sessions, EAST.atMs)
+    .map(({ main, parts }) => [main, ...parts].map(({ pool }) => pool.id).join(" + "));
+}
+
+it("a LAN pool, its WAN pool and an API are one row, whichever came first", () => {
+  expect(rows([API, WAN, EAST].map((view) => observing(view)))).toEqual([
+    "east LAN + api/east-s2 + east WAN",
+  ]);
+});
+
+it("two datacenters keep their rows, and both count the WAN pool", () => {
+  const sessions = [EAST, WAN, poolOf("lan", { west: "west-s1" })].map((view) => observing(view));
+  expect(rows(sessions)).toEqual(["east LAN + east WAN", "west LAN"]);
+  expect(new ClusterFinder().find(sessions, EAST.atMs).map(({ whole }) => whole?.view.count)).toEqual([3, 3]);
+});
+
+it.each<[string, PoolView, Partial<KnownPool>]>([
+  ["of a namesake", namesakeOf(API), {}],
+  ["behind another bastion", API, { via: { kind: "socks5", host: "127.0.0.1", port: 1080 } }],
+  ["declared for another environment", API, { environment: "staging" }],
+])("an API %s has its own row", (_, view, more) => {
+  expect(rows([observing(EAST, { environment: "production" }), observing(view, more)])).toHaveLength(2);
+});
+
+it("an API of another cluster keeps its row when the two merge", () => {
+  const finder = new ClusterFinder();
+  const sessions = [observing(poolOf("lan", { east: "east-s1" })), observing(API)];
+  expect(rows(sessions, finder)).toHaveLength(2);
+  sessions[0]?.handle({ kind: "snapshot", view: EAST });
+  expect([rows(sessions, finder).length, rows(sessions).length]).toEqual([2, 1]);
+});

@@ -1,0 +1,79 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { expect, it } from "vitest";
+import type { PoolProblem, PoolView } from "../../../engine/view/view.ts";
+import type { KnownPool } from "../../../extension/pools/pool.ts";
+import { PoolSession } from "../../../extension/pools/poolSession.ts";
+import { WanPools } from "../../../extension/pools/wanPools.ts";
+import { namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
+import { idleSession, KNOWN_POOL } from "../samplePool.ts";
+
+/** The servers are at 10.1.0.1 and 10.1.0.2. Nothing is sent in these tests. */
+const EAST = poolOf("lan", { east: "east-c1 east-s1 east-s2" });
+const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });
+
+/** A window with one LAN pool, in which each server of the WAN pool gives this answer. */
+function windowWith(confirmedCidrs: string[], answer: PoolView | PoolProblem["kind"], view = EAST) {
+  const lan = idleSession({ ...KNOWN_POOL, confirmedCidrs });
+  lan.handle({ kind: "snapshot", view });
+  const state = { listed: [lan], asked: [] as string[], nowMs: 0 };
+  const observeUnlisted = (pool: KnownPool, secretsId: string): Promise<PoolSession> => {
+    state.asked.push(`${pool.host}:${pool.port} with the key of ${secretsId}`);
+    const end = (): Promise<void> => {
+      state.listed = state.listed.filter((each) => each !== wan);
+      return Promise.resolve(wan.ended(undefined));
+    };
+    const wan = new PoolSession(pool, "guest", { send: () => undefined, end, kill: end });
+    if (typeof answer !== "string") wan.handle({ kind: "snapshot", view: answer });
+    else wan.handle({ kind: "problem", problem: { kind: answer, message: "No.", advice: "" } });
+    return Promise.resolve(wan);
+  };
+  const adopt = (wan: PoolSession): void => void state.listed.push(wan);
+  const pools = new WanPools({ list: () => state.listed, observeUnlisted, adopt }, () => state.nowMs);
+  const run = async (): Promise<void> => {
+    for (let round = 0; round < 5; round += 1) await turn(pools.renew());
+  };
+  return Object.assign(state, { run, note: () => pools.noteOn(lan) });
+}
+
+it("observes the WAN pool with the LAN pool's key and ranges, and for as long as that one", async () => {
+  const window = windowWith(["10.1.0.2/32"], WAN);
+  await window.run();
+  expect(window.asked).toEqual(["10.1.0.2:8302 with the key of lan/10.1.0.1:8301"]);
+  expect(window.listed[1]?.pool).toMatchObject({ name: "dc1 WAN", confirmedCidrs: ["10.1.0.2/32"] });
+  window.listed.shift();
+  await window.run();
+  expect(window.listed).toEqual([]);
+});
+
+it.each([
+  ["no range", [], "10.1.0.1"],
+  ["other ranges", ["10.2.0.0/16"], "10.1.0.1"],
+  ["every range, if servers advertise a link-local address", ["0.0.0.0/0"], "169.254.0.1"],
+  ["every range, if servers advertise this machine", ["0.0.0.0/0"], "127.0.0.1"],
+])("contacts no server with %s", async (_, ranges, ip) => {
+  const strings = EAST.strings.map((text) => (/^10\.1\.0\.[12]$/.test(text) ? ip : text));
+  const window = windowWith(ranges, WAN, { ...EAST, strings });
+  await window.run();
+  expect(window.asked).toEqual([]);
+  expect(window.note()).toContain("no server is in the IP ranges");
+});
+
+it.each([
+  ["noListener", 2, 3],
+  ["wrongKey", 1, 1],
+] as const)("after %s, has asked %i servers at once, and %i after a minute", async (kind, first, later) => {
+  const window = windowWith(["10.1.0.0/24"], kind);
+  await window.run();
+  expect(window.asked).toHaveLength(first);
+  window.nowMs += 60_000;
+  await window.run();
+  expect([window.asked.length, window.listed.length]).toEqual([later, 1]);
+  expect(window.note()).toContain("The WAN pool isn't read: No.");
+});
+
+it("doesn't list a WAN pool that lacks this pool's servers", async () => {
+  const window = windowWith(["10.1.0.0/24"], namesakeOf(WAN));
+  await window.run();
+  expect(window.listed).toHaveLength(1);
+  expect(window.note()).toContain("Another pool answered");
+});

@@ -1,0 +1,26 @@
+<script lang="ts">
+  /** What of the cluster isn't contacted or read, and the click that allows more. */
+  import { RANGES_NAMED_MAX, type PoolStatus } from "../../engine/view/poolStatus.ts";
+  import Button from "../controls/Button.svelte";
+  import Sentence from "../controls/Sentence.svelte";
+  import { t } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+
+  let { status }: { status: PoolStatus | undefined } = $props();
+
+  const ranges = $derived(status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
+</script>
+
+{#if status?.wanNote !== undefined}<p class="quiet"><Sentence text={status.wanNote} /></p>{/if}
+{#if ranges.length > 0}
+  <p class="offers-row">
+    <span class="quiet">{t`Some members are listed, but not contacted.`}</span>
+    <Button
+      label={t`Include ${ranges.join(", ")}`}
+      look="tool"
+      needsPool
+      title={t`Pings the members there, and reads their lists.`}
+      onclick={() => dashboard.send("includeRanges", { ranges })}
+    />
+  </p>
+{/if}
