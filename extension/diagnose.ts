@@ -124,7 +124,7 @@ function diagnoseFiles(
   return cancellable(t`Reading ${countText(paths.length, "file")}`, async (cancel) => {
     const stop = new AbortController();
     cancel.onCancellationRequested(() => stop.abort());
-    const args = ["diagnose", ...lanes.map((lane) => `--lane=${lane}`), "--", ...paths];
+    const args = ["diagnose", "--verbose", ...lanes.map((lane) => `--lane=${lane}`), "--", ...paths];
     const { text } = await runCommandLine(program, args, { signal: stop.signal });
     const again = t`For --lane, run “Lanekeeper: Name the Pools and Diagnose Again…”.`;
     return {

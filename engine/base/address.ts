@@ -114,10 +114,10 @@ export function rangesContain(ranges: readonly Cidr[], ip: string): boolean {
 }
 
 /** The narrowest range that covers all these addresses; undefined if there are none, or IPv4 and IPv6. */
-export function rangeAround(ips: readonly string[]): Cidr | undefined {
+export function rangeAround(ips: readonly string[], ipv4BitsMax: number): Cidr | undefined {
   const [first] = ips;
   if (first === undefined || ips.some((ip) => ip.includes(":") !== first.includes(":"))) return undefined;
-  let prefixBits = first.includes(":") ? 128 : 32;
+  let prefixBits = first.includes(":") ? 64 : ipv4BitsMax;
   for (const ip of ips)
     while (networkBase(ip, prefixBits) !== networkBase(first, prefixBits)) prefixBits -= 1;
   return { base: networkBase(first, prefixBits), prefixBits };

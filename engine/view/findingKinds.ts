@@ -20,13 +20,14 @@ export type Program =
   | "serfOrRing"
   | "alertmanager"
   | "swarm"
-  | "metallb";
+  | "metallb"
+  | "unknown";
 
 /** All that a first step may depend on. */
 export interface Facts {
   readonly certainty: Certainty;
   readonly program: Program;
-  readonly platform: "kubernetes" | "unknown";
+  readonly platform: "kubernetes" | "docker" | "unknown";
   /** What is known of Raft between the two sides. */
   readonly raft?:
     | "apart" //      each side has its own, or one has none
@@ -55,7 +56,9 @@ export interface KindRow<Kind extends string = string, Step extends string = str
     readonly atLeast?: Certainty;
     readonly atMost?: Certainty;
   }[];
-  /** Every other kind supersedes it. */
+  /** A layer that a log shows to fail. Layers don't supersede each other: the lowest comes first. */
+  readonly isLayer?: true;
+  /** Every kind that isn't a layer supersedes it. */
   readonly isLastResort?: true;
   /** The first of these whose facts all hold gives the step. */
   readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
@@ -64,7 +67,9 @@ export interface KindRow<Kind extends string = string, Step extends string = str
 }
 
 /** The symptoms of a merge. */
-const SYMPTOMS = { kinds: ["foreignJoin", "raftStranger", "quorumLost"] } as const;
+const SYMPTOMS = {
+  kinds: ["foreignJoin", "raftStranger", "quorumLost", "noLeader", "ringUnusable"],
+} as const;
 /** A runbook splits merged pools on purpose, and gives them different keys. */
 const SEPARATION = { kinds: ["split", "notJoined", "missingKey", "wanUnreachable"] } as const;
 /** What the pool makes of a wrong name or address. */
@@ -82,6 +87,11 @@ const RAFT_AT_RISK = [
 ] as const;
 
 const HEALTH = { severity: "trouble", isAboutHealth: true, step: "checkHealth" } as const;
+
+const LAYER = { severity: "trouble", isLayer: true } as const;
+const VAGUE_LAYER = { ...LAYER, isLastResort: true } as const;
+const FIND_PODS = { platform: "kubernetes", step: "findPods" } as const;
+const PUBLISH_PORT = { platform: "docker", step: "publishPort" } as const;
 
 export const KINDS = {
   pools: {
@@ -181,9 +191,11 @@ export const KINDS = {
     when: [
       { program: "ring", step: "renameInRing" },
       { program: "alertmanager", step: "renameInRing" },
+      { platform: "kubernetes", certainty: "likely", step: "awaitMove" },
     ],
     step: "renameOne",
   },
+  moved: { title: msg`Restarted at a new address`, severity: "information", step: "awaitMove" },
   deadNameReturns: { title: msg`A removed name comes back`, severity: "trouble", step: "askKeepers" },
   splitRaft: {
     title: msg`One cluster, several Raft clusters`,
@@ -217,7 +229,12 @@ export const KINDS = {
   },
   raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
   strayInstance: { title: msg`Unhealthy instances in a ring`, severity: "trouble", step: "forgetInstances" },
-  quorumLost: { title: msg`Raft lost its quorum`, severity: "trouble", step: "reopenRpc" },
+  quorumLost: {
+    title: msg`Raft lost its quorum`,
+    severity: "trouble",
+    supersedes: [{ kinds: ["noLeader"] }],
+    step: "reopenRpc",
+  },
 
   missingKey: {
     ...HEALTH,
@@ -231,18 +248,69 @@ export const KINDS = {
   notJoined: { ...HEALTH, title: msg`Pools not joined` },
   slowMember: { ...HEALTH, title: msg`Slow member` },
   packetLoss: { ...HEALTH, title: msg`Packet loss` },
-  udpBlocked: { ...HEALTH, title: msg`UDP blocked` },
+  udpBlocked: {
+    ...HEALTH,
+    title: msg`UDP blocked`,
+    when: [{ platform: "kubernetes", step: "checkPolicies" }],
+  },
   tcpBlocked: { ...HEALTH, title: msg`TCP blocked` },
   largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped` },
   linkCut: { ...HEALTH, title: msg`Broken link` },
   flapping: { ...HEALTH, title: msg`Flapping` },
   thisMachine: { ...HEALTH, title: msg`Unreachable from this machine`, severity: "information" },
 
-  loggedError: {
-    title: msg`An error in the log`,
-    severity: "trouble",
-    isLastResort: true,
-    step: "readLogLine",
+  unresolvedName: {
+    ...LAYER,
+    title: msg`Unresolved name`,
+    when: [{ platform: "kubernetes", step: "checkService" }],
+    step: "checkName",
+  },
+  resolverDown: {
+    ...LAYER,
+    title: msg`No DNS`,
+    when: [{ platform: "kubernetes", step: "checkClusterDns" }],
+    step: "checkResolver",
+  },
+  boundToLoopback: {
+    ...LAYER,
+    title: msg`Bound to loopback`,
+    supersedes: [UNREACHABLE],
+    step: "bindAddress",
+  },
+  wrongPort: { ...LAYER, title: msg`Wrong port`, step: "correctPort" },
+  otherNetwork: {
+    ...LAYER,
+    title: msg`Advertised in another network`,
+    supersedes: [UNREACHABLE],
+    when: [{ platform: "kubernetes", program: "consul", step: "exposePorts" }],
+    step: "ownAddress",
+  },
+  cutOffHost: { ...VAGUE_LAYER, title: msg`No way out`, when: [FIND_PODS], step: "checkThisHost" },
+  noAnswer: { ...VAGUE_LAYER, title: msg`No answer`, when: [FIND_PODS, PUBLISH_PORT], step: "openPort" },
+  nothingListens: {
+    ...VAGUE_LAYER,
+    title: msg`Connection refused`,
+    when: [FIND_PODS, PUBLISH_PORT],
+    step: "startAgent",
+  },
+  certificate: { ...LAYER, title: msg`TLS fails`, step: "checkCertificate" },
+  loggedError: { ...VAGUE_LAYER, title: msg`Trouble in the log`, step: "readLogLine" },
+  connectionCut: {
+    ...VAGUE_LAYER,
+    title: msg`Connections cut`,
+    when: [{ platform: "kubernetes", step: "checkSidecar" }],
+    step: "readOtherLog",
+  },
+  joinFailed: { ...VAGUE_LAYER, title: msg`Not joined`, step: "checkJoinList" },
+  noLeader: { ...LAYER, title: msg`No leader`, step: "readPeers" },
+  ringUnusable: { ...LAYER, title: msg`Ring unusable`, step: "readRing" },
+  noPath: { ...VAGUE_LAYER, title: msg`Unknown destination`, step: "findCaller" },
+  apiUnreachable: {
+    ...VAGUE_LAYER,
+    title: msg`API not reached`,
+    severity: "information",
+    when: [{ program: "ring", step: "chooseStore" }],
+    step: "findApi",
   },
 } as const satisfies Readonly<Record<string, KindRow>>;
 
@@ -272,6 +340,10 @@ export function isAboutHealth<Found extends { readonly kind: string }>(
   finding: Found,
 ): finding is Found & { readonly kind: HealthKind } {
   return ROWS.get(finding.kind)?.isAboutHealth === true;
+}
+
+export function isOnlyInformation({ kind }: { readonly kind: string }): boolean {
+  return ROWS.get(kind)?.severity === "information";
 }
 
 export function titleOf(kind: string): Message {

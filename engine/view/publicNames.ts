@@ -3,7 +3,7 @@
  * released and never change. Whatever writes or reads such data translates with the functions here.
  */
 import { hasReason, type Verdict } from "./verdict.ts";
-import { MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
+import { isOnlyInformation, MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -65,7 +65,7 @@ export type DiagnoseVerdict = "mix" | "problem" | "apart" | "unknown";
 /** The verdict as `diagnose` has it in JSON and its exit code. Only findings count as a problem there. */
 export function toDiagnoseVerdict({ outcome, reasons, established }: Verdict): DiagnoseVerdict {
   if (outcome === "merged") return "mix";
-  if (reasons.some(({ finding }) => finding !== undefined)) return "problem";
+  if (reasons.some(({ finding }) => finding !== undefined && !isOnlyInformation(finding))) return "problem";
   return established === undefined ? "unknown" : "apart";
 }
 

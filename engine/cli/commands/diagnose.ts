@@ -1,5 +1,5 @@
 /**
- * `lanekeeper diagnose FILE…`: reads pasted output, and prints whether pools have merged and what to do first. Sends
+ * `lanekeeper diagnose FILE…`: reads pasted output, and prints what is wrong and what to do first. Sends
  * nothing. Exit codes: 0 a proved all-clear, 1 a merge or another problem, 2 can't tell, or wrong use.
  */
 import { jsonText } from "../../base/json.ts";
@@ -26,6 +26,7 @@ export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
   readonly lane: readonly string[];
   readonly output: "json" | "text";
+  readonly verbose?: boolean;
 }
 
 export interface DiagnoseStreams {
@@ -43,12 +44,17 @@ export function addCommand(program: Command): void {
       "<file...>",
       "output of `members` or `raft list-peers`, logs, or what `consul debug` or `nomad operator debug` wrote, up to 8 GB each; - for standard input; an agent's data folder shows which members it rejoins when it starts",
     )
-    .description("find out from pasted output whether pools have merged, and what to do first")
+    .description("find out from pasted output what is wrong, and what to do first")
     .option(
       "--lane <what>",
       "IP ranges, datacenters or names that should form one pool, such as 10.1.0.0/16, dc1 or 'dev-*'; repeat it for each pool, or give '*' if all members are one pool",
       (lane: string, lanes: readonly string[]) => [...lanes, lane],
       [],
+    )
+    .option(
+      "--verbose",
+      "also print all findings and evidence, the groups of members, and what isn't known",
+      false,
     )
     .addOption(formatOption())
     .action(async (files: string[], options: DiagnoseOptions) => {
@@ -59,7 +65,7 @@ export function addCommand(program: Command): void {
 /** Runs the command and returns its exit code; `-` reads standard input. */
 export async function runDiagnose(
   files: readonly string[],
-  { lane, output }: DiagnoseOptions,
+  { lane, output, verbose = false }: DiagnoseOptions,
   streams: DiagnoseStreams = process,
 ): Promise<number> {
   // Node opens each of the three when it is first asked for.
@@ -86,7 +92,9 @@ export async function runDiagnose(
     output === "json"
       ? `${jsonText(resultJson(diagnosis ?? diagnoseRead([], lanes.value), start, starts.value.files))}\n`
       : inOrder(
-          diagnosis === undefined ? "" : diagnosisText(diagnosis, starts.value.others, terminalOf(stdout)),
+          diagnosis === undefined
+            ? ""
+            : diagnosisText(diagnosis, starts.value.others, terminalOf(stdout), verbose),
           start,
         ),
   );
@@ -156,7 +164,15 @@ function diagnosisJson(diagnosis: Diagnosis): object {
       since: sinceMs === undefined || sinceMs < Date.UTC(1971) ? null : new Date(sinceMs).toISOString(),
     })),
     census: diagnosis.censuses.map((census) => ({ from: census.pool.from, ...censusJson(census) })),
-    warnings: diagnosis.warnings.map(({ first, ...warning }) => ({ ...first, ...warning })),
+    warnings: diagnosis.warnings.map(({ first, id, severity, product, count, means, todo }) => ({
+      ...first,
+      id,
+      severity,
+      product,
+      count,
+      means,
+      todo,
+    })),
     notes,
     /** What would settle an unknown verdict, the first step first. */
     settledBy: gaps.map(({ ask }) => ask),

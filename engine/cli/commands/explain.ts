@@ -82,7 +82,7 @@ export async function runExplain(
     together.read.lists + together.read.raftConfigurations + stores.length > 0;
   const terminal = terminalOf(stdout);
   if (isList && output === "text") {
-    stdout.write(diagnosisText(together, [], terminal));
+    stdout.write(diagnosisText(together, [], terminal, all));
     return 0;
   }
   stdout.write(

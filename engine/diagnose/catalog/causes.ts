@@ -1,5 +1,4 @@
 /** Reasons inside lines: what the other side or the network reported. */
-import { REPLACE_KEY } from "../health/missingKey.ts";
 import { FIND_SENDER, type Cause } from "./entry.ts";
 
 export const CAUSES: readonly Cause[] = [
@@ -18,7 +17,7 @@ export const CAUSES: readonly Cause[] = [
     words: /no installed keys could decrypt the message/i,
     example: "No installed keys could decrypt the message",
     means: "The two agents have different gossip keys, or the packet isn't gossip.",
-    todo: `If the two should be in separate pools, the keys keep them apart as intended. If not, one of them has an outdated key. ${REPLACE_KEY.pattern}`,
+    todo: "If the two belong to one pool, one of them has an outdated key. {replaceKey}",
     todoInRing: FIND_SENDER,
     source: "memberlist security.go, decryptPayload",
   },
@@ -158,13 +157,51 @@ export const CAUSES: readonly Cause[] = [
     source: "memberlist config.go, IPAllowed",
   },
   {
+    id: "certificate-expired",
+    words: /certificate has expired or is not yet valid|expired certificate/,
+    example: "x509: certificate has expired or is not yet valid",
+    means: "A certificate has expired, or a clock is wrong.",
+    todo: "Renew the certificate.",
+    fails: "expired",
+    source: "Go crypto/x509, CertificateInvalidError",
+  },
+  {
+    id: "certificate-name",
+    words: /certificate is (?:valid for .{1,500}, not \S+|not valid for any names)|contain any IP SANs/,
+    example: "x509: certificate is valid for server.dc1.consul, not server.dc2.consul",
+    means: "The certificate doesn't have the name or the address that was asked for.",
+    todo: "Use a name that it has, or issue it again with this one.",
+    fails: "wrongName",
+    source: "Go crypto/x509, HostnameError",
+  },
+  {
+    id: "certificate-untrusted",
+    words:
+      /signed by unknown authority|bad certificate|unknown certificate|certificate required|provide a certificate/,
+    example: "remote error: tls: bad certificate",
+    means: "One end has no certificate that the other accepts.",
+    todo: "Give both ends certificates of one CA. The log of the end that refuses has the reason.",
+    fails: "untrusted",
+    source: "Go crypto/tls alert.go; crypto/x509, UnknownAuthorityError",
+  },
+  {
+    id: "tls-on-one-end",
+    words: /not look like a TLS handshake|[Nn]on-TLS connection attempted|HTTP re\w+ to (?:an )?HTTPS/,
+    example: "tls: first record does not look like a TLS handshake",
+    means: "One end uses TLS, and the other doesn't.",
+    todo: "Give both ends the same TLS settings.",
+    fails: "noTls",
+    source: "Go crypto/tls, RecordHeaderError; consul agent/consul/rpc.go, handleConn",
+  },
+  {
     id: "connection-refused",
-    words: /connection refused/,
+    words: /connection refused|actively refused it/,
     example: "dial tcp 10.1.0.3:8301: connect: connection refused",
     isPassing: true,
     means:
       "The host answers, but nothing listens on that port. The agent is down, or listens on another port or address.",
     todo: "Check that the agent is running. Check its port and its bind address.",
+    fails: "refused",
     source: "Go net package; the kernel's ECONNREFUSED",
   },
   {
@@ -174,15 +211,18 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means:
       "No answer arrived in time. Either packets are dropped on the way, for example by a firewall, or the host is gone.",
-    todo: "Look for a firewall rule that drops packets. If gossip was blocked on purpose, it looks exactly like this.",
+    todo: "Check that the host is there, and look for a firewall rule that drops packets.",
+    fails: "noAnswer",
     source: "Go net package",
   },
   {
     id: "not-permitted",
-    words: /operation not permitted/,
+    words: /operation not permitted|(?:sendto|connect): (?:invalid argument|can(?:no|')t assign requested)/,
     example: "sendto: operation not permitted",
-    means: "This host's own firewall blocks sending: a rule in its OUTPUT chain drops or rejects packets.",
-    todo: "Block incoming packets (INPUT) instead of outgoing ones. If outgoing packets are dropped, the agent suspects others late and logs heavily.",
+    means:
+      "This host doesn't send the packet: its own firewall blocks it, or the agent is bound to an address that can't reach the other.",
+    todo: "Check the agent's bind address, and the OUTPUT chain of this host's firewall.",
+    fails: "notSent",
     source: "Linux sendto(2), EPERM of netfilter",
   },
   {
@@ -192,6 +232,7 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means: "The network has no route to that address, or a firewall rejects packets with this answer.",
     todo: "Check routes, and firewall rules that reject.",
+    fails: "noAnswer",
     source: "Go net package; EHOSTUNREACH, ENETUNREACH",
   },
   {
@@ -201,16 +242,18 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means: "The name doesn't resolve on this host.",
     todo: "Check the name and this host's resolver.",
+    fails: "noName",
     source: "Go net package, DNSError",
   },
   {
     id: "reset",
-    words: /connection reset by peer|broken pipe|\bEOF\b/,
+    words: /connection reset by peer|broken pipe|\bEOF\b|connection was (?:aborted|forcibly closed)/,
     example: "read tcp 10.1.0.1:43124->10.1.0.3:8301: read: connection reset by peer",
     isPassing: true,
     means:
       "The other side closed the connection before the exchange was complete. It restarted, speaks another protocol, or refused what it received.",
     todo: "Check the other side's log for the same time. It has the reason.",
+    fails: "cut",
     source: "Go net and io packages",
   },
   {
@@ -249,7 +292,7 @@ export const CAUSES: readonly Cause[] = [
     example: "rpc error: code = Unimplemented desc = unknown service logproto.Pusher",
     means:
       "The ring gave an address for {service}, but the program there doesn't have that service. Either members of another system are in this ring, or an instance entered it with a wrong address, such as 127.0.0.1.",
-    todo: "Open the pages /ring and /memberlist of this member and look for instances of another system, and at each instance's address. To keep the systems apart, give each one its own `cluster_label`. This command writes the steps: `lanekeeper firewall --ring --format gossip-keys --a RANGE --b RANGE --from MEMBER:7946`.",
+    todo: "Open the pages /ring and /memberlist of this member and look for instances of another system, and at each instance's address. To keep the systems apart, give each one its own `cluster_label`. `lanekeeper unmix plan --ring` has the steps.",
     source: "grpc-go server.go, handleStream",
     fact: ({ service = "" }, message) => {
       // At a loopback address, the caller has reached itself.
@@ -261,10 +304,11 @@ export const CAUSES: readonly Cause[] = [
   {
     id: "ring-too-few",
     words:
-      /at least \d+ (?:live|healthy) replicas? required, could only find \d+|too many unhealthy instances in the ring/,
+      /at least \d+ (?:live|healthy) replicas? required, could only find \d+(?: - unhealthy instances: [\w.:,[\]-]+)?|too many unhealthy instances in the ring/,
     example: "at least 2 live replicas required, could only find 1 - unhealthy instances: 10.1.0.3:9095",
     means: "The ring has too few healthy instances for this request.",
     todo: "Open the page /ring. If no instance is unhealthy, there are fewer replicas than `replication_factor` needs (3 by default). If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
+    fails: "tooFewInstances",
     source: "grafana/dskit ring/replication_strategy.go, Filter",
   },
   {
@@ -281,6 +325,7 @@ export const CAUSES: readonly Cause[] = [
     example: "empty ring",
     means: "This member sees no instances in the ring that it asked.",
     todo: "For some seconds after a start, this is normal. If it stays, the member is alone in its pool. Compare its page /memberlist with another member's.",
+    fails: "emptyRing",
     source: "grafana/dskit ring/ring.go, ErrEmptyRing",
   },
   {
@@ -289,9 +334,9 @@ export const CAUSES: readonly Cause[] = [
     example: "No cluster leader",
     endedBy: ["election"],
     isPassing: true,
-    means:
-      "The servers of this datacenter have no leader, so nothing can be written, and most data can't be read.",
+    means: "The servers have no leader, so nothing can be written, and most data can't be read.",
     todo: "Check the servers' Raft log lines and list-peers.",
+    fails: "noLeader",
     source: "consul agent/structs/errors.go, ErrNoLeader",
     fact: () => ({ kind: "quorumLost" }),
   },
@@ -302,6 +347,7 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means: "The servers that were asked can't reach any server of the requested datacenter.",
     todo: "Check the datacenter's name, and look for its servers in `consul members -wan`. Federated datacenters are connected only by the WAN pool.",
+    fails: "noPath",
     source: "consul agent/structs/errors.go, ErrNoDCPath and ErrDCNotAvailable",
   },
   {
@@ -311,6 +357,7 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means: "The Nomad servers that were asked know no server of the requested region.",
     todo: "Check the region's name, and look for its servers in `nomad server members`. All regions share one gossip pool.",
+    fails: "noPath",
     source: "nomad nomad/structs/errors.go, ErrNoRegionPath",
   },
   {
@@ -339,6 +386,7 @@ export const CAUSES: readonly Cause[] = [
     isPassing: true,
     means: "This agent knows no server of its datacenter.",
     todo: "Check its join lines in the log. It hasn't joined, or it joined only clients.",
+    fails: "notJoined",
     source: "consul agent/structs/errors.go, ErrNoServers",
   },
   {

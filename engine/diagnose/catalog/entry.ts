@@ -1,4 +1,5 @@
 /** The types of the catalog's entries: a kind of log line, and a cause inside a line. */
+import type { FailureError } from "../evidence/failure.ts";
 import type { LogFact } from "../evidence/logFact.ts";
 
 /** The values of a pattern's named groups. */
@@ -66,8 +67,8 @@ export interface CatalogEntry extends Explanation {
   readonly weight: Weight;
   /** It is harmless in some clusters, so it rules out an all-clear but isn't reported as an error. */
   readonly mayBeHarmless?: true;
-  /** `todo` is for the usual reasons. If the message has a known cause, the cause's advice replaces it. */
-  readonly isTodoFallback?: true;
+  /** What the message itself says has failed, whatever its cause. */
+  readonly fails?: (names: Names) => { readonly error: FailureError; readonly to?: string } | undefined;
   /**
    * A frequent message that never holds a cause, a member or a gossip address, so none is looked for. These
    * entries are tried first: their patterns must not match what another entry is for.
@@ -90,6 +91,7 @@ export function speakerOf({ saidBy }: CatalogEntry, logger: string): Speaker {
 /** A reason inside a line: an error of the network or of the other side. Matches anywhere in the message. */
 export interface Cause extends Explanation {
   readonly words: RegExp;
+  readonly fails?: FailureError;
   /** Any short outage or any client's mistake has this cause. The others stay until a person acts. */
   readonly isPassing?: true;
 }
@@ -97,6 +99,8 @@ export interface Cause extends Explanation {
 /** A ring's member got data that it can't read. */
 export const FIND_SENDER =
   "Look for that address on the page /memberlist. If it is there, the sender may be a member of this ring: older versions of Tempo and Cortex write bursts of such lines during a rollout. If it isn't, find out what runs there, and remove this ring's names from its join addresses.";
+
+export const NOT_JOINED = () => ({ error: "notJoined" }) as const;
 
 /** `todo` if nothing needs to be done. */
 export const NOTHING = "Nothing.";

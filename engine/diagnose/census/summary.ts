@@ -32,7 +32,9 @@ export function summarizeCensus(
       lanes,
       found.clusters.flatMap((group) => group.members),
     );
-  const { by = [], groups = [] } = found ?? census[0] ?? {};
+  // A group for each member is the list again.
+  const telling = census.find((each) => each.by[0] !== "name" || each.groups.length < members.length);
+  const { by = [], groups = [] } = found ?? telling ?? {};
   const shown = (found?.clusters ?? groups).slice(0, SHOWN_MAX);
   const placed = new Set(shown.flatMap((group) => group.members));
   const others = members.filter((member) => !placed.has(member));
@@ -90,7 +92,7 @@ function selectorLabel({ selector }: Group): Message {
   return terms.length > 3 ? `${terms.slice(0, 2).join()},…` : terms.join();
 }
 
-function describe(selector: string, label: Message, members: readonly Member[]): CensusGroup {
+export function describe(selector: string, label: Message, members: readonly Member[]): CensusGroup {
   const count = (isCounted: (member: Member) => boolean): number => members.filter(isCounted).length;
   const servers = count(isServer);
   const clients = count(isClient);

@@ -2,7 +2,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
 import { isPresent } from "../evidence/member.ts";
-import { factsOf } from "../evidence/memberEvents.ts";
+import { factsOf, memberEvents } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { areTwoViews, counterparts, membersByName } from "../verdict/comparison.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
@@ -14,6 +14,7 @@ const MOVE_MS_MAX = 120_000;
 export const nameConflict: Detector = {
   *inLog(log) {
     const gone = factsOf(log, "memberFailed", "memberLeft", "memberForced", "memberReaped");
+    const lastEvents = new Map(memberEvents(log).map(({ name, ip, kind }) => [`${name} ${ip}`, kind]));
     // An agent that is gone from its old address soon after a conflict has only moved.
     const conflicts = factsOf(log, "addressConflict").filter(
       ({ name, mine, line }) =>
@@ -22,6 +23,19 @@ export const nameConflict: Detector = {
     for (const [name, [first, ...later]] of grouped(conflicts, (fact) => fact.name)) {
       if (first === undefined) continue;
       const isLasting = (later.at(-1)?.atMs ?? 0) - (first.atMs ?? Infinity) >= MOVE_MS_MAX;
+      const isOldGone =
+        [first, ...later].some((fact) => fact.isOldGone) ||
+        (lastEvents.get(`${name} ${ipOf(first.mine)}`) ?? "memberJoined") !== "memberJoined";
+      if (isOldGone && !isLasting) {
+        yield {
+          id: `moved/${name}`,
+          kind: "moved",
+          certainty: "likely",
+          sentence: msg`${name} was gone from ${first.mine} and came back at ${first.theirs}. The pool keeps the old address for a short time.`,
+          evidence: [msg`${log.from}, line ${first.line}: the old holder of the name was no longer alive`],
+        };
+        continue;
+      }
       yield {
         ...conflict(name, [first.mine, first.theirs]),
         certainty: isLasting ? "certain" : "likely",

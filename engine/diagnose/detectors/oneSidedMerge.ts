@@ -32,9 +32,9 @@ function oneSided(listers: readonly Member[], members: readonly Member[]) {
   const to = namesOf(members);
   return {
     ...merge("one-sided", textOf(from, ENGLISH), textOf(to, ENGLISH)),
-    sentence: msg`One-sided merge: the side of ${from} lists ${to}, but not the reverse.`,
+    sentence: msg`The side of ${from} lists ${to}, but not the reverse.`,
     checks: [
-      msg`run \`consul members\` (or \`serf members\`) on both again after two minutes, and look for refusals in the log of the side that does not list the other`,
+      msg`list the members on both again after two minutes, and look for refusals in the log of the side that does not list the other`,
     ],
     members,
   } as const;
@@ -106,14 +106,14 @@ function* refusedGossip(log: AgentLog): Generator<Detection> {
     yield {
       ...merge("one-sided", `${log.reporter || log.from}/${ip}`),
       certainty: "likely",
-      sentence: msg`One-sided merge: ${name} at ${ip} gossips with this agent as with a member, but is refused here.`,
+      sentence: msg`${name} at ${ip} gossips with this agent as with a member, but is refused here.`,
       evidence: [
         msg`${log.from}, line ${first.line}: gossip from ${ip} refused, ${facts.length} times in all`,
         first.kind === "refusedHere"
           ? first.text
           : msg`it cannot be read: one side is encrypted, the other not, or the keys differ`,
       ],
-      checks: [msg`run \`consul members\` (or \`serf members\`) on ${ip}: certain if it lists this agent`],
+      checks: [msg`list the members on ${ip}: certain if it lists this agent`],
       sinceMs: first.atMs,
     };
   }

@@ -1,11 +1,11 @@
-/** What logs show of Raft: peers with their own history, a foreign leader, or a lost quorum. */
+/** What logs show of Raft: peers with their own history, or a foreign leader. */
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";
-import { namesOf, RAFT_UNREAD } from "../verdict/words.ts";
+import { RAFT_UNREAD } from "../verdict/words.ts";
 
 export const raftInLogs: Detector = {
   *inLog(log) {
@@ -178,38 +178,3 @@ function* twoLeaders(logs: readonly AgentLog[]): Generator<Detection> {
     };
   }
 }
-
-/** Failures within about this time of the loss of the leader belong to the same outage, ms. */
-const OUTAGE_MS = 120_000;
-
-/** Several members failed and the leader was lost: an outage, or firewall rules through a shared Raft. */
-export const quorumLost: Detector = {
-  *inLog(log) {
-    const failures = factsOf(log, "memberFailed").filter(({ poolType }) => poolType !== "wan");
-    const periodOf = ({ atMs = NaN }: LogFact): number => Math.floor(atMs / OUTAGE_MS);
-    const byPeriod = grouped(failures, (failure) => String(periodOf(failure)));
-    // An agent without a leader logs that many times a second.
-    const losses = new Map(
-      factsOf(log, "quorumLost")
-        .reverse()
-        .map((fact) => [periodOf(fact), fact]),
-    );
-    for (const [period, { line, atMs }] of losses) {
-      const failed = [period - 1, period, period + 1].flatMap((near) => byPeriod.get(String(near)) ?? []);
-      if (atMs === undefined || new Set(failed.map(({ name }) => name)).size < 3) continue;
-      yield {
-        id: `quorum/${log.from}`,
-        kind: "quorumLost",
-        certainty: "likely",
-        sentence: msg`${namesOf(failed)} failed together and there is no leader. This is an outage, or servers that shared one Raft cluster were cut off from each other.`,
-        evidence: [
-          msg`${log.from}, line ${failed[0]?.line ?? 0}: first failure`,
-          msg`line ${line}: no leader`,
-        ],
-        checks: ["raftBothSides"],
-        sinceMs: atMs,
-      };
-      return;
-    }
-  },
-};

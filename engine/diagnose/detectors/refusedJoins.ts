@@ -28,7 +28,10 @@ export const refusedJoins: Detector = {
     if (outgoing.length > 0)
       yield {
         ...refusedJoin(log, outgoing, targets),
-        sentence: msg`This agent tried to join ${listed(targets)} and was refused, so that join merged nothing. ${targets.length}{The address leads|The addresses lead} to another pool, or to a member with another gossip key.`,
+        sentence:
+          outgoing[0]?.refusal === "encryption"
+            ? msg`This agent can't join ${listed(targets)}: their gossip keys differ, or only one has a key.`
+            : msg`This agent tried to join ${listed(targets)} and was refused: ${targets.length}{the address leads|the addresses lead} to another pool.`,
       };
   },
 };
@@ -47,11 +50,13 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
   return {
     ...refusedJoin(log, refused, senders),
     sentence:
-      log.product === "ring"
-        ? msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
-        : senders.length === 1
-          ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
-          : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
+      log.product !== "ring" && refused[0]?.refusal === "encryption"
+        ? msg`This agent refuses ${listed(senders)}: their gossip keys differ, or only one has a key.`
+        : log.product === "ring"
+          ? msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
+          : senders.length === 1
+            ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
+            : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
   };
 }
 

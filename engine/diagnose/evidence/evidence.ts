@@ -4,6 +4,8 @@
  */
 import type { Message } from "../../base/message.ts";
 import type { MemberId, PoolType, RaftPeer, StrayInstance } from "../../view/view.ts";
+import type { Facts } from "../../view/findingKinds.ts";
+import type { Failure } from "./failure.ts";
 import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
 import type { PodList } from "./pods.ts";
 import type { Member } from "./member.ts";
@@ -106,6 +108,15 @@ export interface LoggedWarning {
   /** What the catalog says of the message and its causes; "" if it knows neither. */
   readonly means: Message;
   readonly todo: Message;
+  /** It names a cause that stays until a person acts, or it is an effect that `Failure` has too. */
+  readonly shows: "cause" | "effect" | undefined;
+}
+
+/** What the words of one text suggest; undefined where they don't. */
+export interface Clues {
+  readonly program: Facts["program"] | undefined;
+  readonly platform: Facts["platform"] | undefined;
+  readonly namespace: string | undefined;
 }
 
 export interface Evidence {
@@ -113,6 +124,9 @@ export interface Evidence {
   readonly raft: readonly RaftConfiguration[];
   readonly logs: readonly AgentLog[];
   readonly warnings: readonly LoggedWarning[];
+  /** Those that nothing shows to be over. */
+  readonly failures: readonly Failure[];
+  readonly clues: readonly Clues[];
   readonly counts: readonly MemberCount[];
   readonly stores: readonly SeenStore[];
   readonly pods: readonly PodList[];
@@ -126,6 +140,8 @@ export const NO_EVIDENCE: Evidence = {
   raft: [],
   logs: [],
   warnings: [],
+  failures: [],
+  clues: [],
   counts: [],
   stores: [],
   pods: [],

@@ -52,6 +52,8 @@ export type LogFact = At &
         readonly name: string;
         readonly mine: string;
         readonly theirs: string;
+        /** The member at `mine` is suspect, failed or left. */
+        readonly isOldGone?: boolean;
       }
     | {
         readonly kind: "raftPeerAdded" | "raftPeerPromoted";

@@ -58,6 +58,8 @@ export interface Found {
   readonly raft: readonly FoundPeers[];
   readonly counts: readonly Omit<MemberCount, "from">[];
   readonly stores: readonly Omit<SeenStore, "from">[];
+  /** What `consul info` or `nomad agent-info` of a server says. */
+  readonly hasNoLeader?: boolean;
 }
 
 export interface FoundMembers extends Pick<MemberList, "ring"> {

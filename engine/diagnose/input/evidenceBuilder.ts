@@ -10,6 +10,7 @@ import {
   type SeenStore,
   type TextLine,
 } from "../evidence/evidence.ts";
+import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
 import { savedPods, type Pod } from "../evidence/pods.ts";
 import { AgentLogs } from "./agentLogs.ts";
@@ -38,6 +39,7 @@ export class EvidenceBuilder {
   private readonly kept = new Set<string>();
   private readonly counts: MemberCount[] = [];
   private readonly stores: SeenStore[] = [];
+  private readonly failures: Failure[] = [];
   private readonly pods: Pod[] = [];
 
   constructor(
@@ -127,9 +129,9 @@ export class EvidenceBuilder {
 
   evidence(): Evidence {
     this.closeTable();
-    const { lists, raft, counts, stores } = this;
+    const { lists, raft, counts, stores, failures } = this;
     const pods = savedPods(this.from, this.pods);
-    return { ...NO_EVIDENCE, lists, raft, logs: this.logs.end(this.from), counts, stores, pods };
+    return { ...NO_EVIDENCE, lists, raft, logs: this.logs.end(this.from), counts, stores, pods, failures };
   }
 
   /** Unless the lines above have a heading too, one between them is a remark and names no agent. */
@@ -149,10 +151,15 @@ export class EvidenceBuilder {
   }
 
   private addFound(
-    { lists, raft, counts, stores, next, unreadAt }: Block & { kind: "found" },
+    { lists, raft, counts, stores, hasNoLeader, next, unreadAt }: Block & { kind: "found" },
     cursor: Cursor,
   ): void {
     const from = this.placeOfBlock(cursor, next);
+    if (hasNoLeader === true) {
+      const first = cursor.quote('leader_addr = ""');
+      const seen = { first, count: 1, lastLine: first.line, lastAtMs: undefined };
+      this.failures.push({ error: "noLeader", from: "", to: "", port: 0, purpose: undefined, ...seen });
+    }
     this.counts.push(...counts.map((count) => ({ ...count, from })));
     for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });
     const between = unreadAt.map((at) => cursor.moveTo(at).quote());

@@ -2,8 +2,10 @@
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { detached } from "../../base/json.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
-import type { Match, Meaning } from "../catalog/lookup.ts";
+import { findEntry, type Match, type Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
+import type { Failure } from "../evidence/failure.ts";
+import { FailureCounter } from "./failures.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { timeIn } from "./logLine.ts";
 import { splitMessage } from "./logMessage.ts";
@@ -37,6 +39,7 @@ export interface MessageGroup extends Meaning {
 export interface MessageSummary {
   /** In the order in which they first appear. */
   readonly groups: readonly MessageGroup[];
+  readonly failures: readonly Failure[];
   readonly count: number;
   /** Messages with neither an entry nor a cause. */
   readonly unknown: number;
@@ -73,12 +76,17 @@ export class MessageCounter {
   private count = 0;
   private unknown = 0;
 
-  constructor(private readonly from: string) {}
+  private readonly failures: FailureCounter;
+
+  constructor(private readonly from: string) {
+    this.failures = new FailureCounter(from);
+  }
 
   /** `below`: how many more lines the message has. */
   add(message: LogLine, meaning: Meaning, cursor: Cursor, below: number): void {
     const { match, causes } = meaning;
     this.count += 1;
+    this.failures.add(message, meaning, cursor.line.number, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
     let key =
       match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
@@ -109,7 +117,13 @@ export class MessageCounter {
       lastAtMs: timeIn(lastTime),
     }));
     const { count, unknown, room } = this;
-    return { groups, count, unknown, isCutOff: Math.min(room.warnings, room.others) < 0 };
+    return {
+      groups,
+      failures: this.failures.end(),
+      count,
+      unknown,
+      isCutOff: Math.min(room.warnings, room.others) < 0,
+    };
   }
 
   private open(key: string, message: LogLine, { match, causes }: Meaning, cursor: Cursor, below: number) {
@@ -138,7 +152,8 @@ export class MessageCounter {
     });
     const group: OpenGroup = {
       key: detached(key),
-      match: match && hideNames(match),
+      // A message that is only counted comes without its names.
+      match: match && hideNames(match.of.isOnlyCounted ? (findEntry(text) ?? match) : match),
       causes: causes.map(hideNames),
       first,
       count: 0,
@@ -166,6 +181,7 @@ export function joinSummaries(summaries: readonly MessageSummary[]): MessageSumm
   }
   return {
     groups: [...groups.values()],
+    failures: summaries.flatMap(({ failures }) => failures),
     count: summaries.reduce((sum, { count }) => sum + count, 0),
     unknown: summaries.reduce((sum, { unknown }) => sum + unknown, 0),
     isCutOff: summaries.some(({ isCutOff }) => isCutOff),

@@ -13,6 +13,8 @@
  * A new shape of input belongs into one of them. What none understands is reported as unread. Never throws.
  */
 import { RepeatedSecrets } from "../../base/repeatedSecrets.ts";
+import type { Clues } from "../evidence/evidence.ts";
+import { cluesIn } from "./clues.ts";
 import { decode } from "./decode.ts";
 import { mapRuns, type Line } from "./line.ts";
 import { createClassifier, readLogLines } from "./logLine.ts";
@@ -51,6 +53,7 @@ export class PasteStream {
   private pending = "";
   /** Doubles while no part can end, so that a long text that is no log isn't searched again and again. */
   private partChars = FIRST_PART_CHARS;
+  private readonly clues: Clues[] = [];
   private lineCount = 0;
   private isCutOff = false;
 
@@ -79,7 +82,8 @@ export class PasteStream {
       return { ...this.parser.end(podFile.lines, false), evidence: podFile.evidence };
     this.readPart(this.pending);
     this.pending = "";
-    const paste = this.parser.end(this.lineCount, this.isCutOff);
+    const { evidence, ...rest } = this.parser.end(this.lineCount, this.isCutOff);
+    const paste = { ...rest, evidence: { ...evidence, clues: this.clues } };
     return this.secrets.isEmpty ? paste : hideInQuotes(paste, this.secrets.hide);
   }
 
@@ -88,6 +92,7 @@ export class PasteStream {
     this.isCutOff = lines === undefined;
     if (lines === undefined) return;
     this.secrets.collect(text);
+    if (this.lineCount === 0) this.clues.push(cluesIn(text));
     const skimmed = this.lineCount === 0 ? undefined : skim(lines);
     this.lineCount = lines.at(-1)?.lastNumber ?? this.lineCount;
     const { outputs, rest } = separateOutputs(skimmed?.lines ?? lines);

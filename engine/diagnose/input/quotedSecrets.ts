@@ -1,7 +1,7 @@
 /** Hides secrets in the lines that a result quotes, once the whole input has shown what is secret. */
 
 /**
- * Returns the data with `hide` applied to every `text` and `more`, and to the `names` of a catalog match.
+ * Returns the data with `hide` applied to every `text`, `more` and `to`, and to the `names` of a catalog match.
  * Member names and addresses stay as they are, because verdicts depend on them. Unchanged parts keep their
  * identity.
  */
@@ -11,7 +11,7 @@ export function hideInQuotes<Data>(data: Data, hide: (text: string) => string, i
   if (!Array.isArray(data) && Object.getPrototypeOf(data) !== Object.prototype) return data;
   let copy: object | undefined;
   for (const [key, value] of Object.entries(data) as [string, unknown][]) {
-    const holdsQuotes = isQuote || key === "text" || key === "more" || (key === "names" && "of" in data);
+    const holdsQuotes = isQuote || ["text", "more", "to"].includes(key) || (key === "names" && "of" in data);
     const hidden = hideInQuotes(value, hide, holdsQuotes);
     if (Object.is(hidden, value)) continue;
     copy ??= Array.isArray(data) ? [...(data as unknown[])] : { ...data };

@@ -49,6 +49,7 @@ export function findRecords(value: unknown, command: Command): Found {
   const raft: FoundPeers[] = [];
   const counts: Found["counts"][number][] = [];
   const stores: Found["stores"][number][] = [];
+  let hasNoLeader = false;
   const walk = (each: unknown, of: Command, key: string, depth: number): void => {
     if (depth > DEPTH_MAX) return;
     const list = asList(each)?.map(nodeOfService);
@@ -65,6 +66,7 @@ export function findRecords(value: unknown, command: Command): Found {
     if (record === undefined) return;
     if (field(record, "SortedMembers") !== undefined)
       stores.push({ system: "", keys: Object.keys(asRecord(field(record, "Store")) ?? {}) });
+    hasNoLeader ||= "leader_addr" in record && !/\d/.test(asText(record["leader_addr"]) ?? "");
     const inner = poolOf(record, of);
     for (const [key, one] of Object.entries(record)) {
       const text = asText(one);
@@ -79,7 +81,7 @@ export function findRecords(value: unknown, command: Command): Found {
     }
   };
   walk(value, command, "", 0);
-  return { lists, raft, counts, stores };
+  return { lists, raft, counts, stores, hasNoLeader };
 }
 
 /** `/v1/health/service/NAME` has each node beside its service. Only servers have the service `consul`. */

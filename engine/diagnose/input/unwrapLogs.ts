@@ -88,7 +88,11 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
     lines,
     (line, at) => {
       let next = at + 1;
-      for (let above = line.width; isRest(lines[next], above) && isDated(line.text); next += 1) {
+      for (
+        let above = line.width;
+        isRest(lines[next], above) && isDated(line.text) && !haveOnePrefix(line, lines[next]);
+        next += 1
+      ) {
         breaks += 1;
         if (above < width - 1) early += 1;
         above = lines[next]?.width ?? 0;
@@ -98,6 +102,12 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
     (parts) => parts.map((part, at) => (at === 0 ? part.text : wordsOf(part))).join(" "),
   );
   return early >= EARLY_BREAKS_MIN && early >= EARLY_SHARE_MIN * breaks ? joined : undefined;
+}
+
+/** Docker puts the container's name before each line of a message. */
+function haveOnePrefix({ text }: Line, below: Line | undefined): boolean {
+  const prefix = /^\S+ +\| /.exec(text)?.[0];
+  return prefix !== undefined && below?.text.startsWith(prefix) === true;
 }
 
 /** Whether the line may continue the one above: it is no message, heading or item of an error. */

@@ -163,7 +163,8 @@ class ValueReader {
 }
 
 function blockOf(found: Found, next: number, unreadAt: readonly number[]): Block | undefined {
-  if (found.lists.length + found.raft.length + found.counts.length === 0) return undefined;
+  if (found.lists.length + found.raft.length + found.counts.length === 0 && found.hasNoLeader !== true)
+    return undefined;
   return { kind: "found", next, ...found, unreadAt };
 }
 

@@ -44,7 +44,7 @@ function headline(given: Case, failed: number): Message {
   const isQuiet = failed === 0 && evidence.warnings.length === 0;
   const answer = isQuiet
     ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
-    : msg`No merged pools in ${lines}{this line|these # lines}.`;
+    : msg`No open problem in ${lines}{this line|these # lines}.`;
   if (pools.length === 0)
     return evidence.raft.length === 0
       ? msg`${answer} A log doesn't show who is in the pool.`

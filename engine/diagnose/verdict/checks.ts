@@ -51,8 +51,12 @@ type Asks = Readonly<Record<"members" | "raft" | "log", Ask>>;
 
 /** The commands that show a program's members, Raft and log. The first stands in for those it lacks. */
 export function askFor(program: Program): Asks {
-  if (program === "consul") return { members: ASK.consulMembers, raft: ASK.consulRaft, log: ASK.consulLog };
-  if (program === "nomad") return { members: ASK.nomadMembers, raft: ASK.nomadRaft, log: ASK.nomadLog };
+  const here = ({ command }: Ask): Ask => ({ command, where: "" });
+  const onServers = ({ command }: Ask): Ask => ({ command, where: msg`on every server` });
+  if (program === "consul")
+    return { members: here(ASK.consulMembers), raft: onServers(ASK.consulRaft), log: ASK.consulLog };
+  if (program === "nomad")
+    return { members: here(ASK.nomadMembers), raft: onServers(ASK.nomadRaft), log: ASK.nomadLog };
   const members = {
     serf: ASK.serfMembers,
     serfOrRing: ASK.ringMembers,
@@ -61,8 +65,9 @@ export function askFor(program: Program): Asks {
     // No command lists their members, but their logs do, from the start.
     swarm: ASK.swarmLog,
     metallb: ASK.metallbLog,
+    unknown: { command: "lanekeeper check-pool HOST:7946", where: "" },
   }[program];
-  return { members, raft: members, log: members };
+  return { members: here(members), raft: here(members), log: here(members) };
 }
 
 /** Whether `lanekeeper collect` runs this command. */
@@ -139,6 +144,7 @@ const FOR_RINGS = new Map<Confirmation, Confirmation>([
 
 export function checkFor(program: Program, kind: FindingKind, check: Confirmation): Confirmation {
   if (program === "nomad") return kind === "one-sided" ? "nomadBothSides" : (FOR_NOMAD.get(check) ?? check);
-  if (!isRing({ program })) return check;
+  if (check === "someMembers" && program === "consul") return "membersBothSides";
+  if (!isRing({ program })) return check === "someMembers" && program === "serf" ? "serfBothSides" : check;
   return kind === "one-sided" || kind === "nameConflict" ? "ringPages" : (FOR_RINGS.get(check) ?? check);
 }

@@ -1,4 +1,5 @@
 /** Judges pasted text from one side or both. Needs no gossip key and no network. */
+import type { Program } from "../../view/findingKinds.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidePairs, sidesOfMerge } from "../census/sidePairs.ts";
@@ -14,8 +15,8 @@ import { findMergesIn } from "./findMerges.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
 import { takeCensuses, type PoolCensus } from "./poolCensus.ts";
-import { isMemberList, poolsOf, type Pools } from "./pools.ts";
-import { weighMessages } from "./warnings.ts";
+import { isMemberList, mainProgram, poolsOf, type Pools } from "./pools.ts";
+import { openFailures, weighMessages } from "./warnings.ts";
 
 export type { ReadText };
 
@@ -25,6 +26,7 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
 
 export interface Diagnosis {
   readonly verdict: Verdict;
+  readonly program: Program;
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
   readonly censuses: readonly PoolCensus[];
@@ -55,13 +57,16 @@ export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = 
 /** The same for texts that were read in pieces. */
 export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] = []): Diagnosis {
   const evidence = joinEvidence(texts.map((text) => text.evidence));
-  const warnings = weighMessages(joinSummaries(texts.map(({ messages }) => messages)).groups, evidence.logs);
-  const pools = poolsOf({ ...evidence, warnings }, lanes);
+  const messages = joinSummaries(texts.map((text) => text.messages));
+  const warnings = weighMessages(messages.groups, evidence.logs);
+  const failures = [...evidence.failures, ...openFailures(messages, evidence.logs)];
+  const pools = poolsOf({ ...evidence, warnings, failures }, lanes);
   const findings = findMergesIn(pools);
   const censuses = takeCensuses(pools);
   const lists = pools.pools.filter(isMemberList);
   return {
     ...judgeText({ ...pools, texts, censuses }, findings),
+    program: mainProgram(pools),
     findings,
     censuses,
     sides: sidesOf(pools, findings),

@@ -1,7 +1,6 @@
 /** Writes a diagnosis as text for a terminal or as Markdown for an editor. */
 import {
   command,
-  list,
   pageTitle,
   paragraph,
   rows,
@@ -15,16 +14,17 @@ import {
 import { toMarkdown } from "../../base/markdown.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
-import { hasRaft } from "../../base/products.ts";
+import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { CensusView } from "../../view/census.ts";
 import { isMerge, titleOf } from "../../view/findingKinds.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis } from "./diagnosis.ts";
-import { surestMerge, type Finding } from "./finding.ts";
+import { quoted, surestMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
+import { ASK, askFor, CHECKED_BY, checkText, isCollected } from "./checks.ts";
+import { poolKindOf } from "./pools.ts";
 import { hasReason } from "../../view/verdict.ts";
 
 export function findingTitle({
@@ -36,70 +36,142 @@ export function findingTitle({
 }
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */
-export function diagnosisText(diagnosis: Diagnosis, files: readonly string[] = [], terminal = PIPE): string {
-  return toTerminal(diagnosisDocument(diagnosis, files), terminal);
+export function diagnosisText(
+  diagnosis: Diagnosis,
+  files: readonly string[] = [],
+  terminal = PIPE,
+  isVerbose = false,
+): string {
+  return toTerminal(diagnosisDocument(diagnosis, files, isVerbose), terminal);
 }
 
 export function diagnosisMarkdown(diagnosis: Diagnosis): string {
-  return toMarkdown([pageTitle(t`Diagnosis of pasted output`), ...diagnosisDocument(diagnosis, [])]);
+  return toMarkdown([pageTitle(t`Diagnosis of pasted output`), ...diagnosisDocument(diagnosis, [], true)]);
 }
 
-/** The findings or the open question, so that `explain` begins as `diagnose` does. May be empty. */
+/** The first finding or the open question, so that `explain` begins as `diagnose` does. May be empty. */
 export function firstAnswer(diagnosis: Diagnosis): Document {
-  const findings = diagnosis.findings.flatMap((finding) =>
-    findingBlocks({ ...finding, checks: finding.checks.filter((check) => check !== "lanes") }, []),
-  );
+  const [first] = diagnosis.findings;
+  if (first !== undefined) return [[title(findingTitle(first)), rows([[t`Do first`, first.firstStep]])]];
   const question = openQuestion(diagnosis)?.question;
-  const isFirst = findings.length === 0 && question !== undefined;
-  return isFirst ? [title(msg`Can't tell: ${question.sentence}`)] : findings;
+  return question === undefined ? [] : [title(msg`Can't tell: ${question.sentence}`)];
 }
 
-/** The answer comes first. What to type next comes last, where a terminal shows it. */
-function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[]): Document {
-  const { verdict, findings, notes, gaps, unknowns, sides } = diagnosis;
-  const questions = new Set(diagnosis.censuses.map((census) => census.question?.sentence));
-  const missing = gaps.map(({ what }) => what).filter((what) => !questions.has(what));
-  const asked = new Set(findings.flatMap(({ checks, step }) => [...checks, CHECKED_BY[step]]));
-  const checks = unknowns
-    .filter(({ check }) => !asked.has(check))
-    .map(({ what, check }) => t`${what} To find out: ${checkText(check)}.`);
-  const first = surestMerge(findings);
+/** What is wrong, why, and what to do. What to type next comes last, where a terminal shows it. */
+function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
+  const { findings, sides } = diagnosis;
+  const census = openQuestion(diagnosis);
+  const question = census === undefined ? [] : [questionBlocks(census, findings)];
+  // The copy of Raft's folder comes before the advice of any finding.
+  const isQuestionFirst =
+    census !== undefined && hasRaft(census.pool.product) && cautionOf(census, findings) !== "";
+  const hasOwnStep = (finding: Finding, at: number): boolean =>
+    (isMerge(finding) || finding.kind === "splitRaft") &&
+    findings.findIndex(({ step }) => step === finding.step) === at;
+  const whole = findings.filter((finding, at) => isVerbose || at === 0 || hasOwnStep(finding, at));
+  const others = findings.filter((finding) => !whole.includes(finding)).map(({ sentence }) => sentence);
+  const more = others.length > OTHERS_MAX ? t`${others.length - OTHERS_MAX} more with --verbose.` : "";
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
-  const { question, pool } = openQuestion(diagnosis) ?? {};
-  const caution = findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "");
-  // Where there is Raft, the caution is to copy its folder, which comes before the advice of any finding.
-  const isCautionFirst = caution !== "" && findings.length > 0 && pool !== undefined && hasRaft(pool.product);
+  const answers = whole.map((finding) => [
+    ...findingBlocks(finding, finding === surestMerge(findings) ? confirm : [], isVerbose),
+    rows(finding === whole.at(-1) ? [[t`Also`, ...others.slice(0, OTHERS_MAX), more]] : []),
+  ]);
   return [
-    ...(isCautionFirst ? [paragraph(joinMessages([question?.sentence ?? "", caution]))] : []),
-    ...findings.flatMap((finding) => findingBlocks(finding, finding === first ? confirm : [])),
-    title(verdict.outcome === "merged" ? "" : answerOf(diagnosis)),
-    list(findings.length === 0 ? missing : []),
-    list(verdict.established !== undefined && diagnosis.read.lists > 0 ? checks.slice(0, 1) : []),
-    ...censusSection(diagnosis),
-    ...section(title(t`In the log`), warningTexts(diagnosis)),
-    ...section(
-      title(t`Not a merge by itself`),
-      notes.map(({ sentence, evidence }) => msg`${sentence} (${joinMessages(evidence, "; ")})`),
-    ),
-    ...section(title(t`Not known`), findings.length > 0 ? [...missing, ...checks] : []),
-    paragraph(unbroken(readText(diagnosis))),
-    list(isCautionFirst ? [] : [caution]),
+    ...(isQuestionFirst ? [...question, ...answers] : [...answers, ...question]),
+    ...(answers.length + question.length === 0 ? [withoutFinding(diagnosis)] : []),
+    ...(isVerbose ? details(diagnosis) : []),
     ...nextCommands(diagnosis, files),
   ];
 }
+
+const OTHERS_MAX = 2;
+
+function cautionOf({ question }: CensusView, findings: readonly Finding[]): Message {
+  return findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "");
+}
+
+function questionBlocks(census: CensusView, findings: readonly Finding[]): Block[] {
+  const answer = title(msg`Can't tell: ${census.question?.sentence ?? ""}`);
+  return [
+    answer,
+    rows([
+      [t`Why`, groupsText(census)],
+      [t`Do first`, cautionOf(census, findings)],
+    ]),
+  ];
+}
+
+function groupsText({ groups }: CensusView): Message {
+  return series(groups.map(({ label, description }) => msg`${label} (${description})`));
+}
+
+/** An all-clear, failed members, or what rules out an all-clear. */
+function withoutFinding(diagnosis: Diagnosis): Block[] {
+  const { verdict, gaps, censuses, program, unknowns } = diagnosis;
+  const [reason] = verdict.reasons;
+  const why = censuses[0] === undefined ? readText(diagnosis) : groupsText(censuses[0]);
+  if (verdict.established !== undefined) {
+    const { members, raft } = askFor(program);
+    const todo = hasRaft(poolKindOf(program))
+      ? msg`Gossip looks fine here. If requests fail, look at TLS, ACLs, the ${PRODUCTS[poolKindOf(program)].clusterNoun}, or Raft: \`${raft.command}\`.`
+      : msg`Gossip looks fine here. If something still fails, compare another member's view: \`${members.command}\`.`;
+    const hidden = unknowns.find(({ check }) => check === "allNames")?.what ?? "";
+    const step =
+      reason === undefined
+        ? todo
+        : msg`${reason.sentence} Start the agents again, unless they are gone for good.`;
+    return [
+      title(verdict.established),
+      rows([
+        [t`Why`, why],
+        [t`Do first`, step],
+        [t`Not seen`, hidden],
+      ]),
+    ];
+  }
+  const telling = gaps.filter(({ isLastResort }) => isLastResort !== true);
+  const gap = telling[0] ?? gaps[0];
+  const what = gap?.what ?? reason?.sentence ?? "";
+  const isFailed = reason?.kind === "failed";
+  const also = [isFailed ? what : "", ...telling.slice(1, 1 + OTHERS_MAX).map((other) => other.what)];
+  return [
+    title(isFailed ? reason.sentence : msg`Can't tell: ${what}`),
+    rows([
+      [t`Why`, gap?.evidence ?? readText(diagnosis)],
+      [t`Do first`, gap?.todo ?? ""],
+      [t`Also`, ...also],
+    ]),
+  ];
+}
+
+function details(diagnosis: Diagnosis): Block[] {
+  const { notes, gaps, unknowns, warnings, censuses } = diagnosis;
+  const questions = new Set(censuses.map((census) => census.question?.sentence));
+  const missing = gaps.flatMap(({ what, evidence }) => (questions.has(what) || evidence ? [] : [what]));
+  const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check)}.`);
+  const logged = warnings
+    .slice(0, WARNINGS_MAX)
+    .map(({ first, count, means }) =>
+      means === "" ? quoted(first, count) : quoted({ ...first, text: textOf(means) }, count),
+    );
+  return [
+    ...censusSection(diagnosis),
+    ...section(title(t`In the log`), logged),
+    ...section(
+      title(t`Notes`),
+      notes.map(({ sentence }) => sentence),
+    ),
+    ...section(title(t`Not known`), [...missing, ...checks]),
+    paragraph(unbroken(readText(diagnosis))),
+  ];
+}
+
+const WARNINGS_MAX = 10;
 
 /** The census whose question is still open. A finding that is at least likely has answered it. */
 function openQuestion({ censuses, findings }: Diagnosis): Diagnosis["censuses"][number] | undefined {
   const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
   return isAnswered ? undefined : censuses.find(({ question }) => question !== undefined);
-}
-
-function answerOf(diagnosis: Diagnosis): Message {
-  const question = openQuestion(diagnosis)?.question;
-  if (question !== undefined) return msg`Can't tell: ${question.sentence}`;
-  if (!hasReason(diagnosis.verdict, "merge", "gap") && diagnosis.findings.length > 0)
-    return msg`No merged pools seen in this text, but the problem above does not go away by itself.`;
-  return diagnosis.verdict.established ?? msg`Can't tell: this text does not show whether pools have merged.`;
 }
 
 const CENSUSES_MAX = 4;
@@ -129,21 +201,6 @@ export function censusBlocks({ by, groups }: CensusView, from: string): Block[] 
   const nameWidth = Math.max(...groups.map(({ label }) => textOf(label).length)) + 2;
   const all = groups.map(({ label, description }): Row => [label, unbroken(description)]);
   return [title(heading), rows(all, nameWidth)];
-}
-
-const WARNINGS_MAX = 5;
-
-/** What the catalog says of the log's warnings, except of the one that is the answer. */
-function warningTexts({ warnings, findings }: Diagnosis): Message[] {
-  const others = warnings.slice(findings.some(({ kind }) => kind === "loggedError") ? 1 : 0);
-  const texts = others.slice(0, WARNINGS_MAX).map(({ first, count, means, todo }) => {
-    const meaning = means === "" ? msg`Lanekeeper has no explanation for it.` : joinMessages([means, todo]);
-    return msg`${first.from}, line ${first.line}, ${count}{once|# times}: ${meaning}`;
-  });
-  const more = others.length - texts.length;
-  const rest =
-    more === 0 ? [] : [msg`${more}{One more kind|# more kinds} of message: run \`lanekeeper explain FILE\`.`];
-  return [...texts, ...rest];
 }
 
 /** What was read. Unread lines are only numbered, because they may hold a password. */
@@ -211,7 +268,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
 }
 
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
-function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
+function findingBlocks(finding: Finding, confirm: readonly string[], isVerbose: boolean): Block[] {
   const { certainty, evidence, checks, step } = finding;
   const open = checks.filter(
     (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
@@ -223,9 +280,9 @@ function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
   return [
     title(findingTitle(finding)),
     rows([
+      [t`Why`, ...evidence.slice(0, isVerbose ? Infinity : 1)],
       [t`Do first`, finding.firstStep],
-      [t`Confirm`, ...confirmations],
-      [t`Evidence`, ...evidence],
+      [t`Confirm`, ...confirmations.slice(0, isVerbose ? Infinity : 1)],
     ]),
   ];
 }

@@ -4,7 +4,9 @@ import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
 import type { LogMessage, MessageGroup } from "../input/messageGroups.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
-import { copyIfSo, FIRST } from "./steps.ts";
+import { ownAddress } from "./layerSteps.ts";
+import { copyIfSo } from "./steps.ts";
+import { replaceKey } from "../health/missingKey.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
   readonly of: Of;
@@ -12,14 +14,14 @@ export interface Filled<Of extends CatalogEntry | Cause> {
   readonly todo: Message;
 }
 
-/** What a group of messages means and what to do. A cause that the message names beats an entry's guess. */
+/** What a group of messages means and what to do. A cause that the message names beats an entry's guess, but never the copy of Raft. */
 export function adviceFor({ match, causes, first }: MessageGroup): {
   readonly entry: Filled<CatalogEntry> | undefined;
   readonly causes: readonly Filled<Cause>[];
 } {
   const filled = causes.map((cause) => fillIn(cause, first));
   const entry = match && fillIn(match, first);
-  const todo = entry?.of.isTodoFallback === true ? filled[0]?.todo : undefined;
+  const todo = /\{(?:copy|save)Raft\}/.test(entry?.of.todo ?? "") ? undefined : filled[0]?.todo;
   return { entry: entry && { ...entry, todo: todo ?? entry.todo }, causes: filled };
 }
 
@@ -32,7 +34,8 @@ function fillIn<Of extends CatalogEntry | Cause>(
   const valueOf = (name: string): Message => {
     if (name === "copyRaft") return copyIfSo(kind);
     if (name === "saveRaft") return stepForMergedRaft(kind);
-    if (name === "ownAddress") return FIRST.ownAddress;
+    if (name === "ownAddress") return ownAddress(isNomad ? "nomad" : product);
+    if (name === "replaceKey") return replaceKey(isNomad ? "nomad" : product);
     const found = names[name]?.trim() ?? "";
     return name.startsWith("url") ? addressInUrl(found) : found;
   };

@@ -1,16 +1,17 @@
 /** Runs every detector on the evidence. */
 import { distinct } from "../../base/message.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
+import { failedConnections } from "../detectors/failedConnections.ts";
+import { failedWork } from "../detectors/failedWork.ts";
 import { federation } from "../detectors/federation.ts";
 import { foreignDatacenter } from "../detectors/foreignDatacenter.ts";
 import { lanWanMerge } from "../detectors/lanWanMerge.ts";
-import { loggedError } from "../detectors/loggedError.ts";
 import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
 import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
 import { otherProduct } from "../detectors/otherProduct.ts";
 import { poolClock } from "../detectors/poolClock.ts";
-import { quorumLost, raftInLogs } from "../detectors/raftInLogs.ts";
+import { raftInLogs } from "../detectors/raftInLogs.ts";
 import { sharedRaft, strayRaftPeer } from "../detectors/raftPeers.ts";
 import { refusedJoins } from "../detectors/refusedJoins.ts";
 import { reusedAddress, twoReleases } from "../detectors/releases.ts";
@@ -28,7 +29,7 @@ import { compareCertainty, type Detection, type Detector, type Finding, type Rep
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
 import type { Lane } from "../census/sides.ts";
 import { isMerge, type Program } from "../../view/findingKinds.ts";
-import { mainProgram, poolsOf, programOfLog, type Pool, type Pools } from "./pools.ts";
+import { mainProgram, placeOf, poolsOf, programOfLog, type Pool, type Pools } from "./pools.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 const MERGE_DETECTORS: readonly Detector[] = [
@@ -51,16 +52,16 @@ const MERGE_DETECTORS: readonly Detector[] = [
 /** What is wrong with a pool, whether it has merged or not. */
 const PROBLEM_DETECTORS: readonly Detector[] = [
   splitRaft,
-  quorumLost,
   strayInstances,
   nameConflict,
   reusedAddress,
   sharedAddress,
+  failedConnections,
   sickMembers,
   strayRaftPeer,
   refusedJoins,
   deadNameReturns,
-  loggedError,
+  failedWork,
 ];
 
 const FINDINGS_MAX = 200;
@@ -90,7 +91,10 @@ function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): G
     for (const found of inRaft?.(raft, all) ?? [])
       yield complete(found, isOfNomad(raft) ? "nomad" : "consul", all);
   for (const log of all.evidence.logs)
-    for (const found of inLog?.(log, all) ?? []) yield complete(found, programOfLog(log, all.pools), all);
+    for (const found of inLog?.(log, all) ?? []) {
+      const program = programOfLog(log, all.pools);
+      yield complete(found, program === "serf" ? mainProgram(all) : program, all);
+    }
   for (const found of inAll?.(all) ?? []) yield complete(found, mainProgram(all), all);
 }
 
@@ -100,7 +104,7 @@ function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool):
   return { ...found, certainty: "likely", checks: [isCatalog ? "membersBothSides" : "oneList"] };
 }
 
-function complete(found: Detection, ofSource: Program, { evidence }: Pools): Report {
+function complete(found: Detection, ofSource: Program, all: Pools): Report {
   const {
     kind,
     certainty,
@@ -112,7 +116,7 @@ function complete(found: Detection, ofSource: Program, { evidence }: Pools): Rep
   return {
     ...found,
     program,
-    platform: evidence.pods.length > 0 ? "kubernetes" : "unknown",
+    ...placeOf(all),
     evidence: found.evidence.filter((line) => line !== ""),
     checks: certainty === "certain" ? [] : checks.map((check) => checkFor(program, kind, check)),
     members,

@@ -1,5 +1,5 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
-import type { Message } from "../../base/message.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import {
   CERTAINTIES,
   isMerge,
@@ -10,7 +10,8 @@ import {
   type MergeKind,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
-import type { RaftConfiguration } from "../evidence/evidence.ts";
+import type { RaftConfiguration, TextLine } from "../evidence/evidence.ts";
+import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { Pool, Pools } from "./pools.ts";
@@ -40,6 +41,10 @@ export interface Situation extends Facts {
   readonly members?: readonly Member[];
   /** What the catalog of log lines, or the table of causes, says to do. */
   readonly todo?: Message;
+  /** The other end of a failure, and the namespace in Kubernetes, where the text shows them. */
+  readonly host?: string;
+  readonly port?: number;
+  readonly namespace?: string | undefined;
 }
 
 /** A finding before its step is chosen. */
@@ -64,6 +69,34 @@ export interface Detector {
 /** The kind and the id of a merge. The id is the same whichever side reports it. */
 export function merge(kind: MergeKind, ...sides: readonly string[]): Pick<Finding, "id" | "kind"> {
   return { id: `mix/${KIND_LETTERS[kind]}/${[...sides].sort().join("/")}`, kind };
+}
+
+export function quoted({ from, line, text }: TextLine, count: number): Message {
+  return count === 1
+    ? msg`${from}, line ${line}: ${text}`
+    : msg`${from}, line ${line} (${count} times): ${text}`;
+}
+
+/** Undefined without failures. A line is certain, but its cause is only likely. */
+export function aboutFailures(
+  kind: FindingKind,
+  failures: readonly Failure[],
+  sentenceFor: (first: Failure, hosts: Message) => Message,
+): Detection | undefined {
+  const [first] = failures;
+  if (first === undefined) return undefined;
+  const hosts = listed([...new Set(failures.map(({ to }) => to))]);
+  const evidence = failures.slice(0, 3).map((failure) => quoted(failure.first, failure.count));
+  const { to: host, port } = first;
+  return {
+    id: `${kind}/${host}`,
+    kind,
+    certainty: "likely",
+    sentence: sentenceFor(first, hosts),
+    evidence,
+    host,
+    port,
+  };
 }
 
 /** Negative if `a` is more certain than `b`. */

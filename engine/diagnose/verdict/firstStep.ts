@@ -47,7 +47,7 @@ export function leadsToCut(report: Report): boolean {
 }
 
 function supersedes(winner: Report, loser: Report): boolean {
-  if (ROWS[loser.kind].isLastResort === true) return winner.kind !== loser.kind;
+  if (ROWS[loser.kind].isLastResort === true) return ROWS[winner.kind].isLayer !== true;
   return (ROWS[winner.kind].supersedes ?? []).some(
     ({ kinds, atLeast = "possible", atMost = "certain" }) =>
       kinds.includes(loser.kind) &&

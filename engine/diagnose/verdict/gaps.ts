@@ -17,6 +17,11 @@ import { namesOf } from "./words.ts";
 export interface Gap {
   readonly what: Message;
   readonly ask: Ask;
+  /** The line that it is about, and what the catalog says to do. */
+  readonly evidence?: Message;
+  readonly todo?: Message;
+  /** Any other gap says more. */
+  readonly isLastResort?: true;
 }
 
 /** A text that was read, with its name for people, such as the file's. */
@@ -56,7 +61,11 @@ export function* unreadLines(given: Case): Generator<Gap> {
     own.logs.some(showsMembers) ||
     (hasRingMembers && (own.stores.length > 0 || own.logs.some(({ product }) => product === "ring")));
   for (const { name } of texts.filter((text) => !text.isCutOff && !showsPool(text)))
-    yield { what: msg`Nothing in ${name} shows the members of a pool.`, ask: ask.members };
+    yield {
+      what: msg`Nothing in ${name} shows the members of a pool.`,
+      ask: ask.members,
+      isLastResort: true,
+    };
 }
 
 export function tooLong(name: string): Message {

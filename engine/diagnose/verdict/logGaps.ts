@@ -3,7 +3,7 @@
  * from the agent's start on. These rules ask what the text accounts for, so whatever a reader missed fails
  * them.
  */
-import { subnetOf } from "../../base/address.ts";
+import { isLoopback, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
@@ -19,6 +19,7 @@ import {
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
 import type { MessageGroup } from "../input/messageGroups.ts";
+import { quoted } from "./finding.ts";
 import type { Case, Gap } from "./gaps.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, mainProgram, programOfLog } from "./pools.ts";
@@ -27,13 +28,18 @@ import { namesOf } from "./words.ts";
 
 /** Warnings in the logs that nothing shows to be harmless or over. */
 export function unexplainedWarnings(given: Case): Gap[] {
-  const [first, ...others] = given.evidence.warnings.filter(({ severity }) => severity !== "notice");
-  if (first === undefined) return [];
-  const { from, line } = first.first;
-  const what = msg`${others.length + 1}{One kind|# kinds} of warning about the pool may be a sign of trouble, the first in ${from}, line ${line}.`;
-  const ask = askFor(mainProgram(given));
+  const warning = given.evidence.warnings.find(({ severity }) => severity !== "notice");
+  if (warning === undefined) return [];
+  const { first, count, means, todo } = warning;
+  const { members, raft } = askFor(mainProgram(given));
+  const what = means === "" ? msg`Lanekeeper doesn't know this warning.` : means;
   return [
-    { what, ask: given.pools.length > 0 && /raft|leader/i.test(first.first.text) ? ask.raft : ask.members },
+    {
+      what,
+      evidence: quoted(first, count),
+      todo,
+      ask: given.pools.length > 0 && /raft|leader/i.test(first.text) ? raft : members,
+    },
   ];
 }
 
@@ -55,6 +61,13 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
   }
   // A whole list shows who is there now. Logs alone have to show more.
   if (pools.some(({ isPartial }) => !isPartial)) return;
+  const selves = evidence.logs.flatMap((log) => (log.hasStart ? memberEvents(log).slice(0, 1) : []));
+  for (const [ip, same] of grouped(selves, (self) => (isLoopback(self.ip) ? "" : self.ip)))
+    if (same.some(({ name }) => name !== same[0]?.name))
+      yield {
+        what: msg`${namesOf(same)} advertise one address, ${ip}. That works only on one host.`,
+        ask: ask.members,
+      };
   const unknown = given.texts.flatMap(({ messages }) => messages.groups).find(mayBeMemberEvent)?.lines[0];
   if (unknown !== undefined)
     yield {

@@ -1,17 +1,18 @@
 /** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
-import { parseIp } from "../../base/address.ts";
+import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/address.ts";
+import { msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusView } from "../../view/census.ts";
-import { summarizeCensus } from "../census/summary.ts";
+import { describe, summarizeCensus } from "../census/summary.ts";
 import { ALL_READ, type RaftConfiguration } from "../evidence/evidence.ts";
-import type { Member } from "../evidence/member.ts";
+import { isClient, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { hasRaft } from "../../base/products.ts";
 import { memberKey } from "./comparison.ts";
 import { peerPlace } from "../census/sides.ts";
-import { toPool, type Pool, type Pools } from "./pools.ts";
+import { grouped, toPool, type Pool, type Pools } from "./pools.ts";
 
 export interface PoolCensus extends CensusView {
   readonly pool: Pool;
@@ -39,11 +40,53 @@ export function takeCensuses(all: Pools): PoolCensus[] {
   const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
     addsMembers(members.map(({ ip, name }) => ip || name)),
   );
-  return [...fromLists.map(withLikelyServers), ...others].map((pool) => ({
-    ...summarizeCensus(pool, evidence.raft, lanes),
-    pool,
-  }));
+  return [...fromLists.map(withLikelyServers), ...others].map((pool) => {
+    const census = summarizeCensus(pool, evidence.raft, lanes);
+    return {
+      ...census,
+      ...(census.question === undefined && lanes.length === 0 ? secondClients(pool) : {}),
+      pool,
+    };
+  });
 }
+
+/**
+ * Clients that their names and their networks divide in the same way, where one group has no server in its
+ * network. Two clusters whose servers have the same names list only one set of them.
+ */
+function secondClients({ present }: Pool): CensusView | undefined {
+  // A name that is made of its address says nothing more than that.
+  const clients = present.filter((one) => isClient(one) && !one.name.includes(one.ip.replaceAll(".", "-")));
+  const groups = [...grouped(clients, ({ name }) => name.replace(/[a-z]*\d\w*$/i, ""))].flatMap(
+    ([stem, members]) => {
+      const range =
+        members.length > 1
+          ? rangeAround(
+              members.map(({ ip }) => ip),
+              SUBNET_BITS,
+            )
+          : undefined;
+      return range === undefined ? [] : [{ label: `${stem}*`, members, range }];
+    },
+  );
+  if (groups.length < 2 || groups.length > GROUPS_MAX) return undefined;
+  const stranger = groups.find(
+    ({ members, range }) =>
+      present.filter(({ ip }) => ip !== "" && cidrContains(range, ip)).length === members.length,
+  );
+  const own = groups.find((group) => group !== stranger);
+  if (stranger === undefined || own === undefined || !present.some(isServer)) return undefined;
+  const side = formatCidr(stranger.range);
+  const sentence = msg`${stranger.label} differ from ${own.label} in name and network, and have no server in ${side}. Are they meant to be in this pool?`;
+  return {
+    by: ["name", "network"],
+    groups: groups.map(({ label, members, range }) => describe(formatCidr(range), label, members)),
+    question: { id: `census/${side}`, sentence, sides: [side], caution: "" },
+  };
+}
+
+const SUBNET_BITS = 24;
+const GROUPS_MAX = 12;
 
 /** A catalog doesn't say which nodes are servers, but their names may. Only a server's tags have `expect`. */
 function withLikelyServers(pool: Pool): Pool {

@@ -1,8 +1,8 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
-import { groupBy } from "../../base/collections.ts";
+import { groupBy, memoize } from "../../base/collections.ts";
 import { hasRaft, PRODUCTS, type Product } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { Program } from "../../view/findingKinds.ts";
+import type { Facts, Program } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
@@ -81,6 +81,7 @@ export function mayBeRing({ product, members }: Pick<Pool, "product" | "members"
 }
 
 export function poolKindOf(program: Program): PoolKind {
+  if (program === "unknown") return "memberlist";
   return program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
 }
 
@@ -114,15 +115,30 @@ const PROGRAMS = [
 ] as const;
 
 /** The program that the evidence as a whole is about. */
-export function mainProgram({ pools, evidence: { logs, warnings, raft, stores } }: Pools): Program {
+export const mainProgram = memoize(({ pools, evidence }: Pools): Program => {
+  const { logs, warnings, raft, stores, clues } = evidence;
+  const hinted = PROGRAMS.find((program) => clues.some((clue) => clue.program === program)) ?? "unknown";
+  // Any program may write the lines of Serf's library, and some loggers of Nomad look like Consul's.
+  const isVague = (program: Program): boolean =>
+    program === "serf" || (program === "consul" && hinted === "nomad");
+  const ofLogs = [...logs.map((log) => programOfLog(log, pools)), ...warnings.map(({ product }) => product)];
   const seen = new Set<Program>([
     ...pools.flatMap(({ program, members }) => (members.length > 0 ? [program] : [])),
-    ...logs.map((log) => programOfLog(log, pools)),
-    ...warnings.map(({ product }) => product),
+    ...ofLogs.filter((program) => !isVague(program)),
     ...raft.map((configuration) => (isOfNomad(configuration) ? "nomad" : "consul")),
     ...stores.map((store) => (isAlertmanager([store]) ? "alertmanager" : "ring")),
   ]);
-  return PROGRAMS.find((program) => seen.has(program)) ?? "consul";
+  return PROGRAMS.find((program) => seen.has(program)) ?? hinted;
+});
+
+/** Where that program runs. Rings and MetalLB are in Kubernetes, unless the text shows something else. */
+export function placeOf(all: Pools): Pick<Facts, "platform"> & { readonly namespace: string | undefined } {
+  const { pods, clues } = all.evidence;
+  const shown = pods.length > 0 ? "kubernetes" : clues.find(({ platform }) => platform)?.platform;
+  return {
+    platform: shown ?? (["ring", "metallb"].includes(mainProgram(all)) ? "kubernetes" : "unknown"),
+    namespace: clues.find(({ namespace }) => namespace)?.namespace,
+  };
 }
 
 /** Members of a Consul or Nomad pool that are agents of another product. Any agent may be in a Serf pool. */

@@ -6,9 +6,10 @@ import { joinMessages, msg, type Message, type Sentence } from "../../base/messa
 import { NOMAD, raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
-import { REPLACE_KEY } from "../health/missingKey.ts";
+import { replaceKey } from "../health/missingKey.ts";
 import { listPeers } from "./checks.ts";
 import { isRaftAtRisk, type Situation } from "./finding.ts";
+import { LAYER_STEPS, setting } from "./layerSteps.ts";
 import { poolKindOf } from "./pools.ts";
 
 /**
@@ -50,6 +51,7 @@ export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, giv
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {
+  ...LAYER_STEPS,
   cut: msg`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
   confirm: msg`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,
   readRaft: ({ raft }) =>
@@ -63,27 +65,32 @@ export const FIRST = {
   keepOneRaft: msg`${copyFirst("consul")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
   keepOneNomadRaft: msg`${copyFirst("nomad")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
   checkHealth: ({ todo = "" }) => todo,
-  compareKeys: msg`Find out whether that address belongs to this cluster. If it does, one of the two has an outdated gossip key. If it doesn't, correct the join addresses that connect them, and keep the keys different. ${REPLACE_KEY}`,
+  compareKeys: ({ program }) =>
+    msg`If the two belong to one cluster, give both the current key. If not, correct the join address. ${replaceKey(poolKindOf(program))}`,
   findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
-  removeJoin: msg`Check whether the two agents belong to one pool. If not, remove the address from the join list of the agent that asks (retry_join, start_join, \`-join\`). If they do, give them one gossip key and one datacenter name. No firewall rules are needed.`,
+  removeJoin: ({ program }) =>
+    msg`If the two agents belong to different pools, remove the address from ${setting(program, "join")} of the agent that asks. If not, give them one gossip key and one datacenter name. No firewall rules are needed.`,
   removeRingJoin: msg`Remove the names that lead to this pool from the join addresses (\`join_members\`, Alertmanager's \`--cluster.peer\`) of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
-  ownAddress: msg`Give each agent its own address that the others can reach: \`advertise_addr\` (\`-advertise\`), or the host's network for a container. Then restart it. No firewall rules are needed.`,
   forgetAddress: ({ members: [member] = [] }) =>
     msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good, run \`consul force-leave ${quoteIfNeeded(member?.name ?? "NAME")}\`: agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`,
   compareLabels: msg`Check that the two releases have different labels (\`cluster_label\`; Alertmanager: \`--cluster.label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
   askRaftPeer: msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`operator raft remove-peer -id=ID\` of \`consul\` or \`nomad\`.`,
-  reopenRpc: msg`If the servers' RPC port was just blocked (Consul 8300, Nomad 4647), open it again and wait for a leader before you do anything else. Don't force-leave any member.`,
   stopTogether: msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,
   labelRings: msg`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/ring\`), or writes keep failing. No firewall rules are needed.`,
   labelAlertmanagers: msg`Remove the other cluster's addresses from \`--cluster.peer\`. Then restart the peers one at a time with \`--cluster.label\`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,
   readRings: msg`Don't change anything yet. Open the page /memberlist (Alertmanager: /api/v2/status) of one member of each side, and check that it lists all members of its own cluster and no others.`,
   forgetInstances: msg`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
-  renameInRing: msg`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`. If the two belong to different clusters, give each cluster its own label too.`,
+  renameInRing: ({ program }) =>
+    program === "alertmanager"
+      ? msg`Give each peer its own \`--cluster.peer-name\`. If the two belong to different clusters, give each cluster its own label too.`
+      : msg`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`. If the two belong to different clusters, give each cluster its own label too.`,
   labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
   correctSetting: (situation) =>
     joinMessages([
       isRaftAtRisk(situation) ? copyFirst(poolKindOf(situation.program)) : "",
-      msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
+      situation.program !== "consul"
+        ? msg`Correct what lets only one side in: the gossip keys, or ${setting(situation.program, "join")}. No firewall rules are needed.`
+        : msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
     ]),
   stopBridge: msg`Stop that agent on its host, and keep it from starting again. Only then can it be removed from each pool. It needs no firewall rules.`,
   removeWanJoins: msg`If these datacenters shouldn't be federated, remove retry_join_wan on the servers of both. Don't do anything else yet.`,

@@ -1,9 +1,10 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
-import { distinct, joinMessages } from "../../base/message.ts";
+import { joinMessages } from "../../base/message.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
+import type { Failure } from "../evidence/failure.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
-import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
+import { isHarmless, WARNING_LEVEL, type MessageGroup, type MessageSummary } from "../input/messageGroups.ts";
 import { adviceFor } from "./fillIn.ts";
 
 const ENDING_FACTS: Readonly<Record<Ending, readonly LogFact["kind"][]>> = {
@@ -14,6 +15,10 @@ const ENDING_FACTS: Readonly<Record<Ending, readonly LogFact["kind"][]>> = {
 
 /** A message that the catalog calls harmless by itself counts from this many on. */
 const REPEATED_MIN = 3;
+
+/** At any level, a line that the catalog doesn't know may be about a failed join or a missing leader. */
+const OUTAGE =
+  /\b(?:fail\w*|couldn't|cannot|can't|unable|error|lost|no)\b.{0,20}\b(?:join(?:ing)?|leader|quorum)\b(?!:? ?[=-])/i;
 
 const SEVERITIES: readonly LoggedWarning["severity"][] = ["error", "warning", "notice"];
 
@@ -27,23 +32,26 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
       const [first] = group.lines;
       if (severity === undefined || first === undefined) return [];
       const { entry, causes } = adviceFor(group);
-      const parts = entry === undefined ? causes : [entry, ...causes];
+      const isCause = hasLastingCause(group);
+      const isEffect = isCause
+        ? causes.some(({ of }) => of.isPassing !== true && of.fails)
+        : [entry, ...causes].some((each) => each?.of.fails);
+      const [part] = isCause ? causes.filter(({ of }) => of.isPassing !== true) : [entry ?? causes[0]];
       return {
         id: group.match?.of.id ?? "",
         severity: severity !== "notice" && isOver(group, facts) ? "notice" : severity,
-        product: productOf(group),
+        product: group.first.product,
         first,
         count: group.count,
-        means: joinMessages(parts.map(({ means }) => means)),
-        todo: joinMessages(distinct(parts.map(({ todo }) => todo))),
+        means: joinMessages([
+          part?.means ?? "",
+          isCause || entry === undefined ? "" : (causes[0]?.means ?? ""),
+        ]),
+        todo: part?.todo ?? "",
+        shows: isEffect ? "effect" : isCause ? "cause" : endingsOf(group).length > 0 ? "effect" : undefined,
       } as const;
     })
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
-}
-
-/** Bare lines of memberlist and Raft show their product only by its ports. */
-function productOf({ first: { product, text } }: MessageGroup): LoggedWarning["product"] {
-  return /:8(?:30[012]|50[01])\b/.test(text) ? "consul" : /:464[678]\b/.test(text) ? "nomad" : product;
 }
 
 function hasLastingCause({ causes }: MessageGroup): boolean {
@@ -64,6 +72,7 @@ function severityOf(group: MessageGroup): LoggedWarning["severity"] | undefined 
     if (match !== undefined && first.level === "ERROR") return "notice";
   }
   if (first.level === "" && (needsAction || (isAboutPool && causes.length > 0))) return "warning";
+  if (match === undefined && OUTAGE.test([first.text, ...first.more].join(" "))) return "warning";
   return needsAction || causes.length > 0 ? "notice" : undefined;
 }
 
@@ -80,4 +89,32 @@ function isOver(group: MessageGroup, facts: readonly LogFact[]): boolean {
   const isLater = ({ atMs, line }: LogFact): boolean =>
     atMs === undefined || lastAtMs === undefined ? line > lastLine : atMs >= lastAtMs;
   return endings.length > 0 && facts.some((fact) => endings.includes(fact.kind) && isLater(fact));
+}
+
+/** A failure that a log doesn't repeat for this long has passed, ms. A failed join stays failed. */
+const PASSED_MS = 300_000;
+
+/** The failures that the logs don't show to be over, the most frequent first. */
+export function openFailures({ failures, groups }: MessageSummary, logs: readonly AgentLog[]): Failure[] {
+  const endMs = groups.reduce((latest, { lastAtMs = 0 }) => Math.max(latest, lastAtMs), 0);
+  const latest = new Map<string, LogFact>();
+  for (const fact of logs.flatMap((log) => log.facts)) {
+    const kind = fact.kind === "raftFollows" && fact.leader !== "" ? "leaderElected" : fact.kind;
+    latest.set(kind, fact);
+    if ("ip" in fact) latest.set(`${kind}/${fact.ip}`, fact);
+  }
+  const isOpen = ({ error, to, purpose, lastLine, lastAtMs }: Failure): boolean => {
+    const isJoin = purpose === "join" || error === "notJoined";
+    const isElection = error === "noLeader" || error === "noPeers";
+    const ofLayer = isJoin ? ENDING_FACTS.join : isElection ? ENDING_FACTS.election : [];
+    // A join also succeeds if the only name that resolves is the agent's own.
+    const endings = error === "noName" ? ["memberJoined", "ringJoined"] : [`memberJoined/${to}`, ...ofLayer];
+    const isEnded = endings
+      .flatMap((key) => latest.get(key) ?? [])
+      .some(({ atMs, line }) =>
+        atMs === undefined || lastAtMs === undefined || atMs === lastAtMs ? line > lastLine : atMs > lastAtMs,
+      );
+    return !isEnded && !latest.has(`memberLeft/${to}`) && (isJoin || endMs - (lastAtMs ?? endMs) < PASSED_MS);
+  };
+  return failures.filter(isOpen).sort((a, b) => b.count - a.count);
 }

@@ -90,7 +90,9 @@ export const TOOLS: readonly Tool[] = [
       "Find out from output of `consul members`, `serf members`, `raft list-peers` or from logs whether pools have merged, and what to do first.",
     parameters: { text: { is: "text", what: "the output, with the command lines if possible" } },
     run: ({ text }) =>
-      Promise.resolve(answer(diagnosisText(diagnose([{ name: "the text", text: String(text) }])))),
+      Promise.resolve(
+        answer(diagnosisText(diagnose([{ name: "the text", text: String(text) }]), [], undefined, true)),
+      ),
   },
   {
     name: "explain_log",

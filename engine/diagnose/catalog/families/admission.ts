@@ -5,7 +5,7 @@ import { refusedHere } from "../facts.ts";
 export const ADMISSION = family("memberlist", [
   {
     id: "address-conflict",
-    line: /^memberlist: Conflicting address for (?<member>.+?)\. Mine: (?<mine>\S+) Theirs: (?<theirs>\S+)(?: Old state: .+)?$/,
+    line: /^memberlist: Conflicting address for (?<member>.+?)\. Mine: (?<mine>\S+) Theirs: (?<theirs>\S+)(?: Old state: (?<state>.+))?$/,
     example:
       "memberlist: Conflicting address for web-3. Mine: 10.1.0.3:7946 Theirs: 10.2.0.3:7946 Old state: 0",
     weight: "act",
@@ -14,11 +14,12 @@ export const ADMISSION = family("memberlist", [
       "Two agents use the name {member}: one at {mine}, which this agent keeps, and one at {theirs}. This happens when two pools with the same names have met, or when a host was cloned.",
     todo: "Check whether {theirs} belongs to another pool. If it does, the pools are merging. If not, give one of the two agents another node name.",
     source: "memberlist state.go, aliveNode",
-    fact: ({ member = "", mine = "", theirs = "" }) => ({
+    fact: ({ member = "", mine = "", theirs = "", state = "0" }) => ({
       kind: "addressConflict",
       name: member,
       mine,
       theirs,
+      isOldGone: /^[1-3]/.test(state),
     }),
   },
   {

@@ -9,7 +9,6 @@ export const CONSUL_AGENT = family("Consul", [
       'Node name "web_1" will not be discoverable via DNS due to invalid characters. Valid characters include all alpha-numerics and dashes.',
     weight: "routine",
     means: "Consul's DNS won't answer for {quoted}{name}. Gossip and the API aren't affected.",
-    todo: "Nothing, unless you look up this node by DNS. A name with a dot may also be confused with one from the WAN pool.",
     source: "consul agent/agent.go; agent/config/builder.go",
   },
   {
@@ -46,7 +45,6 @@ export const CONSUL_AGENT = family("Consul", [
     example: "Skipping coordinate updates until servers are upgraded",
     weight: "routine",
     means: "The agent doesn't know a server yet that accepts network coordinates.",
-    todo: "Nothing at first. If it repeats, the agent hasn't joined. Check its join lines.",
     source: "consul agent/agent.go, sendCoordinate",
   },
   {
@@ -65,7 +63,6 @@ export const CONSUL_AGENT = family("Consul", [
     means: "The agent couldn't store a network coordinate: {reason}. This is a consequence, not the cause.",
     todo: "Find out why there is no leader.",
     source: "consul agent/agent.go, sendCoordinate; agent/consul/coordinate_endpoint.go",
-    isTodoFallback: true,
   },
   {
     id: "rpc-connection-lost",
@@ -75,7 +72,6 @@ export const CONSUL_AGENT = family("Consul", [
     means: "A connection between agents on the RPC port (8300) stopped answering and was closed: {reason}.",
     todo: "Check the network and the other agent. Either packets on port 8300 are dropped, or the other agent was killed.",
     source: "hashicorp/yamux session.go, keepalive",
-    isTodoFallback: true,
   },
   {
     id: "rpc-accept-failed",
@@ -143,7 +139,6 @@ export const CONSUL_AGENT = family("Consul", [
     weight: "routine",
     means:
       "A part of the server lost the stream of changes that it follows. This always happens when the server stops or is no longer the leader.",
-    todo: "Nothing, unless it repeats while the server runs.",
     source: "consul agent/consul/gateways/controller_gateways.go; internal/controller/controller.go",
   },
   {
@@ -170,7 +165,6 @@ export const CONSUL_AGENT = family("Consul", [
     example: "The 'start_join' field is deprecated. Use the 'retry_join' field instead.",
     weight: "routine",
     means: "The config uses the old setting `{old}`. The agent applied it as `{fresh}`.",
-    todo: "Change it to `{fresh}` before a release drops the old name.",
     source: "consul agent/config/deprecated.go, deprecationWarning",
   },
   {
@@ -197,7 +191,6 @@ export const CONSUL_AGENT = family("Consul", [
     weight: "routine",
     means:
       "The agent stops. With “Graceful shutdown disabled” it doesn't announce that, as is the default for servers. Other members then mark it as failed.",
-    todo: "Nothing, if you stopped it.",
     source: "consul command/agent/agent.go; agent/agent.go, ShutdownAgent",
   },
   {

@@ -47,6 +47,7 @@ export const CONSUL_API = family("Consul", [
     weight: "watch",
     means: "A client requested data of {dc}, and this server knows no live server of {dc} in the WAN pool.",
     todo: "Look for servers of {dc} in `consul members -wan`. If you separated {dc} on purpose, this is expected.",
+    fails: ({ dc = "" }) => ({ error: "noPath", to: dc }),
     source: "consul agent/consul/rpc.go, forwardDC",
   },
 ]);
@@ -79,7 +80,6 @@ export const CONSUL_ACL = family("Consul", [
     example: "Created ACL 'global-management' policy",
     weight: "routine",
     means: "The leader sets up ACLs, or an agent starts to use them.",
-    todo: "Nothing in a new cluster. In an old one, this leader doesn't have the earlier ACLs. Find out which cluster's data it has.",
     source: "consul agent/consul/leader.go, initializeACLs",
   },
 ]);

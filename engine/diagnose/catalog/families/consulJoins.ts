@@ -1,5 +1,5 @@
 /** Log lines of Consul agents joining, and of servers finding each other over LAN and WAN. */
-import { family } from "../entry.ts";
+import { family, NOT_JOINED } from "../entry.ts";
 import { poolTypeNamed, splitAddresses } from "../facts.ts";
 
 export const CONSUL_JOINS = family("Consul", [
@@ -37,6 +37,7 @@ export const CONSUL_JOINS = family("Consul", [
     endedBy: ["join"],
     means: "This agent couldn't join any of the addresses. The reasons follow, one per address.",
     todo: "Check the reason for each address. With retry_join, the agent keeps trying.",
+    fails: NOT_JOINED,
     source: "consul agent/agent.go, JoinLAN and JoinWAN; agent/retry_join.go",
     fact: ({ pool }, message) => {
       const text = pool === "WAN" ? /Must be a server to join WAN cluster/.exec(message)?.[0] : undefined;
@@ -71,7 +72,6 @@ export const CONSUL_JOINS = family("Consul", [
     example: 'Adding LAN server: server="web-3 (Addr: tcp/10.1.0.3:8300) (DC: dc1)"',
     weight: "routine",
     means: "{server} of {datacenter} is a server, and this agent may now send requests to it.",
-    todo: "If {server} belongs to another cluster with the same datacenter name, this agent now sends requests to it, and a leader adds it to Raft. {copyRaft}",
     source: "consul agent/consul/server_serf.go, lanNodeJoin; client_serf.go, nodeJoin",
     fact: ({ plane, tcp, server = "", ip = "", datacenter = "" }, message) => {
       // Consul before 0.7 says the same of the WAN pool, where a server is called `node.dc`. So does Nomad.
@@ -105,7 +105,6 @@ export const CONSUL_JOINS = family("Consul", [
     weight: "routine",
     means:
       "The router recorded {event} for the server {server} in the area {area}. It uses this to choose servers for requests to other datacenters.",
-    todo: "If the area is wan and the name has no datacenter suffix, a LAN member is in the WAN pool. The LAN and WAN pools have merged.",
     source: "consul agent/router/serf_adapter.go",
   },
   {
@@ -138,6 +137,7 @@ export const CONSUL_JOINS = family("Consul", [
     means:
       "This agent knows no server that it can send requests to. It hasn't joined, or it joined a pool that has only clients.",
     todo: "Check its join lines in the log. Compare `consul members` here and on a server.",
+    fails: NOT_JOINED,
     source: "consul agent/router/manager.go, FindServer",
   },
   {

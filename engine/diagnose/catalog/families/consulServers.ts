@@ -27,7 +27,6 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "Non-server in server-only area: non_server=web-3 area=lan",
     weight: "routine",
     means: "{member} is a client in the LAN pool, so this server leaves it out of its list of servers.",
-    todo: "Nothing, unless {member} should be a server. In that case, check its `server` setting.",
     source: "consul agent/router/serf_adapter.go, handleMemberEvent",
   },
   {
@@ -136,7 +135,6 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "routine",
     means:
       "{server} already has a cluster, so this server doesn't bootstrap another one. It waits to be added.",
-    todo: "Nothing, if {server} belongs to its cluster.",
     source: "consul agent/consul/server_serf.go, maybeBootstrap",
   },
   {
@@ -172,7 +170,6 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "Skipping self join check for node since the cluster is too small: node=web-1",
     weight: "routine",
     means: "If Raft has fewer than three servers, the leader doesn't check its own entry there.",
-    todo: "Nothing, if you have no more than two servers.",
     source: "consul agent/consul/leader.go, joinConsulServer",
   },
   {

@@ -1,5 +1,5 @@
 /** Lines of Docker Swarm's overlay networks and of MetalLB's speakers, which have memberlist inside. */
-import { family } from "../entry.ts";
+import { family, NOT_JOINED } from "../entry.ts";
 
 export const CONTAINER_NETWORKS = family("Docker", [
   {
@@ -25,7 +25,6 @@ export const CONTAINER_NETWORKS = family("Docker", [
     example: "Node 9b21c07e55d4/10.1.0.3, joined gossip cluster",
     weight: "routine",
     means: "The Swarm node {member} at {address} {event} the gossip of overlay networks.",
-    todo: "Check that {member} is a node of this swarm.",
     source: "moby libnetwork/networkdb, NotifyJoin and NotifyLeave",
     fact: ({ member = "", address = "", event }) => ({
       kind: event === "joined" ? "memberJoined" : "memberLeft",
@@ -51,6 +50,7 @@ export const CONTAINER_NETWORKS = family("Docker", [
     means:
       "This Swarm node can't gossip with {addresses}, so its overlay networks miss the containers there.",
     todo: "Open port 7946 for UDP and TCP in both directions. If the keys differ, restart Docker on this node: it gets the current ones from the managers.",
+    fails: NOT_JOINED,
     source: "moby libnetwork/networkdb, retryJoin",
   },
   {

@@ -1,5 +1,5 @@
 /** Nomad's servers: how they find each other, through a join list or through Consul, and when they found a cluster. */
-import { family } from "../entry.ts";
+import { family, NOT_JOINED } from "../entry.ts";
 
 export const NOMAD_SERVERS = family("Nomad", [
   {
@@ -37,7 +37,6 @@ export const NOMAD_SERVERS = family("Nomad", [
     example: 'starting retry join: agent_mode=server servers="10.1.0.1 10.1.0.2"',
     weight: "routine",
     means: "The agent tries to join the addresses in its join list until one attempt succeeds.",
-    todo: "Check that all addresses belong to its own cluster. Nomad joins any Nomad server that answers.",
     source: "nomad command/agent/retry_join.go, RetryJoin; nomad/merge.go, NotifyMerge",
   },
   {
@@ -48,6 +47,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     endedBy: ["join"],
     means: "The agent couldn't join any address in its join list. It keeps trying.",
     todo: "Check the error. A server listens for joins on port 4648.",
+    fails: NOT_JOINED,
     source: "nomad command/agent/retry_join.go, RetryJoin",
   },
   {
@@ -57,7 +57,6 @@ export const NOMAD_SERVERS = family("Nomad", [
     example: "adding server: name=web-3.global addr=10.1.0.3:4647 dc=dc1",
     weight: "routine",
     means: "{server} of the region {region} is in the gossip pool.",
-    todo: "If {server} belongs to another cluster whose region has the same name, the leader adds it to Raft. The two clusters are then merged. {copyRaft}",
     source: "nomad nomad/serf.go, nodeJoin",
   },
   {
@@ -152,7 +151,6 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "routine",
     means:
       "Gossip reports a change of {server} in {datacenter}: {change}. The part after the last dot is its region.",
-    todo: "If {server} belongs to another cluster whose region has the same name, the leader adds it to Raft. The two clusters are then merged. {copyRaft}",
     source: "nomad nomad/serf.go, updatePeer and deletePeer",
   },
   {
@@ -211,6 +209,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "watch",
     means: "A client requested the region {region}{old}, and this server knows no live server there.",
     todo: "Check the region's name, and look for its servers in `nomad server members`. A region that was never joined, or has failed, has no path.",
+    fails: ({ region, old = "" }) => ({ error: "noPath", to: region ?? old }),
     source: "nomad nomad/rpc.go, findRegionServer",
   },
   {
@@ -241,7 +240,6 @@ export const NOMAD_SERVERS = family("Nomad", [
     weight: "routine",
     means:
       "{server} already has a cluster, so this server doesn't bootstrap another one. It waits to be added.",
-    todo: "Nothing, if {server} belongs to its cluster.",
     source: "nomad nomad/serf.go, maybeBootstrap",
   },
   {

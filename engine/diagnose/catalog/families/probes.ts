@@ -111,7 +111,6 @@ export const PROBES = family("memberlist", [
     means: "This host couldn't send the ping: {reason}.",
     todo: "Check this host. The cause is its firewall (“operation not permitted”), its routes (“no route to host”, “network is unreachable”), or its interface.",
     source: "memberlist state.go, probeNode; net.go, handleIndirectPing",
-    isTodoFallback: true,
   },
   {
     id: "ack-send-failed",
@@ -123,7 +122,6 @@ export const PROBES = family("memberlist", [
       "This agent was pinged and couldn't send the answer: {reason}. The member that pinged it will suspect it.",
     todo: "Check this host's own firewall and routes for that address.",
     source: "memberlist net.go, handlePing and handleIndirectPing",
-    isTodoFallback: true,
   },
   {
     id: "gossip-send-failed",

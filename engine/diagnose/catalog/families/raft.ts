@@ -40,6 +40,7 @@ export const RAFT = family("Raft", [
     endedBy: ["election"],
     means: "Too few servers voted. More than half of the servers in the Raft configuration must answer.",
     todo: "Compare list-peers with the servers that are running. Servers of another cluster that a merge left in the configuration count as missing voters.",
+    fails: () => ({ error: "noLeader" }),
     source: "raft raft.go, runCandidate",
   },
   {
@@ -86,6 +87,7 @@ export const RAFT = family("Raft", [
     means:
       "The leader can't reach one or all of the other servers on their RPC port. Without more than half of them it steps down, and nothing can be written.",
     todo: "Restore the servers or the network. If you just blocked servers of another cluster that are still Raft peers, repair Raft first: open the RPC port (Consul 8300, Nomad 4647), remove those peers one by one, then block again.",
+    fails: ({ quorum }) => (quorum === undefined ? undefined : { error: "noLeader" }),
     source: "raft raft.go, checkLeaderLease",
     fact: ({ quorum }) => (quorum === undefined ? undefined : { kind: "quorumLost" }),
   },
@@ -215,7 +217,6 @@ export const RAFT = family("Raft", [
     example: "accepted connection: local-address=10.1.0.3:8300 remote-address=10.1.0.1:42571",
     weight: "routine",
     means: "Another server opened a Raft connection.",
-    todo: "Nothing, if the remote address is one of your servers. If it belongs to another cluster, that cluster has this server in its Raft configuration. {copyRaft}",
     source: "raft net_transport.go, listen",
   },
   {
@@ -236,6 +237,7 @@ export const RAFT = family("Raft", [
     means:
       "This server isn't in any Raft configuration that it knows. It doesn't start an election and waits to be added.",
     todo: "Check its join lines. A new server waits until bootstrap_expect servers have met or a leader adds it.",
+    fails: () => ({ error: "noPeers" }),
     source: "raft raft.go, runFollower",
   },
   {
@@ -245,7 +247,6 @@ export const RAFT = family("Raft", [
     weight: "routine",
     means:
       "The server wrote its state to disk to shorten the log, or received a whole state from another server.",
-    todo: "Nothing, usually. “Installed remote snapshot” replaces everything that a server had. Check it if the server wasn't empty.",
     source: "raft snapshot.go and file_snapshot.go",
   },
 ]);

@@ -1,5 +1,5 @@
 /** The memberlist client that Loki, Tempo, Mimir and similar systems share: it keeps their rings, and gossips over TCP. */
-import { family } from "../entry.ts";
+import { family, NOT_JOINED } from "../entry.ts";
 import { ringMember, splitAddresses } from "../facts.ts";
 
 export const RING_CLIENT = family("Loki, Tempo or Mimir", [
@@ -22,7 +22,6 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     example: "joining memberlist cluster succeeded",
     weight: "routine",
     means: "This process exchanged member lists with those that it reached. They are one pool.",
-    todo: "Compare `reached_nodes` with the size of the system. If it is larger, this process reached another pool too.",
     source: "grafana/dskit kv/memberlist/memberlist_client.go, running and joinMembersOnStartup",
     fact: ({ reached }, message) =>
       reached !== undefined && message.startsWith("joining")
@@ -38,6 +37,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     means:
       "This process couldn't join any address in `join_members`. It keeps running with its own ring, unless `abort_if_cluster_join_fails` is set.",
     todo: "Check the reason in `err`. Usually a name doesn't resolve yet, or port 7946 is closed.",
+    fails: NOT_JOINED,
     source: "grafana/dskit kv/memberlist/memberlist_client.go, running and joinMembersOnStartup",
   },
   {
@@ -66,7 +66,6 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     weight: "routine",
     means:
       "This process gossips with this label and this name. An empty `cluster_label` lets any other pool in.",
-    todo: "Give each system its own `cluster_label`, in the three rounds that `lanekeeper rules memberlist-label-missing` shows. If you set it everywhere at once, it splits a running pool.",
     source: "grafana/dskit kv/memberlist/memberlist_client.go, buildMemberlistConfig",
     fact: ({ node = "" }) =>
       ringMember({ member: node }) && { kind: "ringMember", member: node, isSelf: true },
@@ -118,7 +117,6 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     weight: "act",
     means: "Another instance in the ring is unhealthy, which keeps this one from becoming ready.",
     todo: "Find it on the page /ring. Start it again, or forget it there if it is gone for good.",
-    isTodoFallback: true,
     source: "grafana/dskit ring/lifecycler.go, checkRingHealthForReadiness",
   },
   {
@@ -129,7 +127,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     weight: "watch",
     means:
       "{member|A member} hadn't renewed its entry in the ring for a long time, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --format gossip-keys --a RANGE --b RANGE --from MEMBER:7946`.",
+    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. `lanekeeper unmix plan --ring` has the steps.",
     source: "grafana/dskit ring/basic_lifecycler_delegates.go, AutoForgetDelegate",
   },
   {
@@ -155,7 +153,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
       "autoforget removed ingester loki-ingester-2 from the ring because it was not healthy after 1m0s",
     weight: "watch",
     means: "{member} hadn't renewed its entry in the ring for that long, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command writes the steps to separate them: `lanekeeper firewall --ring --format gossip-keys --a RANGE --b RANGE --from MEMBER:7946`.",
+    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. `lanekeeper unmix plan --ring` has the steps.",
     source: "grafana/loki pkg/ingester/ingester.go, setupAutoForget",
     fact: ({ member = "" }) => ({ kind: "ringInstance", member, system: "loki" }),
   },

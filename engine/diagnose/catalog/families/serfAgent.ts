@@ -1,5 +1,5 @@
 /** The serf command's own lines, and the banner it prints when it starts. */
-import { family } from "../entry.ts";
+import { family, NOT_JOINED } from "../entry.ts";
 import { splitAddresses } from "../facts.ts";
 
 export const SERF_AGENT = family("Serf agent", [
@@ -19,7 +19,6 @@ export const SERF_AGENT = family("Serf agent", [
     saidBy: "Serf, Consul or Nomad",
     weight: "routine",
     means: "The agent shows a value that it runs with: {label} is {value}.",
-    todo: "Compare it with what you intended. The banner shows what a running agent uses. Its config file may not.",
     source: "serf cmd/serf/command/agent/command.go; consul command/agent/agent.go",
   },
   {
@@ -29,7 +28,6 @@ export const SERF_AGENT = family("Serf agent", [
     saidBy: "Serf, Consul or Nomad",
     weight: "routine",
     means: "The agent received a signal to stop or to reload, from a person, the unit, or the system.",
-    todo: "Nothing, if this was intended.",
     source: "serf cmd/serf/command/agent/command.go; consul command/agent/agent.go",
   },
   {
@@ -60,6 +58,7 @@ export const SERF_AGENT = family("Serf agent", [
     endedBy: ["join"],
     means: "This agent couldn't join any of the addresses.",
     todo: "Check the reason for each address.",
+    fails: NOT_JOINED,
     source: "serf cmd/serf/command/agent/agent.go, Join",
   },
   {
@@ -80,6 +79,7 @@ export const SERF_AGENT = family("Serf agent", [
     means:
       "The agent couldn't join any retry_join address within the allowed number of attempts, so it exits.",
     todo: "Check the reason for each address in the lines before.",
+    fails: NOT_JOINED,
     source: "serf cmd/serf/command/agent/command.go, retryJoin",
   },
   {
@@ -109,7 +109,6 @@ export const SERF_AGENT = family("Serf agent", [
     weight: "routine",
     means:
       "The agent stops. After “graceful leave”, other members know that this was intended. If not, they mark it as failed.",
-    todo: "Nothing, if you stopped it. If there is a “shutdown detected” without a request, the agent lost a name conflict.",
     source: "serf cmd/serf/command/agent/agent.go, Leave, Shutdown and eventLoop",
   },
   {
@@ -119,7 +118,6 @@ export const SERF_AGENT = family("Serf agent", [
     weight: "routine",
     means:
       "{client} connected to this agent's RPC port. It can be the serf command, a monitor, or an observer such as Lanekeeper.",
-    todo: "Nothing, unless {client} isn't on this host. Any client that can reach the RPC port can make the agent join any pool.",
     source: "serf cmd/serf/command/agent/ipc.go, listen",
     isOnlyCounted: true,
   },

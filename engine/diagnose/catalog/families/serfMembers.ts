@@ -10,7 +10,6 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "routine",
     means:
       "This agent lists {member} at {address} as alive, either new or back from failed. Many such lines within a second mean that two pools merged, or that this agent just started.",
-    todo: "Check that {member} belongs here. A datacenter suffix such as `.dc2`, or an address of another network, is the first sign of merged pools.",
     source: "serf serf.go, handleNodeJoin",
   },
   {
@@ -39,7 +38,6 @@ export const SERF_MEMBERS = family("Serf", [
     weight: "routine",
     means:
       "{member} was failed, and a force-leave moved it to left. Members no longer try to reconnect to it.",
-    todo: "Nothing. If {member} is still running, it refutes and comes back.",
     source: "serf serf.go, handleNodeLeaveIntent",
   },
   {
@@ -57,7 +55,6 @@ export const SERF_MEMBERS = family("Serf", [
     example: "serf: EventMemberReap (forced): web-3 10.1.0.3",
     weight: "routine",
     means: "A force-leave with -prune was run for {member}. This agent removed it from its list at once.",
-    todo: "Nothing. An agent that didn't receive the force-leave keeps {member}, and may gossip about it to others again.",
     source: "serf serf.go, handlePrune",
     fact: ({ member = "", address = "" }) => ({ kind: "memberReaped", name: member, ip: address }),
   },
@@ -114,7 +111,6 @@ export const SERF_MEMBERS = family("Serf", [
     example: "serf: Re-joined to previously known node: web-3: 10.1.0.3:7946",
     weight: "routine",
     means: "The join from the snapshot file worked. The agent is in the pool of {node}.",
-    todo: "Nothing, if that is the right pool.",
     source: "serf serf.go, handleRejoin",
   },
   {

@@ -1,5 +1,4 @@
 /** What Serf members exchange besides membership: intents, events, queries, keys; and the snapshot on disk. */
-import { REPLACE_KEY } from "../../health/missingKey.ts";
 import { family } from "../entry.ts";
 
 export const SERF_MESSAGES = family("Serf", [
@@ -49,7 +48,6 @@ export const SERF_MESSAGES = family("Serf", [
     weight: "routine",
     means:
       "This agent received a query, or an answer to one: {query}. Names that begin with _serf_ are Serf's own.",
-    todo: "Nothing. After _serf_conflict, look for a name conflict.",
     source: "serf delegate.go, NotifyMsg",
     isOnlyCounted: true,
   },
@@ -147,7 +145,7 @@ export const SERF_MESSAGES = family("Serf", [
     saidBy: "Consul",
     weight: "watch",
     means: "This agent uses the keys in its keyring file, and ignores the key in its configuration.",
-    todo: `Nothing, if it can talk to its pool. ${REPLACE_KEY.pattern}`,
+    todo: "Nothing, if it can talk to its pool. {replaceKey}",
     source: "consul agent/config/builder.go, Validate",
   },
   {

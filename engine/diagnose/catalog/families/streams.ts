@@ -10,7 +10,6 @@ export const STREAMS = family("memberlist", [
     weight: "routine",
     means:
       "{from} opened a TCP connection to the gossip port. It can be a join, the regular push/pull, a TCP ping, or any client that knows the port. The next lines show the result, if there was one.",
-    todo: "Nothing, unless {from} shouldn't connect to this agent.",
     source: "memberlist net.go, handleConn",
     isOnlyCounted: true,
   },
@@ -33,7 +32,6 @@ export const STREAMS = family("memberlist", [
     means:
       "The exchange of member lists with {address} failed: {reason}. This agent accepted nothing from that side.",
     todo: "Check the reason. An agent tries again with `retry_join`, and in Consul since 1.15 also with `start_join`. It doesn't with `join`.",
-    isTodoFallback: true,
     source: "memberlist memberlist.go, Join",
     fact: ({ address = "", reason = "" }) => ({
       kind: "joinFailed",
@@ -73,7 +71,6 @@ export const STREAMS = family("memberlist", [
     todo: "Check the reason. If it is a timeout and repeats for many members, TCP on the gossip port may be blocked. If the reason names a member, one of the two sides doesn't accept that member.",
     source: "memberlist state.go, pushPull",
     fact: ringMember,
-    isTodoFallback: true,
   },
   {
     id: "receive-failed",
@@ -85,7 +82,6 @@ export const STREAMS = family("memberlist", [
     todo: "Check the reason. If it is only an end of file (EOF), it is often a health check or a port scan that doesn't speak gossip.",
     source: "memberlist net.go, handleConn",
     fact: (names) => (names["header"] === undefined ? refusedHere(names) : undefined),
-    isTodoFallback: true,
   },
   {
     id: "remote-state-unread",
@@ -95,7 +91,6 @@ export const STREAMS = family("memberlist", [
     means: "An exchange with {from} ended before it was complete: {reason}.",
     todo: "Nothing for a single line. If it repeats, check the network and the timeouts of devices in between.",
     source: "memberlist net.go, handleConn",
-    isTodoFallback: true,
   },
   {
     id: "too-many-push-pulls",

@@ -54,12 +54,16 @@ describe("exit codes", () => {
   });
 
   it.each([
-    ["nothing", ""],
-    ["a refused command", "Error retrieving members: dial tcp 127.0.0.1:8500: connect: connection refused"],
-  ])("2 for %s, and says what to run instead", async (_, text) => {
+    ["nothing", "", "lanekeeper check-pool"],
+    [
+      "a refused command",
+      "Error retrieving members: dial tcp 127.0.0.1:8500: connect: connection refused",
+      "consul members -detailed",
+    ],
+  ])("2 for %s, and says what to run instead", async (_, text, command) => {
     const { code, out } = await run(["-"], {}, text);
     expect(code).toBe(2);
-    expect(out).toContain("consul members -detailed");
+    expect(out).toContain(command);
   });
 
   it.each([

@@ -28,7 +28,7 @@ describe("exit codes", () => {
   it("1 when something is not known", async () => {
     const { code, out } = await run(["-"], "text", "2026/11/23 01:36:31 [INFO] kettle: the tea is ready\n");
     expect(code).toBe(1);
-    expect(out).toContain("UNKNOWN: LANEKEEPER HAS NO EXPLANATION");
+    expect(out).toContain("Unknown Lanekeeper has no explanation.");
   });
 
   it("2 when there is nothing", async () => {
@@ -39,8 +39,10 @@ describe("exit codes", () => {
 it("reads the log that is named", async () => {
   const { code, out } = await run(["test/fixtures/logs/consul-1.8.7-encryption-mismatch.log"]);
   expect(code).toBe(0);
-  expect(out).toMatch(/^\d+ messages: \d+ to look into/m);
-  expect(out).not.toContain("unknown");
+  expect(out).toMatch(/^A refused join.*\n {2}Do first .*\n\n> /);
+  expect(out).not.toContain("Unknown");
+  const sentences = out.match(/(?<=\. |  )[A-Z][a-z]+ [a-z][^.\n]{20,}\.(?!\S)/g) ?? [];
+  expect([sentences.length > 5, new Set(sentences).size]).toEqual([true, sentences.length]);
 });
 
 it("takes a file that does not exist for a log line, and says so", async () => {
@@ -59,11 +61,9 @@ it("puts first what matters, and lists routine lines only when asked to", async 
   ];
   const log = [routine, ...others, failed, "what is this"].join("\n");
   const { out } = await run(["-"], "text", log);
-  expect(out).toMatch(
-    /^6 messages: 1 to look into, 1 to look into if they repeat, 1 unknown, 3 routine\.\n\nLOOK INTO\n\n> serf: EventMemberFailed/,
-  );
+  expect(out).toMatch(/^> serf: EventMemberFailed.*\n> serf: Shutdown.*\n> what is this/s);
   expect(out).not.toContain(routine);
-  expect(out).toContain("Not listed: 3 routine. To list them, add --all.");
+  expect(out).toContain("Not listed: 3 of 6 messages. To list them, add --all.");
   const { out: whole } = await run(["-"], "text", log, true);
   expect(whole).toContain(`> ${routine} (line 1)`);
   expect(whole).toContain("Source  serf");
@@ -96,9 +96,8 @@ describe("files", () => {
 
   it("reads all that are named, and says in which a line is", async () => {
     const folder = logs();
-    const { code, out } = await run([`${folder}/a.log.1`, `${folder}/a.log`]);
+    const { code, out } = await run([`${folder}/a.log.1`, `${folder}/a.log`], "text", "", true);
     expect(code).toBe(0);
-    expect(out).toContain("3 messages");
     expect(out).toContain("a.log.1, line 1 and 1 more like it");
     expect(out).toContain("a.log, line 2");
   });

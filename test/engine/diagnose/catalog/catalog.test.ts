@@ -21,7 +21,7 @@ describe("every explanation", () => {
   it.each([...CATALOG, ...CAUSES])("$id names in its sentences only what its pattern names", (one) => {
     const source = "line" in one ? one.line.source : one.words.source;
     for (const [, name] of `${one.means} ${one.todo}`.matchAll(PLACEHOLDER))
-      if (!["copyRaft", "saveRaft", "ownAddress"].includes(name ?? ""))
+      if (!["copyRaft", "saveRaft", "ownAddress", "replaceKey"].includes(name ?? ""))
         expect(source).toContain(`(?<${name}>`);
   });
 

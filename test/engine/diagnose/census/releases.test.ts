@@ -14,7 +14,11 @@ function judge(members: string, pods: readonly object[] | string, lane?: string)
   const parsed = parseLane(lane ?? "");
   const diagnosis = diagnose(texts, parsed.ok ? [parsed.value] : []);
   const found = diagnosis.findings.map(({ kind, certainty, step }) => `${kind} ${certainty} ${step}`);
-  return { ...inOneWord(diagnosis), found, text: diagnosisText(diagnosis, ["members.txt", "pods.json"]) };
+  return {
+    ...inOneWord(diagnosis),
+    found,
+    text: diagnosisText(diagnosis, ["members.txt", "pods.json"], undefined, true),
+  };
 }
 
 const OTHER = pod("web", "shop/web-0", "10.1.9.9");

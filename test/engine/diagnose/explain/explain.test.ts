@@ -172,7 +172,7 @@ describe("says that a line is not known", () => {
     const one = only("memberlist: Suspect web-3 has not failed, acks received");
     expect(one.answer.kind).toBe("unknown");
     const text = explainText(explain("memberlist: Suspect web-3 has not failed, acks received"));
-    expect(text).toContain("UNKNOWN: LANEKEEPER HAS NO EXPLANATION");
+    expect(text).toContain("Unknown Lanekeeper has no explanation.");
     expect(text).toContain("Similar memberlist: Suspect web-3 has failed, no acks received");
     expect(text).not.toContain("refute");
   });

@@ -113,7 +113,7 @@ describe("the headline of an all-clear", () => {
 
   it("doesn't say that nothing is wrong beside a failed member", () => {
     expect(headline(HEALTHY_LIST.replace("51:8301  alive ", "51:8301  failed"))).toBe(
-      "No merged pools in these 6 lines. One member has failed.",
+      "No open problem in these 6 lines. One member has failed.",
     );
   });
 });

@@ -21,7 +21,7 @@ function toldOf(...files: string[]): string[] {
 const EXPECTED: Readonly<Record<string, readonly string[]>> = {
   "consul-1.8.7-allowed-cidrs-rejected.log": ["one-sided likely"],
   "consul-1.8.7-encryption-mismatch.log": ["foreignJoin likely", "foreignJoin possible"],
-  "consul-1.8.7-gossip-first-cut-forceleave.log": ["loggedError certain"],
+  "consul-1.8.7-gossip-first-cut-forceleave.log": ["loggedError likely", "noAnswer likely"],
   "consul-1.8.7-lan-join-refused-initiator.log": ["lan-wan likely"],
   "consul-1.8.7-lan-join-refused-remote.log": ["lan-wan certain"],
   "consul-1.8.7-lan-wan-mingle-server.log": ["lan-wan certain"],
@@ -176,9 +176,8 @@ it("takes refused joins for what they are", () => {
 
 it("says honestly that a text holds nothing", () => {
   const text = diagnosisText(diagnose([{ name: "x", text: "Dear colleague,\nplease help." }]));
-  expect(text).toMatch(/^Can't tell: this text does not show/);
-  expect(text).toContain("Nothing in x shows the members of a pool.");
-  expect(text).toMatch(/\n {4}consul members -detailed\n$/);
+  expect(text).toMatch(/^Can't tell: Nothing in x shows the members of a pool\./);
+  expect(text).toMatch(/\n {4}lanekeeper check-pool \S+\n$/);
   expect(text).toMatch(/Not understood: .*\(x, lines? 1/);
 });
 

@@ -24,26 +24,30 @@ it.each([
   [
     "a missing service at the caller's own address",
     `level=error msg="push error" err="[::]:9095: ${NO_SERVICE}"`,
-    ["loggedError certain"],
+    ["loggedError likely"],
   ],
   [
     "a message whose closing quote is missing",
     String.raw`level=warn caller=logging.go:86 msg="GET /api (500) Response: \"empty ring\" ws: false; Acc`,
-    ["loggedError certain"],
+    ["ringUnusable likely"],
   ],
   [
     "a lasting cause at the debug level",
     "[DEBUG] memberlist: Failed to join 10.1.0.2: received invalid msgType (72), expected pushPullMsg (6) from=10.1.0.2:9093",
-    ["loggedError certain"],
+    ["loggedError likely"],
   ],
-  ["a passing one", "[DEBUG] memberlist: Failed to join 10.1.0.2: dial tcp 10.1.0.2:7946: i/o timeout", []],
+  [
+    "a passing one",
+    "[DEBUG] memberlist: Failed to join 10.1.0.2: dial tcp 10.1.0.2:7946: i/o timeout",
+    ["noAnswer likely"],
+  ],
 ])("%s", (_, text, findings) => {
   expect(diagnosed(text).findings.map(({ kind, certainty }) => `${kind} ${certainty}`)).toEqual(findings);
 });
 
 it("a command's error about the leader takes the all-clear away", () => {
   expect(diagnosed(HEADER + OAK).verdict).toBe("apart");
-  expect(diagnosed(`${HEADER}${OAK}\nError getting peers: 500 (No cluster leader)`).verdict).toBe("unknown");
+  expect(diagnosed(`${HEADER}${OAK}\nError getting peers: 500 (No cluster leader)`).verdict).toBe("problem");
 });
 
 it("the all-clear of a WAN pool names the datacenters that are federated", () => {

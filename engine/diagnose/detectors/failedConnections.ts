@@ -1,0 +1,156 @@
+/** Compares the ends of failed connections, to find the lowest layer that fails: name, address, connection, TLS. */
+import { isLoopback, parseIp } from "../../base/address.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import { NOMAD } from "../../base/products.ts";
+import { networkOf, PREFIXES } from "../census/traits.ts";
+import type { Evidence } from "../evidence/evidence.ts";
+import { failedWith, roleOf, roleOfPort, type Failure } from "../evidence/failure.ts";
+import { factsOf } from "../evidence/memberEvents.ts";
+import { aboutFailures, type Detection, type Detector } from "../verdict/finding.ts";
+
+export const failedConnections: Detector = {
+  inAll({ evidence }) {
+    const { failures } = evidence;
+    const failed = failedWith(failures, "notSent", "noAnswer", "refused", "cut");
+    const connection =
+      wrongAddress(failed, evidence) ??
+      wrongPort(failed) ??
+      otherNetwork(failed, evidence) ??
+      unreached(evidence);
+    return [unresolved(failures), connection, certificate(failures)].filter((found) => found !== undefined);
+  },
+};
+
+function unresolved(failures: readonly Failure[]): Detection | undefined {
+  return (
+    aboutFailures(
+      "resolverDown",
+      failedWith(failures, "noResolver"),
+      () => msg`The DNS server doesn't answer, so no name to join resolves.`,
+    ) ??
+    aboutFailures("unresolvedName", failedWith(failures, "noName"), ({ to }) =>
+      to === ""
+        ? msg`A name to join has no address.`
+        : msg`${to} has no address, so this agent can't join it.`,
+    )
+  );
+}
+
+function wrongAddress(failed: readonly Failure[], { logs }: Evidence): Detection | undefined {
+  const isRemote = (ip: string): boolean => parseIp(ip).ok && !isLoopback(ip) && !isNowhere(ip);
+  const hasRemote = logs.some(
+    ({ ip, facts }) => isRemote(ip) || facts.some((fact) => "ip" in fact && isRemote(fact.ip)),
+  );
+  const advertised = failed.filter((one) => one.purpose !== "join" && roleOf(one) !== "api");
+  return (
+    aboutFailures(
+      "boundToLoopback",
+      failed.filter(({ from, to }) => isLoopback(from) && isRemote(to)),
+      ({ from, to }) => msg`This agent sends from ${from}, which can't reach ${to}.`,
+    ) ??
+    aboutFailures(
+      "sharedAddress",
+      advertised.filter(({ to }) => isNowhere(to) || (hasRemote && isLoopback(to))),
+      ({ to }) => msg`A member advertises "${to}", where the others can't reach it.`,
+    )
+  );
+}
+
+function isNowhere(ip: string): boolean {
+  return ip === "::" || ip === "0.0.0.0";
+}
+
+/** A client of Nomad joins the RPC port. */
+function wrongPort(failed: readonly Failure[]): Detection | undefined {
+  const isWrong = ({ purpose, port }: Failure): boolean =>
+    roleOfPort(port) === "gossip"
+      ? purpose === "rpc"
+      : purpose === "join" && roleOfPort(port) !== undefined && port !== NOMAD.raft.port;
+  return aboutFailures("wrongPort", failed.filter(isWrong), ({ purpose, port }, hosts) =>
+    purpose === "rpc"
+      ? msg`This agent sends RPC requests to port ${port} of ${hosts}, which is for gossip.`
+      : msg`This agent joins port ${port} of ${hosts}, which isn't for gossip.`,
+  );
+}
+
+/** The join worked, but the pool then named a member in a network that doesn't answer. */
+function otherNetwork(failed: readonly Failure[], { logs }: Evidence): Detection | undefined {
+  const siteOf = (ip: string): string => networkOf(ip, PREFIXES[1]);
+  const joined = logs.filter((log) => factsOf(log, "joinSucceeded").length > 0);
+  const seeds = joined
+    .flatMap((log) =>
+      factsOf(log, "joinStarted").flatMap(({ addresses, poolType }) => (poolType === "wan" ? [] : addresses)),
+    )
+    .map((address) => address.replace(/:\d+$/, ""))
+    .filter((ip) => parseIp(ip).ok);
+  const sites = new Set(seeds.map(siteOf));
+  const names = new Map(
+    joined.flatMap((log) => factsOf(log, "serverSeen").map(({ ip, name }) => [ip, name])),
+  );
+  const elsewhere = failedWith(failed, "noAnswer").filter(
+    ({ to }) => sites.size > 0 && names.has(to) && !sites.has(siteOf(to)),
+  );
+  return aboutFailures(
+    "otherNetwork",
+    elsewhere,
+    ({ to }) =>
+      msg`This agent joined at ${listed([...new Set(seeds)])}, but ${names.get(to) ?? ""} advertises ${to} and doesn't answer there.`,
+  );
+}
+
+/** So many hosts rarely fail together. */
+const ALL_TARGETS_MIN = 3;
+
+function unreached({ failures, lists, logs }: Evidence): Detection | undefined {
+  const failed = failedWith(failures, "notSent", "noAnswer", "refused").filter(
+    (one) => roleOf(one) !== "api",
+  );
+  const peers = failed.filter((one) => roleOf(one) === "rpc");
+  if (failedWith(failures, "noLeader").length > 0 && peers.length > 0)
+    return aboutFailures(
+      "quorumLost",
+      peers,
+      ({ port }, hosts) =>
+        msg`The servers have no leader, and ${hosts} can't be reached on the RPC port ${port}.`,
+    );
+  const same = failed.filter(({ error, port }) => error === failed[0]?.error && port === failed[0].port);
+  if (same[0]?.error === "refused")
+    return aboutFailures(
+      "nothingListens",
+      same,
+      ({ port }, hosts) => msg`Nothing listens on port ${port} of ${hosts}.`,
+    );
+  const isAlone =
+    lists.length === 0 && logs.every((log) => factsOf(log, "joinSucceeded", "ringJoined").length === 0);
+  return same[0]?.error === "notSent" ||
+    (isAlone && new Set(same.map(({ to }) => to)).size >= ALL_TARGETS_MIN)
+    ? aboutFailures(
+        "cutOffHost",
+        same,
+        ({ port }, hosts) => msg`Nothing gets from this host to port ${port} of ${hosts}.`,
+      )
+    : aboutFailures(
+        "noAnswer",
+        same,
+        ({ port }, hosts) => msg`This agent gets no answer from ${hosts} on port ${port}.`,
+      );
+}
+
+/** The end that refuses knows why. The other only learns that its certificate is bad. */
+function certificate(failures: readonly Failure[]): Detection | undefined {
+  const about = (error: Failure["error"], words: (peer: Message) => Message): Detection | undefined =>
+    aboutFailures(
+      "certificate",
+      failedWith(failures, error),
+      ({ to }) => msg`${words(to || msg`the other end`)} This isn't gossip.`,
+    );
+  return (
+    about("expired", (peer) => msg`The certificate of ${peer} has expired, or a clock is wrong.`) ??
+    about(
+      "wrongName",
+      (peer) => msg`The certificate of ${peer} lacks the name or address that was asked for.`,
+    ) ??
+    about("noTls", (peer) => msg`Only one end of the connection with ${peer} uses TLS.`) ??
+    about("untrusted", (peer) => msg`A certificate is missing or not trusted on the connection with ${peer}.`)
+  );
+}

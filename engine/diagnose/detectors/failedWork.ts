@@ -1,0 +1,74 @@
+/** The layers above connections, the lowest first: a cause that a line names, join, election or ring, requests. */
+import { msg } from "../../base/message.ts";
+import type { LoggedWarning } from "../evidence/evidence.ts";
+import { failedWith, roleOf, type Failure } from "../evidence/failure.ts";
+import { aboutFailures, quoted, type Detection, type Detector } from "../verdict/finding.ts";
+
+export const failedWork: Detector = {
+  inAll({ evidence: { failures, warnings } }) {
+    const errors = warnings.filter(({ severity }) => severity === "error");
+    const cause = errors.find(({ shows }) => shows === "cause");
+    const effects = new Set(warnings.flatMap(({ id, shows }) => (shows === "effect" ? [id] : [])));
+    const other = errors.find(({ id }) => failures.length === 0 || !effects.has(id));
+    const failed = (...kinds: Failure["error"][]): Failure[] => failedWith(failures, ...kinds);
+    const isOfApi = (failure: Failure): boolean => roleOf(failure) === "api";
+    return [
+      cause && logged(cause),
+      // An end that refuses a key or a certificate cuts the connection too.
+      failed("expired", "wrongName", "untrusted", "noTls").length > 0
+        ? undefined
+        : aboutFailures(
+            "connectionCut",
+            failed("cut").filter((one) => !isOfApi(one)),
+            (_, hosts) => msg`Connections to ${hosts} are accepted, and then cut.`,
+          ),
+      aboutFailures(
+        "apiUnreachable",
+        failed("refused", "noAnswer", "cut").filter(isOfApi),
+        ({ to, port }) =>
+          msg`No agent answers on port ${port} of ${to}, so this says nothing about the pool.`,
+      ),
+      failed("noName", "noResolver", "refused", "noAnswer").length > 0
+        ? undefined
+        : aboutFailures("joinFailed", failed("notJoined"), () => msg`This agent hasn't joined its cluster.`),
+      aboutFailures(
+        "noLeader",
+        failed("noPeers"),
+        () => msg`This server has no Raft peers, so it elects no leader.`,
+      ) ??
+        aboutFailures(
+          "noLeader",
+          failed("noLeader"),
+          () => msg`The servers have no leader, so nothing can be written.`,
+        ),
+      aboutFailures(
+        "ringUnusable",
+        failed("emptyRing"),
+        () => msg`This member sees no instances in the ring.`,
+      ) ??
+        aboutFailures(
+          "ringUnusable",
+          failed("tooFewInstances"),
+          () => msg`The ring has fewer healthy instances than its replication factor needs.`,
+        ),
+      aboutFailures(
+        "noPath",
+        failed("noPath"),
+        ({ to }) =>
+          msg`A client asks for ${to || msg`a datacenter or region`}, of which these servers know no live server.`,
+      ),
+      cause === undefined && other !== undefined ? logged(other) : undefined,
+    ].filter((found) => found !== undefined);
+  },
+};
+
+function logged({ id, first, count, means, todo }: LoggedWarning): Detection {
+  return {
+    id: `log/${id}`,
+    kind: "loggedError",
+    certainty: "likely",
+    sentence: means,
+    evidence: [quoted(first, count)],
+    todo,
+  };
+}

@@ -1,0 +1,49 @@
+/** What an agent tried and couldn't do: from where, to where, and with which error. */
+import { AGENT_KINDS, productOfPort, PRODUCTS } from "../../base/products.ts";
+import type { TextLine } from "./logFact.ts";
+
+/** By layer, the lowest first: name, connection, TLS, join, election or ring, request. */
+export type FailureError =
+  | ("noName" | "noResolver")
+  | ("notSent" | "noAnswer" | "refused" | "cut")
+  | ("expired" | "wrongName" | "untrusted" | "noTls")
+  | "notJoined"
+  | ("noPeers" | "noLeader" | "emptyRing" | "tooFewInstances")
+  | "noPath";
+
+export interface Failure {
+  readonly error: FailureError;
+  /** The agent's own address, "" if the line doesn't have it. */
+  readonly from: string;
+  /** The other end: an address, a name, or a datacenter; "" if the line doesn't have it. */
+  readonly to: string;
+  /** The port there, 0 if the line doesn't have it. */
+  readonly port: number;
+  /** What the line says was tried, whatever the port is for. */
+  readonly purpose: "join" | "gossip" | "rpc" | undefined;
+  /** Its first line, shortened to the error. */
+  readonly first: TextLine;
+  readonly count: number;
+  readonly lastLine: number;
+  readonly lastAtMs: number | undefined;
+}
+
+export type PortRole = "gossip" | "rpc" | "api";
+
+/** Alertmanager's gossip, the gRPC of a ring's members, and the RPC for commands before Consul 0.8. */
+const OTHER_PORTS: Readonly<Partial<Record<number, PortRole>>> = { 9094: "gossip", 9095: "rpc", 8400: "api" };
+
+/** What a port is for by default. */
+export function roleOfPort(port: number): PortRole | undefined {
+  if (productOfPort(port) !== undefined) return "gossip";
+  const product = AGENT_KINDS.map((kind) => PRODUCTS[kind]).find(({ services }) => port in services);
+  return product === undefined ? OTHER_PORTS[port] : product.raft?.port === port ? "rpc" : "api";
+}
+
+export function roleOf({ port, purpose }: Pick<Failure, "port" | "purpose">): PortRole | undefined {
+  return roleOfPort(port) ?? (purpose === "join" ? "gossip" : purpose);
+}
+
+export function failedWith(failures: readonly Failure[], ...errors: readonly FailureError[]): Failure[] {
+  return failures.filter(({ error }) => errors.includes(error));
+}

@@ -1,0 +1,39 @@
+/** Words anywhere in a text that show which program wrote it, and where that runs. */
+import type { Clues } from "../evidence/evidence.ts";
+
+/** The first that fits counts. Other programs talk to Consul's API, so that says least. */
+const PROGRAMS = [
+  ["consul", /:830[012]\b|\bconsul (?:members|join|agent|info)\b/],
+  ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent/],
+  ["alertmanager", /:9094\b|\bamtool |\bcomponent=cluster\b/],
+  ["ring", /\b(?:loki|tempo|mimir|ingesters?|empty ring|in the ring|live replicas?)\b/i],
+  ["consul", /:8(?:400|50[01])\b|\bConsul\b|\bagent\.(?:server|client)\b/],
+  [
+    "serf",
+    /\bserf (?:agent|members|join)\b|\bSerf agent|:7373\b|\bagent: (?:joining:|joined:|Received event)/,
+  ],
+] as const;
+
+/** Kubernetes' own networks, and the names that charts give to pods. Docker's bridge, and its prefixes of logs. */
+const PLATFORMS = [
+  [
+    "kubernetes",
+    /\b(?:kubectl|oc logs)\b|\.svc\b|\b10\.(?:244\.\d|96\.0\.10\b)|\b(?:consul-server|ingester)-0\b/,
+  ],
+  ["docker", /\bdocker[ -](?:run|logs|exec|compose|service)\b|\b172\.1[78]\.0\.\d|^[\w.@-]+[_.@-]\w+ +\| /m],
+  ["unknown", /^\w{3} +\d+ [\d:]{8} .{0,80}\[\d+\]: |\b(?:systemctl|journalctl) /m],
+] as const;
+
+const NAMESPACE = /\bkubectl\b.{0,200}? (?:-n|--namespace)[ =]([a-z\d][a-z\d-]{0,62})(?!\S)/;
+
+/** Of a long log, only so much is searched. */
+const CHARS_MAX = 100_000;
+
+export function cluesIn(whole: string): Clues {
+  const text = whole.slice(0, CHARS_MAX);
+  return {
+    program: PROGRAMS.find(([, words]) => words.test(text))?.[0],
+    platform: PLATFORMS.find(([, words]) => words.test(text))?.[0],
+    namespace: NAMESPACE.exec(text)?.[1],
+  };
+}

@@ -1,0 +1,114 @@
+/** Reads the failures of a text's log messages, and counts those that are alike. */
+import { detached } from "../../base/json.ts";
+import type { Meaning } from "../catalog/lookup.ts";
+import { roleOf, roleOfPort, type Failure, type FailureError } from "../evidence/failure.ts";
+import type { LogLine } from "./line.ts";
+import { timeIn } from "./logLine.ts";
+import { splitMessage } from "./logMessage.ts";
+
+type Attempt = Pick<Failure, "error" | "from" | "to" | "port" | "purpose">;
+
+const END = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?`;
+/** As Go writes them. An address that wasn't chosen yet is `<nil>`. */
+const SOCKET = new RegExp(String.raw`\b(?:dial|read|write) (?:tcp|udp)[46]? (?:(?:<nil>|${END})->)?${END}`);
+const TARGET = new RegExp(String.raw`(?:to join |://|\b(?:to|server|addr|peer)[ =](?=\S+:\d))${END}`);
+const SENDER = new RegExp(`from=${END}`);
+const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
+const DNS_PORT = 53;
+
+const PURPOSES = [
+  ["join", /[Ff]ailed to (?:join|resolve)|fast-join/],
+  ["gossip", /memberlist|WriteTo/],
+  ["rpc", /raft|rpc|server health|failed to get conn/i],
+] as const;
+
+const OF_CONNECTION: readonly FailureError[] = ["notSent", "noAnswer", "refused", "cut"];
+const OF_TLS: readonly FailureError[] = ["expired", "wrongName", "untrusted", "noTls"];
+
+/** Undefined if the line's error has nothing to do with a pool, like that of a health check. */
+function attemptIn(line: string, error: FailureError, { logger, level, text }: LogLine): Attempt | undefined {
+  const [purpose] = [line, `${logger} ${text}`].flatMap(
+    (words) => PURPOSES.find(([, pattern]) => pattern.test(words))?.[0] ?? [],
+  );
+  const attempt = { error, from: "", to: "", port: 0, purpose };
+  const isTls = OF_TLS.includes(error);
+  if (!isTls && error !== "noName" && !OF_CONNECTION.includes(error)) return attempt;
+  const [, from = "", fromPort, ...dialed] = SOCKET.exec(line) ?? [];
+  const [to = "", port = "0"] = dialed.length > 0 ? dialed : (TARGET.exec(line)?.slice(1) ?? []);
+  const name = LOOKUP.exec(line)?.[1] ?? "";
+  if (name !== "" || error === "noName" || Number(port) === DNS_PORT)
+    return purpose && { ...attempt, error: error === "noName" ? error : "noResolver", to: name };
+  const peer = to || (isTls ? SENDER.exec(line)?.[1] : "") || "";
+  const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port: Number(port) };
+  const role = roleOf(found);
+  if (role === undefined || isTls) return role && found;
+  const isIncoming = roleOfPort(Number(fromPort)) !== undefined && roleOfPort(found.port) === undefined;
+  // Nomad keeps looking for a Consul that many hosts don't have.
+  const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
+  return to === "" || isIncoming || isOptional ? undefined : found;
+}
+
+function unbracketed(host: string): string {
+  return host.replace(/^\[|\]$/g, "");
+}
+
+/** Most different failures of one text. Beyond that, only another error still counts. */
+const FAILURES_MAX = 1_000;
+const QUOTED_CHARS_MAX = 110;
+
+interface OpenFailure extends Omit<Failure, "lastAtMs"> {
+  count: number;
+  lastLine: number;
+  lastTime: string;
+}
+
+export class FailureCounter {
+  private readonly failures = new Map<string, OpenFailure>();
+  private readonly errors = new Set<FailureError>();
+
+  constructor(private readonly from: string) {}
+
+  add(message: LogLine, { match, causes }: Meaning, number: number, hide: (text: string) => string): void {
+    const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
+    const ofEntry = match?.of.fails?.(match.names);
+    if (failing.length === 0 && ofEntry === undefined) return;
+    const { text, more } = splitMessage(message.text);
+    const count = (attempt: Attempt, line: string, words: RegExp): void => {
+      const key = JSON.stringify(attempt);
+      const known = this.failures.get(key);
+      if (known !== undefined) {
+        known.count += Number(known.lastLine !== number);
+        [known.lastLine, known.lastTime] = [number, message.time];
+      } else if (this.failures.size < FAILURES_MAX || !this.errors.has(attempt.error)) {
+        const first = { from: this.from, line: number, text: upTo(words, hide(line)) };
+        const seen = { first, count: 1, lastLine: number, lastTime: message.time };
+        this.failures.set(key, detached({ ...attempt, to: hide(attempt.to), ...seen }));
+        this.errors.add(attempt.error);
+      }
+    };
+    if (ofEntry !== undefined)
+      count({ from: "", to: "", port: 0, purpose: undefined, ...ofEntry }, text, /$/);
+    // The error of a join has one line for each address.
+    for (const line of [text, ...more].flatMap((each) => each.split("\\n"))) {
+      const cause = failing.find(({ words }) => words.test(line));
+      const attempt = cause && attemptIn(line, cause.error, message);
+      if (cause !== undefined && attempt !== undefined) count(attempt, line, cause.words);
+    }
+  }
+
+  end(): Failure[] {
+    return [...this.failures.values()].map(({ lastTime, ...rest }) => ({
+      ...rest,
+      lastAtMs: timeIn(lastTime),
+    }));
+  }
+}
+
+/** An error is wrapped by each function that passes it on, so its end says most. */
+function upTo(words: RegExp, line: string): string {
+  const found = line.length > QUOTED_CHARS_MAX ? words.exec(line) : null;
+  const head = found === null ? line : line.slice(0, found.index + found[0].length);
+  if (found !== null && found[0].length > QUOTED_CHARS_MAX / 2)
+    return `…${found[0].slice(0, 2 * QUOTED_CHARS_MAX)}`;
+  return head.length > QUOTED_CHARS_MAX ? head.slice(-QUOTED_CHARS_MAX).replace(/^.*?: /, "…") : head;
+}

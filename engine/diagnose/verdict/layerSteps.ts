@@ -1,0 +1,120 @@
+/** The words of the steps for a layer that fails, with the settings and commands of one program. */
+import { msg, type Message } from "../../base/message.ts";
+import { hasRaft, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import type { Program } from "../../view/findingKinds.ts";
+import { roleOfPort } from "../evidence/failure.ts";
+import { askFor, listPeers } from "./checks.ts";
+import type { Situation } from "./finding.ts";
+import { poolKindOf } from "./pools.ts";
+
+// Stays English: the names of settings.
+const SETTINGS: Readonly<Partial<Record<Program, Readonly<Record<"join" | "bind" | "advertise", string>>>>> =
+  {
+    consul: { join: "retry_join", bind: "bind_addr", advertise: "advertise_addr" },
+    nomad: { join: "server_join", bind: "bind_addr", advertise: "advertise { serf = IP, rpc = IP }" },
+    serf: { join: "retry_join", bind: "-bind", advertise: "-advertise" },
+    ring: { join: "join_members", bind: "memberlist.bind_addr", advertise: "common.ring.instance_addr" },
+    alertmanager: {
+      join: "--cluster.peer",
+      bind: "--cluster.listen-address",
+      advertise: "--cluster.advertise-address",
+    },
+  };
+
+export function setting(program: Program, which: "join" | "bind" | "advertise"): Message {
+  const name = SETTINGS[program]?.[which];
+  const plain = {
+    join: msg`the join addresses`,
+    bind: msg`the bind address`,
+    advertise: msg`the advertised address`,
+  };
+  return name === undefined ? plain[which] : msg`\`${name}\``;
+}
+
+export function ownAddress(program: Program, port = 0): Message {
+  const name =
+    program === "ring" && port === PRODUCTS.ring.gossipPort
+      ? "`memberlist.advertise_addr`"
+      : setting(program, "advertise");
+  return msg`On that member, set ${name} to an address that the others can reach (in a container: the host's). Then restart it.`;
+}
+
+function portOf({ program, port = 0 }: Situation): Message {
+  const isBoth = program !== "ring" && roleOfPort(port) !== "rpc";
+  return isBoth ? msg`port ${port} (TCP and UDP)` : msg`port ${port} (TCP)`;
+}
+
+/** `POD.SERVICE.NAMESPACE.svc…`, `POD-0.SERVICE`, or `SERVICE`. */
+const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?([\w-]+)$/;
+
+function checkName({ program, host = "" }: Situation): Message {
+  return msg`Run \`getent hosts ${quoteIfNeeded(host || "NAME")}\` where the agent runs. Correct the name in ${setting(program, "join")}, or the resolver.`;
+}
+
+function checkService(situation: Situation): Message {
+  const [, long, namespace = situation.namespace ?? "NAMESPACE", service = long] =
+    SERVICE.exec(situation.host ?? "") ?? [];
+  if (service === undefined) return checkName(situation);
+  return msg`Run \`kubectl -n ${namespace} get endpoints ${service}\`. A headless Service lists only ready pods: start them, correct its selector, or set \`publishNotReadyAddresses: true\`.`;
+}
+
+function podAt({ host = "" }: Situation): string {
+  return `kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(host)}`;
+}
+
+export const LAYER_STEPS = {
+  checkName,
+  checkService,
+  checkResolver: msg`Check the name servers in this host's /etc/resolv.conf, and that port 53 is open to them.`,
+  checkClusterDns: msg`Run \`kubectl -n kube-system get pods -l k8s-app=kube-dns\`. If they run, check this pod's \`dnsPolicy\`, and that NetworkPolicies allow port 53.`,
+  bindAddress: ({ program }) =>
+    msg`Set ${setting(program, "bind")} to this host's address in the network. A development agent (\`-dev\`) binds loopback.`,
+  ownAddress: ({ program, port, members }) => ownAddress(program, port ?? members?.[0]?.port),
+  correctPort: ({ program, port }) => {
+    const { gossipPort, raft } = PRODUCTS[poolKindOf(program)];
+    return port === gossipPort && raft !== undefined
+      ? msg`Use port ${raft.port} for the servers: in this agent's list of them, and in the RPC address that they advertise.`
+      : msg`Use port ${gossipPort} in ${setting(program, "join")}.`;
+  },
+  exposePorts: msg`That looks like a pod's address. Set \`server.exposeGossipAndRPCPorts: true\` in the chart, or route the pods' network to this host.`,
+  findPods: (situation) =>
+    msg`In Kubernetes, run \`${podAt(situation)}\`. If no pod is there, the address is outdated. If one runs, check that NetworkPolicies allow ${portOf(situation)}.`,
+  checkSidecar: (situation) =>
+    msg`In Kubernetes, run \`${podAt(situation)}\`. If that pod has a sidecar (Istio, Linkerd), take port ${situation.port ?? 0} out of the mesh, or put the pod in a headless Service.`,
+  checkPolicies: ({ todo = "" }) =>
+    msg`${todo} In Kubernetes, check that NetworkPolicies and each hostPort include UDP.`,
+  publishPort: (situation) =>
+    msg`Check with \`docker ps\` that a container runs at ${situation.host ?? ""}. Across hosts, publish ${portOf(situation)}, and set ${setting(situation.program, "advertise")} to the host's address.`,
+  checkThisHost: (situation) =>
+    msg`Look at this host first: \`ip route get ${quoteIfNeeded(situation.host ?? "")}\`, and its firewall for ${portOf(situation)}.`,
+  openPort: (situation) =>
+    msg`If no member is there any more, the address is outdated. Otherwise open ${portOf(situation)} to it, or correct ${setting(situation.program, "advertise")} there.`,
+  startAgent: ({ program, host = "", port = 0 }) =>
+    msg`On ${host}, run \`ss -ltnp 'sport = :${port}'\`. Start the agent, or set ${setting(program, "bind")} to that address.`,
+  checkCertificate: msg`Read the dates, names and issuer of the certificates on both ends with \`openssl x509 -noout -text -in FILE\`, and compare their TLS settings and clocks.`,
+  readOtherLog: ({ host = "" }) =>
+    msg`Read the log of ${host} for the same time. It has the reason: often another gossip key, TLS, or a limit of connections.`,
+  checkJoinList: ({ program }) =>
+    msg`Check that ${setting(program, "join")} names a running member. The lines about the join after the agent's start have the reason.`,
+  reopenRpc: ({ program, port = 0 }) =>
+    msg`Start those servers again, or open port ${port} to them. Don't force-leave or delete any data. \`${listPeers(poolKindOf(program))}\` shows which servers must vote.`,
+  readPeers: ({ program }) => {
+    const list = hasRaft(poolKindOf(program))
+      ? msg`Run \`${listPeers(poolKindOf(program))}\` on each server.`
+      : msg`List Raft's peers on each server.`;
+    return msg`${list} Start the peers that are down. If there are none, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`;
+  },
+  readRing: msg`Open the page /ring. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
+  findCaller: ({ program }) =>
+    msg`If it is misspelled or was removed, correct that client. Otherwise look for its servers in \`${program === "consul" ? `${askFor(program).members.command} -wan` : askFor(program).members.command}\`.`,
+  chooseStore: msg`Rings are kept in Consul by default. Set \`kvstore.store: memberlist\` for each ring, or correct Consul's address.`,
+  findApi: ({ program, port = 0 }) => {
+    const kind = poolKindOf(program);
+    const option = hasRaft(kind)
+      ? `\`${raftProductOf(kind).api.addressVariable}\``
+      : msg`the client's address`;
+    return msg`Run \`ss -ltnp 'sport = :${port}'\` there. Start the agent, or set ${option} to where it listens. Then run \`${askFor(program).members.command}\`.`;
+  },
+  awaitMove: msg`Nothing, unless it lasts for minutes. In that case, check whether an agent with this name still runs at the old address.`,
+} as const satisfies Readonly<Record<string, Message | ((situation: Situation) => Message)>>;

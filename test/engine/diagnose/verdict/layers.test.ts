@@ -1,0 +1,89 @@
+/** Failures are compared, the lowest layer is the answer, and its step is for this product alone. */
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
+import { FINDING_KINDS, KINDS, type FindingKind } from "../../../../engine/view/findingKinds.ts";
+
+const at = (minute: number, text: string): string => `2026-03-01T09:0${minute}:00.000Z ${text}`;
+const SERF = "[INFO]  agent.server.serf.lan: serf:";
+const MEMBERLIST = "[ERROR] agent.server.memberlist.lan: memberlist:";
+const timeout = (host: number): string =>
+  at(1, `${MEMBERLIST} Push/Pull with n${host} failed: dial tcp 10.1.0.${host}:8301: i/o timeout`);
+const VOTE = at(
+  1,
+  '[ERROR] agent.server.raft: failed to make requestVote RPC: error="dial tcp 10.1.0.2:8300: i/o timeout"',
+);
+const ELECTION = at(1, "[WARN]  agent.server.raft: Election timeout reached, restarting election");
+const UNRESOLVED = at(
+  1,
+  `${MEMBERLIST} Failed to resolve kv.example: lookup kv.example on 10.0.0.2:53: no such host`,
+);
+const diagnosed = (lines: readonly string[]) => diagnose([{ name: "log", text: lines.join("\n") }]);
+
+it.each([
+  ["one target", [timeout(2)], ["noAnswer"]],
+  ["all targets", [2, 3, 4].map(timeout), ["cutOffHost"]],
+  ["a target that came back", [timeout(2), at(2, `${SERF} EventMemberJoin: n2 10.1.0.2`)], []],
+  ["a target that has left", [at(0, `${SERF} EventMemberLeave: n2 10.1.0.2`), timeout(2)], []],
+  ["a failure that passed", [timeout(2), at(9, "[INFO]  agent: Synced node info")], []],
+  ["voters that don't answer", [ELECTION, VOTE], ["quorumLost"]],
+  ["an effect before its cause", [ELECTION, UNRESOLVED], ["unresolvedName", "noLeader"]],
+  [
+    "a join that reached only a part",
+    [UNRESOLVED, at(2, "[INFO]  agent: (LAN) joined: number_of_nodes=1")],
+    ["unresolvedName"],
+  ],
+  [
+    "the resolver itself",
+    [UNRESOLVED.replace("no such host", "read udp 10.1.0.1:4000->10.0.0.2:53: i/o timeout")],
+    ["resolverDown"],
+  ],
+  [
+    "a join of the RPC port",
+    [at(1, `${MEMBERLIST} Failed to join 10.1.0.2:8300: EOF`)],
+    ["wrongPort", "connectionCut"],
+  ],
+  [
+    "a health check",
+    [at(1, '[WARN]  agent: Check socket connection failed: error="dial tcp 10.1.0.2:5432: i/o timeout"')],
+    [],
+  ],
+])("%s", (_, lines, kinds) => {
+  expect(diagnosed(lines).findings.map(({ kind }) => kind)).toEqual(kinds);
+});
+
+it("says what is wrong, why, and what to do in three lines, and the rest only when asked", () => {
+  const diagnosis = diagnosed([timeout(2)]);
+  const text = diagnosisText(diagnosis);
+  expect(text).toMatch(
+    /^No answer \(likely\): .*10\.1\.0\.2.*\n {2}Why +log, line 1: .*\n {2}Do first .*8301.*\n$/,
+  );
+  expect(diagnosisText(diagnosis, [], undefined, true)).toContain(`${text}\nIn the log`);
+});
+
+it("quotes no secret that stands beside an error", () => {
+  const line = at(1, '[ERROR] agent: Request error: url=/v1/kv?token=Zq7MadeUp9x error="No cluster leader"');
+  const text = diagnosisText(diagnosed([line]));
+  expect([text.startsWith("No leader"), text.includes("Zq7MadeUp9x")]).toEqual([true, false]);
+});
+
+const LAYERS = FINDING_KINDS.filter((kind): kind is FindingKind => kind in KINDS).filter(
+  (kind) => "isLayer" in KINDS[kind],
+);
+
+it.each([
+  ["consul", /nomad|server_join|join_members/i],
+  ["nomad", /consul|advertise_addr|retry_join|join_members/i],
+  ["alertmanager", /consul|nomad|serf|_addr|join_members/i],
+  ["unknown", /consul|nomad|serf|_addr|_join|join_members/i],
+] as const)("%s gets no setting or command of another product", (program, foreign) => {
+  const kinds = [...LAYERS.filter((kind) => kind !== "ringUnusable"), "sharedAddress", "one-sided"] as const;
+  const steps = kinds.flatMap((kind) =>
+    (["kubernetes", "docker", "unknown"] as const).map((platform) =>
+      textOf(chooseStep({ kind, program, platform, certainty: "likely" }).firstStep),
+    ),
+  );
+  expect(steps.filter((step) => foreign.test(step))).toEqual([]);
+});
