@@ -7,14 +7,21 @@ import { missingRanges, wanSeeds } from "../../../observe/client/ranges.ts";
 import { wanAddressesOf } from "../../../view/federation.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isLastElected } from "../../../view/role.ts";
-import { memberName, type PoolView } from "../../../view/view.ts";
+import { memberName, type PoolType, type PoolView } from "../../../view/view.ts";
 import { exitWith, warn } from "../../terminal.ts";
-import type { ObserveOptions } from "./observe.ts";
+
+interface FederationOptions {
+  readonly federation?: boolean;
+  readonly poolType: PoolType;
+  readonly record?: string;
+  readonly attach?: "shadow" | "member";
+  readonly output: "json" | "text";
+}
 
 /** Each server that doesn't answer takes up to 30 s. */
 const TRIES_MAX = 3;
 
-export function wrongFederation(pools: number, options: ObserveOptions): string | undefined {
+export function wrongFederation(pools: number, options: FederationOptions): string | undefined {
   if (options.federation !== true) return undefined;
   if (pools > 1 || options.poolType === "wan") return "--federation starts from one LAN pool";
   if (options.record !== undefined) return "--record saves one pool; leave out --federation";
@@ -29,7 +36,7 @@ export function wrongFederation(pools: number, options: ObserveOptions): string 
 export async function observeFederation(
   lan: PoolView,
   { api, seed, confirmedCidrs }: AttachRequest,
-  output: ObserveOptions["output"],
+  output: FederationOptions["output"],
   observeWan: (address: string | undefined) => Promise<number>,
 ): Promise<number> {
   const advertised = wanAddressesOf(lan);
@@ -55,7 +62,7 @@ export async function observeFederation(
   return 1;
 }
 
-function leaderText(view: PoolView, output: ObserveOptions["output"]): string {
+function leaderText(view: PoolView, output: FederationOptions["output"]): string {
   const { lastElected = -1 } = view;
   const name = isLastElected(view, lastElected) ? memberName(view, lastElected) : null;
   if (output === "json") return jsonText({ version: 1, lastElected: name });
