@@ -28,7 +28,7 @@ export function coverageOf(
 ): Coverage {
   const joins = agents.flatMap((agent) => agent.joins);
   const computed = distinct(joins.filter(isComputed)).map(({ at }) => at);
-  const unread = [...files.flatMap((file) => file.unread), ...more];
+  const unread = distinct([...files.flatMap((file) => file.unread), ...more]);
   const named = new Set([...computed, ...unread.map(({ at }) => at)].map(({ path }) => path));
   const open = agents
     .filter((agent) => mayJoinElsewhere(agent) && !agent.files.some((path) => named.has(path)))
@@ -47,13 +47,13 @@ export function gapsOf({ computed, unread, incomplete }: Coverage): Location[] {
 }
 
 /** A chart's own join list leads to the members of its release, so it is known without its text. */
-function isComputed({ target, written }: Join): boolean {
+export function isComputed({ target, written }: Join): boolean {
   if (target.kind === "autoJoin") return target.autoJoin.hasPlaceholder;
   return target.kind === "unknown" && written !== "chart";
 }
 
 /** Whether the agent reads settings that no file shows, and its join list may be among them. */
-function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
+export function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
   const hasList = joins.some(({ source, written }) => source === "setting" && written !== "chart");
   return !isClosed && !isDev && !hasList;
 }

@@ -2,8 +2,8 @@
  * An incremental lint session: files go in, findings come out. Only what a change affects is read and checked
  * again. It does no I/O.
  */
-import { AnsibleEvaluator, optionalJoins, type Evaluation } from "./ansible/evaluateAnsible.ts";
-import { isInventory, isInventoryPath } from "./ansible/project.ts";
+import { AnsibleEvaluator, ansibleGaps, type AnsibleRun } from "./ansible/evaluateAnsible.ts";
+import { isInventoryPath, isOfAnsible } from "./ansible/project.ts";
 import { hasInfluence, readInfluence, Neighborhood, type Influence } from "./sources/fileContext.ts";
 import { readAgent } from "./sources/readAgent.ts";
 import {
@@ -49,7 +49,7 @@ export interface LintedFile {
 
 /** Whether a file whose name doesn't show its type is one that the linter reads. */
 export function isRecognizedByContent(path: string, text: string): boolean {
-  return isScriptByContent(path, text) || isInventory(path, text);
+  return isScriptByContent(path, text) || isOfAnsible(path, text);
 }
 
 /** Whether only the content shows if the file matters: it has no extension, or is program code. */
@@ -79,7 +79,7 @@ export function createSession(
 interface LintResult {
   /** By their draft's id. An agent is reused while its assignments are the same objects. */
   readonly agents: ReadonlyMap<string, { readonly draft: AgentDraft; readonly agent: Agent }>;
-  readonly ansible: Evaluation;
+  readonly ansible: AnsibleRun;
   readonly fleet: Fleet;
   /** What the rules found in the fleet, by path. */
   readonly reported: ReadonlyMap<string, readonly LintFinding[]>;
@@ -94,9 +94,9 @@ export class FleetSession {
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
   private readonly sitesOf = memoizeLast(sitesOf);
   private readonly neighborhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighborhood(files));
-  private readonly ansible = new AnsibleEvaluator("undefined");
-  private readonly ansibleWithOptional = new AnsibleEvaluator("optional");
-  private readonly optionalJoins = memoizeLast(optionalJoins);
+  private readonly ansible = new AnsibleEvaluator();
+  private readonly waryAnsible = new AnsibleEvaluator();
+  private readonly ansibleGaps = memoizeLast(ansibleGaps);
   private facts = new ListIndex<FileFacts>([]);
   private last: LintResult;
   private isDue = false;
@@ -197,15 +197,14 @@ export class FleetSession {
   coverage(): Coverage {
     const { ansible } = this.last;
     const files = this.inOrder();
-    const optional = this.optionalJoins(
-      ansible.agents,
-      this.ansibleWithOptional.evaluate(ansible.agents.length === 0 ? [] : files.map(({ source }) => source))
-        .agents,
+    const wary = this.waryAnsible.evaluate(
+      files.map(({ source }) => source),
+      ansible,
     );
     return coverageOf(
       this.fleet,
       files.flatMap(({ read }) => read?.facts ?? []).map(ansible.remainderOf),
-      optional,
+      this.ansibleGaps([ansible, wary]),
     );
   }
 
@@ -227,7 +226,7 @@ export class FleetSession {
   /** The drafts of all agents, each with the path that decides its environment. */
   private draftsOf(
     facts: readonly FileFacts[],
-    ansible: Evaluation,
+    ansible: AnsibleRun,
   ): { drafts: AgentDraft[]; sitePaths: string[] } {
     const drafts = groupFiles(ansible.agents.length === 0 ? facts : facts.map(ansible.remainderOf));
     return {
@@ -251,7 +250,7 @@ export class FleetSession {
     });
   }
 
-  private agentsOf(facts: ListIndex<FileFacts>, ansible: Evaluation): LintResult["agents"] {
+  private agentsOf(facts: ListIndex<FileFacts>, ansible: AnsibleRun): LintResult["agents"] {
     const { drafts, sitePaths } = this.draftsOf(facts.items, ansible);
     const sites = refineByNamespace(this.sitesOf(sitePaths, this.paths()), drafts);
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();

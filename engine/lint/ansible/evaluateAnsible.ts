@@ -6,6 +6,7 @@
 import { addTo, areSame, memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import type { AgentAddress } from "../model/agent.ts";
+import { isComputed, mayJoinElsewhere } from "../coverage.ts";
 import { groupFiles, type AgentDraft } from "../model/draft.ts";
 import type { FileFacts, Unread } from "../model/facts.ts";
 import { canonicalHost, isLoopbackHost } from "../model/host.ts";
@@ -18,45 +19,73 @@ import { classify, factsOf, findRelevant, nameOf, Project } from "./project.ts";
 import { asConditional } from "./render.ts";
 import { renderedSource } from "./renderedSource.ts";
 import type { WrittenFile } from "./tasks.ts";
-import { mainPiece, type Unknown } from "./values.ts";
+import { outlineOf, unfollowedLayers } from "./unfollowed.ts";
+import { mainPiece } from "./values.ts";
 
-export interface Evaluation {
-  readonly agents: readonly { readonly draft: AgentDraft; readonly sitePath: string }[];
+interface Evaluation {
+  readonly agents: readonly MachineAgent[];
+  /** Whether a host gets a file that may configure an agent, and whose text is unknown. */
+  readonly hasUnknownFile: boolean;
   /** A file's facts without those that the evaluated agents replace. */
   readonly remainderOf: (facts: FileFacts) => FileFacts;
 }
 
-const NOTHING: Evaluation = { agents: [], remainderOf: (facts) => facts };
-
-interface LastRun {
-  /** All that the result takes from the files that weren't used. */
-  readonly outline: readonly string[];
-  readonly used: readonly Source[];
-  readonly evaluation: Evaluation;
+interface MachineAgent {
+  readonly draft: AgentDraft;
+  readonly machine: string;
+  readonly sitePath: string;
 }
+
+export interface AnsibleRun extends Evaluation {
+  /** All that the result takes from the files that weren't used. */
+  readonly outline: readonly unknown[];
+  readonly used: readonly Source[];
+  readonly doubts: readonly Unread[];
+  readonly leftovers: ReadonlySet<string>;
+}
+
+const NOTHING: AnsibleRun = {
+  agents: [],
+  hasUnknownFile: false,
+  remainderOf: (facts) => facts,
+  outline: [],
+  used: [],
+  doubts: [],
+  leftovers: new Set(),
+};
 
 /**
  * Evaluates again only if a file that was used has changed, and reads again only what came out differently.
  */
 export class AnsibleEvaluator {
-  private last: LastRun | undefined;
+  private last = NOTHING;
   private readings = new Map<string, FileFacts>();
 
-  constructor(private readonly absence: Unknown["absence"]) {}
-
-  evaluate(sources: readonly Source[]): Evaluation {
-    const relevant = findRelevant(sources);
+  /** With the result of a `plain` evaluation, this one is wary: see `Project.isWary`. */
+  evaluate(sources: readonly Source[], plain?: AnsibleRun): AnsibleRun {
+    const relevant = plain?.agents.length === 0 ? [] : findRelevant(sources);
     if (relevant.length === 0) return NOTHING;
-    const outline = [...relevant, ...sources.flatMap((source) => [source.path, ...factsOf(source)])];
+    const outline = [
+      ...relevant,
+      ...sources.flatMap((source) => [source.path, ...factsOf(source)]),
+      ...(plain === undefined ? [] : [plain, ...sources.map(outlineOf)]),
+    ];
     const current = new Set(sources);
     const { last } = this;
-    const isSame = last !== undefined && areSame(last.outline, outline);
-    if (isSame && last.used.every((source) => current.has(source))) return last.evaluation;
-    const project = new Project(sources, relevant, this.absence);
-    const machines = findMachines(project);
+    if (areSame(last.outline, outline) && last.used.every((source) => current.has(source))) return last;
+    const project = new Project(sources, relevant, plain !== undefined);
+    if (plain !== undefined) project.unfollowed = unfollowedLayers(project, new Set(plain.used));
+    const machines = findMachines(project, (plain ?? NOTHING).leftovers);
     const evaluation = machines === undefined ? givenUp([...project.used]) : this.readMachines(machines);
-    this.last = { outline, used: [...project.used], evaluation };
-    return evaluation;
+    const doubts = [...project.doubts];
+    for (const { at } of doubts) project.read(at.path);
+    return (this.last = {
+      ...evaluation,
+      outline,
+      used: [...project.used],
+      doubts,
+      leftovers: project.leftovers,
+    });
   }
 
   private readMachines(machines: readonly Machine[]): Evaluation {
@@ -71,6 +100,7 @@ export class AnsibleEvaluator {
     const replaced = new Replaced();
     const seen = new Set<string>();
     const ids = new Map<FileFacts, number>();
+    let hasUnknownFile = false;
     const agents = machines.flatMap((machine) => {
       const files = settle(machine.files, read).map((file) => ({ file, facts: read(file) }));
       const drafts = groupFiles(files.map(({ facts }) => facts));
@@ -79,6 +109,7 @@ export class AnsibleEvaluator {
       const isWhole = files.every(
         ({ file, facts }) => isOfAgent(facts) || !/^\{\{ \w+ \}\}\s*$/.test(file.content.string),
       );
+      hasUnknownFile ||= !isWhole;
       for (const { file, facts } of files)
         if (drafts.some((draft) => draft.files.includes(facts.source.path))) replaced.add(file, facts);
       // Hosts that are guessed count once for each different result.
@@ -88,6 +119,7 @@ export class AnsibleEvaluator {
       ].join();
       if (machine.host.at === undefined && seen.size === seen.add(result).size) return [];
       return drafts.map((draft) => ({
+        machine: machine.id,
         sitePath: machine.sitePath,
         draft: {
           ...draft,
@@ -98,7 +130,7 @@ export class AnsibleEvaluator {
         },
       }));
     });
-    return { agents, remainderOf: (facts) => replaced.remainderOf(facts) };
+    return { agents, hasUnknownFile, remainderOf: (facts) => replaced.remainderOf(facts) };
   }
 }
 
@@ -108,19 +140,33 @@ function givenUp(used: readonly Source[]): Evaluation {
   const what = t`Ansible wasn't evaluated, because it takes too many steps. Lint fewer inventories at a time`;
   const remainderOf = (facts: FileFacts): FileFacts =>
     facts.source.path === source?.path ? { ...facts, unread: [{ at: source.firstLine(), what }] } : facts;
-  return { agents: [], remainderOf };
+  return { ...NOTHING, remainderOf };
 }
 
-/** The joins that appear only when variables that no file defines may be given, as with `--extra-vars`. */
-export function optionalJoins(plain: Evaluation["agents"], withOptional: Evaluation["agents"]): Unread[] {
-  const placesOf = (agents: Evaluation["agents"]): Map<string, Location> => {
-    const joins = agents.flatMap(({ draft }) => readAgent(draft, "").joins);
-    return new Map(joins.map(({ at }) => [`${at.path}:${at.span.start}`, at]));
-  };
-  const known = placesOf(plain);
-  const what = t`this join depends on a variable that no file defines, such as one from --extra-vars`;
-  return [...placesOf(withOptional)].flatMap(([place, at]) => (known.has(place) ? [] : [{ at, what }]));
+/** The places that may change a join of the plain evaluation, or add one. */
+export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleRun[]): Unread[] {
+  const [certain, possible] = [joinsOf(plain), joinsOf(wary)];
+  const added = [...possible.joins].filter(([key]) => !certain.joins.has(key));
+  const lost = [...certain.joins].filter(([key]) => !possible.joins.has(key));
+  const doubts = new Set([
+    ...(certain.isOpen ? plain.doubts : []),
+    ...(added.length + lost.length > 0 || (possible.isOpen && !certain.isOpen) ? wary.doubts : []),
+  ]);
+  const what = t`this join depends on a variable that may be set elsewhere, such as by --extra-vars`;
+  return [...doubts, ...(added.length > 0 ? added : lost).map(([, at]) => ({ at, what }))];
 }
+
+const joinsOf = memoize(({ agents, hasUnknownFile }: AnsibleRun) => {
+  const joins = new Map<string, Location>();
+  let isOpen = hasUnknownFile;
+  for (const { draft, machine } of agents) {
+    const agent = readAgent(draft, "");
+    isOpen ||= mayJoinElsewhere(agent) || agent.joins.some(isComputed);
+    for (const join of agent.joins)
+      joins.set([machine, join.at.path, join.at.span.start, isComputed(join)].join("\n"), join.at);
+  }
+  return { joins, isOpen };
+});
 
 function isOfAgent({ fragments, launches }: FileFacts): boolean {
   return fragments.length + launches.length > 0;

@@ -15,7 +15,7 @@ import {
   type Piece,
   type Value,
 } from "./values.ts";
-import { layerOfValues, Scope, type Layer } from "./variables.ts";
+import { asUnknown, Scope, type Layer } from "./variables.ts";
 
 /** Variables that Ansible itself provides, and that no file shows. */
 const PROVIDED =
@@ -49,7 +49,7 @@ export class HostVariables {
   scopeOf(host: Host): Scope {
     const scope =
       this.scopes.get(host) ??
-      new Scope(this.layersOf(host), (name) => this.provide(name, host), this.budget);
+      new Scope(this.layersOf(host), (name) => this.provide(name, host), this.budget, this.project.doubts);
     this.scopes.set(host, scope);
     return scope;
   }
@@ -78,10 +78,8 @@ export class HostVariables {
     // Templates print it only in a comment.
     if (name === "ansible_managed") return textOf("");
     if (PROVIDED.test(name)) return new Unknown(name, undefined, this.addressOf(host));
-    return new Unknown(
-      name.replace(/\W/g, "_"),
-      this.project.isSetByTask(name) ? undefined : this.project.absence,
-    );
+    const absence = this.project.isWary ? "optional" : "undefined";
+    return new Unknown(name.replace(/\W/g, "_"), this.project.isSetByTask(name) ? undefined : absence);
   }
 
   /** A name that stands for the host's address, which Ansible learns only when it runs. */
@@ -115,16 +113,24 @@ export class HostVariables {
             ...[...this.inventory.hosts.values()].flatMap(({ layers }) => layers),
           ]
         : [];
+    const otherGroups = this.variableNames().filter(
+      (name) => name.startsWith("group_vars/") && !host.groups.includes(nameOf(name)),
+    );
     return [
       ...["all", ...host.groups].flatMap((group) => this.inventory.groupLayers.get(group) ?? []),
       ...inFolders("group_vars/all"),
-      layerOfValues(
-        ofOthers.flatMap(({ variables }) => [...variables.keys()].map((name) => [name, UNKNOWN] as const)),
-      ),
+      ...ofOthers.map(asUnknown),
       ...inFolders(...host.groups.map((group) => `group_vars/${group}`)),
       ...host.layers,
       ...inFolders(`host_vars/${host.name}`),
+      ...(this.mayRegroup() ? inFolders(...otherGroups).map(asUnknown) : []),
+      ...this.project.unfollowed,
     ];
+  }
+
+  /** Whether a plugin or a task may put a listed host into further groups. */
+  private mayRegroup(): boolean {
+    return this.project.isWary && (this.inventory.isDynamic || this.project.isSetByTask("groups"));
   }
 
   private hasGroup(name: string): boolean | undefined {

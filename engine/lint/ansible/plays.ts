@@ -1,5 +1,6 @@
 /** Works out which plays run on which hosts, in which environment, and what each host then has. */
 import { memoize } from "../../base/collections.ts";
+import { t } from "../../base/message.ts";
 import { folderOf } from "../fileNames.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
@@ -14,7 +15,7 @@ import {
   childrenOf,
   layerOf,
   layerOfValues,
-  OPAQUE,
+  opaque,
   rootOf,
   Scope,
   type Layer,
@@ -44,9 +45,9 @@ interface Choice {
 const NO_LAYER = layerOfValues([]);
 const NO_CHOICE: Choice = { extra: NO_LAYER, environment: undefined };
 
-/** Undefined if the steps ran out. */
-export function findMachines(project: Project): Machine[] | undefined {
-  const runner = new PlayRunner(project);
+/** Undefined if the steps ran out. `leftovers` are variables that any play may find set. */
+export function findMachines(project: Project, leftovers: ReadonlySet<string>): Machine[] | undefined {
+  const runner = new PlayRunner(project, layerOfValues([...leftovers].map((name) => [name, UNKNOWN])));
   const playbooks = project.sources.filter((source) => classify(source).isPlaybook);
   for (const { path } of playbooks) {
     const source = project.relevant.has(path) ? project.read(path) : undefined;
@@ -70,7 +71,10 @@ class PlayRunner {
     return layerOfValues(names.map((name) => [name, UNKNOWN]));
   });
 
-  constructor(private readonly project: Project) {}
+  constructor(
+    private readonly project: Project,
+    private readonly leftovers: Layer,
+  ) {}
 
   runPlay(play: Written): void {
     const pattern = childOf(play, "hosts");
@@ -181,14 +185,15 @@ class PlayRunner {
       for (const file of files) {
         const name = toText(hostScope.withLayers([...layers, extra]).valueOf(file)).string;
         const source = this.findVariablesFile(name, folder);
-        layers.push(source === undefined ? OPAQUE : layerOf(rootOf(source)));
+        const at = file.source.at(file.node.span);
+        layers.push(source ? layerOf(rootOf(source)) : opaque(at, t`this file of variables wasn't found`));
         ofFiles ??= source && environmentWord(source.path);
       }
       const walker = new TaskWalker({
         project,
         folder,
         hostScope,
-        layers,
+        layers: [...layers, this.leftovers],
         extra,
         earlierFacts: this.earlierFacts(play),
       });

@@ -1,10 +1,10 @@
 /** Finds Ansible's files in a workspace: inventories, playbooks, roles and the folders of variables. */
 import { addTo, memoize } from "../../base/collections.ts";
 import { folderOf } from "../fileNames.ts";
+import type { Unread } from "../model/facts.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
 import { buildInventory, readInventoryFile, type Inventory, type InventoryEntry } from "./inventory.ts";
-import type { Unknown } from "./values.ts";
 import { layerOf, rootOf, type Layer } from "./variables.ts";
 
 /** Only roles, plays and templates with one of these words are evaluated. */
@@ -41,8 +41,12 @@ export function isInventoryPath(path: string): boolean {
   return INVENTORIES.test(path) || /hosts|inventory/.test(name) || environmentWord(name) !== undefined;
 }
 
-/** Whether a file whose name doesn't show its type is an inventory. */
-export function isInventory(path: string, text: string): boolean {
+/** Whether a file whose name doesn't show its type is an inventory, or changes where variables come from. */
+export function isOfAnsible(path: string, text: string): boolean {
+  return isInventory(path, text) || /(?:^|\/)(?:ansible\.cfg$|vars_plugins\/)/.test(path);
+}
+
+function isInventory(path: string, text: string): boolean {
   return isInventoryPath(path) && /^\[[\w:-]+\]|^all:/m.test(text);
 }
 
@@ -79,6 +83,7 @@ export function factsIn(text: string): string[] {
   const bodies = [...text.matchAll(/\b(?:set_fact|add_host):(.*(?:\n {1,40}[^-\s].*)*)/g)];
   return [
     ...(text.match(/(?<=\bregister: ?)\w+/g) ?? []),
+    ...(/\b(?:group_by|add_host):/.test(text) ? ["groups"] : []),
     ...bodies.flatMap(([, body = ""]) => body.match(/\b\w+(?=[:=])/g) ?? []),
   ];
 }
@@ -108,6 +113,12 @@ export function findRelevant(sources: readonly Source[]): string[] {
 export class Project {
   /** The files that were looked into. While they stay the same, so does the result. */
   readonly used = new Set<Source>();
+  /** The places that weren't read, and made a value unknown. */
+  readonly doubts = new Set<Unread>();
+  /** The variables that tasks have set or loaded. They outlast their play. */
+  readonly leftovers = new Set<string>();
+  /** Layers that may outrank all others; only in a wary evaluation. */
+  unfollowed: readonly Layer[] = [];
   readonly inventories: readonly Inventory[];
   readonly relevant: ReadonlySet<string>;
   private readonly byPath: ReadonlyMap<string, Source>;
@@ -120,8 +131,11 @@ export class Project {
   constructor(
     readonly sources: readonly Source[],
     relevant: readonly string[],
-    /** What a variable is that no file defines. */
-    readonly absence: Unknown["absence"],
+    /**
+     * Whether all that may happen counts: variables from the command line, and what code outside the files does. A
+     * wary evaluation decides only about the all-clear, so that it costs no findings.
+     */
+    readonly isWary: boolean,
   ) {
     this.relevant = new Set(relevant);
     this.byPath = new Map(sources.map((source) => [source.path, source]));
@@ -158,8 +172,7 @@ export class Project {
   }
 
   roleLayers(role: string, part: "defaults" | "vars"): Layer[] {
-    const layers = this.layersOf(this.byRolePart.get(`${role}/${part}/main`));
-    return part === "vars" ? layers : layers.map((layer) => ({ ...layer, isDefaults: true }));
+    return this.layersOf(this.byRolePart.get(`${role}/${part}/main`));
   }
 
   /** The variables of `group_vars/NAME` or `host_vars/NAME` in a folder. */
@@ -186,6 +199,22 @@ export class Project {
     );
   }
 
+  /** Whether the file has no variables, or those of an inventory, a known group or host, or a role's defaults. */
+  hasKnownHosts(source: Source): boolean {
+    const { path } = source;
+    const [, above, , name = ""] = VARIABLES.exec(path) ?? [];
+    if (above === undefined)
+      return (
+        /(?:^|\/)(?:defaults|templates|files)\//.test(path) ||
+        OF_TESTS.test(path) ||
+        (isInventoryPath(path) && Array.isArray(readInventoryFile(source)))
+      );
+    return this.inventories.some(
+      ({ folder, groups, hosts }) =>
+        (name !== "all" || folder === above.slice(0, -1)) && (groups.has(name) || hosts.has(name)),
+    );
+  }
+
   /** Whether any task sets or registers the variable. */
   isSetByTask(name: string): boolean {
     return (this.facts ??= new Set(this.sources.flatMap(factsOf))).has(name);
@@ -201,7 +230,9 @@ export class Project {
   }
 
   private layersOf(paths: readonly string[] = []): Layer[] {
-    return paths.flatMap((path) => this.read(path) ?? []).map((source) => layerOf(rootOf(source)));
+    const layers = paths.flatMap((path) => this.read(path) ?? []).map((source) => layerOf(rootOf(source)));
+    // `vault.yml` beside `vars.yml` rarely sets the same names, so findings in the latter stay.
+    return this.isWary ? layers : layers.sort((a, b) => Number(!a.unread) - Number(!b.unread));
   }
 
   private findInventories(): Inventory[] {

@@ -2,6 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import type { Location, Source } from "../model/source.ts";
 import { memoize } from "../../base/collections.ts";
+import { t } from "../../base/message.ts";
 import { parseTemplate } from "./jinja.ts";
 import { ABOUT_GOSSIP, joinPath, nameOf, type Project } from "./project.ts";
 import { configOfPublishedRole } from "./publishedRoles.ts";
@@ -18,11 +19,12 @@ import {
   type Value,
 } from "./values.ts";
 import {
+  asUnknown,
   childOf,
   childrenOf,
   layerOf,
   layerOfValues,
-  OPAQUE,
+  opaque,
   rootOf,
   type Scope,
   type Layer,
@@ -74,6 +76,8 @@ export class TaskWalker {
   private readonly roleVariables: Layer[] = [];
   private readonly included: Layer[] = [];
   private readonly facts = new Map<string, { value: Value }>();
+  /** One layer for each role or file of tasks that ran before, and isn't in the workspace. */
+  private readonly unseen: Layer[] = [];
   private readonly top: Surroundings;
 
   constructor(private readonly play: PlayOnHost) {
@@ -91,6 +95,8 @@ export class TaskWalker {
     for (const entry of roles) this.walkRoleEntry(entry, this.top);
     this.walkTasks(childOf(play, "tasks"), this.top);
     this.walkTasks(childOf(play, "post_tasks"), this.top);
+    for (const { variables } of [...this.included, { variables: this.facts }])
+      for (const name of variables.keys()) this.play.project.leftovers.add(name);
   }
 
   /** Renders a template that no play is known to use. */
@@ -116,7 +122,9 @@ export class TaskWalker {
       ...this.included,
       earlierFacts,
       { variables: this.facts },
+      ...this.unseen,
       ...parameters,
+      ...project.unfollowed,
       extra,
     ]);
   }
@@ -154,8 +162,8 @@ export class TaskWalker {
       const scope = this.scopeIn(outer);
       const config = configOfPublishedRole(name, scope);
       const { condition } = outer;
-      if (config !== undefined)
-        this.files.push({ ...config, from: source.at(node.span), layers: scope.layers, condition });
+      if (config === undefined) this.passOver({ node, source });
+      else this.files.push({ ...config, from: source.at(node.span), layers: scope.layers, condition });
       return;
     }
     if (!project.relevant.has(role) || !this.play.hostScope.budget.spend(10)) return;
@@ -173,8 +181,14 @@ export class TaskWalker {
     this.walkTasks(tasks, around);
   }
 
+  private passOver({ node, source }: Written): void {
+    const what = t`what this loads wasn't read, and may set a join`;
+    if (this.play.project.isWary) this.unseen.push(opaque(source.at(node.span), what));
+  }
+
   private walkTasks(tasks: Written | undefined, outer: Surroundings): void {
     for (const task of childrenOf(tasks)) {
+      if (task.node.kind !== "object") this.passOver(task);
       const keys =
         task.node.kind === "object" ? task.node.entries.map((entry) => entry.keys[0]?.text ?? "") : [];
       const registered = childOf(task, "register")?.node;
@@ -222,19 +236,20 @@ export class TaskWalker {
     if (module === "set_fact") {
       for (const [name, value] of args) this.facts.set(name, { value: isCertain ? value : UNKNOWN });
     } else if (module === "include_vars") {
-      const file = args.has("name") ? undefined : this.findFile(args.get("file"), "vars", around);
-      const layer = file === undefined ? OPAQUE : layerOf(rootOf(file));
-      const names = [...layer.variables.keys()];
-      this.included.push(
-        isCertain || file === undefined ? layer : layerOfValues(names.map((name) => [name, UNKNOWN])),
-      );
+      const file = this.findFile(args.get("file"), "vars", around);
+      const name = knownString(args.get("name"));
+      if (name !== undefined) this.included.push(layerOfValues([[name, UNKNOWN]]));
+      else if (file === undefined)
+        this.included.push(opaque(body.source.at(body.node.span), t`this file of variables wasn't found`));
+      else this.included.push(isCertain ? layerOf(rootOf(file)) : asUnknown(layerOf(rootOf(file))));
     } else if (module.endsWith("_role")) {
       const file = knownString(args.get("tasks_from")) ?? "main";
       this.walkRole(knownString(args.get("name")) ?? "", file, body, around);
     } else if (module === "template" || module === "copy") this.write(module, args, body, scope, around);
     else {
       const file = this.findFile(args.get("file"), "tasks", around);
-      if (file !== undefined) this.walkTasks(rootOf(file), { ...around, folder: folderOf(file.path) });
+      if (file === undefined) this.passOver(body);
+      else this.walkTasks(rootOf(file), { ...around, folder: folderOf(file.path) });
     }
   }
 

@@ -1,6 +1,8 @@
 /** Layers of variables, and their values: the last layer that has a name wins, and is rendered on demand. */
 import { memoize, memoizeByText } from "../../base/collections.ts";
+import { t } from "../../base/message.ts";
 import { innerSpan } from "../model/assignments.ts";
+import type { Unread } from "../model/facts.ts";
 import type { Location, Source } from "../model/source.ts";
 import type { ConfigNode } from "../parse/tree.ts";
 import { parseYaml } from "../parse/yaml.ts";
@@ -16,47 +18,67 @@ export interface Written {
 }
 
 export interface Layer {
-  readonly variables: ReadonlyMap<string, Written | { readonly value: Value }>;
+  readonly variables: ReadonlyMap<string, Written | { readonly value: Value; readonly unread?: Unread }>;
   /** The part of a file that it was read from. */
   readonly at?: Location;
-  /** Its variables can't be read, as in an encrypted file. */
-  readonly isOpaque?: boolean;
-  readonly isDefaults?: boolean;
+  /** Why its variables can't be read. It may then have any of them. */
+  readonly unread?: Unread;
 }
 
-export const OPAQUE: Layer = { variables: new Map(), isOpaque: true };
+export function opaque(at: Location, what: string): Layer {
+  return { variables: new Map(), unread: { at, what } };
+}
+
+export function isEncrypted({ text }: Source): boolean {
+  return /^\s*\$ANSIBLE_VAULT|^sops:/m.test(text.replace(/!vault \|\s+\$/g, ""));
+}
 
 /** The top node of a YAML file. */
 export const rootOf = memoize((source: Source): Written => {
   const { root, problems } = parseYaml(source.text);
   const [first] = root.entries;
-  if (problems.length > 0 || source.text.startsWith("$ANSIBLE_VAULT"))
+  if (problems.length > 0 || isEncrypted(source))
     return { node: { kind: "unknown", span: root.span, text: "" }, source };
   return { node: first?.keys.length === 0 ? first.value : root, source };
 });
 
+const NAME = /^[\w.-]+$/;
 const layerOfNode = new WeakMap<ConfigNode, Layer>();
 
 /** The variables of a mapping, or of a list of mappings. */
 export function layerOf({ node, source }: Written): Layer {
-  if (node.kind === "unknown" || node.kind === "string") return OPAQUE;
-  const entries = (node.kind === "list" ? node.items : [node]).flatMap((each) =>
-    each.kind === "object" ? each.entries : [],
-  );
-  const layer = layerOfNode.get(node) ?? {
-    variables: new Map(entries.map(({ keys, value }) => [keys[0]?.text ?? "", { node: value, source }])),
-    at: source.at(node.span),
-  };
+  const layer = layerOfNode.get(node) ?? readLayer({ node, source });
   layerOfNode.set(node, layer);
   return layer;
+}
+
+function readLayer({ node, source }: Written): Layer {
+  const parts = childrenOf({ node, source }).map((each) => each.node);
+  const variables = new Map(
+    parts
+      .flatMap((each) => (each.kind === "object" ? each.entries : []))
+      .map(({ keys, value }) => [keys[0]?.text ?? "", { node: value, source }]),
+  );
+  const at = source.at(node.span);
+  if (parts.every(({ kind }) => kind === "object") && [...variables.keys()].every((name) => NAME.test(name)))
+    return { variables, at };
+  return isEncrypted(source)
+    ? opaque(source.firstLine(), t`this file is encrypted, and may set a join`)
+    : opaque(at, t`these variables can't be read, and may set a join`);
 }
 
 export function layerOfValues(values: Iterable<readonly [string, Value]>): Layer {
   return { variables: new Map([...values].map(([name, value]) => [name, { value }])) };
 }
 
+/** A layer that may or may not apply. */
+export function asUnknown(layer: Layer): Layer {
+  return layer.unread ? layer : layerOfValues([...layer.variables.keys()].map((name) => [name, UNKNOWN]));
+}
+
 const parseString = memoizeByText(5_000, (text) => parseTemplate(text));
-const SECRET = /key|secret|token|encrypt/i;
+/** Ansible's own variables, which no file can replace. */
+const MAGIC = /^(?:hostvars|groups|group_names|inventory_hostname(?:_short)?|ansible_managed)$/;
 
 export class Scope implements Variables {
   private readonly values = new Map<string, Value>();
@@ -67,11 +89,13 @@ export class Scope implements Variables {
     /** Gives the variables that no layer has. */
     private readonly fallback: (name: string) => Value,
     readonly budget: Budget,
+    /** Collects the places that made a value unknown. */
+    private readonly doubts = new Set<Unread>(),
   ) {}
 
   /** The same host with other layers. */
   withLayers(layers: readonly Layer[]): Scope {
-    return new Scope(layers, this.fallback, this.budget);
+    return new Scope(layers, this.fallback, this.budget, this.doubts);
   }
 
   get(name: string): Value {
@@ -103,18 +127,19 @@ export class Scope implements Variables {
   }
 
   private find(name: string): Value {
-    let isHidden = false;
-    for (let index = this.layers.length - 1; index >= 0; index -= 1) {
-      const layer = this.layers[index];
-      const variable = layer?.variables.get(name);
-      isHidden ||= layer?.isOpaque === true;
-      if (variable === undefined) continue;
-      // Encrypted files are there to replace a role's default secrets.
-      if (isHidden && layer?.isDefaults === true && SECRET.test(name)) return UNKNOWN;
-      return "value" in variable ? variable.value : this.valueOf(variable);
-    }
-    const value = this.fallback(name);
-    return isHidden && value instanceof Unknown && value.absence !== undefined ? UNKNOWN : value;
+    if (MAGIC.test(name)) return this.fallback(name);
+    const index = this.layers.map(({ variables }) => variables.has(name)).lastIndexOf(true);
+    const variable = this.layers[index]?.variables.get(name);
+    const provided = variable === undefined ? this.fallback(name) : undefined;
+    // A fact about the host outranks files of variables.
+    if (provided instanceof Unknown && provided.absence === undefined) return provided;
+    const above = this.layers.slice(index + 1).flatMap(({ unread }) => unread ?? []);
+    for (const unread of above) this.doubts.add(unread);
+    if (above.length > 0) return UNKNOWN;
+    if (variable === undefined) return provided ?? UNKNOWN;
+    if (!("value" in variable)) return this.valueOf(variable);
+    if (variable.unread !== undefined) this.doubts.add(variable.unread);
+    return variable.value;
   }
 
   private read({ node, source }: Written): Value {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { gapsOf } from "../../../../engine/lint/coverage.ts";
 import { resolvableNames } from "../../../../engine/lint/model/fleet.ts";
 import { known } from "../../../../engine/lint/model/source.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
@@ -61,6 +62,72 @@ describe("a join that needs a variable from the command line prevents an all-cle
     '["10.1.0.1:{{ port | default(8301) }}"]',
     '{{ seeds | to_json }}\n{% if level is defined %}log_level = "{{ level }}"{% endif %}',
   ])("but not %s", (joins) => expect(unreadOf(withJoinList(joins))).toEqual([]));
+});
+
+describe("variables that weren't read prevent an all-clear, and are named", () => {
+  const files: Files = {
+    ...withJoinList("{{ more | to_json }}"),
+    "group_vars/all.yml": "more: [10.1.0.1]\n",
+  };
+  const gapsWith = (more: Files): string[] => {
+    const session = open(files);
+    session.coverage();
+    for (const [path, text] of Object.entries(more)) session.open(path, text);
+    session.update();
+    return gapsOf(session.coverage()).map((at) => session.fleet.describe(at));
+  };
+  const [VAULT, OTHER] = ["$ANSIBLE_VAULT;1.1;AES256\n6162\n", "more: [10.2.0.1]\n"];
+  const play = (first: string): Files => ({ "site.yml": `- hosts: all\n  roles: [${first}, consul]\n` });
+  const base = (tasks: string): Files => ({ ...play("base"), "roles/base/tasks/main.yml": tasks });
+  const before = (task: string): Files => ({
+    "site.yml": `- hosts: all\n  tasks:\n    - ${task}\n${files["site.yml"]}`,
+  });
+
+  it.each<[string, Files]>([
+    ["group_vars/mesh.yml:1", { "group_vars/mesh.yml": VAULT }],
+    ["group_vars/all/vault.yml:1", { "group_vars/all/vault.yml": VAULT }],
+    ["host_vars/s2.yml:1", { "host_vars/s2.yml": "more: [a]\nb: c: d\n" }],
+    ["group_vars/servers.yml:1", { "group_vars/servers.yml": "more\u00a0: [a]\n" }],
+    ["group_vars/clients.yml:1", { "group_vars/clients.yml": "```yaml\nmore: [a]\n```\n" }],
+    ["group_vars/all.sops.yml:1", { "group_vars/all.sops.yml": `${OTHER}sops:\n  version: 3\n` }],
+    ["secrets.yml:1", { "secrets.yml": VAULT }],
+    ["vars/a.yml:1", { ...base("- include_vars: ../../../vars/a.yml\n"), "vars/a.yml": OTHER }],
+    ["roles/base/tasks/main.yml:1", base("- include_vars: /etc/site.yaml\n")],
+    ["roles/base/tasks/main.yml:1", base('- set_fact:\n    "{{ item.key }}": 1\n')],
+    [
+      "roles/deep/vars/main.yml:1",
+      { ...base("- include_role: name=deep\n"), "roles/deep/vars/main.yml": OTHER },
+    ],
+    ["all.yml:3", { "all.yml": `- import_playbook: site.yml\n  vars:\n    ${OTHER}` }],
+    ["site.yml:2", play("somebody.base")],
+    ["Makefile:2", { Makefile: "deploy:\n\tansible-playbook site.yml -e more=10.2.0.1\n" }],
+    ["ansible.cfg:1", { "ansible.cfg": "[defaults]\nhash_behaviour = merge\n" }],
+    ["vars_plugins/cmdb.py:1", { "vars_plugins/cmdb.py": "class VarsModule: pass\n" }],
+    [`${TEMPLATE}:5`, { ...before("include_vars: a.yml"), "a.yml": OTHER }],
+    [`${TEMPLATE}:5`, { ...before("group_by: key=clients"), "group_vars/clients.yml": OTHER }],
+  ])("%s", (place, more) => expect(gapsWith(more)).toContain(place));
+
+  it.each<[string, Files]>([
+    ["sets other names", { ...base("- include_vars: '{{ os }}.yml'\n"), "roles/base/vars/a.yml": "b: c\n" }],
+    [
+      "is outranked",
+      {
+        "roles/consul/defaults/main.yml": VAULT,
+        [TEMPLATE]: 'data_dir = "/d"\nretry_join = {{ more }}',
+        "roles/consul/tasks/main.yml": "- template: src=agent.hcl.j2 dest=/etc/consul.hcl\n",
+      },
+    ],
+    ["is for another group", { "group_vars/clients.yml": OTHER }],
+  ])("but not a file that %s", (_, more) => expect(gapsWith(more)).toEqual([]));
+
+  it("keeps the findings in a plain file beside an encrypted one", () => {
+    const session = open({
+      ...withJoinList("{{ wan | to_json }}"),
+      "group_vars/all/vars.yml": "wan: ['10.9.0.1:8302']\n",
+      "group_vars/all/vault.yml": VAULT,
+    });
+    expect(crossings(session)).toEqual(["group_vars/all/vars.yml:1"]);
+  });
 });
 
 describe("what no file gives stays an unknown join", () => {

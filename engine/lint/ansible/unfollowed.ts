@@ -1,0 +1,91 @@
+/**
+ * The variables that the evaluator didn't follow. Every name that a file writes counts as one that may win, unless
+ * it is known which hosts the file is for. So a source that is new to us takes the all-clear away by default.
+ */
+import { memoize } from "../../base/collections.ts";
+import { t } from "../../base/message.ts";
+import type { Source } from "../model/source.ts";
+import { fileKind } from "../sources/readFacts.ts";
+import { classify, factsOf, nameOf, type Project } from "./project.ts";
+import { UNKNOWN } from "./values.ts";
+import { isEncrypted, opaque, type Layer } from "./variables.ts";
+
+const ANY_KEY = /(?<![\w.-])\w+(?=\\?["']?[ \t]*[:=])/g;
+const TOP_KEY = /(?<=^(?:\{\s*)?["']?)\w+(?=["']?\s*:)/gm;
+/** An entry of a playbook, with its indented lines. */
+const ENTRY = /^( {0,2})- .*(?:\n(?:\1 .*)?$)*/gm;
+const IMPORT = /^[ -]{2,4}(?:[\w.]+\.)?(?:import_playbook|include):/m;
+const VARIABLES_FILE =
+  /(?:include_vars:\s+(?:file[:=] ?)?|(?:-e|--extra-vars)[ =]["']?@)["']?((?:\{\{.*?\}\}|[^\s"'])+)/g;
+/** A plugin, a setting or a computed name, which may give any variable another value. */
+const SETS_ANY = /^(?:vars_plugins\w*|hash_behaviour|precedence) *=|\bset_fact:\s+["']\{\{/m;
+
+/** One layer for each file that may set variables. `followed` are the files that an evaluation has read. */
+export function unfollowedLayers(project: Project, followed: ReadonlySet<Source>): Layer[] {
+  const open = project.sources.filter((source) => !project.hasKnownHosts(source));
+  const data = open.filter(isData);
+  return open.flatMap((source) => {
+    const { names, files, setsAny } = settingsOf(source);
+    if (setsAny) return [opaque(source.firstLine(), t`this file may change any variable of Ansible`)];
+    const isFollowed = followed.has(source);
+    const own = isFollowed && isData(source) ? [] : [layerOf(source, names)];
+    if (isFollowed) return own;
+    const loaded = files.flatMap((name) => {
+      const found = data.filter(({ path }) => name.test(nameOf(path)));
+      return found.length > 0
+        ? found.map((file) => layerOf(file, settingsOf(file).names))
+        : [opaque(source.firstLine(), t`this file loads variables that aren't in these files`)];
+    });
+    return [...own, ...loaded, layerOf(source, new Map(factsOf(source).map((name) => [name, 0])))];
+  });
+}
+
+/** All that `unfollowedLayers` takes from the text of a file. */
+export const outlineOf = memoize((source: Source): string => {
+  const { names, files, setsAny } = settingsOf(source);
+  return [setsAny, isEncrypted(source), ...names.keys(), ...files].join();
+});
+
+/** The names that a file writes, each with its offset, and the files of variables that it loads. */
+const settingsOf = memoize((source: Source) => {
+  const { path, text } = source;
+  const isCommand = text.includes("ansible-playbook") && fileKind(path) !== "readme";
+  const { hasTasks } = classify(source);
+  const imports = [...(text.includes("import_playbook") || hasTasks ? text.matchAll(ENTRY) : [])]
+    .filter(([entry]) => IMPORT.test(entry) && classify(source).role === undefined)
+    .flatMap(({ 0: entry, index }) => keysIn(entry, ANY_KEY, index));
+  const keys = isCommand || (isData(source) && /^\s*\{/.test(text)) ? ANY_KEY : TOP_KEY;
+  return {
+    names: new Map([...imports, ...(isCommand || isData(source) ? keysIn(text, keys, 0) : [])].reverse()),
+    files: [...(isCommand || hasTasks ? text.matchAll(VARIABLES_FILE) : [])].map(([, name = ""]) =>
+      patternOf(name),
+    ),
+    setsAny: /(?:^|\/)vars_plugins\//.test(path) || SETS_ANY.test(text),
+  };
+});
+
+function isData(source: Source): boolean {
+  const kind = fileKind(source.path);
+  return (kind === "yaml" || kind === "json") && !classify(source).hasTasks;
+}
+
+function keysIn(text: string, key: RegExp, offset: number): [name: string, offset: number][] {
+  return [...text.matchAll(key)].map(({ 0: name, index }) => [name, offset + index]);
+}
+
+/** What the name of a file may be, whatever its template tags stand for. */
+function patternOf(written: string): RegExp {
+  const name = nameOf(written.replace(/\{\{.*?\}\}/g, "*")).replace(/[^\w*-]/g, ".");
+  // `dir:` and other arguments may come in place of the file.
+  return new RegExp(written.endsWith(":") ? "" : `^${name.replace(/\*.*\*|\*/, ".*")}$`);
+}
+
+function layerOf(source: Source, names: ReadonlyMap<string, number>): Layer {
+  if (isEncrypted(source)) return opaque(source.firstLine(), t`this file is encrypted, and may set a join`);
+  const variables = [...names].map(([name, start]) => {
+    const at = source.where(start, start + name.length);
+    const what = t`\`${name}\` may come from here, in a way that Lanekeeper doesn't follow`;
+    return [name, { value: UNKNOWN, unread: { at, what } }] as const;
+  });
+  return { variables: new Map(variables) };
+}
