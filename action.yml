@@ -8,14 +8,18 @@ inputs:
   fail-on:
     description: Findings that fail the step, error or warning.
     default: error
+  since:
+    description: The commit that changed values are compared with. The checkout must have it.
+    default: ${{ github.event.pull_request.base.sha }}
 runs:
   using: composite
   steps:
     - run: npm ci --ignore-scripts --no-audit --no-fund && node esbuild.mjs
       shell: bash
       working-directory: ${{ github.action_path }}
-    - run: node "$GITHUB_ACTION_PATH/dist/lanekeeper.mjs" lint --format github --fail-on "$FAIL_ON" $PLACES
+    - run: node "$GITHUB_ACTION_PATH/dist/lanekeeper.mjs" lint --format github --fail-on "$FAIL_ON" ${SINCE:+"--since=$SINCE"} $PLACES
       shell: bash
       env:
         PLACES: ${{ inputs.places }}
         FAIL_ON: ${{ inputs.fail-on }}
+        SINCE: ${{ inputs.since }}

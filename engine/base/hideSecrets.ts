@@ -102,6 +102,8 @@ const ESCAPED_QUOTE = String.raw`(?:\\{2,8}"|&quot;|&#34;|%22|\\u0022)`;
 const CONTEXTS: readonly RegExp[] = [
   // In URLs. A password may contain `@`, and an S3 key `/`; a number after the colon is a port.
   [String.raw`://[^\s/@:"'[]{0,200}:`, String.raw`(?:[^\s/"']{1,400}|(?!\d{1,5}/)[\w/+=%]{1,400})(?=@)`],
+  // A login in front of a host, without a scheme. An image's digest follows its tag in the same way.
+  [String.raw`(?<![\w.+/:@-])[\w.+-]{1,100}:`, String.raw`(?!//)[^\s"'/]{1,400}(?=@(?!sha\d)[\w[])`],
   ["://", String.raw`[\w-]{20,300}(?=@)`],
   [String.raw`\b\w{1,100}:`, String.raw`[^\s"']{1,400}(?=@(?:tcp|unix)\()`],
   [String.raw`[?&](?:key|sig|[\w-]{0,20}signature)=`, String.raw`[^\s"'&]{1,1000}`],

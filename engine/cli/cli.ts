@@ -49,6 +49,10 @@ export async function programFor(called: string): Promise<Command> {
     .description("Observe gossip pools of Consul, Serf and Nomad without joining them, and keep them apart.")
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
+    // The value of a mistyped option may be a secret.
+    .configureOutput({
+      outputError: (text, write) => write(text.replace(/(unknown option '[^=\s]*)=.*'/s, "$1'")),
+    })
     .showHelpAfterError("(--help lists all options)")
     .configureHelp({ optionTerm, optionDescription });
   for (const load of neededCommands(called)) (await load()).addCommand(program);

@@ -3,6 +3,9 @@
  * list to be empty.
  */
 import { t } from "../base/message.ts";
+import { settingsIn } from "./changes/ways.ts";
+import { folderOf } from "./fileNames.ts";
+import { NOT_DEPLOYED } from "./sources/programCode.ts";
 import type { Agent } from "./model/agent.ts";
 import type { FileFacts, Unread } from "./model/facts.ts";
 import type { Fleet } from "./model/fleet.ts";
@@ -32,11 +35,16 @@ export function coverageOf(
   const named = new Set([...computed, ...unread.map(({ at }) => at)].map(({ path }) => path));
   const open = agents
     .filter((agent) => mayJoinElsewhere(agent) && !agent.files.some((path) => named.has(path)))
+    .filter((agent) => !belongsToNeighbor(agent, agents))
     .map(({ home }) => ({ at: home }));
   return {
     joinCount: distinct(joins).length,
     computed,
-    unread: [...unread, ...unappliedOverlays(files, agents)],
+    unread: [
+      ...unread,
+      ...unappliedOverlays(files, agents),
+      ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
+    ],
     incomplete: distinct(open).map(({ at }) => at),
   };
 }
@@ -56,6 +64,33 @@ export function isComputed({ target, written }: Join): boolean {
 export function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
   const hasList = joins.some(({ source, written }) => source === "setting" && written !== "chart");
   return !isClosed && !isDev && !hasList;
+}
+
+/** Whether it is a unit or a fragment that names no cluster, beside whole configs that no command starts. */
+function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolean {
+  if (!part.isPart || part.cluster.kind !== "unknown" || part.cluster.setting !== undefined) return false;
+  const above = folderOf(folderOf(part.home.path));
+  return agents.some(
+    ({ product, site, isClosed, isPart, home }) =>
+      isClosed &&
+      isPart &&
+      product === part.product &&
+      site === part.site &&
+      [folderOf(home.path), folderOf(folderOf(home.path))].includes(above),
+  );
+}
+
+/** Where no reader found an agent, a join in any form shows that there is one. */
+function strayJoins(files: readonly FileFacts[]): Unread[] {
+  return files.flatMap(({ source }) => {
+    if (NOT_DEPLOYED.test(source.path) || /readme[^/]*$/i.test(source.path)) return [];
+    const join = settingsIn(source).find(
+      ({ goal, statement }) => goal === "join" && statement.values.some(({ text }) => /[.$={]/.test(text)),
+    );
+    return join === undefined
+      ? []
+      : [{ at: source.at(join.statement.span), what: t`this join has a form that Lanekeeper can't read` }];
+  });
 }
 
 function unappliedOverlays(files: readonly FileFacts[], agents: readonly Agent[]): Unread[] {

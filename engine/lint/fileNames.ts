@@ -27,6 +27,8 @@ export const SCRIPT_BEGINNINGS = [
   "Jenkinsfile",
   "upstart",
 ];
+/** Files that only give values to names. */
+export const VALUE_ENDINGS = ["toml", "properties", "envrc", "vars"];
 /** Extensions that don't identify a format, so the content decides. */
 export const VAGUE_ENDINGS = ["cfg", "txt", "ini", "init"];
 export const TEMPLATE_ENDINGS = [
@@ -42,6 +44,7 @@ export const LINTED_ENDINGS = [
   ...TEMPLATE_ENDINGS,
   ...SAMPLE_ENDINGS,
   ...COMPUTING_ENDINGS,
+  ...VALUE_ENDINGS,
   ...VAGUE_ENDINGS,
   ...PROGRAM_ENDINGS,
   ...["hosts", "snapshot"],

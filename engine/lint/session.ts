@@ -21,7 +21,7 @@ import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
-import { refineByNamespace, sitesOf } from "./model/site.ts";
+import { environmentWord, refineByNamespace, sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
@@ -49,7 +49,12 @@ export interface LintedFile {
 
 /** Whether a file whose name doesn't show its type is one that the linter reads. */
 export function isRecognizedByContent(path: string, text: string): boolean {
-  return isScriptByContent(path, text) || isOfAnsible(path, text);
+  return isScriptByContent(path, text) || isOfEnvironment(path, text) || isOfAnsible(path, text);
+}
+
+/** A file such as `config/production.py` or `envs/staging`, whose values may lead to a join. */
+function isOfEnvironment(path: string, text: string): boolean {
+  return ![undefined, "test", "demo"].includes(environmentWord(path)) && /^[\w .]+[:=]/m.test(text);
 }
 
 /** Whether only the content shows if the file matters: it has no extension, or is program code. */
@@ -269,7 +274,7 @@ export class FleetSession {
   }
 }
 
-const PARTS = ["agents", "records", "headlessServices", "labelledPods", "rejoins"] as const;
+const PARTS = ["agents", "records", "headlessServices", "labelledPods", "rejoins", "vagrantFolders"] as const;
 type Parts = Pick<Fleet, (typeof PARTS)[number]>;
 
 function hasProblems({ problems }: FileFacts): boolean {
@@ -287,6 +292,7 @@ function partsOf(agents: readonly Agent[], facts: readonly FileFacts[]): Parts {
     headlessServices: facts.flatMap(({ headlessServices }) => headlessServices),
     labelledPods: facts.flatMap(({ labelledPods }) => labelledPods),
     rejoins: facts.flatMap(({ rejoins = [] }) => rejoins),
+    vagrantFolders: facts.flatMap(({ source }) => /^(?:.*\/)?(?=Vagrantfile$)/.exec(source.path)?.[0] ?? []),
   };
 }
 
@@ -311,6 +317,7 @@ function sameDraft(one: AgentDraft, other: AgentDraft): boolean {
   if (one === other) return true;
   return (
     one.isClosed === other.isClosed &&
+    one.isPart === other.isPart &&
     one.home === other.home &&
     one.nameScope === other.nameScope &&
     one.host === other.host &&

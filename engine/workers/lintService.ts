@@ -11,6 +11,9 @@ import { unreachable } from "../base/assert.ts";
 import { t } from "../base/message.ts";
 import { parseJournal } from "../io/files/runbookFolder.ts";
 import { reasonOf } from "../io/files/fileReason.ts";
+import { areSame } from "../base/collections.ts";
+import { BaseCommit } from "../io/files/baseCommit.ts";
+import { CopiedValues } from "../lint/changes/copiedValues.ts";
 import { readBaseline, writeBaseline, type BaselineEntry } from "../lint/config/baseline.ts";
 import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../lint/config/config.ts";
 import {
@@ -20,7 +23,7 @@ import {
   createRefiner,
   type FilteredFindings,
 } from "../lint/config/filterFindings.ts";
-import { findingAt, SYNTAX } from "../lint/config/ruleNames.ts";
+import { findingAt, SYNTAX, VALUE_COPIED } from "../lint/config/ruleNames.ts";
 import { gapsOf } from "../lint/coverage.ts";
 import { completionsAt } from "../lint/editor/completion.ts";
 import { fleetSummary } from "../lint/editor/fleetSummary.ts";
@@ -43,7 +46,7 @@ import { liveFindings, liveLane, liveMarkdown, type LivePool } from "../lint/liv
 import type { Fleet } from "../lint/model/fleet.ts";
 import { Source } from "../lint/model/source.ts";
 import { parseYaml } from "../lint/parse/yaml.ts";
-import { alternativesOf, FixVerifier } from "../lint/fixes/verifyFixes.ts";
+import { alternativesOf, FixVerifier, isFixable } from "../lint/fixes/verifyFixes.ts";
 import { byPath } from "../lint/report/report.ts";
 import { RULES } from "../lint/rules/index.ts";
 import { dependsOnContent, FleetSession, isRecognizedByContent, mayMatter } from "../lint/session.ts";
@@ -58,7 +61,9 @@ import { RULE_NAMES } from "../io/files/rulePages.ts";
 
 /** Longest pause between an edit and its findings, ms. */
 const PAUSE_MS_MAX = 250;
-const NOTHING: LintStart = { roots: [], configFile: "", baseline: "", files: [] };
+/** How long after a round Git is asked whether `HEAD` has moved, ms. */
+const BASE_PAUSE_MS = 2_000;
+const NOTHING: LintStart = { roots: [], configFile: "", baseline: "", files: [], isTrusted: false };
 
 export class LintService implements LintQuestions {
   private readonly texts = new Map<string, string>();
@@ -75,6 +80,9 @@ export class LintService implements LintQuestions {
   private baseline: readonly BaselineEntry[] = [];
   private session = this.openSession();
   private livePools: readonly LivePool[] = [];
+  private readonly head = new BaseCommit("HEAD");
+  private copiedValues = new CopiedValues(new Map());
+  private baseTimer: NodeJS.Timeout | undefined;
   private shown = new Map<string, string>();
   private timer: NodeJS.Timeout | undefined;
   private lastRoundMs = 0;
@@ -172,7 +180,28 @@ export class LintService implements LintQuestions {
     await this.readBaseline();
     for (const root of start.roots) this.readRoot(root);
     for (const [name, text] of open) this.texts.set(name, text);
+    await this.readBase();
     this.restart();
+  }
+
+  /** Whether the committed texts have changed. */
+  private async readBase(): Promise<boolean> {
+    const { texts } = await this.head.read(this.start.isTrusted ? this.texts : new Map(), (name) =>
+      this.fileOf(name),
+    );
+    if (areSame([...texts].flat(), [...this.copiedValues.base].flat())) return false;
+    this.copiedValues = new CopiedValues(texts);
+    return true;
+  }
+
+  /** A commit changes no file, so `HEAD` is looked at after edits, and for as long as a warning rests on it. */
+  private watchBase(hasWarning: boolean): void {
+    const look = async (): Promise<void> => {
+      if (await this.readBase()) this.scheduleRound();
+      else if (hasWarning) this.watchBase(true);
+    };
+    clearTimeout(this.baseTimer);
+    this.baseTimer = setTimeout(() => void this.enqueue(look), BASE_PAUSE_MS).unref();
   }
 
   private readRoot({ folder, prefix }: LintRoot): void {
@@ -243,13 +272,18 @@ export class LintService implements LintQuestions {
     const gaps = gapsOf(this.session.coverage()).length + this.unreadable.size;
     const summary = fleetSummary(fleet, findings, sourceOf, live, all.length - fresh.length, gaps);
     this.reply({ kind: "fleet", fleet: summary });
+    this.watchBase(all.some(({ rule }) => rule === VALUE_COPIED.id));
     this.lastRoundMs = performance.now() - started;
   }
 
   private filtered(): FilteredFindings {
     this.session.update();
     const live = liveFindings(this.session.fleet, this.livePools, this.session.sourceOf, Date.now());
-    return filterFindings(this.session, live, { refine: this.refine, baseline: this.baseline });
+    const copied = this.copiedValues.find(this.session.files().map(({ source }) => source));
+    return filterFindings(this.session, [...copied, ...live], {
+      refine: this.refine,
+      baseline: this.baseline,
+    });
   }
 
   /** Sends only files whose findings changed, or the document version that they are for. */
@@ -278,9 +312,11 @@ export class LintService implements LintQuestions {
       ) === true;
     const isOwn = ({ fix }: LintFinding): boolean =>
       fix?.isSafe === true && fix.edits.every((edit) => edit.path === name);
-    return wanted === undefined
-      ? proof.together(here.filter(isOwn))
-      : [...proof.each(here.filter(isWanted).flatMap(alternativesOf))];
+    if (wanted === undefined) return proof.together(here.filter(isOwn));
+    const asked = here.filter(isWanted).flatMap(alternativesOf).filter(isFixable);
+    // What was committed needs no proof.
+    const restoring = asked.filter(({ rule }) => rule === VALUE_COPIED.id);
+    return [...restoring, ...proof.each(asked.filter((each) => !restoring.includes(each)))];
   }
 
   private createBaseline(add: FindingStart | undefined): string {
@@ -334,10 +370,15 @@ export class LintService implements LintQuestions {
     this.baseline = entries?.ok === true ? entries.value : [];
   }
 
-  private async textOnDisk(name: string): Promise<string | undefined> {
+  private fileOf(name: string): string | undefined {
     const root = this.start.roots.find(({ prefix }) => name.startsWith(prefix));
     if (name === "" || root?.folder === undefined) return undefined;
-    const file = path.resolve(root.folder, name.slice(root.prefix.length));
+    return path.resolve(root.folder, name.slice(root.prefix.length));
+  }
+
+  private async textOnDisk(name: string): Promise<string | undefined> {
+    const file = this.fileOf(name);
+    if (file === undefined) return undefined;
     const stats = await stat(file).catch(() => undefined);
     // A large file without an ending is a program or a log.
     if (stats?.isFile() !== true || (stats.size > FILE_BYTES_MAX && dependsOnContent(name))) return undefined;

@@ -66,6 +66,7 @@ export class Linting implements vscode.Disposable {
       vscode.workspace.onDidSaveTextDocument((document) => this.take(document)),
       vscode.workspace.onDidCloseTextDocument(({ uri }) => this.sendPath(uri, "read")),
       vscode.workspace.onDidChangeWorkspaceFolders(() => this.restart()),
+      vscode.workspace.onDidGrantWorkspaceTrust(() => this.thread && this.restart()),
       vscode.workspace.onDidChangeConfiguration((event) => {
         if (event.affectsConfiguration("lanekeeper.lint")) this.restart();
       }),
@@ -202,7 +203,13 @@ export class Linting implements vscode.Disposable {
     const inFirst = (name: string): string => (name === "" ? "" : prefix + name);
     thread.send({
       kind: "start",
-      start: { roots, configFile: inFirst(configFile), baseline: inFirst(baseline), files },
+      start: {
+        roots,
+        configFile: inFirst(configFile),
+        baseline: inFirst(baseline),
+        files,
+        isTrusted: vscode.workspace.isTrusted,
+      },
     });
     if (roots.some(({ folder }) => folder === undefined)) void this.sendVirtualFiles(thread);
   }

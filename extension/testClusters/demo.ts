@@ -87,7 +87,7 @@ function lintWhileOpen({ linterPath }: Services, folder: vscode.Uri, document: v
   };
   const linter = new Thread<LintCommand, LintReply>(linterPath, show, () => diagnostics.dispose());
   const roots = [{ folder: folder.fsPath, prefix: "" }];
-  linter.send({ kind: "start", start: { roots, configFile: "", baseline: "", files: [] } });
+  linter.send({ kind: "start", start: { roots, configFile: "", baseline: "", files: [], isTrusted: false } });
   const listening = vscode.Disposable.from(
     vscode.workspace.onDidChangeTextDocument((event) => {
       if (event.document === document)

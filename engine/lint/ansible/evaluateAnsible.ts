@@ -127,6 +127,7 @@ export class AnsibleEvaluator {
           files: [...new Set(draft.files.map((path) => paths.get(path) ?? path))],
           names: [...draft.names, ...addressesOf(machine)],
           isClosed: draft.isClosed && isWhole,
+          isPart: false,
         },
       }));
     });

@@ -248,7 +248,10 @@ export class Project {
         : [{ path: source.path, entries }];
     });
     const byRoot = new Map<string, InventoryFile[]>();
-    for (const file of files) addTo(byRoot, INVENTORIES.exec(file.path)?.[1] ?? file.path, file);
+    for (const file of files) {
+      const root = INVENTORIES.exec(file.path)?.[1] ?? files.find((other) => areSteps(other, file))?.path;
+      addTo(byRoot, root ?? file.path, file);
+    }
     const found = [...byRoot].flatMap(([root, own]) => this.inventoriesIn(root, own));
     const withoutHosts = [...this.variableFiles.keys()].filter(
       (folder) => INVENTORIES.test(`${folder}/`) && !files.some(({ path }) => path.startsWith(`${folder}/`)),
@@ -288,6 +291,26 @@ export class Project {
 interface InventoryFile {
   readonly path: string;
   readonly entries: InventoryEntry[] | "dynamic";
+}
+
+/**
+ * Whether two inventories are steps of one installation: no name says otherwise, they share all variables, and
+ * they don't fill the same groups, as two whole environments would.
+ */
+function areSteps(one: InventoryFile, other: InventoryFile): boolean {
+  const [own, theirs] = [one, other].map(({ path, entries }) =>
+    entries === "dynamic" ||
+    environmentWord(path) !== undefined ||
+    entries.some(({ host, layer }) => layer && !host)
+      ? undefined
+      : [...new Set(entries.flatMap(({ group, host }) => (host ? [group] : [])))].sort().join(),
+  );
+  return (
+    own !== undefined &&
+    theirs !== undefined &&
+    folderOf(one.path) === folderOf(other.path) &&
+    (one === other || own !== theirs)
+  );
 }
 
 /** Whether two of the files put hosts into the same group. */

@@ -5,7 +5,13 @@
 import picomatch from "picomatch";
 import { hideSecrets, secretHider, secretsIn } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
-import { byPosition, type LintFinding, type ResolvedFix, type Severity } from "../finding.ts";
+import {
+  byPosition,
+  isErrorOrWarning,
+  type LintFinding,
+  type ResolvedFix,
+  type Severity,
+} from "../finding.ts";
 import type { AgentCluster } from "../model/clusters.ts";
 import { addTo, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -24,17 +30,19 @@ export interface FilteredFindings extends Baselined {
   readonly suppressed: number;
 }
 
-/** Filters the findings of the rules and of live pools: severities and comments first, then the baseline. */
+/** Applies severities and comments, then the baseline. `more` are the findings about changes and live pools. */
 export function filterFindings(
   session: FleetSession,
-  live: readonly LintFinding[],
+  more: readonly LintFinding[],
   { refine, baseline }: { readonly refine: Refine; readonly baseline: readonly BaselineEntry[] },
 ): FilteredFindings {
   const textOf = (path: string): string => session.sourceOf(path)?.saved ?? "";
-  const all = refineAll(session, live, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
+  const all = refineAll(session, more, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
   const prints = fingerprints(all, textOf);
   const left = new Set(all.map(identityOf));
-  const suppressed = session.findings().filter((finding) => !left.has(identityOf(finding))).length;
+  const suppressed = [...session.findings(), ...more.filter(isErrorOrWarning)].filter(
+    (finding) => !left.has(identityOf(finding)),
+  ).length;
   return { all, fingerprints: prints, suppressed, ...applyBaseline(all, prints, baseline) };
 }
 
@@ -42,14 +50,14 @@ function identityOf({ path, span, rule }: LintFinding): string {
   return `${path}\n${span.start}\n${rule}`;
 }
 
-/** The findings of the rules and of live pools, after `lanekeeper.yaml` and comments are applied. */
+/** The findings of the rules and `more`, after `lanekeeper.yaml` and comments are applied. */
 export function refineAll(
   session: FleetSession,
-  live: readonly LintFinding[],
+  more: readonly LintFinding[],
   refine: Refine,
 ): readonly LintFinding[] {
   const found = new Map<string, LintFinding[]>();
-  for (const finding of [...session.findings(), ...live]) addTo(found, finding.path, finding);
+  for (const finding of [...session.findings(), ...more]) addTo(found, finding.path, finding);
   const files = session.files().filter((file) => found.has(file.path) || hasDirective(file));
   return files.flatMap((file) => refine(file, found.get(file.path) ?? []));
 }

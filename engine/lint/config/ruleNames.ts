@@ -1,6 +1,6 @@
 /**
- * Looks up rules by id or code, and defines the rules that have no `check` function: syntax, suppressions and
- * live pools.
+ * Looks up rules by id or code, and defines the rules that have no `check` function: syntax, suppressions, live
+ * pools and changes.
  */
 import { msg, t } from "../../base/message.ts";
 import type { LintFinding } from "../finding.ts";
@@ -96,11 +96,19 @@ export const DIFFERS_FROM_LIVE_POOL: ReportedRule = {
   severity: "warning",
 };
 
+export const VALUE_COPIED: ReportedRule = {
+  id: "value-copied-from-other-environment",
+  code: "GM022",
+  summary: msg`A changed value that leads to a join is now the same as another environment's`,
+  severity: "warning",
+};
+
 export const HOUSEKEEPING: readonly ReportedRule[] = [
   SYNTAX,
   UNUSED_SUPPRESSION,
   INVALID_SUPPRESSION,
   DIFFERS_FROM_LIVE_POOL,
+  VALUE_COPIED,
 ];
 
 export function findingAt(

@@ -12,6 +12,7 @@ import { known } from "../model/source.ts";
 import { languageOf, parseConfig, type Language } from "../parse/language.ts";
 import { stringOf, type ConfigNode, type ObjectNode, type Span } from "../parse/tree.ts";
 import { RING_BLOCK } from "../sources/memberlist.ts";
+import { flagsOf } from "../sources/programs.ts";
 import { GOSSIP_SETTINGS, type ValueKind } from "./gossipSettings.ts";
 import type { Completion, Completions } from "./lintProtocol.ts";
 
@@ -42,6 +43,8 @@ const VALUE: Readonly<Record<ValueKind, string>> = {
 
 export function completionsAt(fleet: Fleet, path: string, text: string, offset: number): Completions {
   const span = wordAt(text, offset);
+  const flags = flagsAt(fleet, path, text, offset);
+  if (flags !== undefined) return flags;
   const language = languageOf(path, text);
   if (language === undefined || (language === "yaml" && !/memberlist/i.test(text)))
     return { span, items: [] };
@@ -69,6 +72,26 @@ export function completionsAt(fleet: Fleet, path: string, text: string, offset: 
     return [{ kind: "setting", label, snippet, description: textOf(meaning) }];
   });
   return { span, items };
+}
+
+/** Completes a flag in the command of an agent that this file starts. */
+function flagsAt({ agents }: Fleet, path: string, text: string, offset: number): Completions | undefined {
+  const line = text.slice(text.lastIndexOf("\n", offset - 1) + 1, offset).slice(-300);
+  const [word] = /(?<=\S[ ,]+["']?|\[["'])--?[\w.-]*$|(?<=\s)--?[a-z][\w.-]*$/.exec(line) ?? [];
+  const [agent] = agents
+    .filter(({ home }) => home.path === path && home.span.start > 0 && home.span.start <= offset)
+    .sort((a, b) => b.home.span.start - a.home.span.start);
+  if (word === undefined || agent === undefined) return undefined;
+  const dashes = word.startsWith("--") ? "--" : "-";
+  const isOwn = (name: string): boolean =>
+    name.startsWith("cluster.") === ["alertmanager", "alloy"].includes(agent.system);
+  const items = flagsOf(agent.product).flatMap(([name, { key, kind }]): Completion[] => {
+    const meaning = isOwn(name) && name !== "dc" ? GOSSIP_SETTINGS[agent.product].get(key)?.[1] : undefined;
+    const label = dashes + name;
+    const snippet = kind === "switch" ? label : `${label}=$1`;
+    return meaning === undefined ? [] : [{ kind: "setting", label, snippet, description: textOf(meaning) }];
+  });
+  return { span: { start: offset - word.length, end: offset }, items };
 }
 
 /** The name or address around the offset, with its quotes. */

@@ -116,6 +116,8 @@ export interface LintStart {
   readonly baseline: string;
   /** Globs of the files that are linted; none means all whose names the linter knows. */
   readonly files: readonly string[];
+  /** Whether Git may be run, to compare the files with `HEAD`. */
+  readonly isTrusted: boolean;
 }
 
 export type LintCommand =

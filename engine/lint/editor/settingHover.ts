@@ -38,7 +38,16 @@ export function settingHover(
     ...valueLines(agent, assignment),
     ...laneLines(fleet, agent),
   ];
-  return { location, title: assignment.key, lines };
+  return {
+    location,
+    title:
+      assignment.from === "file" &&
+      /^\w+$/.test(assignment.written) &&
+      !assignment.key.endsWith(assignment.written)
+        ? assignment.written
+        : assignment.key,
+    lines,
+  };
 }
 
 /** The innermost setting around the offset. */

@@ -67,7 +67,8 @@ export function changesAsDeclared(before: FileReading, edits: readonly TextEdit[
 
 function allAssignments({ fragments, launches }: FileFacts): Assignment[] {
   return [
-    ...fragments.flatMap(({ assignments }) => assignments),
+    // What a chart adds by itself isn't written in the file.
+    ...fragments.flatMap(({ assignments }) => assignments).filter(({ written }) => written !== "chart"),
     ...launches.flatMap(({ lines, embedded }) => [
       ...lines.flatMap(({ lists, scalars }) => [...lists, ...scalars]),
       ...embedded,
@@ -149,6 +150,8 @@ function scalarsOf({ path, text }: Source): Part[] {
     else if (node.kind === "object") {
       for (const entry of node.entries) {
         const names = entry.keys.map((key) => key.text).join(" ");
+        // Without its last setting, a chart's block is empty, and the chart's own join list applies.
+        if (entry.value.kind === "null" && names === "memberlistConfig") continue;
         visit(entry.value, `${within}/${names}`, [...keys, ...entry.keys.map(({ span }) => span)]);
       }
     } else {

@@ -133,7 +133,7 @@ export class FixVerifier {
   }
 }
 
-function isFixable(finding: LintFinding): finding is Fixable {
+export function isFixable(finding: LintFinding): finding is Fixable {
   return finding.fix !== undefined;
 }
 

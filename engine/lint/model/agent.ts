@@ -32,6 +32,8 @@ export interface Agent {
   readonly home: Location;
   /** Whether the files show all that the agent reads. Only then is an absent setting really absent. */
   readonly isClosed: boolean;
+  /** See `AgentDraft`. */
+  readonly isPart: boolean;
   /** `-dev`: owns its addresses, but gets no findings. */
   readonly isDev: boolean;
   /** Environment, see `site.ts`; agents of different sites are compared by few rules only. */

@@ -22,6 +22,8 @@ export interface AgentDraft {
   /** In the order of merging. */
   readonly assignments: readonly Assignment[];
   readonly isClosed: boolean;
+  /** Whether it only lacks config files, as a unit does. No variable or mount may add settings. */
+  readonly isPart: boolean;
   readonly names: readonly AgentAddress[];
   readonly nameScope: string;
   readonly host: string | undefined;
@@ -48,6 +50,7 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
     home: launch.home,
     assignments: inOrder(product, launch, files),
     isClosed: agent !== undefined && foundAll && !hidesFlags && !isTemplate,
+    isPart: files.length + launch.mounts.length + launch.names.length === 0 && !hidesFlags,
     names: launch.names,
     nameScope: launch.nameScope,
     host: launch.host,
@@ -82,6 +85,7 @@ export function fileDraft(
     assignments,
     isClosed:
       !isTemplate && (files.some(({ alone }) => alone === "closedAgent") || isComplete(product, assignments)),
+    isPart: !isTemplate && files.every(({ id, path }) => id === path),
     names: files.flatMap((file) => file.names ?? []),
     nameScope: first.nameScope,
     namespace: first.namespace,

@@ -29,6 +29,8 @@ export interface Fleet {
   readonly labelledPods: readonly LabelledPods[];
   /** The members that agents rejoin at startup, from the Serf snapshots in the workspace. */
   readonly rejoins: readonly Rejoin[];
+  /** The folders that have a Vagrantfile, each with its trailing slash. */
+  readonly vagrantFolders: readonly string[];
   /** Names and addresses from hosts files and inventories. */
   readonly records: readonly NameRecord[];
   laneOf(agent: Agent): ConfigLane | undefined;
@@ -62,6 +64,7 @@ export interface FleetParts {
   readonly headlessServices: Fleet["headlessServices"];
   readonly labelledPods: Fleet["labelledPods"];
   readonly rejoins: Fleet["rejoins"];
+  readonly vagrantFolders: Fleet["vagrantFolders"];
   readonly settings: FleetSettings;
   readonly shownPath: (path: string) => string;
   readonly source: (path: string) => Source | undefined;
@@ -95,6 +98,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
     headlessServices,
     labelledPods,
     rejoins: parts.rejoins,
+    vagrantFolders: parts.vagrantFolders,
     records,
     clusters,
     contacts,

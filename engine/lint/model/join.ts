@@ -166,6 +166,8 @@ function colonProblem(text: string): JoinTarget | undefined {
 function portProblem(text: string): JoinTarget | undefined {
   const port = /^(?:\[[^\]]*\]|[^:[]*):(.+)$/.exec(text)?.[1];
   if (port === undefined) return undefined;
+  // What follows the colon is then a password.
+  if (port.includes("@")) return malformed(t`has a user and a password, which a join address can't have`);
   if (!/^\d+$/.test(port)) return malformed(t`has the port "${port}", which isn't a number`);
   if (Number(port) < 1 || Number(port) > 65_535)
     return malformed(t`has the port ${port}. Ports range from 1 to 65535`);

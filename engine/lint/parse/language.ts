@@ -18,7 +18,7 @@ const FILLERS: Readonly<Record<Language, string>> = { hcl: "\uE000", json: "1", 
  * config.
  */
 const FOREIGN_BLOCK =
-  /^[ \t]*(?:(?:resource|data|source)[ \t]+"[^"\n]*"[ \t]+"[^"\n]*"|(?:variable|module|provider|output|job|include|dependency|generate|pack|build)[ \t]+"[^"\n]*"|locals|terraform|moved|import|remote_state|build)[ \t]*\{/m;
+  /^[ \t]*(?:(?:resource|data|source)[ \t]+"[^"\n]*"[ \t]+"[^"\n]*"|(?:variable|module|provider|output|job|include|dependency|generate|pack|build|run|mock_provider)[ \t]+"[^"\n]*"|locals|terraform|moved|import|remote_state|build)[ \t]*\{/m;
 
 /** The language of a file; undefined if the linter has no parser for it. */
 export function languageOf(path: string, text: string): Language | undefined {

@@ -7,23 +7,23 @@ import type { Fleet } from "../model/fleet.ts";
 
 const COMMANDS_MAX = 6;
 
-/** One sentence for the places that a program can render, and one for the others. */
+/** The one command that would check the rest, or nothing if all was checked. */
 export function renderAdvice(coverage: Coverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
-  const paths = new Set(gapsOf(coverage).map(({ path }) => path));
-  const renderers = [...paths].map((path) => rendererOf(fleet.shownPath(path), fleet.text(path)));
-  const known = [...new Set(renderers)].filter((renderer) => renderer !== undefined);
+  const paths = [...new Set(gapsOf(coverage).map(({ path }) => path))];
+  if (paths.length === 0) return [];
+  const known = [
+    ...new Set(paths.flatMap((path) => rendererOf(fleet.shownPath(path), fleet.text(path)) ?? [])),
+  ];
   // All outputs go to one run, because a merge shows only between them.
   const pipes = known.slice(0, COMMANDS_MAX).map((renderer) => `<(${renderer})`);
-  const line = `lanekeeper ${command} ${pipes.join(" ")}${known.length > COMMANDS_MAX ? " …" : ""}`;
-  const deployed = `lanekeeper ${command} FOLDER`;
-  return [
-    ...(known.length === 0 ? [] : [t`To check the rendered output: ${line}`]),
-    ...(renderers.includes(undefined)
-      ? [
-          t`To check what is deployed, copy the config of each host into a folder of its own, below one: ${deployed}`,
-        ]
-      : []),
-  ];
+  const isTerraform = paths.some((path) => /\.(?:tf|tftpl|tfvars)$/.test(path));
+  const inputs =
+    known.length > 0
+      ? `${pipes.join(" ")}${known.length > COMMANDS_MAX ? " …" : ""}`
+      : isTerraform
+        ? "prod=<(terraform show -json PROD_PLAN) staging=<(terraform show -json STAGING_PLAN)"
+        : "prod=<(ssh PROD_HOST cat CONFIG) staging=<(ssh STAGING_HOST cat CONFIG)";
+  return [t`To check the rest: ${`lanekeeper ${command} ${inputs}`}`];
 }
 
 /** The command that prints the file's settings as an agent gets them. */

@@ -40,6 +40,8 @@ export interface LintReport {
   readonly incomplete?: readonly string[];
   /** How many entries the join lists have, the computed ones included. */
   readonly joins?: number;
+  /** One line for each of those places, with the reason. */
+  readonly reasons?: readonly string[];
   /** Sentences that say how to check what is unread or computed. */
   readonly advice?: readonly string[];
   /** Version of Lanekeeper. */

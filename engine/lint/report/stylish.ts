@@ -16,7 +16,7 @@ export function stylishReport(report: LintReport, terminal: Terminal): string {
   const blocks = byPath(report.findings)
     .sort(([, a], [, b]) => worst(a) - worst(b))
     .map(([path, here]) => fileBlock(path, here, paint, terminal));
-  return `${[...blocks, [summary(report), ...(report.advice ?? [])].join("\n")].join("\n\n")}\n`;
+  return `${[...blocks, [...(report.reasons ?? []), summary(report), ...(report.advice ?? [])].join("\n")].join("\n\n")}\n`;
 }
 
 type Paint = (text: string, code: number) => string;
@@ -71,9 +71,7 @@ function summary(report: LintReport): string {
       ? ""
       : ` ${countOrNothing(suppressed, "finding")} excused by comments or lanekeeper.yaml.`,
     minor === 0 ? "" : ` ${countOrNothing(minor, "finding")} less severe; --show information lists all.`,
-    unread.length === 0 ? "" : ` Not read: ${locationsText(unread)}.`,
-    computed.length === 0 ? "" : ` Computed join addresses weren't checked: ${locationsText(computed)}.`,
-    incomplete.length === 0 ? "" : ` Agents that may have joins elsewhere: ${locationsText(incomplete)}.`,
+    isPartial ? ` Not checked: ${locationsText([...unread, ...computed, ...incomplete])}.` : "",
   ].join("");
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   if (worst !== undefined)
@@ -85,12 +83,12 @@ function summary(report: LintReport): string {
   return `${read}: ${known + suppressed > 0 ? "nothing new" : "no errors"}.${rest}`;
 }
 
-const LOCATIONS_MAX = 5;
+const LOCATIONS_MAX = 3;
 
 function locationsText(all: readonly string[]): string {
   const locations = [...new Set(all)];
   const more = locations.length - LOCATIONS_MAX;
-  return `${locations.slice(0, LOCATIONS_MAX).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  return `${locations.slice(0, LOCATIONS_MAX).join(", ")}${more > 0 ? ` and ${more} more (--show information)` : ""}`;
 }
 
 /** The hint about `--fix`. Fixes that need a choice are offered only in the editor. */

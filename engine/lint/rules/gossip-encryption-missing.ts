@@ -7,6 +7,8 @@ import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterLocation, clusterOf, keyLocation, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
+import { environmentWord } from "../model/site.ts";
+import { known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
 export const gossipEncryptionMissing: Rule = {
@@ -21,7 +23,8 @@ export const gossipEncryptionMissing: Rule = {
       // If another agent of the cluster has a key, `encryption-inconsistent-in-datacenter` reports this one.
       if (seen.has(clusterKey(agent)) || fleet.laneOf(agent)?.agents.some(hasKey) === true) continue;
       seen.add(clusterKey(agent));
-      const isExposed = agent.product === "serf" || (fleet.clusterCount(agent) > 1 && !isInside(agent));
+      const isAmongOthers = agent.product === "serf" || (fleet.clusterCount(agent) > 1 && !isInside(agent));
+      const isExposed = isAmongOthers && !isInLab(agent, fleet);
       const name = clusterOf(agent);
       const cluster =
         name === undefined ? t`this cluster` : `${PRODUCTS[agent.product].clusterNoun} "${name}"`;
@@ -61,6 +64,14 @@ function hasKey({ key, hasKeyElsewhere }: Agent): boolean {
 /** Whether the agent has no outside address, so that only containers of its Compose project reach it. */
 function isInside({ nameScope, addresses }: Agent): boolean {
   return nameScope.startsWith("compose:") && addresses.every(({ isName, scope }) => isName || scope !== "");
+}
+
+/** Whether it listens on loopback only, or runs in Vagrant and no folder names a real environment. */
+function isInLab({ settings, site, home }: Agent, fleet: Fleet): boolean {
+  const binds = ["bind_addr", "bind"].flatMap((key) => known(settings.scalar(key)) ?? []);
+  if (binds.some((bind) => /^(?:127\.|localhost\b|\[?::1\b)/.test(String(bind)))) return true;
+  const isReal = ["prod", "preprod", "staging"].includes(environmentWord(site) ?? "");
+  return !isReal && fleet.vagrantFolders.some((folder) => home.path.startsWith(folder));
 }
 
 function clusterKey(agent: Agent): string {

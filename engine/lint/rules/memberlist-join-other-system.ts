@@ -15,6 +15,8 @@ import {
   systemName,
 } from "../model/memberlistSystem.ts";
 import { foreignNamespaceOf, staysInEnvironment } from "../model/namespaces.ts";
+import type { Fix } from "../finding.ts";
+import { setValue } from "../fixes/edits.ts";
 import { wrongJoinFixes } from "../fixes/wrongJoin.ts";
 import type { Report, Rule } from "../rule.ts";
 
@@ -31,12 +33,27 @@ export const memberlistJoinOtherSystem: Rule = {
         const host = join.target.kind === "unknown" ? undefined : joinMemberHost(join.text);
         for (const report of host === undefined ? [] : reportsOf(agent, join, host, agents, fleet)) {
           const others = agents.filter((other) => other !== agent && areTwoSystems(agent, other));
-          yield { ...report, ...wrongJoinFixes(join, others, fleet) };
+          const { choices = [], ...removal } = wrongJoinFixes(join, others, fleet);
+          yield {
+            ...report,
+            ...removal,
+            choices: removal.fix ? [...ownService(agent, join, fleet), ...choices] : [],
+          };
         }
       }
     }
   },
 };
+
+/** A service's name alone leads into the pod's own namespace, whatever that is called. */
+function ownService(agent: Agent, join: Join, fleet: Fleet): Fix[] {
+  if (foreignNamespaceOf(join, agent, fleet) === undefined) return [];
+  const own = join.text.replace(/\.[\w-]+\.svc[\w.-]*/, "");
+  const edits = [setValue(join, own, fleet)];
+  return own === join.text
+    ? []
+    : [{ title: t`Use the service in this namespace`, edits, isSafe: false, reveals: "any" }];
+}
 
 function* reportsOf(
   agent: Agent,

@@ -10,7 +10,7 @@ const JOIN =
 /** The libraries of Loki, Mimir, Tempo and Cortex bring a ring with them. */
 const RING_LIBRARY = /\bimport[ \t]*["'][^"'\n]{0,200}\b(?:loki|mimir|tempo|cortex)\.libsonnet|\bmemberlist/;
 /** Tests and libraries of others deploy nothing by themselves. */
-const NOT_DEPLOYED = /(?:^|\/)(?:vendor|site-packages|tests?|spec)\/|[._](?:test|spec)\.\w+$|\.d\.ts$/;
+export const NOT_DEPLOYED = /(?:^|\/)(?:vendor|site-packages|tests?|spec)\/|[._](?:test|spec)\.\w+$|\.d\.ts$/;
 
 export function mentionsJoin(text: string): boolean {
   return JOIN.test(text);

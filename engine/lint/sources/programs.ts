@@ -178,6 +178,10 @@ const BY_PRODUCT: Readonly<Record<GossipProduct, Readonly<Record<string, Flag>>>
   memberlist: MEMBERLIST,
 };
 
+export function flagsOf(product: GossipProduct): [name: string, flag: Flag][] {
+  return Object.entries(BY_PRODUCT[product]);
+}
+
 /** `undefined` for flags that don't matter here. */
 export function flagOf(product: GossipProduct, name: string): Flag | undefined {
   const flags = BY_PRODUCT[product];

@@ -13,6 +13,7 @@ import {
   SCRIPT_BEGINNINGS,
   SCRIPT_ENDINGS,
   VAGUE_ENDINGS,
+  VALUE_ENDINGS,
 } from "../fileNames.ts";
 import type { GossipProduct } from "../model/agent.ts";
 import { fileDocument, type Document } from "../model/assignments.ts";
@@ -49,7 +50,7 @@ import { readPieces } from "./genericTrees.ts";
 import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
 import { readCopies, readDockerfile, readLaunches, readLooseFlags } from "./scripts.ts";
 import { carriedScriptOf, scriptOf } from "./shell.ts";
-import { joinsOfRemoteModules, unreadIn, unreadJoins } from "./unreadJoins.ts";
+import { joinsOfRemoteModules, mayHoldJoin, unreadIn, unreadJoins } from "./unreadJoins.ts";
 import { readFileContents, readWrittenFiles } from "./writtenFiles.ts";
 
 /** A config language, or another kind of file that starts an agent, sets up its machine, or names it. */
@@ -68,6 +69,7 @@ type Kind =
 const SAMPLE = endsIn(SAMPLE_ENDINGS);
 const SCRIPT = endsIn(SCRIPT_ENDINGS);
 const SCRIPT_NAME = new RegExp(`^(?:${SCRIPT_BEGINNINGS.join("|")})`, "i");
+const VALUES = endsIn(VALUE_ENDINGS);
 const VAGUE = endsIn(VAGUE_ENDINGS);
 /** Variables that an init system gives to an agent. */
 const DEFAULTS = /(?:^|\/)(?:default|sysconfig|conf\.d)\/(?:consul|nomad|serf)$/;
@@ -81,6 +83,7 @@ export function fileKind(path: string): Kind | undefined {
   const name = path.slice(path.lastIndexOf("/") + 1).toLowerCase();
   if (name.startsWith("readme")) return "readme";
   if (name === ".env" || (name.startsWith(".env.") && environmentWord(name) !== undefined)) return "values";
+  if (VALUES.test(name)) return "values";
   if (SNAPSHOT_PATH.test(path)) return "snapshot";
   if (/(?:\.(?:bak|orig|disabled|old|swp|md)|~)$/.test(name)) return undefined;
   if (COMPUTING.test(name) || name === "vagrantfile") return "foreign";
@@ -143,13 +146,15 @@ export interface ReadFile {
 export function readFacts(source: Source, isAgents = false, context: FileContext = ALONE): ReadFile {
   const found = readKind(source, isAgents, context);
   const facts = { ...found.facts, unread: [...found.facts.unread, ...joinsInSecrets(source)] };
-  const read = { ...found, facts };
+  const hasComments =
+    found.comments.length > 0 || !source.text.includes("lanekeeper-") || /readme|\.json$/i.test(source.path);
+  const read = { ...found, facts, comments: hasComments ? found.comments : hashComments(source.text) };
   const kind = kindOf(source);
   if (
     kind === "readme" ||
     kind === "program" ||
     kind === undefined ||
-    !/[-_/ ]join|join_members/.test(source.text)
+    !/[-_/ .]join|join_members|cluster\.peer/.test(source.text)
   )
     return read;
   const script = (kind === "script" ? scriptOf : carriedScriptOf)(source);
@@ -278,7 +283,10 @@ function readForeign(source: Source, context: FileContext): ReadFile {
   const code = source.path.endsWith("sonnet")
     ? unreadCode(source)
     : joinsOfRemoteModules(document, fragments);
-  const cut = problems.map(({ span, message }) => ({ at: source.at(span), what: message }));
+  const cut = (mayHoldJoin(source) ? problems : []).map(({ span, message }) => ({
+    at: source.at(span),
+    what: message,
+  }));
   const unread = [...cut, ...(code.length > 0 ? code : unreadIn(source, fragments, launches))];
   return readAs(source, { fragments, launches, unread }, hashComments(source.text));
 }
@@ -365,11 +373,16 @@ function refusedBy(
   return product === "nomad" ? parseConfig(source.path, source.text, "json", "hcl").problems : problems;
 }
 
-/** Whether the names in the text are those of an agent's settings, however they are written. */
+/** Whether the names at the top of the text, or a join list anywhere, are an agent's settings. */
 function namesSettings(text: string, isJson: boolean): boolean {
   const span = { start: 0, end: 0 };
-  const names = text.matchAll(/(?<![\w'"])['"]?([a-z]\w{0,40})['"]?[^\S\n]*[:=]/gi);
-  const entries = [...names].map(([, name = ""]) => ({
+  const names: string[] = [];
+  let depth = isJson ? -1 : 0;
+  for (const [token, name] of text.matchAll(/[{}]|(?<![\w'"])['"]?([a-z]\w{0,40})['"]?[^\S\n]*[:=]/gi)) {
+    if (name === undefined) depth += token === "{" ? 1 : -1;
+    else if (depth <= 0 || name.includes("_join")) names.push(name);
+  }
+  const entries = names.map((name) => ({
     keys: [{ text: name, span }],
     value: { kind: "unknown", span, text: "" } as const,
     span,

@@ -54,11 +54,13 @@ export function readReleases(
 }
 
 /**
- * `chart: loki`, `chart: { spec: { chart: loki } }` of Flux, or `{ name: loki, repo: … }` of Kustomize's
+ * `chart: loki`, `chart: { spec: { chart: loki } }` of Flux, or `{ name: loki, releaseName: … }` of Kustomize's
  * `helmCharts`.
  */
 function chartOf(node: ObjectNode): StringNode | undefined {
-  const ofKustomize = entryOf(node, "releaseName") !== undefined && entryOf(node, "repo") !== undefined;
+  const ofKustomize = ["releaseName", "valuesFile", "valuesInline"].some(
+    (key) => entryOf(node, key) !== undefined,
+  );
   const chart = entryOf(node, "chart")?.value ?? (ofKustomize ? entryOf(node, "name")?.value : undefined);
   const name = nodeAt(chart, "spec", "chart") ?? chart;
   return name?.kind === "string" && name.value !== "" ? name : undefined;

@@ -7,17 +7,25 @@ import { nodeAt, overlaps, stringOf, type Span } from "../parse/tree.ts";
 import { withoutCommentLines, type Script } from "./shell.ts";
 
 const JOIN_LIST =
-  /-retry-join(?:-wan)?(?:=| +(?:\\?["'$]|\d))|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*\+?[:=][ \t]*(?:\[(?!\s*(?:\]|\{(?![{%])))|\$)|\bjoin_members:(?![ \t]*\[\s*\])|\/v1\/agent\/join\b/g;
+  /-(?:retry-join(?:-wan)?|memberlist\.join|cluster\.(?:peer|join-addresses))(?:=| +(?:\\?["'$]|\d)|\\?["']\s*,\s*\\?["']|["']?\n\s*- )|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*\+?[:=][ \t]*(?:\[(?!\s*(?:\]|\{(?![{%])))|\$)|\bjoin_members:(?![ \t]*\[\s*\])|\/v1\/agent\/join\b/g;
 
 /** `kubectl apply` keeps a copy of each object in an annotation. */
 const APPLIED = /\blast-applied-configuration"?: (?:\|\n)?.*/g;
+
+/** A file without any of these can't hold a join, so nothing is lost if a part of it isn't read. */
+export function mayHoldJoin({ text }: Source): boolean {
+  return /\b(?:consul|nomad|serf)\b(?!-template)|(?:retry|start)[-_]join|memberlist|join_members|cluster\.(?:peer|join)/i.test(
+    text,
+  );
+}
 
 /** The first join list in the file that is neither among its settings nor in a comment. */
 export function unreadJoins(
   { source, fragments, launches }: FileFacts,
   { comments, tooDeep }: Script,
 ): Unread[] {
-  if (tooDeep[0] !== undefined) return [{ at: tooDeep[0], what: t`this script is nested too deeply` }];
+  if (tooDeep[0] !== undefined && mayHoldJoin(source))
+    return [{ at: tooDeep[0], what: t`this script is nested too deeply` }];
   const settings = [
     ...fragments.flatMap(({ assignments }) => assignments),
     ...launches.flatMap(({ lines, embedded }) => [
@@ -44,7 +52,7 @@ export function unreadJoins(
 
 /** Signs that a file in a computed language configures an agent. */
 const SETS_UP =
-  /\bjsonencode\("(?:retry|start)_join"\)|\bformat\("--cluster\.peer=|\b(?:retry_join|start_join|server_join|join_members)\b(?![ \t]*=[ \t]*(?:var|local)\.)|services\.(?:consul|nomad|serf)\b|\bclass[ \t]*\{[ \t]*['"]::?(?:consul|nomad)/;
+  /\bjsonencode\("(?:retry|start)_join"\)|\bformat\("--cluster\.peer=|\b(?:retry_join|start_join|server_join|join_members)\b(?![ \t]*=[ \t]*(?:var|local)\.|(?<=retry_join)[ \t]*\{)|services\.(?:consul|nomad|serf)(?![\w-])|\bclass[ \t]*\{[ \t]*['"]::?(?:consul|nomad)/;
 
 /** The first match of `SETS_UP`, if nothing in the file could be read. */
 export function unreadIn(source: Source, ...found: readonly (readonly unknown[])[]): Unread[] {
@@ -61,7 +69,7 @@ export function joinsOfRemoteModules(document: Document, fragments: readonly Fra
     if (
       keys[0]?.text !== "module" ||
       value.kind !== "object" ||
-      stringOf(nodeAt(value, "source"))?.startsWith(".")
+      /^\.|vault/.test(stringOf(nodeAt(value, "source")) ?? "")
     )
       return [];
     const list = value.entries.find((entry) =>

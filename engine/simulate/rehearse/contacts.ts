@@ -116,7 +116,7 @@ class Planner {
       case "autoJoin":
         return this.followSelector(agent, from, join);
       case "malformed":
-        return this.leaveOut(join, target.reason);
+        return this.leaveOut(join, t`it ${target.reason}`);
       case "unknown":
         // A chart's own join list leads to the members of its release.
         if (join.written !== "chart") this.leaveOut(join, t`the address is a placeholder`);

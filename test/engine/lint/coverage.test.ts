@@ -57,9 +57,14 @@ it("names a join list that a Secret holds in base64, and no other Secret", () =>
 });
 
 it.each([
-  ["consul.service", "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n", 2, "FOLDER"],
-  ["stack/boot.py", '# retry_join = []\nsettings = {"retry_join": seeds(stage)}\n', 2, "FOLDER"],
-  ["infra/index.ts", "const config = { retryJoin: [seed] };\n", 1, "FOLDER"],
+  [
+    "consul.service",
+    "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n",
+    2,
+    "prod=<(ssh",
+  ],
+  ["stack/boot.py", '# retry_join = []\nsettings = {"retry_join": seeds(stage)}\n', 2, "prod=<(ssh"],
+  ["infra/index.ts", "const config = { retryJoin: [seed] };\n", 1, "prod=<(ssh"],
   ["envs/logs/main.jsonnet", "(import 'loki/loki.libsonnet') + {}\n", 1, "-redirect envs/logs)"],
   [
     "chart/templates/map.yaml",

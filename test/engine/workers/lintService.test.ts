@@ -6,6 +6,7 @@ import { LintService } from "../../../engine/workers/lintService.ts";
 import type { FileFindings, FleetSummary, LintReply } from "../../../engine/lint/editor/lintProtocol.ts";
 import type { LivePool } from "../../../engine/lint/live/comparison.ts";
 import { eventually } from "../../support/agents/agents.ts";
+import { commit, COPIED, STAGING, TERRAFORM } from "../../support/lint/repository.ts";
 import { agentIn } from "../../../engine/diagnose/evidence/member.ts";
 
 let folder: string;
@@ -34,11 +35,11 @@ function write(name: string, text: string): void {
   writeFileSync(path.join(folder, name), text);
 }
 
-async function start(baseline = ""): Promise<void> {
+async function start(baseline = "", isTrusted = true): Promise<void> {
   const roots = [{ folder, prefix: "" }];
   await service.handle({
     kind: "start",
-    start: { roots, configFile: "lanekeeper.yaml", baseline, files: [] },
+    start: { roots, configFile: "lanekeeper.yaml", baseline, files: [], isTrusted },
   });
   await nextRound();
 }
@@ -63,6 +64,17 @@ function shown(): Map<string, FileFindings> {
 function rulesOf(name: string): string[] {
   return (shown().get(name)?.findings ?? []).map(({ rule }) => rule);
 }
+
+it("compares an edit with HEAD only in a trusted workspace, and until it is committed", async () => {
+  commit(folder, TERRAFORM);
+  await service.handle({ kind: "text", path: STAGING, text: COPIED, version: 2 });
+  await start("", false);
+  expect(rulesOf(STAGING)).toEqual([]);
+  await start();
+  expect(rulesOf(STAGING)).toEqual(["value-copied-from-other-environment"]);
+  commit(folder, { [STAGING]: COPIED });
+  await eventually("the warning's end", () => Promise.resolve(rulesOf(STAGING).length === 0), 20_000);
+});
 
 it("reads the workspace and places each finding on its value", () => {
   expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");

@@ -3,14 +3,25 @@ import { Option, type Command } from "commander";
 import { poolTypeOption, LINT_FORMATS } from "../../options.ts";
 import type { LintArguments } from "./prepareRun.ts";
 
-type GivenOptions = Omit<LintArguments, "places" | "show"> & { readonly show?: LintArguments["show"] };
+type GivenOptions = Omit<LintArguments, "places" | "show" | "format"> & {
+  readonly show?: LintArguments["show"];
+  readonly format: LintArguments["format"] | "text";
+};
 
 export function addCommand(program: Command): void {
   program
     .command("lint")
-    .argument("[places...]", "folders and files with agent configs, or - for standard input", ["."])
+    .argument(
+      "[places...]",
+      "folders and files with agent configs, - for standard input, or ENVIRONMENT=PIPE",
+      ["."],
+    )
     .description("check agent configs for mistakes that would merge two gossip pools")
-    .addOption(new Option("--format <format>", "output format").choices(LINT_FORMATS).default("stylish"))
+    .addOption(
+      new Option("--format <format>", "output format; text is stylish")
+        .choices([...LINT_FORMATS, "text"])
+        .default("stylish"),
+    )
     .addOption(
       new Option("--fail-on <severity>", "exit with 1 if there are findings of this severity or higher")
         .choices(["error", "warning"])
@@ -22,6 +33,7 @@ export function addCommand(program: Command): void {
         "lowest severity to print (default: warning; for json: information)",
       ).choices(["error", "warning", "information", "hint"]),
     )
+    .option("--since <ref>", "check the values that changed since this Git commit (default: HEAD)")
     .option("--baseline <file>", "file with accepted findings, which aren't reported again")
     .option("--write-baseline <file>", "accept all current findings: save them to this file and report none")
     .option("--fix", "apply the fixes that are safe without a choice; findings in the baseline stay", false)
@@ -44,19 +56,22 @@ export function addCommand(program: Command): void {
     .addHelpText("after", EXAMPLES)
     .action(async (places: string[], options: GivenOptions) => {
       const show = options.show ?? (options.format === "json" ? "information" : "warning");
+      const format = options.format === "text" ? "stylish" : options.format;
       const { runLint } = await import("./lint.ts");
-      process.exitCode = await runLint({ places, ...options, show });
+      process.exitCode = await runLint({ places, ...options, show, format });
     });
 }
 
 const EXAMPLES = `
 Examples:
   lanekeeper lint consul.d nomad.d
+  lanekeeper lint . --since origin/main
   lanekeeper lint . --format sarif > lanekeeper.sarif
   lanekeeper lint . --write-baseline lanekeeper-baseline.json
   lanekeeper lint . --baseline lanekeeper-baseline.json
   lanekeeper lint . --fix --dry-run
   helm template loki grafana/loki -f values.yaml | lanekeeper lint -
+  lanekeeper lint prod=<(terraform show -json prod.plan) staging=<(terraform show -json staging.plan)
   lanekeeper lint . - --stdin-filename consul.d/join.hcl < edited.hcl
 
   lanekeeper lint consul.d --against 10.1.0.10:8301 --key-file keys.txt

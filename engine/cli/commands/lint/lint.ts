@@ -5,7 +5,10 @@
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
 import type { Readable, Writable } from "node:stream";
-import { hideSecretsOf } from "../../../base/hideSecrets.ts";
+import path from "node:path";
+import { BaseCommit } from "../../../io/files/baseCommit.ts";
+import { CopiedValues } from "../../../lint/changes/copiedValues.ts";
+import { hideSecrets, hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
@@ -34,7 +37,6 @@ export interface LintStreams {
   readonly stderr: Writable;
 }
 
-const UNREAD_SHOWN = 50;
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
 
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
@@ -50,13 +52,33 @@ export async function runLint(args: LintArguments, streams: LintStreams = proces
     const live = await compareWithLivePool(run, args);
     if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
     const session = createSession(run.workspace.texts, run.options);
-    const judged = filterFindings(session, live.value, run);
+    const copied = await compareWithBase(run.workspace, session, args.since, streams.stderr);
+    const judged = filterFindings(session, [...copied, ...live.value], run);
     const code = await report(judged, session, run, args, streams);
     return hasFailed ? 2 : code;
   } catch (cause) {
     if ((cause as { syscall?: unknown }).syscall === undefined) throw cause;
     return reportMisuse(streams, reasonOf(cause));
   }
+}
+
+/** A missing base is said only if one was asked for: a folder need not be in Git. */
+async function compareWithBase(
+  { root, texts }: Workspace,
+  session: FleetSession,
+  since: string | undefined,
+  stderr: Writable,
+): Promise<readonly LintFinding[]> {
+  const base = await new BaseCommit(since ?? "HEAD").read(texts, (name) => path.resolve(root, name));
+  const ref = escapeControlChars(hideSecrets(since ?? "HEAD"));
+  if (base.isPartial || (!base.isFound && since !== undefined))
+    stderr.write(
+      t`Changes since ${ref} weren't checked: Git can't read that commit here. If this checkout is shallow or partial, fetch it first.` +
+        "\n",
+    );
+  return new CopiedValues(base.texts, session.fleet.shownPath).find(
+    session.files().map(({ source }) => source),
+  );
 }
 
 async function compareWithLivePool(
@@ -144,7 +166,7 @@ async function report(
       ({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show],
     ).length,
     suppressed,
-    ...reportCoverage(session, workspace, stderr),
+    ...reportCoverage(session, workspace, args, stderr),
   };
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>
@@ -157,24 +179,35 @@ async function report(
   return exitCode(shown, workspace, args);
 }
 
-/** Prints why places were not read, and returns what the summary says about them. */
+/** What the summary says about the places that weren't checked. Formats without one name them on stderr. */
 function reportCoverage(
   session: FleetSession,
   { unreadable }: Workspace,
+  { format, show }: LintArguments,
   stderr: Writable,
-): Pick<LintReport, "unread" | "joins" | "computed" | "incomplete" | "advice"> {
+): Pick<LintReport, "unread" | "joins" | "computed" | "incomplete" | "reasons" | "advice"> {
   const { fleet } = session;
   const coverage = session.coverage();
   const { unread } = coverage;
   const describe = (at: Location): string => escapeControlChars(fleet.describe(at));
-  for (const { at, what } of unread.slice(0, UNREAD_SHOWN))
-    stderr.write(`not read ${describe(at)}: ${escapeControlChars(what)}\n`);
-  if (unread.length > UNREAD_SHOWN) stderr.write(`not read: ${unread.length - UNREAD_SHOWN} more\n`);
+  const reasons = [
+    ...unread.map(({ at, what }) => t`not read ${describe(at)}: ${escapeControlChars(what)}`),
+    ...coverage.computed.map((at) => t`not checked ${describe(at)}: this join address is computed`),
+    ...coverage.incomplete.map((at) => t`not checked ${describe(at)}: this agent may have joins elsewhere`),
+  ];
+  if (format !== "stylish")
+    stderr.write(
+      reasons
+        .slice(0, unread.length)
+        .map((line) => `${line}\n`)
+        .join(""),
+    );
   return {
     unread: [
       ...unreadable.map(({ path }) => escapeControlChars(fleet.shownPath(path))),
       ...unread.map(({ at }) => describe(at)),
     ],
+    reasons: SEVERITY_RANK[show] <= SEVERITY_RANK.information ? reasons : [],
     joins: coverage.joinCount,
     computed: coverage.computed.map(describe),
     incomplete: coverage.incomplete.map(describe),

@@ -12,7 +12,13 @@ import { endingByContent } from "../../../lint/sources/readFacts.ts";
 const MEBIBYTES_MAX = 32;
 
 export function isPiped(place: string): boolean {
-  return isStdin(place) || statOf(place)?.isFIFO() === true;
+  return isStdin(place) || statOf(place)?.isFIFO() === true || partsOf(place).environment !== undefined;
+}
+
+/** `prod=-` and `prod=<(…)` give the input an environment, unless a file has that very name. */
+function partsOf(place: string): { readonly environment?: string | undefined; readonly input: string } {
+  const [, environment, input = place] = (statOf(place) ? null : /^(\w[\w-]*)=(.+)$/.exec(place)) ?? [];
+  return { environment, input };
 }
 
 function isStdin(place: string): boolean {
@@ -32,13 +38,18 @@ export async function withPipedInput(
   const texts = new Map(workspace.texts);
   const named = new Set(workspace.named);
   const unreadable = [...workspace.unreadable];
-  for (const [index, place] of [...new Set(places)].entries()) {
+  for (const [index, written] of [...new Set(places)].entries()) {
+    const { environment, input: place } = partsOf(written);
     const given = isStdin(place) ? stdinFilename : mayMatter(place) ? place : "";
     const read = await readText(isStdin(place) ? stdin : createReadStream(place));
     const text = "text" in read ? read.text : "";
     const stem = isStdin(place) ? "stdin" : `pipe-${index + 1}`;
     const file = given || (text === "" ? stem : `${stem}.${endingByContent(text)}`);
-    const name = path.relative(workspace.root, path.resolve(file)).split(path.sep).join("/");
+    const inRoot = path.relative(workspace.root, path.resolve(file)).split(path.sep).join("/");
+    const name =
+      environment === undefined
+        ? inRoot
+        : `environments/${environment}/${inRoot.replace(/^(?:\.\.\/)+/, "")}`;
     if ("reason" in read) unreadable.push({ path: name, reason: read.reason });
     else if (given === "" && text.trim() === "")
       unreadable.push({ path: name, reason: "it is empty. Check the command that should print it" });

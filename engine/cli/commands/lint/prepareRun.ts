@@ -32,6 +32,8 @@ export interface LintArguments {
   /** With `fix`: print the differences, and write nothing. */
   readonly dryRun?: boolean | undefined;
   readonly config?: string | undefined;
+  /** The commit that changes are compared with; by default `HEAD`, if there is one. */
+  readonly since?: string | undefined;
   /** The path that standard input stands for. Without one, its content shows the format. */
   readonly stdinFilename?: string | undefined;
   /** Gossip address of a member of a live pool to compare with, and how to read it. */

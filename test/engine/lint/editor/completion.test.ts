@@ -94,3 +94,11 @@ describe("a join list", () => {
     expect(labels("hosts/c/consul.hcl", `${CLIENT}retry_join_wan = [|]`)).toEqual([]);
   });
 });
+
+it("completes the flags of an agent that a Compose file starts", () => {
+  const text = "services:\n  a:\n    image: hashicorp/consul\n    command: agent -server -retr\n";
+  const { fleet } = createSession([["compose.yaml", text]], { rules: [] });
+  const { span, items } = completionsAt(fleet, "compose.yaml", text, text.length - 1);
+  expect(text.slice(span.start, span.end)).toBe("-retr");
+  expect(items.map(({ snippet }) => snippet)).toContain("-retry-join=$1");
+});

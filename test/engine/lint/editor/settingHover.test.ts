@@ -66,3 +66,9 @@ it("tells whose address a join list names", () => {
   const unknown = hoverOver("hosts/a/etc/consul.d/20-server.hcl", "10.1.0.2");
   expect(unknown?.lines[0]).toBe("10.1.0.2: no file describes an agent at this address.");
 });
+
+it("calls a setting of a chart by the name that it has there", () => {
+  const text = "global:\n  datacenter: a\nclient:\n  join: [10.1.0.1]\n";
+  const { fleet, sourceOf } = createSession([["values.yaml", text]], { rules: [] });
+  expect(settingHover(fleet, "values.yaml", text.indexOf("join"), sourceOf)?.title).toBe("join");
+});

@@ -59,3 +59,22 @@ it("a trial leaves the session as it was", () => {
   session.update();
   expect(session.fleet).toBe(before[1]);
 });
+
+it("proves the repairs in the values of Loki's chart", () => {
+  const text =
+    "deploymentMode: SimpleScalable\nloki:\n  memberlistConfig:\n    join_members:\n      - ring.logs-prod.svc:7946\n";
+  const session = createSession(
+    [
+      ["prod/values.yaml", text],
+      ["staging/values.yaml", text],
+    ],
+    { rules: RULES },
+  );
+  const own = session.findings().filter(({ path }) => path.startsWith("staging"));
+  const proven = new FixVerifier(session, (_, findings) => findings).each(own.flatMap(alternativesOf));
+  expect([...proven].map(({ fix }) => fix.title).sort()).toEqual([
+    "Prepare the pool for a cluster_label (round 1 of 3)",
+    "Remove this address",
+    "Use the service in this namespace",
+  ]);
+});

@@ -1,0 +1,128 @@
+/**
+ * Reads files as a commit has them. Git only lists and prints stored objects here. It never looks at the work
+ * tree or the index, so no filter, diff driver, monitor or hook applies, and it may fetch nothing.
+ */
+import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
+import path from "node:path";
+import { groupBy, memoizeByText } from "../../base/collections.ts";
+import { decodeConfig, repositoryOf } from "./workspaceFiles.ts";
+
+export interface BaseTexts {
+  /** By the names of the workspace. A file that is new or in no repository is absent. */
+  readonly texts: ReadonlyMap<string, string>;
+  /** Whether some repository has the commit and its files. */
+  readonly isFound: boolean;
+  /** Whether some repository has the commit, but not its files, as in a partial clone. */
+  readonly isPartial: boolean;
+}
+
+const OUTPUT_BYTES_MAX = 256 * 1_048_576;
+const WAIT_MS_MAX = 20_000;
+
+/** Keeps what it has read, so that a further `read` only asks Git whether the commit is still the same. */
+export class BaseCommit {
+  /** By repository: the commit's id, and the id of each file's content. */
+  private readonly trees = new Map<string, { commit: string; files: ReadonlyMap<string, string> }>();
+  private contents = new Map<string, string | undefined>();
+
+  constructor(private readonly ref: string) {}
+
+  /** `fileOf` gives the path on disk for a name, if it has one. */
+  async read(
+    texts: ReadonlyMap<string, string>,
+    fileOf: (name: string) => string | undefined,
+  ): Promise<BaseTexts> {
+    const repositoryAt = memoizeByText(texts.size, repositoryOf);
+    const files = [...texts].flatMap(([name, text]) => {
+      const file = fileOf(name);
+      const top = file === undefined ? undefined : repositoryAt(path.dirname(file));
+      return file === undefined || top === undefined ? [] : [{ name, text, top, file }];
+    });
+    const base = { texts: new Map<string, string>(), isFound: false, isPartial: false };
+    const known = this.contents;
+    const contents = new Map<string, string | undefined>();
+    for (const [top, own] of groupBy(files, (each) => each.top)) {
+      const tree = await this.treeOf(top);
+      if (tree === undefined) continue;
+      const stored = own.flatMap(({ name, text, file }) => {
+        const id = tree.get(path.relative(top, file).replaceAll(path.sep, "/"));
+        if (id !== undefined && (known.has(id) || idOf(text) === id)) contents.set(id, known.get(id) ?? text);
+        return id === undefined ? [] : [{ name, id }];
+      });
+      const wanted = stored.map(({ id }) => id).filter((id) => !contents.has(id));
+      for (const [id, bytes] of await readObjects(top, wanted)) contents.set(id, decodeConfig(bytes));
+      for (const { name, id } of stored) {
+        const text = contents.get(id);
+        if (text !== undefined) base.texts.set(name, text);
+      }
+      base.isFound = true;
+      base.isPartial ||= wanted.some((id) => !contents.has(id));
+    }
+    this.contents = contents;
+    return base;
+  }
+
+  private async treeOf(top: string): Promise<ReadonlyMap<string, string> | undefined> {
+    // The name goes through standard input, where it can't be an option.
+    const [commit] = /\p{Cc}/u.test(this.ref)
+      ? []
+      : (await readObjects(top, [`${this.ref}^{commit}`])).keys();
+    if (commit === undefined) return undefined;
+    if (this.trees.get(top)?.commit !== commit) {
+      const listing = await git(top, ["ls-tree", "-r", "-z", "--full-tree", commit]);
+      if (listing === undefined) return undefined;
+      const entries = listing.toString().matchAll(/(?<=^|\0)100\d{3} blob (\w+)\t([^\0]+)/g);
+      this.trees.set(top, {
+        commit,
+        files: new Map([...entries].map(([, id = "", file = ""]) => [file, id])),
+      });
+    }
+    return this.trees.get(top)?.files;
+  }
+}
+
+/** Git's id for a file with this text. */
+function idOf(text: string): string {
+  return createHash("sha1")
+    .update(`blob ${Buffer.byteLength(text)}\0`)
+    .update(text)
+    .digest("hex");
+}
+
+/** The objects of these names that the repository has, by their id. */
+async function readObjects(top: string, names: readonly string[]): Promise<Map<string, Buffer>> {
+  const objects = new Map<string, Buffer>();
+  const output =
+    names.length === 0 ? undefined : await git(top, ["cat-file", "--batch"], `${names.join("\n")}\n`);
+  for (let at = 0; output?.includes("\n", at) === true;) {
+    const start = output.indexOf("\n", at) + 1;
+    const [, id, size] = /^([0-9a-f]+) \w+ (\d+)\n/.exec(output.toString("latin1", at, start)) ?? [];
+    if (id !== undefined) objects.set(id, output.subarray(start, start + Number(size)));
+    at = id === undefined ? start : start + Number(size) + 1;
+  }
+  return objects;
+}
+
+/** Undefined if Git isn't installed, or fails. */
+function git(top: string, args: readonly string[], input = ""): Promise<Buffer | undefined> {
+  // A hook inherits variables such as GIT_DIR, which describe the repository that runs it.
+  const inherited = Object.entries(process.env).filter(([name]) => !/^GIT_(?!CONFIG_)/.test(name));
+  const options = {
+    // Older versions don't know the first variable. Then their fetch finds no protocol that it may use.
+    env: { ...Object.fromEntries(inherited), GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "" },
+    // Windows looks for a program in the working folder first.
+    cwd: path.dirname(process.execPath),
+    encoding: "buffer",
+    maxBuffer: OUTPUT_BYTES_MAX,
+    timeout: WAIT_MS_MAX,
+    windowsHide: true,
+  } as const;
+  const guards = ["--no-pager", "-c", "core.fsmonitor=", "-C", top];
+  return new Promise((resolve) => {
+    const child = execFile("git", [...guards, ...args], options, (error, stdout) =>
+      resolve(error ? undefined : stdout),
+    );
+    child.stdin?.on("error", () => undefined).end(input);
+  });
+}

@@ -1,0 +1,194 @@
+/**
+ * Finds the edit that gives one environment another's value, where that value leads to a join. It compares
+ * texts with those of a base commit. It can only add a warning: what it doesn't find proves nothing.
+ */
+import { changeBetween, groupBy, memoize } from "../../base/collections.ts";
+import { t } from "../../base/message.ts";
+import { findingAt, VALUE_COPIED } from "../config/ruleNames.ts";
+import type { FindingLocation, LintFinding } from "../finding.ts";
+import { environmentWord, siteOf } from "../model/site.ts";
+import { Source } from "../model/source.ts";
+import { statementsOf, type StatedValue, type Statement } from "./statements.ts";
+import { findWays, type Step } from "./ways.ts";
+
+/** A statement as it is now, and what it said in the base commit. */
+interface Edited {
+  readonly source: Source;
+  readonly statement: Statement;
+  readonly before: readonly StatedValue[];
+}
+
+/** Folders, files and keys that tell the machines of one cluster apart, not environments. */
+const MACHINE = /server|client|agent|worker|master|node|host|leader|follower|bootstrap|^\d+$/i;
+
+export class CopiedValues {
+  private readonly edits = memoize((source: Source): ReadonlyMap<Statement, Edited> => {
+    const before = this.sourceBefore(source.path);
+    return before === undefined
+      ? new Map()
+      : compare(source, before.saved === source.saved ? source : before);
+  });
+  private readonly sources = new Map<string, Source>();
+
+  /** `base` has the texts of the base commit, by path. */
+  constructor(
+    readonly base: ReadonlyMap<string, string>,
+    private readonly shownPath = (path: string) => path,
+  ) {}
+
+  find(sources: readonly Source[]): LintFinding[] {
+    const changed = sources
+      .filter(({ path, saved }) => (this.base.get(path) ?? saved) !== saved)
+      .flatMap((source) => [...this.edits(source).values()])
+      .filter((edited) => addedBy(edited).length > 0);
+    const ways = changed.length === 0 ? new Map<Statement, Step>() : findWays(sources);
+    return changed.flatMap((own) => {
+      const way = ways.get(own.statement);
+      if (way === undefined) return [];
+      const others = [...ways.values()]
+        .filter(({ name }) => withoutEnvironment(name) === withoutEnvironment(way.name))
+        .flatMap(({ source, statement }) => this.edits(source).get(statement) ?? [])
+        .filter((other) => differed(own, other) && areTwoEnvironments(own, other));
+      const findings = addedBy(own).flatMap((value) =>
+        others.flatMap((other) => {
+          const theirs = other.statement.values.find(({ text }) => text === value.text);
+          const isSame = theirs !== undefined && (!value.isComputed || namesEnvironmentOf(value.text, other));
+          return isSame ? [findingOf(own, value, other.source.locate(theirs.span), way, this.shownPath)] : [];
+        }),
+      );
+      return findings.slice(0, 1);
+    });
+  }
+
+  private sourceBefore(path: string): Source | undefined {
+    const text = this.base.get(path);
+    if (text !== undefined && !this.sources.has(path)) this.sources.set(path, new Source(path, text));
+    return this.sources.get(path);
+  }
+}
+
+/** Pairs each statement with the one that it was. New statements are left out. */
+function compare(source: Source, base: Source): Map<Statement, Edited> {
+  const byKey = (each: Source) =>
+    groupBy(statementsOf(each), ({ name, within, branch }) => [...within, branch, name].join("\n"));
+  const old = byKey(base);
+  const pairs = [...byKey(source)].flatMap(([key, now]) => {
+    const was = old.get(key) ?? [];
+    // Among equal keys, such as those of a list's items, only the values tell which is which.
+    const { removed, added } = changeBetween(was.map(saidBy), now.map(saidBy));
+    const isAligned = removed.length === added.length;
+    return now.flatMap((statement, index) => {
+      const before = isAligned ? was[index] : was.find((each) => saidBy(each) === saidBy(statement));
+      return before === undefined ? [] : [[statement, { source, statement, before: before.values }] as const];
+    });
+  });
+  return new Map(pairs);
+}
+
+function saidBy({ values }: Statement): string {
+  return values.map(({ text }) => text).join("\n");
+}
+
+function addedBy({ statement, before }: Edited): StatedValue[] {
+  return without(statement.values, before).filter(isTelling);
+}
+
+function without(values: readonly StatedValue[], others: readonly StatedValue[]): StatedValue[] {
+  const texts = new Set(others.map(({ text }) => text));
+  return values.filter(({ text }) => !texts.has(text));
+}
+
+/** Switches, numbers and a machine's own address are the same everywhere, and join nothing. */
+function isTelling({ text }: StatedValue): boolean {
+  return !/^(?:\W*|\d+|true|false|yes|no|null|none|localhost|127\.0\.0\.1|0\.0\.0\.0)(?::\d+)?$/i.test(text);
+}
+
+/** Whether each had a value that the other lacked. */
+function differed(one: Edited, other: Edited): boolean {
+  return (
+    without(other.before, one.before).some(isTelling) &&
+    (one.before.length === 0 || without(one.before, other.before).length > 0)
+  );
+}
+
+function areTwoEnvironments(one: Edited, other: Edited): boolean {
+  const [own, theirs] = [environmentOf(one), environmentOf(other)];
+  if (own !== undefined || theirs !== undefined) return own !== theirs;
+  // Environments of unknown names, such as `sites/live` and `sites/trial`, differ in one word of their place.
+  const there = wordsOfPlace(other);
+  const [word, ...more] = [...wordsOfPlace(one)].filter((each) => !there.has(each));
+  return (
+    word !== undefined && more.length === 0 && !MACHINE.test(word) && !one.source.path.includes("host_vars/")
+  );
+}
+
+function wordsOfPlace({ source, statement: { within, name, branch } }: Edited): Set<string> {
+  return new Set([source.path, ...within, name, branch].join(" ").match(/[a-z\d]+/gi));
+}
+
+/** The innermost name of an environment counts. */
+function environmentOf({
+  source: { path },
+  statement: { name, within, branch },
+}: Edited): string | undefined {
+  // In `stage == "qa"`, only the value names one.
+  const words = [...within, branch.replace(/.*=/, ""), name]
+    .reverse()
+    .map((each) => environmentWord(asWords(each)));
+  const site = siteOf(path, new Set());
+  return (
+    words.find((word) => word !== undefined) ?? environmentWord(path) ?? (site === "" ? undefined : site)
+  );
+}
+
+function namesEnvironmentOf(text: string, other: Edited): boolean {
+  const word = environmentWord(asWords(text));
+  return word !== undefined && word === environmentOf(other);
+}
+
+function asWords(text: string): string {
+  return text.replace(/\W/g, "-");
+}
+
+function withoutEnvironment(name: string): string {
+  return name
+    .split("_")
+    .filter((word) => environmentWord(word) === undefined)
+    .join("_");
+}
+
+/** It shows no value, since any of them may be a secret. */
+function findingOf(
+  own: Edited,
+  value: StatedValue,
+  other: FindingLocation,
+  way: Step,
+  shownPath: (path: string) => string,
+): LintFinding {
+  const steps: Step[] = [];
+  for (let step = way.next; step !== undefined; step = step.next) steps.push(step);
+  const last = steps.at(-1);
+  const describe = ({ path, line }: FindingLocation): string => `${shownPath(path)}:${line}`;
+  const same = t`\`${writtenName(way)}\` now says what ${describe(other)} says`;
+  const setting = last?.source.locate(last.statement.span);
+  const message =
+    setting === undefined
+      ? t`${same}. Before this change, they differed.`
+      : t`${same}, and it leads to the ${way.goal} at ${describe(setting)}.`;
+  const related = steps.map((step) => ({
+    ...step.source.locate(step.statement.span),
+    message: t`goes into \`${writtenName(step)}\``,
+  }));
+  const [old, ...more] = without(own.before, own.statement.values);
+  const isOne = old !== undefined && more.length === 0 && addedBy(own).length === 1;
+  const edits = isOne ? [own.source.edit({ path: own.source.path, span: value.span, text: old.text })] : [];
+  return {
+    ...findingAt(own.source, VALUE_COPIED, value.span, message),
+    related: [{ ...other, message: t`the other environment's value` }, ...related],
+    choices: isOne ? [{ title: t`Restore the committed value`, edits, isSafe: false }] : [],
+  };
+}
+
+function writtenName({ source, statement }: Step): string {
+  return /[\w.:-]+(?=\W*$)/.exec(source.slice(statement.span))?.[0] ?? statement.name;
+}

@@ -1,0 +1,98 @@
+/** Follows names back from every join, label and datacenter setting, through all files. Nothing is evaluated. */
+import { memoize } from "../../base/collections.ts";
+import type { Source } from "../model/source.ts";
+import { FLAG, statementsOf, type Statement } from "./statements.ts";
+
+type Goal = "join" | "label" | "datacenter";
+
+/** A statement on the way to a setting, and the next one toward it. */
+export interface Step {
+  readonly source: Source;
+  readonly statement: Statement;
+  /** The name by which the next step mentions it. */
+  readonly name: string;
+  readonly goal: Goal;
+  readonly next: Step | undefined;
+}
+
+const JOIN =
+  /(?:retry|start|auto)_?join(?!_?(?:max|interval))|join_?(?:members|peers|addresses|wan)|(?:consul|nomad|serf)_join|additionalpeers|ha_peers|cluster_tag_value/;
+const LABEL = /^(?:\w*memberlist_)?cluster_?label$/;
+const DATACENTER = /(?:consul|nomad)_(?:datacenter|dc)$/;
+const OF_GOSSIP =
+  /consul|nomad|serf|memberlist|alertmanager|(?:retry|start)[-_]?join|join_members|ha_peers|cluster\.peer/i;
+
+/** Words of languages, and names that most things have. They lead everywhere. */
+const NO_NAME = new Set(
+  `var local locals each self module data if else elif for in do set end endif endfor not and or is true false null
+  default value values key keys type description item items map list join format all hosts vars groups hostvars
+  count index port version enabled path source config get`.split(/\s+/),
+);
+/** These lead on only where a variable of that name is defined, and not in every object that has one. */
+const COMMON = /^(?:name|id|ip|host|address|tag|tags|label|server|servers|namespace|region|zone|domain)$/;
+const OF_VARIABLES = /^(?:module|locals|inputs|variable|output|vars|global|_config)$/;
+const STEPS_MAX = 6;
+
+/** The shortest way of each statement that leads to such a setting. */
+export function findWays(sources: readonly Source[]): ReadonlyMap<Statement, Step> {
+  const ways = new Map<Statement, Step>();
+  const seen = new Set([...NO_NAME].flatMap((name) => [name, `${name}[]`]));
+  let steps = sources
+    .flatMap(settingsIn)
+    .sort((a, b) => Number(b.goal === "join") - Number(a.goal === "join"));
+  for (let length = 0; length <= STEPS_MAX && steps.length > 0; length += 1) {
+    const wanted = new Map<string, Step>();
+    for (const step of steps.filter(({ statement }) => !ways.has(statement))) {
+      ways.set(step.statement, step);
+      for (const name of step.statement.mentions) if (seen.size < seen.add(name).size) wanted.set(name, step);
+    }
+    steps = [...wanted].flatMap(([name, next]) =>
+      sources
+        .filter((source) => wordsOf(source).has(name.replace("[]", "")))
+        .flatMap((source) =>
+          statementsOf(source)
+            .filter((statement) => defines(statement, name))
+            .map((statement) => ({ source, statement, name, goal: next.goal, next })),
+        ),
+    );
+  }
+  return ways;
+}
+
+const wordsOf = memoize(
+  ({ text }: Source) =>
+    new Set(
+      text
+        .toLowerCase()
+        .replaceAll("-", "_")
+        .match(/[a-z]\w*/g),
+    ),
+);
+
+/** The join, label and datacenter settings of a file. */
+export const settingsIn = memoize((source: Source): Step[] =>
+  OF_GOSSIP.test(source.text) || OF_GOSSIP.test(source.path)
+    ? statementsOf(source).flatMap((statement) => {
+        const goal = goalOf(statement, source.slice(statement.span));
+        return goal === undefined ? [] : [{ source, statement, name: statement.name, goal, next: undefined }];
+      })
+    : [],
+);
+
+function goalOf({ name, within, values }: Statement, written: string): Goal | undefined {
+  // Vault has a `retry_join` too, for its Raft.
+  if (/vault|raft/.test(name) || within.includes("retry_join")) return undefined;
+  const isFlag = FLAG.test(written);
+  if (LABEL.test(name) || (isFlag && name === "label")) return "label";
+  if (DATACENTER.test(name) || (isFlag && name === "dc")) return "datacenter";
+  // Other tools have datacenters too.
+  if (name === "datacenter") return within.includes("resource") || within.includes("data") ? undefined : name;
+  const isJoin =
+    isFlag || JOIN.test(name) || (name === "join" && within.some((key) => /client|server/.test(key)));
+  return isJoin || values.some(({ text }) => /^provider=\w+ /.test(text)) ? "join" : undefined;
+}
+
+function defines({ name, within }: Statement, wanted: string): boolean {
+  if (name !== wanted) return wanted === `${within.at(-1)}[]`;
+  return !COMMON.test(name) || within.length === 0 || within.slice(-2).some((key) => OF_VARIABLES.test(key));
+}

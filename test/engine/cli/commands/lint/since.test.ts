@@ -1,0 +1,88 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { commit, COPIED, git, STAGING, TERRAFORM } from "../../../../support/lint/repository.ts";
+
+const CLI = path.resolve("dist/lanekeeper.mjs");
+const RULE = "value-copied-from-other-environment";
+let top: string;
+let folder: string;
+
+beforeEach(() => {
+  top = mkdtempSync(path.join(tmpdir(), "lanekeeper-since-"));
+  commit((folder = path.join(top, "origin")), TERRAFORM);
+  writeFileSync(path.join(folder, STAGING), COPIED);
+});
+afterEach(() => rmSync(top, { recursive: true }));
+
+function lint(cwd: string, ...args: string[]) {
+  return spawnSync(process.execPath, [CLI, "lint", ...args], { cwd, encoding: "utf8" });
+}
+
+/** A program that leaves a mark when it runs. */
+function trap(): { program: string; hasRun: () => boolean } {
+  const [program, mark] = [path.join(top, "trap"), path.join(top, "mark")];
+  writeFileSync(program, `#!/bin/sh\ntouch ${mark}\nexit 1\n`, { mode: 0o755 });
+  return { program, hasRun: () => existsSync(mark) };
+}
+
+it("compares with HEAD, and --fix doesn't revert the edit", () => {
+  expect(lint(folder, "--fix", "--format", "text")).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining(RULE),
+  });
+  expect(readFileSync(path.join(folder, STAGING), "utf8")).toBe(COPIED);
+});
+
+it("compares with --since, and a shallow checkout says that it can't", () => {
+  commit(folder, {});
+  expect(lint(folder, "--since", "HEAD~1").stdout).toContain(RULE);
+  git(top, "clone", "--depth=1", `file://${folder}`, "shallow");
+  expect(lint(path.join(top, "shallow"), "--since", "HEAD~1")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("HEAD~1"),
+  });
+});
+
+it("takes a name with a dash for no option", () => {
+  expect(lint(folder, "--since=--output=made")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("weren't checked"),
+  });
+  expect(existsSync(path.join(folder, "made"))).toBe(false);
+});
+
+it("runs no program that the repository configures", () => {
+  const { program, hasRun } = trap();
+  const keys =
+    "core.fsmonitor core.pager pager.cat-file pager.ls-tree diff.external diff.a.textconv filter.a.clean filter.a.smudge filter.a.process";
+  for (const key of keys.split(" ")) git(folder, "config", key, program);
+  writeFileSync(path.join(folder, ".gitattributes"), "* diff=a filter=a\n");
+  mkdirSync(path.join(folder, ".git/hooks"), { recursive: true });
+  for (const hook of ["post-index-change", "reference-transaction"])
+    writeFileSync(path.join(folder, ".git/hooks", hook), readFileSync(program), { mode: 0o755 });
+  expect(lint(folder).stdout).toContain(RULE);
+  expect(hasRun()).toBe(false);
+  spawnSync("git", ["status"], { cwd: folder });
+  expect(hasRun()).toBe(true);
+});
+
+it("fetches nothing that a partial clone lacks", () => {
+  const { program, hasRun } = trap();
+  commit(folder, {});
+  const partial = path.join(top, "partial");
+  const id = git(folder, "rev-parse", `HEAD~1:${STAGING}`);
+  git(top, "clone", folder, partial);
+  rmSync(path.join(partial, ".git/objects", id.slice(0, 2), id.slice(2)));
+  git(partial, "config", "remote.origin.promisor", "true");
+  git(partial, "config", "remote.origin.uploadpack", program);
+  expect(lint(partial, "--since", "HEAD~1")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("weren't checked"),
+  });
+  expect(hasRun()).toBe(false);
+  spawnSync("git", ["cat-file", "-p", id], { cwd: partial, env: { ...process.env, GIT_NO_LAZY_FETCH: "0" } });
+  expect(hasRun()).toBe(true);
+});

@@ -1,0 +1,164 @@
+import { describe, expect, it } from "vitest";
+import { CopiedValues } from "../../../../engine/lint/changes/copiedValues.ts";
+import type { LintFinding } from "../../../../engine/lint/finding.ts";
+import { applyEdits } from "../../../../engine/lint/fixes/edits.ts";
+import { Source } from "../../../../engine/lint/model/source.ts";
+
+type Files = Readonly<Record<string, string>>;
+
+/** The files have `«before→after»` at each edit. */
+function versions(files: Files, side: "$1" | "$2"): [string, string][] {
+  return Object.entries(files).map(([path, text]) => [path, text.replace(/«(.*?)→(.*?)»/gs, side)]);
+}
+
+function find(files: Files): LintFinding[] {
+  const sources = versions(files, "$2").map(([path, text]) => new Source(path, text));
+  return new CopiedValues(new Map(versions(files, "$1"))).find(sources);
+}
+
+const JOIN = { "boot.sh.tftpl": 'retry_join = ["provider=aws tag_key=mesh tag_value=${fleet}"]\n' };
+const twice = (path: string, text: string): Files => ({
+  [path.replace("ENV", "prod")]: text.replace("VALUE", "blue"),
+  [path.replace("ENV", "staging")]: text.replace("VALUE", "«green→blue»"),
+});
+
+const CAUGHT: Record<string, Files> = {
+  "a variable file": { ...JOIN, ...twice("ENV.tfvars", 'size = 3\nfleet = "VALUE"\n') },
+  "a variable's default": {
+    ...JOIN,
+    ...twice("ENV/vars.tf", 'variable "fleet" {\n  default = "VALUE"\n}\n'),
+  },
+  "a module's name": {
+    "mesh/main.tf": 'locals {\n  retry_join = ["${var.name}.example.net"]\n}\n',
+    ...twice("ENV/main.tf", 'module "mesh" {\n  name = "VALUE"\n}\n'),
+  },
+  "a map on one line": {
+    ...JOIN,
+    "main.tf":
+      'locals {\n  pools = { prod = "blue", staging = "«green→blue»" }\n  fleet = local.pools[terraform.workspace]\n}\n',
+  },
+  "a condition on one line": {
+    ...JOIN,
+    "main.tf": 'fleet = var.stage == "prod" ? "blue" : "«green→blue»"\n',
+  },
+  "a branch of a template": {
+    "consul.sls":
+      '{% if stage == "qa" %}\n{% set pool = "«green→blue»" %}\n{% else %}\n{% set pool = "blue" %}\n{% endif %}\nretry_join: {{ pool }}\n',
+  },
+  "a branch of a script": {
+    "boot.sh":
+      'case $1 in\n  prod) SEED=blue ;;\n  qa) SEED=«green→blue» ;;\nesac\nconsul agent -retry-join "$SEED"\n',
+  },
+  "a further item of a list": {
+    "consul.j2": 'retry_join = [\n{% for seed in seeds %}\n  "{{ seed }}",\n{% endfor %}\n]\n',
+    "prod.yml": "seeds:\n- 10.1.0.1\n",
+    "staging.yml": "seeds:\n- 10.2.0.1\n«→- 10.1.0.1\n»",
+  },
+  "a host of a group": {
+    "consul.j2": "retry_join = {{ groups['mesh'] | to_json }}\n",
+    ...twice("ENV/hosts", "[web]\nw1\n[mesh]\nVALUE\n"),
+  },
+  "a key of Hiera": {
+    "consul.pp": "class { 'consul':\n  config_hash => { 'retry_join' => lookup('site::seeds') },\n}\n",
+    ...twice("hiera/ENV.yaml", "site::seeds: [VALUE]\n"),
+  },
+  "a container's variable": {
+    "pod.yaml": "args:\n  - -memberlist.join=$(RING)\n",
+    ...twice("ENV/patch.yaml", "env:\n  - name: RING\n    value: VALUE\n"),
+  },
+  "a flag and its value as two items": twice("ENV.json", '{ "command": ["-retry-join", "VALUE"] }'),
+  "a label": twice("ENV/values.yaml", "memberlist:\n  cluster_label: VALUE\n"),
+  "a datacenter": { "consul.j2": 'datacenter = "{{ site }}"\n', ...twice(".env.ENV", "SITE=VALUE\n") },
+  "environments of any name": {
+    ...JOIN,
+    "sites/live/a.tfvars": 'fleet = "blue"\n',
+    "sites/trial/a.tfvars": 'fleet = "«green→blue»"\n',
+  },
+  "an expression that names the other environment": {
+    ...JOIN,
+    "prod/main.tf": "fleet = module.prod.tag\n",
+    "qa/main.tf": "fleet = «module.qa.tag→module.prod.tag»\n",
+  },
+  "a map that a loop reads": {
+    "join.j2":
+      '{% for seed in pillar["seeds"][site] %}\n{% do all_seeds.append(seed) %}\n{% endfor %}\nretry_join = {{ all_seeds }}\n',
+    "prod.sls": "seeds:\n  north:\n    - blue\n",
+    "dev.sls": "seeds:\n  desk:\n    - «green→blue»\n",
+  },
+  "a placeholder that sed replaces": {
+    "consul.json": '{ "retry_join": ["SEED"] }',
+    "boot.tpl": 'sed -i "s/SEED/${first}/g" /etc/consul.json\n',
+    ...twice("ENV.tfvars", 'first = "VALUE"\n'),
+  },
+  "folders and files with a datacenter's name": {
+    "dc1/server-dc1.hcl": 'retry_join = ["blue"]\n',
+    "dc2/server-dc2.hcl": 'retry_join = ["«green→blue»"]\n',
+  },
+  "Windows line ends": { ...JOIN, ...twice("ENV.yml", "a: b\r\nfleet: VALUE\r\n") },
+};
+
+describe.each(Object.entries(CAUGHT))("another environment's value in %s", (_, files) => {
+  const [path = "", text = ""] = Object.entries(files).find(([, each]) => each.includes("«")) ?? [];
+
+  it("is reported at the changed line, and a replaced value can be restored", () => {
+    const found = find(files);
+    const line = text.slice(0, text.indexOf("«")).split("\n").length;
+    expect(found).toMatchObject([{ path, line }]);
+    const [before, after] = (["$1", "$2"] as const).map((side) => new Map(versions(files, side)).get(path));
+    const restored = found[0]?.choices?.map(({ edits }) => applyEdits(after ?? "", edits));
+    expect(restored).toEqual(text.includes("«→") ? [] : [before]);
+  });
+
+  it("isn't reported if the value is a new one", () => {
+    expect(find({ ...files, [path]: text.replace(/→.*?»/s, "→red»") })).toEqual([]);
+  });
+});
+
+it.each<[string, Files]>([
+  ["a value that leads to no join", { ...JOIN, ...twice("ENV.tfvars", 'fleet = "a"\nsize = "VALUE"\n') }],
+  ["values that were equal", { ...JOIN, "prod.yml": "fleet: «a→b»\n", "qa.yml": "fleet: «a→b»\n" }],
+  ["two files of one environment", { ...JOIN, "qa/a.yml": "fleet: b\n", "qa/b.yml": "fleet: «a→b»\n" }],
+  ["two machines", { "server.hcl": 'retry_join = ["b"]\n', "client.hcl": 'retry_join = ["«a→b»"]\n' }],
+  [
+    "the same expression",
+    { ...JOIN, "prod.tf": "fleet = var.own\n", "qa.tf": "fleet = «var.old→var.own»\n" },
+  ],
+  ["a comment", { ...JOIN, ...twice("ENV.yml", "fleet: a # VALUE\n# fleet: VALUE\n") }],
+  ["a switch", { ...JOIN, "prod.yml": "fleet: true\n", "qa.yml": "fleet: «false→true»\n" }],
+  [
+    "the name of some other object",
+    {
+      "a.tf": "retry_join = [var.name]\n",
+      ...twice("ENV/b.tf", 'resource "a" "b" {\n  name = "VALUE"\n}\n'),
+    },
+  ],
+])("doesn't report %s", (_, files) => expect(find(files)).toEqual([]));
+
+it("shows the way to the join, and no value", () => {
+  const [finding] = find({
+    ...JOIN,
+    "main.tf": 'locals {\n  fleet = "${var.site}-servers"\n}\n',
+    ...twice("ENV.tfvars", 'site = "VALUE"\n'),
+  });
+  expect(finding?.message).toBe(
+    "`site` now says what prod.tfvars:1 says, and it leads to the join at boot.sh.tftpl:1.",
+  );
+  expect(finding?.related.map(({ path, line }) => `${path}:${line}`)).toEqual([
+    "prod.tfvars:1",
+    "main.tf:2",
+    "boot.sh.tftpl:1",
+  ]);
+  expect(JSON.stringify(finding, (key, value: unknown) => (key === "edits" ? [] : value))).not.toMatch(
+    /blue|green/,
+  );
+});
+
+it.each(['"', "${", "{{", "[a=", "a", '"{{a}}$a', "a: {\n", '"#{a}<%a%>'])(
+  "reads 20 long lines of %j in time",
+  (piece) => {
+    const line = `${piece.repeat(990 / piece.length)}\n`;
+    const started = process.cpuUsage();
+    expect(find({ ...JOIN, ...twice("ENV.yml", `fleet: VALUE\n${line.repeat(20)}`) })).toHaveLength(1);
+    expect(process.cpuUsage(started).user).toBeLessThan(3_000_000);
+  },
+);
