@@ -5,6 +5,7 @@
 import { t } from "../base/message.ts";
 import { settingsIn } from "./changes/ways.ts";
 import { folderOf } from "./fileNames.ts";
+import { fileKind } from "./sources/readFacts.ts";
 import { NOT_DEPLOYED } from "./sources/programCode.ts";
 import type { Agent } from "./model/agent.ts";
 import type { FileFacts, Unread } from "./model/facts.ts";
@@ -83,7 +84,8 @@ function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolean {
 /** Where no reader found an agent, a join in any form shows that there is one. */
 function strayJoins(files: readonly FileFacts[]): Unread[] {
   return files.flatMap(({ source }) => {
-    if (NOT_DEPLOYED.test(source.path) || /readme[^/]*$/i.test(source.path)) return [];
+    if (NOT_DEPLOYED.test(source.path) || ["readme", "script"].includes(fileKind(source.path) ?? ""))
+      return [];
     const join = settingsIn(source).find(
       ({ goal, statement }) => goal === "join" && statement.values.some(({ text }) => /[.$={]/.test(text)),
     );

@@ -14,6 +14,7 @@ import { parseTree } from "jsonc-parser";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { discover } from "../../engine/io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../../engine/io/files/rulePages.ts";
+import { CopiedValues } from "../../engine/lint/changes/copiedValues.ts";
 import { DEFAULT_CONFIG } from "../../engine/lint/config/config.ts";
 import { filterFindings, createRefiner } from "../../engine/lint/config/filterFindings.ts";
 import { fleetSummary } from "../../engine/lint/editor/fleetSummary.ts";
@@ -199,6 +200,7 @@ compare({
 throughput();
 tenfold();
 keystrokeRows();
+changedValue();
 coldWorkspace();
 
 function throughput(): void {
@@ -284,6 +286,37 @@ function keystrokeRows(): void {
 interface Latency {
   readonly middle: number;
   readonly high: number;
+}
+
+/** Each keystroke changes a join address, so that its way is traced. The peer is the same edit without a base commit. */
+function changedValue(): void {
+  const files = Array.from(
+    { length: 1_000 },
+    (_, i) => [`dc${i % 5}/server-${i}.hcl`, hclOf(40, i)] as const,
+  );
+  const session = createSession(files, options);
+  const copied = new CopiedValues(new Map(files));
+  const refine = createRefiner(DEFAULT_CONFIG, RULE_NAMES);
+  let turn = 0;
+  const edit = (hasBase: boolean) => (): unknown => {
+    session.open("dc0/server-0.hcl", hclOf(40).replace("10.0.255.1", `10.${1 + (turn++ % 4)}.255.1`));
+    session.update();
+    const more = hasBase ? copied.find(session.files().map(({ source }) => source)) : [];
+    return [filterFindings(session, more, { refine, baseline: [] }), session.coverage()];
+  };
+  const runs = Array.from(
+    { length: 2 * WARM_UP },
+    () => [cpuMs(1, edit(true)), cpuMs(1, edit(false))] as const,
+  ).slice(WARM_UP);
+  const ms = median(runs.map(([own]) => own));
+  report({
+    id: "G2",
+    what: "an edit of a join to its findings, with a base, 1,000 files",
+    measured: `${ms.toFixed(0)} ms`,
+    beside: `${median(runs.map(([own, other]) => own / other)).toFixed(2)} times that without a base`,
+    goal: "100 ms",
+    met: ms <= 100,
+  });
 }
 
 function amongAlike(lines: number, count: number): Latency {

@@ -21,6 +21,9 @@ interface Edited {
 /** Folders, files and keys that tell the machines of one cluster apart, not environments. */
 const MACHINE = /server|client|agent|worker|master|node|host|leader|follower|bootstrap|^\d+$/i;
 
+/** Files that are for one host or one job, so that their names say nothing of environments. */
+const NOT_OF_ENVIRONMENT = /(?:^|\/)(?:host_vars|playbooks|tasks|handlers|bin|scripts)\//;
+
 export class CopiedValues {
   private readonly edits = memoize((source: Source): ReadonlyMap<Statement, Edited> => {
     const before = this.sourceBefore(source.path);
@@ -42,14 +45,18 @@ export class CopiedValues {
       .flatMap((source) => [...this.edits(source).values()])
       .filter((edited) => addedBy(edited).length > 0);
     const ways = changed.length === 0 ? new Map<Statement, Step>() : findWays(sources);
+    const byName = groupBy([...ways.values()], ({ name }) => withoutEnvironment(name));
     return changed.flatMap((own) => {
       const way = ways.get(own.statement);
       if (way === undefined) return [];
-      const others = [...ways.values()]
-        .filter(({ name }) => withoutEnvironment(name) === withoutEnvironment(way.name))
+      const added = addedBy(own);
+      const others = (byName.get(withoutEnvironment(way.name)) ?? [])
+        .filter(({ statement }) =>
+          statement.values.some(({ text }) => added.some((value) => value.text === text)),
+        )
         .flatMap(({ source, statement }) => this.edits(source).get(statement) ?? [])
         .filter((other) => differed(own, other) && areTwoEnvironments(own, other));
-      const findings = addedBy(own).flatMap((value) =>
+      const findings = added.flatMap((value) =>
         others.flatMap((other) => {
           const theirs = other.statement.values.find(({ text }) => text === value.text);
           const isSame = theirs !== undefined && (!value.isComputed || namesEnvironmentOf(value.text, other));
@@ -114,16 +121,19 @@ function differed(one: Edited, other: Edited): boolean {
 function areTwoEnvironments(one: Edited, other: Edited): boolean {
   const [own, theirs] = [environmentOf(one), environmentOf(other)];
   if (own !== undefined || theirs !== undefined) return own !== theirs;
+  const [branch, otherBranch] = [one.statement.branch, other.statement.branch];
+  if (one.source === other.source && branch !== otherBranch) return !MACHINE.test(branch + otherBranch);
   // Environments of unknown names, such as `sites/live` and `sites/trial`, differ in one word of their place.
-  const there = wordsOfPlace(other);
-  const [word, ...more] = [...wordsOfPlace(one)].filter((each) => !there.has(each));
+  const [here, there] = [wordsOfPlace(one), wordsOfPlace(other)];
+  const words = [...here, ...there].filter((word) => here.has(word) !== there.has(word));
+  const areValues = one.source === other.source || !NOT_OF_ENVIRONMENT.test(one.source.path);
   return (
-    word !== undefined && more.length === 0 && !MACHINE.test(word) && !one.source.path.includes("host_vars/")
+    areValues && words.length === 2 && here.size === there.size && !words.some((word) => MACHINE.test(word))
   );
 }
 
-function wordsOfPlace({ source, statement: { within, name, branch } }: Edited): Set<string> {
-  return new Set([source.path, ...within, name, branch].join(" ").match(/[a-z\d]+/gi));
+function wordsOfPlace({ source, statement: { within, name } }: Edited): Set<string> {
+  return new Set([source.path, ...within, name].join(" ").match(/[a-z\d]+/gi));
 }
 
 /** The innermost name of an environment counts. */

@@ -161,7 +161,16 @@ class Reader {
         const isArgument = /(?:[\w\]]\[|\()$/.test(text.slice(Math.max(0, index - 2), index));
         if (!isCompared)
           this.addValue(token.slice(1, -1), start + 1, false, isArgument || /^"[A-Z_]+"$/.test(token));
-      } else if (bare !== undefined && bare !== "-") this.addValue(token, start, isCode, true);
+      } else if (bare !== undefined && bare !== "-") {
+        // Outside of code, a row of words is a sentence or a command, and only its variables matter.
+        const isInRow =
+          /^ +[\w$-]/.test(masked.slice(index + match.length)) ||
+          /\w +$/.test(masked.slice(Math.max(0, index - 2), index));
+        const isOfFlag = this.open.at(-1)?.statement.values.length === 0 && FLAG.test(masked.slice(0, index));
+        const isOfHost = /^\s*\S+ +\w+=/.test(masked) && masked.trimStart().startsWith(match);
+        if (isCode || !isInRow || isOfFlag || isOfHost || match.includes("$"))
+          this.addValue(token, start, isCode, isCode || /^\w+_\w+$/.test(token));
+      }
       isCompared = /^[=!]=$/.test(token);
     }
   }

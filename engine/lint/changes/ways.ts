@@ -26,7 +26,8 @@ const OF_GOSSIP =
 const NO_NAME = new Set(
   `var local locals each self module data if else elif for in do set end endif endfor not and or is true false null
   default value values key keys type description item items map list join format all hosts vars groups hostvars
-  count index port version enabled path source config get`.split(/\s+/),
+  count index port version enabled path source config get stdout stdout_lines result results
+  json content lookup shell command msg`.split(/\s+/),
 );
 /** These lead on only where a variable of that name is defined, and not in every object that has one. */
 const COMMON = /^(?:name|id|ip|host|address|tag|tags|label|server|servers|namespace|region|zone|domain)$/;

@@ -38,16 +38,10 @@ export function settingHover(
     ...valueLines(agent, assignment),
     ...laneLines(fleet, agent),
   ];
-  return {
-    location,
-    title:
-      assignment.from === "file" &&
-      /^\w+$/.test(assignment.written) &&
-      !assignment.key.endsWith(assignment.written)
-        ? assignment.written
-        : assignment.key,
-    lines,
-  };
+  // A chart has its own names for some settings.
+  const { key, written } = assignment;
+  const isRenamed = /^\w+$/.test(written) && written !== "chart" && written !== key.split(".").at(-1);
+  return { location, title: isRenamed ? written : key, lines };
 }
 
 /** The innermost setting around the offset. */

@@ -124,6 +124,8 @@ it.each<[string, Files]>([
     { ...JOIN, "prod.tf": "fleet = var.own\n", "qa.tf": "fleet = «var.old→var.own»\n" },
   ],
   ["a comment", { ...JOIN, ...twice("ENV.yml", "fleet: a # VALUE\n# fleet: VALUE\n") }],
+  ["words of a command", { ...JOIN, ...twice("ENV.yml", "fleet: |\n  echo VALUE again\n") }],
+  ["two scripts", { ...JOIN, "bin/up.sh": "FLEET=b\n", "bin/down.sh": "FLEET=«a→b»\n" }],
   ["a switch", { ...JOIN, "prod.yml": "fleet: true\n", "qa.yml": "fleet: «false→true»\n" }],
   [
     "the name of some other object",

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { createSession } from "../../../../engine/lint/session.ts";
 import { completionsAt } from "../../../../engine/lint/editor/completion.ts";
 import type { Completion } from "../../../../engine/lint/editor/lintProtocol.ts";
 import { FleetSession } from "../../../../engine/lint/session.ts";

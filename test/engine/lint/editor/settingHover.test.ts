@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { createSession } from "../../../../engine/lint/session.ts";
 import type { SettingHover } from "../../../../engine/lint/editor/lintProtocol.ts";
 import { settingHover } from "../../../../engine/lint/editor/settingHover.ts";
 import { Source } from "../../../../engine/lint/model/source.ts";

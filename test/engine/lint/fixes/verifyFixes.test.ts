@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { TextEdit } from "../../../../engine/lint/finding.ts";
 import { Source } from "../../../../engine/lint/model/source.ts";
-import { FixVerifier, type Fixable } from "../../../../engine/lint/fixes/verifyFixes.ts";
+import { alternativesOf, FixVerifier, type Fixable } from "../../../../engine/lint/fixes/verifyFixes.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { createSession, type FleetSession } from "../../../../engine/lint/session.ts";
 
