@@ -6,10 +6,10 @@ import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
 const RUNS = [
-  { size: 100, kills: 100 },
-  { size: 1_000, kills: 20 },
+  { size: 100, kills: 40 },
+  { size: 1_000, kills: 10 },
 ];
-const REST_MS = 60_000;
+const REST_MS = 25_000;
 
 const seconds = (all: readonly number[]): string => `${(median(all) / 1_000).toFixed(1)} s`;
 const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(1)} kB`;
@@ -19,10 +19,11 @@ for (const [at, { size, kills }] of RUNS.entries()) {
   const [seed] = pool.members;
   if (seed === undefined) throw new Error("the pool is empty");
   const guest = new GuestInPool(pool, seed, 1);
-  pool.run(REST_MS);
+  pool.run(10_000);
   const { bytes } = guest.reads;
-  pool.run(5 * REST_MS);
-  const bytesAtRest = (guest.reads.bytes - bytes) / 5;
+  // A whole number of turns, at both sizes.
+  pool.run(50_000);
+  const bytesAtRest = (guest.reads.bytes - bytes) / 50;
   const killings = killInTurn(pool, guest, kills, REST_MS);
   const seen = killings.flatMap(({ suspectedLateMs }) => suspectedLateMs ?? []);
   const id = `T${at + 3}`;
@@ -42,6 +43,6 @@ for (const [at, { size, kills }] of RUNS.entries()) {
     id,
     what: `lists read for one failure in ${size} members`,
     measured: kilobytes(median(killings.map((killing) => killing.bytes))),
-    beside: `at rest: ${kilobytes(bytesAtRest)} a minute`,
+    beside: `at rest: ${kilobytes(60 * bytesAtRest)} a minute`,
   });
 }
