@@ -1,5 +1,5 @@
 /** The guest itself in a pool in virtual time: it asks as often, and of whom, as it does on sockets. */
-import { parseIp } from "../../engine/base/address.ts";
+import { parseIp, type Address } from "../../engine/base/address.ts";
 import type { Input, Machine, Outbox } from "../../engine/base/machine.ts";
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { Instant } from "../../engine/base/time.ts";
@@ -9,8 +9,8 @@ import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observe/
 import { handleGuestEvent } from "../../engine/observe/client/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfCommand, SerfEvent } from "../../engine/protocol/serf/events.ts";
-import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
-import type { SerfPool } from "./scenarios/serfPool.ts";
+import { SerfWorld } from "../../engine/simulate/world/serfWorld.ts";
+import type { World } from "../../engine/simulate/world/world.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
 import type { FindingRow, PoolInfo } from "../../engine/view/view.ts";
 
@@ -25,17 +25,17 @@ const INFO: PoolInfo = {
 };
 const ADDRESS = { ip: "192.0.2.1", port: 40_000 };
 
-export class GuestInPool {
+export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
   readonly observer = new Observer(INFO);
   /** Called with each event of the view. */
   onEvent: (event: PoolEvent) => void = () => undefined;
   private readonly transport: GuestTransport;
-  private readonly machine: Apart<SerfCommand, SerfEvent>;
+  private readonly machine: Apart<Command, Event>;
 
   /** Asks `seed` first, and then every member of the pool. */
   constructor(
-    private readonly pool: SerfPool,
-    seed: SerfProcess,
+    private readonly pool: { readonly world: World<Command, Event>; run(forMs: number): void },
+    seed: { readonly node: { readonly address: Address } },
     random: number,
     intervalMs = 5_000,
   ) {
@@ -69,7 +69,8 @@ export class GuestInPool {
   }
 
   get nowMs(): number {
-    return this.pool.world.wallMs;
+    const { world } = this.pool;
+    return world instanceof SerfWorld ? world.wallMs : world.now;
   }
 
   private hear(event: GuestEvent): void {

@@ -1,7 +1,7 @@
 /** A guest of a simulated pool shows suspicions as they happen, once each, and costs no more at rest. */
 import { expect, it } from "vitest";
 import { GuestInPool } from "./guestInPool.ts";
-import { kill, killInTurn } from "./killings.ts";
+import { Killings, killInNewPools } from "./killings.ts";
 import type { SerfPool } from "./scenarios/serfPool.ts";
 import { healthIds, startPool } from "./sickPool.ts";
 
@@ -15,8 +15,7 @@ function watch(size: number, intervalMs?: number): { pool: SerfPool; guest: Gues
 const median = (all: number[]): number => all.sort((a, b) => a - b)[all.length >> 1] ?? NaN;
 
 it("shows suspicions and failures within a second, and each once", () => {
-  const { pool, guest } = watch(12);
-  const killings = killInTurn(pool, guest, 20, 5_000);
+  const killings = killInNewPools(12, 20);
   const seen = killings.flatMap(({ suspectedLateMs }) => suspectedLateMs ?? []);
   expect(seen.length).toBeGreaterThanOrEqual(19);
   expect(median(seen)).toBeLessThan(1_000);
@@ -29,10 +28,9 @@ it("shows suspicions and failures within a second, and each once", () => {
 });
 
 it("shows the failure of the member that it asked first as soon as any other", () => {
-  const { pool, guest } = watch(20);
-  pool.run(12_000);
-  const killings = pool.members.slice(0, 1).map((seed) => kill(pool, guest, seed));
-  expect(killings[0]?.failedLateMs).toBeLessThan(1_000);
+  const killings = new Killings(20, 1);
+  killings.pool.run(12_000);
+  expect(killings.kill(0).failedLateMs).toBeLessThan(1_000);
 });
 
 it("reads one list in five seconds at rest, also while a member stays dead", () => {
@@ -62,7 +60,9 @@ it("takes a third of the pool that freezes for no silent pool, and blames no oth
   pool.run(30_000);
   const frozen = pool.members.slice(8);
   const about = new Set<string>();
-  guest.onEvent = ({ member, kind }) => void (kind !== "healthFound" && about.add(member));
+  guest.onEvent = ({ member, kind }) => {
+    if (kind !== "healthFound") about.add(member);
+  };
   for (const member of frozen) member.setPaused(true);
   pool.run(25_000);
   expect([...about].sort()).toEqual(frozen.map(({ node }) => node.name).sort());

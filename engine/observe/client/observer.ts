@@ -130,7 +130,8 @@ export class Observer {
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
       const held = this.viewBuilder.state(id);
       const isFromOtherSide = held === "failed" || (held === "suspect" && !accused.has(id));
-      if (!isFromOtherSide || answer.state(id) !== "alive" || this.heldMs(id, nowMs) < SPREAD_MS) continue;
+      if (!isFromOtherSide || answer.state(id) !== "alive") continue;
+      if (this.viewBuilder.heldMs(id, nowMs) < SPREAD_MS) continue;
       const incarnation = this.viewBuilder.incarnation(id);
       // With a new incarnation, the member has really refuted or come back, which its row will show.
       if (answer.incarnation(id) > incarnation) continue;
@@ -149,8 +150,7 @@ export class Observer {
     if (held !== "alive") return;
     this.setState(nowMs, id, "alive", incarnation);
     const { table } = this.viewBuilder;
-    const count = (table.tagSets[table.columns.tags[id] ?? 0]?.length ?? 0) / 2;
-    const told = eventForRise(before, incarnation, { count, isSameBytes });
+    const told = eventForRise(before, incarnation, { count: table.tagCount(id), isSameBytes });
     const event = { atMs: nowMs, member: table.name(id), by, incarnation, ...told };
     this.viewBuilder.notify(event);
     // The table of causes needs no proof: it allows for a few restarts among refutations.
@@ -354,15 +354,11 @@ export class Observer {
     const held = this.viewBuilder.state(id);
     const isUnlisted = held === "reaped" && !this.reporters.isMentioned(id, nowMs);
     const listedBefore = this.reporters.stateOf(reporter, id);
-    const heldMs = this.heldMs(id, nowMs);
+    const heldMs = this.viewBuilder.heldMs(id, nowMs);
     const isChanged = isUnlisted || (listedBefore !== "alive" && !mayBeUnaware(listedBefore, held, heldMs));
     const isReturn = isGone(held) && state === "alive" && isChanged;
     if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, reporter, "");
     else this.believe(nowMs, id, state, incarnation, reporter);
-  }
-
-  private heldMs(id: MemberId, nowMs: number): number {
-    return nowMs - (this.viewBuilder.table.columns.stateSinceMs[id] ?? 0);
   }
 
   private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: Source): void {

@@ -52,6 +52,11 @@ export class ViewBuilder {
     return stateOf(this.table.columns.state[id]);
   }
 
+  /** How long the member has been in its state. */
+  heldMs(id: MemberId, nowMs: number): number {
+    return nowMs - (this.table.columns.stateSinceMs[id] ?? 0);
+  }
+
   /** Whether the table already has this state and incarnation. */
   isBelieved(id: MemberId, state: MemberState, incarnation: number): boolean {
     const { columns } = this.table;

@@ -80,6 +80,10 @@ export class ViewTable {
     return this.tagSets.length - 1;
   }
 
+  tagCount(id: MemberId): number {
+    return (this.tagSets[this.columns.tags[id] ?? 0]?.length ?? 0) / 2;
+  }
+
   /** Whether the member has exactly these tags. May be false for the same tags in another order. */
   hasTags(id: MemberId, tags: Tags): boolean {
     const set = this.tagSets[this.columns.tags[id] ?? 0] ?? [];
