@@ -52,6 +52,9 @@ function unbracketed(host: string): string {
   return host.replace(/^\[|\]$/g, "");
 }
 
+/** A log in an unknown envelope: the lines that end its failures aren't read either. */
+const WHOLE_LOG = /\\n\s*\d{4}[-/]\d\d[-/]\d\d[ T]/;
+
 /** Most different failures of one text. Beyond that, only another error still counts. */
 const FAILURES_MAX = 1_000;
 const QUOTED_CHARS_MAX = 110;
@@ -71,7 +74,7 @@ export class FailureCounter {
   add(message: LogLine, { match, causes }: Meaning, number: number, hide: (text: string) => string): void {
     const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
     const ofEntry = match?.of.fails?.(match.names);
-    if (failing.length === 0 && ofEntry === undefined) return;
+    if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return;
     const { text, more } = splitMessage(message.text);
     const count = (attempt: Attempt, line: string, words: RegExp): void => {
       const key = JSON.stringify(attempt);

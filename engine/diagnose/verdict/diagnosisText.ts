@@ -102,6 +102,7 @@ function questionBlocks(census: CensusView, findings: readonly Finding[]): Block
 }
 
 function groupsText({ groups }: CensusView): Message {
+  if (groups.length === 1) return groups[0]?.description ?? "";
   return series(groups.map(({ label, description }) => msg`${label} (${description})`));
 }
 

@@ -186,7 +186,7 @@ describe("other users of memberlist", () => {
       ].join("\n"),
     ],
     [
-      "serf members",
+      "lanekeeper check-pool",
       "Mar  1 09:00:00 dock-1 dockerd[812]: 2026/03/01 09:00:00 [INFO] memberlist: Suspect web-1 has failed, no acks received",
     ],
   ])("`%s` is asked for by who wrote the log", (command, text) => {
