@@ -40,7 +40,9 @@ export class WanPools {
   renew(): void {
     const all = this.sessions.list();
     for (const [lan, { wan }] of this.searches) {
-      const isReplaced = wan !== undefined && this.observedWan(lan).some(({ pool }) => isNamed(pool));
+      const isBetter = ({ pool }: PoolSession): boolean =>
+        isNamed(pool) || (pool.api === undefined && lan.pool.api !== undefined);
+      const isReplaced = wan !== undefined && this.observedWan(lan).some(isBetter);
       if (all.includes(lan) && !isReplaced) continue;
       this.searches.delete(lan);
       void wan?.worker.end();

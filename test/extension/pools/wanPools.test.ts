@@ -1,10 +1,10 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import type { PoolProblem, PoolView } from "../../../engine/view/view.ts";
-import type { KnownPool } from "../../../extension/pools/pool.ts";
+import { wanPoolOf, type KnownPool } from "../../../extension/pools/pool.ts";
 import { PoolSession } from "../../../extension/pools/poolSession.ts";
 import { WanPools } from "../../../extension/pools/wanPools.ts";
-import { namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
+import { askedAt, namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
 import { idleSession, KNOWN_POOL } from "../samplePool.ts";
 
 /** The servers are at 10.1.0.1 and 10.1.0.2. Nothing is sent in these tests. */
@@ -13,7 +13,8 @@ const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });
 
 /** A window with one LAN pool, in which each server of the WAN pool gives this answer. */
 function windowWith(confirmedCidrs: string[], answer: PoolView | PoolProblem["kind"], view = EAST) {
-  const lan = idleSession({ ...KNOWN_POOL, confirmedCidrs });
+  const api = view.info.attach === "api" ? { api: { kind: "consulHttp", url: "" } as const } : {};
+  const lan = idleSession({ ...KNOWN_POOL, confirmedCidrs, ...api });
   lan.handle({ kind: "snapshot", view });
   const state = { listed: [lan], asked: [] as string[], nowMs: 0 };
   const observeUnlisted = (pool: KnownPool, secretsId: string): Promise<PoolSession> => {
@@ -69,6 +70,17 @@ it.each([
   await window.run();
   expect([window.asked.length, window.listed.length]).toEqual([later, 1]);
   expect(window.note()).toContain("The WAN pool isn't read: No.");
+});
+
+it("reads the WAN pool through a server's API only until a guest reads it", async () => {
+  const window = windowWith([], WAN, askedAt(EAST, "east-s1", "api"));
+  await window.run();
+  expect(window.listed[1]?.pool).toMatchObject({ poolType: "wan", api: { kind: "consulHttp" } });
+  const guest = idleSession(wanPoolOf({ ...KNOWN_POOL, id: "another" }, KNOWN_POOL));
+  guest.handle({ kind: "snapshot", view: WAN });
+  window.listed.push(guest);
+  await window.run();
+  expect(window.listed.slice(1)).toEqual([guest]);
 });
 
 it("doesn't list a WAN pool that lacks this pool's servers", async () => {
