@@ -44,7 +44,9 @@ function headline(given: Case, failed: number): Message {
   const isQuiet = failed === 0 && evidence.warnings.length === 0;
   const answer = isQuiet
     ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
-    : msg`No open problem in ${lines}{this line|these # lines}.`;
+    : failed === 0
+      ? msg`No open problem in ${lines}{this line|these # lines}.`
+      : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
   if (pools.length === 0)
     return evidence.raft.length === 0
       ? msg`${answer} A log doesn't show who is in the pool.`
@@ -61,12 +63,7 @@ function headline(given: Case, failed: number): Message {
       : hasUnrelatedLists
         ? msg`The pools are separate: their lists have no member in common.`
         : "";
-  return joinMessages([
-    answer,
-    separate,
-    lanes.length > 0 ? "" : federationIn(pools),
-    failed === 0 ? "" : msg`${failed}{One member has|# members have} failed.`,
-  ]);
+  return joinMessages([answer, separate, lanes.length > 0 ? "" : federationIn(pools)]);
 }
 
 /** A WAN pool is there to connect datacenters, but only the user knows whether these are meant. */

@@ -113,7 +113,7 @@ describe("the headline of an all-clear", () => {
 
   it("doesn't say that nothing is wrong beside a failed member", () => {
     expect(headline(HEALTHY_LIST.replace("51:8301  alive ", "51:8301  failed"))).toBe(
-      "No open problem in these 6 lines. One member has failed.",
+      "One member has failed. Nothing else is wrong in these 6 lines.",
     );
   });
 });
