@@ -38,7 +38,7 @@ export interface Facts {
     | "merged"
     | undefined;
   /** Another explanation that the evidence leaves open. */
-  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | undefined;
+  readonly mayBe?: "cut" | "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | undefined;
 }
 
 export interface KindRow<Kind extends string = string, Step extends string = string> {
@@ -68,13 +68,15 @@ export interface KindRow<Kind extends string = string, Step extends string = str
 
 /** The symptoms of a merge. */
 const SYMPTOMS = {
-  kinds: ["foreignJoin", "raftStranger", "quorumLost", "noLeader", "ringUnusable"],
+  kinds: ["foreignJoin", "raftStranger", "quorumLost", "noLeader", "serversDown", "ringUnusable"],
 } as const;
 /** A runbook splits merged pools on purpose, and gives them different keys. */
-const SEPARATION = { kinds: ["split", "notJoined", "missingKey", "wanUnreachable"] } as const;
+const SEPARATION = {
+  kinds: ["split", "cutOff", "networkDown", "notJoined", "missingKey", "wanUnreachable"],
+} as const;
 /** What the pool makes of a wrong name or address. */
 const UNREACHABLE = {
-  kinds: ["unreachableAddress", "flapping"],
+  kinds: ["unreachableAddress", "flapping", "crashLoop"],
   atLeast: "likely",
   atMost: "likely",
 } as const;
@@ -200,7 +202,7 @@ export const KINDS = {
   splitRaft: {
     title: msg`One cluster, several Raft clusters`,
     severity: "trouble",
-    supersedes: [{ kinds: ["notJoined"] }],
+    supersedes: [{ kinds: ["notJoined", "quorumLost", "serversDown"] }],
     when: [{ program: "nomad", step: "keepOneNomadRaft" }],
     step: "keepOneRaft",
   },
@@ -229,13 +231,18 @@ export const KINDS = {
   },
   raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
   strayInstance: { title: msg`Unhealthy instances in a ring`, severity: "trouble", step: "forgetInstances" },
-  quorumLost: {
-    title: msg`Raft lost its quorum`,
-    severity: "trouble",
-    supersedes: [{ kinds: ["noLeader"] }],
-    step: "reopenRpc",
-  },
 
+  quorumLost: {
+    ...HEALTH,
+    title: msg`Quorum lost`,
+    supersedes: [{ kinds: ["noLeader"] }],
+    when: [{ mayBe: "cut", step: "reopenRpc" }],
+  },
+  noLeader: { ...HEALTH, title: msg`No leader` },
+  serversDown: { ...HEALTH, title: msg`Server down` },
+  networkDown: { ...HEALTH, title: msg`Network down` },
+  cutOff: { ...HEALTH, title: msg`Cut off` },
+  crashLoop: { ...HEALTH, title: msg`Crash loop` },
   missingKey: {
     ...HEALTH,
     title: msg`Gossip key missing`,
@@ -247,6 +254,7 @@ export const KINDS = {
   split: { ...HEALTH, title: msg`Split pool` },
   notJoined: { ...HEALTH, title: msg`Pools not joined` },
   slowMember: { ...HEALTH, title: msg`Slow member` },
+  highLatency: { ...HEALTH, title: msg`High latency` },
   packetLoss: { ...HEALTH, title: msg`Packet loss` },
   udpBlocked: {
     ...HEALTH,

@@ -121,6 +121,8 @@ function labelOf(
       return t`${named} failed`;
     case "suspect":
       return t`${named} suspect`;
+    case "serverLeft":
+      return t`${named} just left`;
     case "returned":
       return t`${named} came back`;
     case "question":

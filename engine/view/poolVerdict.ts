@@ -2,6 +2,8 @@
 import { listed, msg } from "../base/message.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
 import { isMerge } from "./findingKinds.ts";
+import { roleOf } from "./role.ts";
+import { SETTLED_MS } from "./timings.ts";
 import {
   countStates,
   memberName,
@@ -90,7 +92,19 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
       if (kind === "partial") yield { kind: "gap", sentence: message };
   const { alive, suspect, failed } = countStates(view);
   if (alive + suspect + failed === 0) yield { kind: "gap", sentence: msg`No member is alive.` };
-  const { returnedAtMs } = view.columns;
+  const { returnedAtMs, stateSinceMs } = view.columns;
+  // A server that stays away becomes a finding, which takes a little longer than that in a large pool.
+  const justLeftAtMs = nowMs - SETTLED_MS - Math.max(SILENT_AFTER_MS, view.count);
+  const left = namesIn(
+    view,
+    "left",
+    (id) => (stateSinceMs[id] || -Infinity) > justLeftAtMs && roleOf(view, id) === "server",
+  );
+  yield* aboutMembers(
+    "serverLeft",
+    left,
+    msg`${left.length}{Server|Servers} ${listed(left)} ${left.length}{has|have} just left.`,
+  );
   const returned = namesIn(
     view,
     "alive",
@@ -116,7 +130,7 @@ function namesIn(
 }
 
 /** Whether members may be missing: ACLs filtered every list, it was cut short, or pods are in none. */
-export function isIncomplete({ reporters, problems }: PoolView): boolean {
+export function isIncomplete({ reporters, problems }: Pick<PoolView, "reporters" | "problems">): boolean {
   if (problems.some(({ kind }) => kind === "unlistedPods" || kind === "tooLarge")) return true;
   return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
 }

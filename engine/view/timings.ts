@@ -31,3 +31,6 @@ export function timingsOf({ kind, poolType }: Pick<PoolInfo, "kind" | "poolType"
   const shortest = Math.round(suspicionMult * scale * probeIntervalMs);
   return { profile, probeTimeoutMs, suspicionMs: { shortest, longest: LONGEST * shortest } };
 }
+
+/** A member that restarts is back within this time, ms, and an election is over. */
+export const SETTLED_MS = 20_000;

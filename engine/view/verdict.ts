@@ -33,6 +33,8 @@ const OUTCOME_OF = {
   incomplete: "unknown",
   /** Anything else that wasn't read, asked or explained. */
   gap: "unknown",
+  /** It may be restarting. Autopilot also marks a server that crashed as left. */
+  serverLeft: "unknown",
   /** Members that failed and came back. It takes several rounds to call that flapping. */
   returned: "unknown",
   /** There has been no answer yet. */

@@ -29,14 +29,6 @@ async function startPool(args: readonly string[] = []): Promise<SerfLab> {
   return pool;
 }
 
-/** Drops what arrives at `host` and matches. */
-async function drop({ lab }: SerfLab, host: string, match: string): Promise<void> {
-  const rules = `table inet trouble {\n chain input {\n type filter hook input priority 0\n ${match} drop\n }\n}\n`;
-  expect(await lab.exec(host, "nft", ["-f", lab.write(host, "trouble.nft", rules)])).toMatchObject({
-    code: 0,
-  });
-}
-
 /** Runs the command on the router, which no rule is about. */
 async function check(
   pool: SerfLab,
@@ -45,7 +37,7 @@ async function check(
 ): Promise<Checked> {
   const words = [...hosts.map((host) => pool.address(host)), "--cidr", "10.77.1.0/24", "--format", "json"];
   const { code, stdout, stderr } = await lanekeeper(pool, "check-pool", ...words, ...args);
-  expect(stderr).toContain("at most 50 requests a second");
+  expect(stderr).toBe("");
   const { findings, pairsTried, cost } = JSON.parse(stdout) as {
     findings: { kind: string; members: string[] }[];
     pairsTried: number;
@@ -72,15 +64,15 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
 
   it("finds one cut link", async () => {
     const pool = await startPool();
-    await drop(pool, "a3", `ip saddr ${pool.lab.ip("a5")}`);
-    await drop(pool, "a5", `ip saddr ${pool.lab.ip("a3")}`);
+    await pool.lab.drop("a3", `ip saddr ${pool.lab.ip("a5")}`);
+    await pool.lab.drop("a5", `ip saddr ${pool.lab.ip("a3")}`);
     const checked = await check(pool, ["a1"]);
     expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["linkCut a3 a5"] });
   });
 
   it("finds a member that drops large packets", async () => {
     const pool = await startPool();
-    await drop(pool, "a3", "udp length > 400");
+    await pool.lab.drop("a3", "udp length > 400");
     const checked = await check(pool, ["a1"]);
     expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["largePacketsDropped a3"] });
   });
@@ -90,7 +82,7 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     const [near, far] = [HOSTS.slice(0, 3), HOSTS.slice(3)];
     const from = (hosts: string[]): string =>
       `ip saddr { ${hosts.map((host) => pool.lab.ip(host)).join(", ")} }`;
-    await Promise.all(HOSTS.map((host) => drop(pool, host, from(near.includes(host) ? far : near))));
+    await Promise.all(HOSTS.map((host) => pool.lab.drop(host, from(near.includes(host) ? far : near))));
     await pool.everywhere(HOSTS, "two halves", (host) => pool.alive(host, near.includes(host) ? near : far));
     const checked = await check(pool, ["a1"]);
     expect(checked, checked.stdout).toMatchObject({ code: 1, causes: ["split"] });

@@ -154,6 +154,20 @@ export class Lab {
     return file;
   }
 
+  /** Drops the packets that match these expressions of nftables: those that arrive, and those that leave. */
+  async drop(host: string, input: string, output = ""): Promise<void> {
+    const chain = (hook: string, rule: string): string =>
+      `chain ${hook} {\n type filter hook ${hook} priority 0\n ${rule && `${rule} drop`}\n}\n`;
+    const rules = `table inet trouble {\n${chain("input", input)}${chain("output", output)}}\n`;
+    const { code, stderr } = await this.exec(host, "nft", ["-f", this.write(host, "trouble.nft", rules)]);
+    if (code !== 0) throw new Error(stderr);
+  }
+
+  /** Sends a signal to a program that `start` has started. */
+  signal(name: string, signal: NodeJS.Signals): void {
+    this.children.get(name)?.kill(signal);
+  }
+
   /** Starts a program in a host's namespace; its output is kept. `name` tells several on one host apart. */
   start(host: string, name: string, program: string, args: readonly string[]): void {
     const child = spawn("ip", ["netns", "exec", `${this.prefix}-${host}`, program, ...args], {

@@ -17,18 +17,6 @@ const HOSTS = Array.from({ length: AGENTS }, (_, at) => `a${at + 1}`);
 const [SICK, OBSERVER] = [`a${AGENTS - 1}`, "b1"];
 const CLI = path.resolve("dist/lanekeeper.mjs");
 
-async function drop(lab: Lab, host: string, input: string, output = ""): Promise<void> {
-  const chain = (hook: string, rule: string): string =>
-    `chain ${hook} {\n type filter hook ${hook} priority 0\n ${rule && `${rule} drop`}\n}\n`;
-  const rules = lab.write(
-    host,
-    "rules.nft",
-    `table inet t {\n${chain("input", input)}${chain("output", output)}}\n`,
-  );
-  const { code, stderr } = await lab.exec(host, "nft", ["-f", rules]);
-  if (code !== 0) throw new Error(stderr);
-}
-
 /** The ids of the findings that `observe` prints until `wanted` appears or `limitMs` have passed. */
 async function observe(
   lab: Lab,
@@ -64,9 +52,9 @@ async function observe(
 const LOSS = "iifname eth0 numgen random mod 100 < 30";
 
 const SCENES: Readonly<Record<string, (serf: SerfLab) => Promise<void>>> = {
-  udpBlocked: ({ lab }) => drop(lab, SICK, "udp dport 7946"),
-  tcpBlocked: ({ lab }) => drop(lab, SICK, "tcp dport 7946"),
-  packetLoss: ({ lab }) => drop(lab, SICK, LOSS, LOSS.replace("iif", "oif")),
+  udpBlocked: ({ lab }) => lab.drop(SICK, "udp dport 7946"),
+  tcpBlocked: ({ lab }) => lab.drop(SICK, "tcp dport 7946"),
+  packetLoss: ({ lab }) => lab.drop(SICK, LOSS, LOSS.replace("iif", "oif")),
   slowMember: async ({ lab }) => {
     const { stdout } = await lab.exec(OBSERVER, "ip", ["netns", "pids", lab.namespace(SICK)]);
     const agent = stdout.trim().split("\n").join(" ");
@@ -132,7 +120,7 @@ describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began",
         extra: { retry_join_wan: [seed], retry_join: [consul.lab.ip(host < "a4" ? "a1" : "a4")] },
       });
     await pause(10_000);
-    await drop(consul.lab, "a6", "meta l4proto { tcp, udp } th dport 8302");
+    await consul.lab.drop("a6", "meta l4proto { tcp, udp } th dport 8302");
     await pause(10_000);
     const wanted = "wanUnreachable:a6.west";
     expect(await observe(consul.lab, [seed, "--plane=wan"], wanted, 60_000)).toEqual([wanted]);

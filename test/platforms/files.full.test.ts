@@ -74,6 +74,8 @@ it.skipIf(isMissing("promtool"))(
         series("members", 'pool="sick",dc="dc1",state="failed"', 1),
         series("members", 'pool="sick",dc="dc1",state="alive"', 3),
         series("up", 'pool="silent"', 0),
+        series("findings", 'pool="headless",kind="quorumLost",certainty="likely"', 1),
+        series("findings", 'pool="short",kind="serversDown",certainty="likely"', 1),
       ],
       promql_expr_test: [
         {
@@ -84,6 +86,8 @@ it.skipIf(isMissing("promtool"))(
             firing("GossipPoolsPerhapsMixed", "warning", "unsure"),
             firing("GossipMembersFailed", "critical", "sick", ',dc="dc1"'),
             firing("GossipPoolUnwatched", "warning", "silent"),
+            firing("GossipQuorumLost", "critical", "headless"),
+            firing("GossipServerDown", "critical", "short"),
           ],
         },
       ],

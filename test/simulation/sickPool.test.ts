@@ -7,7 +7,7 @@ vi.setConfig({ testTimeout: 120_000 });
 
 it.each(Object.keys(TROUBLES) as Trouble[])("finds %s, and blames no healthy member", (trouble) => {
   // A member must come back three times to be flapping.
-  const limitMs = trouble === "flapping" ? 300_000 : 60_000;
+  const limitMs = trouble === "flapping" || trouble === "crashLoop" ? 300_000 : 60_000;
   for (const size of [5, 6, 8]) {
     const { foundAfterMs, blamingHealthy } = runTrouble(trouble, size, size, limitMs);
     expect(blamingHealthy).toEqual([]);

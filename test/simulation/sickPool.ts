@@ -63,7 +63,16 @@ export const TROUBLES = {
     blockUdp(pool, sick);
     blockTcp(pool, sick);
   },
-  flapping: (pool, sick) =>
+  flapping: (pool, sick) => {
+    let reconnect = (): void => undefined;
+    const cut = (): void => {
+      reconnect = pool.world.network.partition([sick.node.name], namesBut(pool, sick));
+    };
+    alternate(pool, cut, 25_000, () => reconnect(), 50_000);
+  },
+  highLatency: (pool, sick) =>
+    void pool.world.network.disturb([sick.node.name], namesBut(pool, sick), { delayMs: 700, jitterMs: 300 }),
+  crashLoop: (pool, sick) =>
     alternate(
       pool,
       () => sick.stop(),

@@ -17,19 +17,20 @@ import {
   ringOption,
   viaOption,
 } from "../options.ts";
-import { exitWith, problemText, terminalOf, untilStopped, warn } from "../terminal.ts";
+import { exitWith, problemText, terminalOf, untilStopped } from "../terminal.ts";
 
 interface CheckPoolOptions extends PoolAccess {
   readonly output: "text" | "json";
 }
 
+const CLEAR_LINE = "\r\u001B[K";
 const EXIT_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
 
 export function addCommand(program: Command): void {
   program
     .command("check-pool")
     .argument("<host:port...>", "gossip addresses of one or more members of one pool")
-    .description("find blocked ports and links, and splits, by pings to and between the members")
+    .description("find servers that are down, blocked ports and splits, by pings to and between the members")
     .addOption(
       cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
     )
@@ -39,6 +40,10 @@ export function addCommand(program: Command): void {
     .addOption(poolTypeOption())
     .addOption(ringOption())
     .addOption(formatOption())
+    .addHelpText(
+      "after",
+      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.",
+    )
     .action(async (addresses: string[], options: CheckPoolOptions) => {
       process.exitCode = await untilStopped((stopped) => runCheckPool(addresses, options, stopped), {
         ignoresClosedOutput: true,
@@ -54,7 +59,6 @@ async function runCheckPool(
   const { attachRequest } = await import("../../io/network/attachRequest.ts");
   const { checkPool, refusalToCheck } = await import("../../io/network/checkPool.ts");
   const { CHECKED_MAX } = await import("../../observe/check/plan.ts");
-  const { describeCheck } = await import("../../observe/check/poolCheck.ts");
   const { checkReportText } = await import("../../observe/check/reportText.ts");
   const requests: AttachRequest[] = [];
   for (const address of addresses) {
@@ -68,13 +72,11 @@ async function runCheckPool(
   const request = { ...first, seeds: requests.map(({ seed }) => seed) };
   const refusal = refusalToCheck(request);
   if (refusal !== undefined) return exitWith(2, problemText(refusal));
-  for (const sentence of describeCheck(first.kind)) warn(sentence);
-  warn(
-    options.cidr.length === 0
-      ? t`Only the given addresses are contacted. To check the other members too, add --cidr.`
-      : t`Only the given addresses and members in ${options.cidr.join(", ")} are contacted.`,
-  );
+  // On a terminal, the answer takes the place of this line.
+  const { stderr } = process;
+  if (stderr.isTTY) stderr.write(t`Checking, for up to two minutes…`);
   const report = await checkPool(request, stopped);
+  if (stderr.isTTY) stderr.write(CLEAR_LINE);
   if (!report.ok) return exitWith(2, problemText(report.error));
   process.stdout.write(
     options.output === "json"

@@ -6,7 +6,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
-import { listingInLog, listingOf, onePoolHint, signalsOf } from "../health/fromEvidence.ts";
+import { listingInLog, listingOf, onePoolHint, signalsOf, statesOf } from "../health/fromEvidence.ts";
 import type { HealthFinding, Signal } from "../health/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
@@ -35,8 +35,9 @@ function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
   const inLogs = all.lanes.length > 0 ? [] : logs.filter(({ hasStart }) => hasStart).map(listingInLog);
   const [first = inLogs, ...others] = comparisons(lists, all);
+  const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence.raft);
   const findings = [
-    ...findCauses({ ...pool, signals: [...pool.signals, ...first] }),
+    ...findCauses({ ...pool, signals: [...pool.signals, ...first, ...states] }),
     ...others.flatMap((signals) => findCauses({ ...pool, signals })),
   ];
   for (const finding of findings) yield toDetection(finding, lists);

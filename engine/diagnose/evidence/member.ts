@@ -1,5 +1,5 @@
 /** A member of a pool, in the one form that it has from a list to a firewall rule. */
-import { hasRaft, PRODUCTS, type PoolKind } from "../../base/products.ts";
+import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { Origin } from "../../view/columns.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
@@ -61,9 +61,10 @@ export function agentIn(kind: PoolKind, cluster: string): AgentFacts {
  * Gossip soon has only the names of the dead. In a WAN pool, a name tells where its server was: `srv-1.dc2`.
  * Neither datacenters nor regions have dots in their names.
  */
-export function placedByName(member: Member, kind: PoolKind): Member {
+export function placedByName(member: Member, kind: PoolKind, poolType: PoolType): Member {
   const dot = member.name.lastIndexOf(".");
-  if (member.ip !== "" || clusterName(member) !== "" || dot < 1) return member;
+  const hasWanName = dot > 0 && (poolType === "wan" || PRODUCTS[kind].onlyServersGossip);
+  if (!hasWanName || member.known !== "nothing" || clusterName(member) !== "") return member;
   return { ...member, agent: { ...agentIn(kind, member.name.slice(dot + 1)), role: "server" } };
 }
 

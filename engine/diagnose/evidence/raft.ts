@@ -14,7 +14,10 @@ type Reading = Pick<RaftConfiguration, "peers" | "coverage">;
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** Node IDs decide where both have one, because two sites may use the same private addresses. */
-export function isSameServer({ id, node, address }: RaftPeer, { name, ip, agent }: Member): boolean {
+export function isSameServer(
+  { id, node, address }: RaftPeer,
+  { name, ip, agent }: Pick<Member, "name" | "ip" | "agent">,
+): boolean {
   if (agent.nodeId !== "" && (agent.nodeId === id || UUID.test(id))) return agent.nodeId === id;
   if (ip === "") return node === name;
   return (
@@ -62,6 +65,11 @@ export function distinctRafts(raft: readonly RaftConfiguration[]): RaftConfigura
 
 function isComplete({ coverage }: Reading): boolean {
   return coverage.unread.length === 0;
+}
+
+/** Only the forms that name the servers say which of them leads. */
+export function isLeaderless({ peers }: Peers): boolean {
+  return peers.length > 0 && peers.every(({ node, leader }) => node !== "" && !leader);
 }
 
 export function isOfNomad({ peers }: Peers): boolean {

@@ -3,36 +3,47 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { assignBlame } from "./blame.ts";
-import { doubtsAbout, type Found } from "./cause.ts";
-import type { Probe } from "./signals.ts";
+import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
+import { THIS_MACHINE, type Probe } from "./signals.ts";
 import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
 
 type Transport = Probe["over"];
 
-/** This machine's probes of a member since the last answer over `over`. */
-function sinceLastAnswer(tally: Tally, member: string, over: Transport): Probe[] {
-  const probes = tally.ownProbes(member);
+/** The probes since the last answer over `over`. */
+function sinceLastAnswer(probes: readonly Probe[], over: Transport): Probe[] {
   return probes.slice(
     probes.map((probe) => probe.over === over && !isUnanswered(probe)).lastIndexOf(true) + 1,
   );
 }
 
 /**
- * The members that missed `misses` probes over `blocked`, then answered over `open`, and then missed as many
- * again. A member that stops or starts can't cause this order.
+ * Whether `misses` probes over `blocked` were missed, then one over `open` was answered, and then as many were
+ * missed again. A member that stops or starts can't cause this order.
  */
+function answersOnly(all: readonly Probe[], open: Transport, blocked: Transport, misses: number): boolean {
+  const probes = sinceLastAnswer(all, blocked);
+  const missed = probes.flatMap(({ over }, at) => (over === blocked ? [at] : []));
+  const between = probes.slice(missed[misses - 1] ?? Infinity, missed.at(-misses) ?? 0);
+  const answers = between.filter(({ over }) => over === open);
+  return answers.some(isAnswered) && answers.filter(isUnanswered).length <= answers.length / 4;
+}
+
 function answeringOnly(tally: Tally, open: Transport, blocked: Transport, misses: number): string[] {
-  return tally.subjects.filter((member) => {
-    const probes = sinceLastAnswer(tally, member, blocked);
-    const missed = probes.flatMap(({ over }, at) => (over === blocked ? [at] : []));
-    const between = probes.slice(missed[misses - 1] ?? Infinity, missed.at(-misses) ?? 0);
-    const answers = between.filter(({ over }) => over === open);
-    return answers.some(isAnswered) && answers.filter(isUnanswered).length <= answers.length / 4;
-  });
+  return tally.subjects.filter((member) => answersOnly(tally.ownProbes(member), open, blocked, misses));
+}
+
+/** All members that answer over TCP, if none answers over UDP. That takes too long to show for each of them. */
+function allWithoutUdp(tally: Tally): string[] {
+  const own = tally.all("probe").filter(({ from }) => from === THIS_MACHINE);
+  const probes = sinceLastAnswer(own, "udp");
+  const running = targetsOf(probes.filter((probe) => probe.over === "tcp" && isAnswered(probe)));
+  const ofRunning = probes.filter(({ to }) => running.includes(to));
+  const pinged = targetsOf(ofRunning.filter(({ over }) => over === "udp"));
+  return pinged.length > 1 && answersOnly(ofRunning, "tcp", "udp", 3) ? running : [];
 }
 
 function missedHere(tally: Tally, member: string, over: Transport): number {
-  return sinceLastAnswer(tally, member, over).filter((probe) => probe.over === over).length;
+  return sinceLastAnswer(tally.ownProbes(member), over).filter((probe) => probe.over === over).length;
 }
 
 /** Whether this machine misses so many members that its own network is the likelier cause. */
@@ -40,37 +51,14 @@ function isMostOfPool(tally: Tally, members: readonly string[], over: Transport)
   return members.length > 0 && 2 * members.length > tally.othersAnswering(members, over);
 }
 
-function thisMachine(affected: readonly string[], sentence: Message, evidence: Message): Found {
-  return {
-    kind: "thisMachine",
-    certainty: "likely",
-    members: [],
-    affected,
-    sentence,
-    evidence: [evidence],
-    toBeCertain: msg`Run \`lanekeeper check-pool\` on the host of a member.`,
-    firstStep: msg`Check the firewall, VPN and routes between this machine and the pool.`,
-  };
-}
-
 export function udpBlocked(tally: Tally): Found[] {
-  const silent = answeringOnly(tally, "tcp", "udp", 3);
-  const isReachedByPeers = (member: string): boolean => tally.peerProbes(member, "udp").some(isAnswered);
-  const isMissedByPeers = (member: string): boolean =>
-    !isReachedByPeers(member) && sendersOf(tally.peerProbes(member, "udp")).length >= 2;
-  const isMost = isMostOfPool(tally, silent, "udp");
-  const onlyHere = silent.filter((each) => isReachedByPeers(each) || (isMost && !isMissedByPeers(each)));
-  const found = silent
-    .filter((member) => !onlyHere.includes(member))
-    .map((member): Found => {
-      const evidence = [
-        msg`It answered this machine over TCP, but none of the last ${missedHere(tally, member, "udp")}
-          pings over UDP. Other members answer both.`,
-      ];
-      if (!isMissedByPeers(member)) return noUdp(tally, member, evidence, onlyThisPath());
-      const peers = tally.names(sendersOf(tally.peerProbes(member, "udp")));
-      return noUdp(tally, member, [...evidence, msg`${peers} can't reach it over UDP either.`], "");
-    });
+  const everywhere = allWithoutUdp(tally);
+  const silent = [...new Set([...answeringOnly(tally, "tcp", "udp", 3), ...everywhere])];
+  const onlyHere = silent.filter((member) => tally.peerProbes(member, "udp").some(isAnswered));
+  const blocked = silent.filter((member) => !onlyHere.includes(member));
+  const found: Found[] = [];
+  if (blocked.length > 0)
+    found.push(everywhere.length > 0 ? noUdpAnywhere(tally, blocked) : noUdpFromHere(tally, blocked));
   if (onlyHere.length > 0) {
     const sentence = msg`UDP doesn't get through between this machine and ${tally.names(onlyHere)}.`;
     found.push(thisMachine(onlyHere, sentence, msg`Requests over TCP are answered.`));
@@ -78,20 +66,58 @@ export function udpBlocked(tally: Tally): Found[] {
   return [...found, ...udpBlockedInLogs(tally)];
 }
 
-function onlyThisPath(): Message {
-  return msg`Only the path from this machine may be blocked. \`lanekeeper check-pool\` asks other members
-    to try.`;
+/** Without UDP, no member can be asked to ping another one, so the two causes look the same. */
+function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
+  return {
+    kind: "udpBlocked",
+    certainty: "possible",
+    members: [],
+    affected: members,
+    sentence: msg`No member answers over UDP. Either it is closed on all members, or between this machine and
+      them.`,
+    evidence: [msg`Requests over TCP are answered by ${tally.names(members)}.`],
+    toBeCertain: msg`If it is closed on the members, their logs warn that they reach each other only over TCP.`,
+    firstStep: msg`Check that ${tally.port(members[0])} is open for UDP on all members, and then the firewall
+      and VPN of this machine.`,
+  };
 }
 
-function noUdp(tally: Tally, member: string, evidence: readonly Message[], toBeCertain: Message): Found {
+function noUdpFromHere(tally: Tally, members: readonly string[]): Found {
+  const missed = members.reduce((sum, member) => sum + missedHere(tally, member, "udp"), 0);
+  const here = msg`This machine got answers over TCP, but none to its last ${missed} pings over UDP.`;
+  const peersOf = (member: string): string[] => sendersOf(tally.peerProbes(member, "udp"));
+  if (members.every((member) => peersOf(member).length >= 2)) {
+    const peers = tally.names([...new Set(members.flatMap(peersOf))]);
+    return noUdp(tally, members, [here, msg`Neither did ${peers}.`], "");
+  }
+  const found = noUdp(
+    tally,
+    members,
+    [here],
+    msg`Only the path from this machine may be blocked. If not, the
+    logs of other members warn that only TCP works.`,
+  );
+  return tally.othersAnswering(members, "udp") > 0 ? found : { ...found, certainty: "possible" };
+}
+
+/** One firewall often covers several members, so they share a finding. */
+function noUdp(
+  tally: Tally,
+  members: readonly string[],
+  evidence: readonly Message[],
+  toBeCertain: Message,
+): Found {
+  const [first = ""] = members;
+  const place = tally.wholeCluster(members);
+  const where = place === "" ? tally.described(members) : msg`all servers of ${place}`;
   return {
     kind: "udpBlocked",
     certainty: toBeCertain === "" ? "certain" : "likely",
-    members: [member],
-    sentence: msg`UDP is blocked at ${tally.described([member])}: it answers over TCP, but not over UDP.`,
-    evidence: [...evidence, ...doubtsAbout(tally, member)],
+    members,
+    sentence: msg`UDP is blocked at ${where}: ${members.length}{it answers|they answer} over TCP, but not over UDP.`,
+    evidence: [...evidence, ...doubtsAbout(tally, first)],
     toBeCertain,
-    firstStep: msg`Open ${tally.port(member)} for UDP to and from ${tally.names([member])}: in its firewall,
+    firstStep: msg`Open ${tally.port(first)} for UDP to and from ${tally.names(members)}: in the firewall,
       security group, network ACL, and Docker's published ports. If this began with a container restart,
       clear the host's conntrack entries.`,
   };
@@ -131,7 +157,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
       const evidence = [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)];
       if (accusers.length === 0) return noUdpInOwnLog(tally, member, accused, evidence);
       const loss = msg`Heavy packet loss looks the same. \`lanekeeper check-pool\` tests both.`;
-      return noUdp(tally, member, evidence, tally.isDoubted(member) ? loss : "");
+      return noUdp(tally, [member], evidence, tally.isDoubted(member) ? loss : "");
     }),
     ...[...groupBy(rest, ({ to }) => to)]
       .filter(([, warnings]) => warnings.length >= 3)
@@ -140,7 +166,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
         const otherEnd = msg`UDP may instead be blocked at ${tally.names(reporters)}. The log of a third
           member shows which.`;
         const certainty = tally.count("failed", member) > 0 ? "likely" : "possible";
-        return { ...noUdp(tally, member, tcpOnly(reporters, [member]), otherEnd), certainty };
+        return { ...noUdp(tally, [member], tcpOnly(reporters, [member]), otherEnd), certainty };
       }),
   ];
 }
@@ -220,8 +246,7 @@ export function largePacketsDropped(tally: Tally): Found[] {
     members: [member],
     sentence: msg`Large UDP packets are dropped on the way to ${tally.described([member])}.`,
     evidence: [evidence, msg`Other members answer both.`],
-    toBeCertain: msg`Only the path from this machine was tested. Run \`lanekeeper check-pool\` on the host of
-      another member.`,
+    toBeCertain: msg`Only the path from this machine was tested. Try again from the host of another member.`,
     firstStep: msg`Check the MTU of the interfaces and tunnels of ${tally.names([member])}, and that its
       firewall lets fragments pass. Gossip packets have up to 1,400 bytes.`,
   }));

@@ -8,9 +8,12 @@ export interface Found extends Omit<HealthFinding, "id" | "toBeCertain"> {
   readonly toBeCertain?: Message;
   /** Members that aren't at fault, but whose signals this finding explains. */
   readonly affected?: readonly string[];
+  /** What tells it from other findings of its kind, if its members don't. */
+  readonly about?: string;
 }
 
-export type Cause = (tally: Tally) => readonly Found[];
+/** `earlier` are the findings of the rows above. */
+export type Cause = (tally: Tally, earlier: readonly HealthFinding[]) => readonly Found[];
 
 /** The evidence that the pool itself has doubts about a member; none if it has no doubts. */
 export function doubtsAbout(tally: Tally, member: string): Message[] {
@@ -21,4 +24,18 @@ export function doubtsAbout(tally: Tally, member: string): Message[] {
     ...(returns > 0 ? [msg`${name} failed and came back ${returns}{once|# times}.`] : []),
     ...(refutations > 0 ? [msg`${name} refuted ${refutations}{one suspicion|# suspicions}.`] : []),
   ];
+}
+
+/** The pool may be well: the trouble is between it and the machine that Lanekeeper runs on. */
+export function thisMachine(affected: readonly string[], sentence: Message, evidence: Message): Found {
+  return {
+    kind: "thisMachine",
+    certainty: "likely",
+    members: [],
+    affected,
+    sentence,
+    evidence: [evidence],
+    toBeCertain: msg`Try again from the host of a member.`,
+    firstStep: msg`Check the firewall, VPN and routes between this machine and the pool.`,
+  };
 }

@@ -6,21 +6,30 @@
 import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause } from "./cause.ts";
+import { aloneInList, networkDown, noLeader, quorumLost, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
 import { linkCut, notJoined, split } from "./partitions.ts";
+import { crashLoop, flapping } from "./restarts.ts";
 import type { HealthFinding, PoolSignals } from "./signals.ts";
 import { Tally } from "./tally.ts";
 import { datacenterUnreachable, silentWanServer, unreachableAddress } from "./unreachable.ts";
-import { flapping, lossSeenByPeers, lossSeenFromHere, slowMember } from "./unreliable.ts";
+import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "./unreliable.ts";
 
 const CAUSES: readonly Cause[] = [
   missingKey, //            can't decrypt its peers, or is failed and uses another key than they do
+  crashLoop, //             is started again and again at one address
   unreachableAddress, //    shows signs of life, but nothing answers at its address
   split, //                 running members list each other as failed
-  datacenterUnreachable, // all servers of a datacenter are failed in the WAN pool
-  silentWanServer, //       is suspected in the WAN pool, and answers nothing
+  aloneInList, //           lists all others as failed
+  datacenterUnreachable, // no server of a datacenter answers in the WAN pool
   notJoined, //             lists that should agree have no member in common
-  slowMember, //            answers, but late
+  quorumLost, //            at most half of the voters run
+  noLeader, //              Raft's peers have no leader all the same
+  networkDown, //           all members of one network have failed together
+  silentWanServer, //       is suspected in the WAN pool, and answers nothing
+  serversDown, //           fewer servers run than the cluster should have
+  highLatency, //           every answer is slow
+  slowMember, //            answers, but sometimes late
   lossSeenFromHere, //      answers some pings and not others
   udpBlocked, //            answers over TCP only
   lossSeenByPeers, //       misses pings of several members, and they miss its pings
@@ -38,8 +47,9 @@ export function findCauses(pool: PoolSignals): HealthFinding[] {
   let tally = new Tally(pool, new Set());
   for (const cause of CAUSES) {
     const explained = new Set(tally.explained);
-    for (const { affected = [], toBeCertain = "", ...found } of cause(tally)) {
-      findings.push({ ...found, toBeCertain, id: `${found.kind}:${[...found.members].sort().join(",")}` });
+    for (const { affected = [], toBeCertain = "", about, ...found } of cause(tally, findings)) {
+      const id = `${found.kind}:${about ?? [...found.members].sort().join(",")}`;
+      findings.push({ ...found, toBeCertain, id });
       for (const member of [...found.members, ...affected]) explained.add(member);
     }
     if (explained.size > tally.explained.size) tally = new Tally(pool, explained);

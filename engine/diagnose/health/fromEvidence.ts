@@ -3,7 +3,9 @@ import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
-import type { MemberList } from "../evidence/evidence.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
+import { distinctRafts, isLeaderless } from "../evidence/raft.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
@@ -46,6 +48,29 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
     alive: members.filter(isPresent).map(({ name }) => name),
     failed: members.filter(({ state }) => state === "failed").map(({ name }) => name),
   };
+}
+
+/** The states in each pool, from its lists with the most running members, and what Raft's peers show. */
+export function statesOf(lists: readonly MemberList[], raft: readonly RaftConfiguration[]): Signal[] {
+  const whole = raft.filter(({ coverage }) => coverage.unread.length === 0);
+  const keyOf = ({ name, ip }: Member): string => `${name} ${ip}`;
+  const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(keyOf) }));
+  const most = new Map<string, number>();
+  for (const { present } of sized)
+    for (const key of present) most.set(key, Math.max(present.length, most.get(key) ?? 0));
+  const states = sized
+    .filter(({ present }) => present.every((key) => most.get(key) === present.length))
+    .map(({ list: { members, isPartial, isLoose, coverage } }): Signal => {
+      const isComplete = !isPartial && !isLoose && coverage.unread.length === 0;
+      return { kind: "states", members, isComplete, raft: whole.map(({ peers }) => peers) };
+    });
+  const leaderless = distinctRafts(whole).filter(isLeaderless);
+  return [...states, ...leaderless.map(({ peers }) => leaderlessSignal(peers))];
+}
+
+export function leaderlessSignal(peers: readonly RaftPeer[], forMs?: number): Signal {
+  const servers = peers.map(({ node, address }) => (node === "(unknown)" ? address : node));
+  return { kind: "leaderless", servers, forMs };
 }
 
 /** The list that an agent had when its log ended. Only a log from its start has all members. */

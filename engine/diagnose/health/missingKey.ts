@@ -36,6 +36,14 @@ export function missingKey(tally: Tally): Found[] {
       ),
     );
   }
+  // While a key is being installed or removed, a member may refuse it without any harm.
+  const refusing = tally
+    .all("keyRefused")
+    .filter(({ member }) => tally.isDoubted(member) && tally.othersAnswering([member], "udp") > 0);
+  if (refusing.length > 0)
+    return refusing.map(({ member }) =>
+      found(member, msg`It refuses the gossip key that other members accept.`),
+    );
   const [most = [], ...others] = [...groupBy(tally.all("primaryKey"), ({ key }) => key).values()]
     .map((uses) => [...new Set(uses.map(({ member }) => member))])
     .sort((a, b) => b.length - a.length);

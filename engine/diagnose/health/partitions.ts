@@ -3,6 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, term } from "../../base/message.ts";
 import { agentProductOf, hasRaft, PRODUCTS } from "../../base/products.ts";
 import type { Found } from "./cause.ts";
+import { cutOff } from "./down.ts";
 import { THIS_MACHINE, type Listing } from "./signals.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
@@ -39,12 +40,18 @@ export function split(tally: Tally): Found[] {
   if (a === undefined || b === undefined) return [];
   const larger = tally.names(a.alive);
   const smaller = tally.names(b.alive);
+  const affected = [...a.alive, ...b.alive];
+  const [alone = ""] = b.alive;
+  if (b.alive.length === 1 && a.alive.length > 1)
+    return [
+      { ...cutOff(tally, alone, msg`It lists ${larger} as failed, and they list it as failed.`), affected },
+    ];
   return [
     {
       kind: "split",
       certainty: "likely",
       members: [],
-      affected: [...a.alive, ...b.alive],
+      affected,
       sentence: msg`The pool is split in two: ${larger} on one side, ${smaller} on the other.`,
       evidence: [msg`Both sides are running, and each lists members of the other as failed.`],
       toBeCertain: msg`A network partition and different gossip keys look the same. With different keys,

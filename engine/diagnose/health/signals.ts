@@ -5,7 +5,7 @@
 import type { Message } from "../../base/message.ts";
 import type { Member } from "../evidence/member.ts";
 import type { HealthKind } from "../../view/findingKinds.ts";
-import type { FindingRow, PoolKind, PoolType } from "../../view/view.ts";
+import type { FindingRow, PoolKind, PoolType, RaftPeer } from "../../view/view.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";
@@ -27,6 +27,8 @@ export interface Probe extends Dated {
    * host answered that nothing listens. An indirect ping whose helper doesn't reply is no signal at all.
    */
   readonly outcome: "answered" | "late" | "silent" | "refused";
+  /** The round trip of a ping from this machine that was answered, in time or late. */
+  readonly rttMs?: number | undefined;
 }
 
 /** One member's list. Members that left are in neither array. */
@@ -38,16 +40,37 @@ export interface Listing {
   readonly failed: readonly string[];
 }
 
+/** The state of every member of one pool. Logs don't have that. */
+export interface States {
+  readonly kind: "states";
+  readonly members: readonly HealthMember[];
+  /** False if the list was filtered or cut off. */
+  readonly isComplete: boolean;
+  /** The peers of each Raft that was read. */
+  readonly raft: readonly (readonly RaftPeer[])[];
+}
+
 export type Signal = Dated &
   (
     | Probe
     | Listing
+    | States
+    /** Raft's peers, by name, none of which leads. `forMs` is absent if it is unknown since when. */
+    | {
+        readonly kind: "leaderless";
+        readonly servers: readonly string[];
+        readonly forMs?: number | undefined;
+      }
+    /** An agent joined at this address, under a new name or after it had left. */
+    | { readonly kind: "started"; readonly address: string; readonly name: string }
     /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */
     | { readonly kind: "tcpOnly"; readonly from: string; readonly to: string }
     /** `from` suspected `to`; `from` is "" if the accuser is unknown. */
     | { readonly kind: "suspected"; readonly from: string; readonly to: string }
     /** `from` couldn't decrypt a message of `to`. */
     | { readonly kind: "undecryptable"; readonly from: string; readonly to: string }
+    /** The member can't decrypt this machine's requests. */
+    | { readonly kind: "keyRefused"; readonly member: string }
     /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */
     | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
     /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */
@@ -60,6 +83,8 @@ export type Signal = Dated &
 export interface HealthMember extends Pick<Member, "name" | "ip" | "port" | "state" | "agent"> {
   /** What to call an agent whose name is unknown, such as "the agent that wrote consul.log". */
   readonly label?: Message;
+  /** How long it has been in its state, ms; absent if that began before the pool was first read. */
+  readonly forMs?: number | undefined;
 }
 
 /** The signals of one pool. */

@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
+import { clusterName } from "../evidence/member.ts";
 import { THIS_MACHINE, type HealthMember, type PoolSignals, type Probe, type Signal } from "./signals.ts";
 
 type SignalOf<Kind> = Signal & { readonly kind: Kind };
@@ -89,6 +90,15 @@ export class Tally {
         return ip === "" ? label : msg`${label} (${ip})`;
       }),
     );
+  }
+
+  /** In a WAN pool, the datacenter or region of which these are all the servers; otherwise "". */
+  wholeCluster(names: readonly string[]): string {
+    const listed = this.pool.members.filter(({ state }) => state !== "left");
+    const isThese = (servers: readonly HealthMember[]): boolean =>
+      servers.length === names.length && servers.every(({ name }) => names.includes(name));
+    if (this.pool.poolType !== "wan" || names.length < 2) return "";
+    return [...groupBy(listed, clusterName)].find(([, servers]) => isThese(servers))?.[0] ?? "";
   }
 
   address(member: string): Message {

@@ -5,6 +5,7 @@ import { clusterName } from "../evidence/member.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { HealthMember, Signal } from "./signals.ts";
 import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
+import { PRODUCTS } from "../../base/products.ts";
 
 /** Addresses that usually work only on their own host. */
 const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
@@ -16,7 +17,10 @@ const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
 
 export function unreachableAddress(tally: Tally): Found[] {
   const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, pattern));
-  const others = tally.subjects.filter((name) => !local.includes(name) && isRunningUnreached(tally, name));
+  const lost = new Set(lostDatacenters(tally).flatMap(({ servers }) => servers.map(({ name }) => name)));
+  const others = tally.subjects.filter(
+    (name) => !local.includes(name) && !lost.has(name) && isRunningUnreached(tally, name),
+  );
   return [
     ...(local.length > 0 ? [hostLocalAddress(tally, local)] : []),
     ...others.map((member) => deadAddress(tally, member)),
@@ -132,7 +136,8 @@ function deadAddress(tally: Tally, member: string): Found {
       ...(peers.length > 0 ? [msg`Its own connections to ${tally.names(peers)} work.`] : []),
     ],
     toBeCertain: msg`A wrong advertise address and a firewall that drops all inbound traffic look the same.
-      If the address belongs to the host of ${name}, it is the firewall, unless the agent keeps crashing.`,
+      If the address belongs to the host of ${name}, it is the firewall, unless its log shows crashes or
+      messages that it can't decrypt.`,
     firstStep: isWan
       ? msg`Open ${port} for TCP and UDP to ${name} from all servers. If it is open, correct the WAN
           advertise address of ${name}.`
@@ -141,50 +146,81 @@ function deadAddress(tally: Tally, member: string): Found {
   };
 }
 
-export function datacenterUnreachable(tally: Tally): Found[] {
-  if (tally.pool.poolType !== "wan") return [];
-  const listedServers = tally.pool.members.filter(
+interface LostDatacenter {
+  readonly place: string;
+  readonly isRegion: boolean;
+  readonly servers: readonly HealthMember[];
+}
+
+/**
+ * A firewall in front of a datacenter silences all its servers at once, but the pool suspects them one by
+ * one, and they refute that as long as their own connections work.
+ */
+function lostDatacenters(tally: Tally): LostDatacenter[] {
+  const { onlyServersGossip } = PRODUCTS[tally.pool.kind];
+  if (tally.pool.poolType !== "wan" && !onlyServersGossip) return [];
+  const listed = tally.pool.members.filter(
     (server) =>
       clusterName(server) !== "" &&
-      ["alive", "failed"].includes(server.state) &&
+      ["alive", "suspect", "failed"].includes(server.state) &&
       !tally.explained.has(server.name),
   );
-  if (!listedServers.some(({ state }) => state === "alive")) return [];
-  const lostBy = (placeOf: (server: HealthMember) => string): [string, HealthMember[]][] =>
-    [...groupBy(listedServers, placeOf)].filter(
-      ([place, servers]) => place !== "" && servers.every(({ state }) => state === "failed"),
-    );
-  const regions = lostBy(({ agent }) => agent.region);
-  const lost = regions.length > 0 ? regions : lostBy(({ agent }) => agent.datacenter);
-  return lost.map(([place, servers]) => {
+  const isLost = ({ name, state }: HealthMember): boolean =>
+    state === "failed" || isSilent(tally, name) || isRunningUnreached(tally, name);
+  const isMissed = (server: HealthMember): boolean =>
+    isLost(server) || tally.ownProbes(server.name).at(-1)?.outcome === "silent";
+  if (listed.every(isMissed)) return [];
+  const lostBy = (field: "region" | "datacenter"): LostDatacenter[] =>
+    [...groupBy(listed, ({ agent }) => agent[field])]
+      .filter(([place, servers]) => place !== "" && servers.some(isLost) && servers.every(isMissed))
+      .map(([place, servers]) => ({ place, servers, isRegion: field === "region" }));
+  const regions = lostBy("region");
+  // Nomad's datacenters are zones of one cluster, where the quorum matters most.
+  return regions.length > 0 || onlyServersGossip ? regions : lostBy("datacenter");
+}
+
+export function datacenterUnreachable(tally: Tally): Found[] {
+  return lostDatacenters(tally).map(({ place, isRegion, servers }) => {
     const members = servers.map(({ name }) => name);
+    const running = members.filter((name) => isRunningUnreached(tally, name));
+    const isStopped = members.some((name) => tally.wasStopped(name));
     return {
       kind: "wanUnreachable",
       certainty: "likely",
       members,
-      sentence:
-        regions.length > 0
-          ? msg`The region ${place} is out of reach over the WAN.`
-          : msg`The datacenter ${place} is out of reach over the WAN.`,
-      evidence: [msg`All its servers are listed as failed: ${tally.described(members)}.`],
-      toBeCertain: msg`Its servers may also be down. List the members on one of them.`,
-      firstStep: msg`Check the route to ${place}, and that ${tally.port(members[0])} is open for TCP
-          and UDP between all servers.`,
+      sentence: isRegion
+        ? msg`The region ${place} is out of reach over the WAN.`
+        : msg`The datacenter ${place} is out of reach over the WAN.`,
+      evidence: [
+        servers.every(({ state }) => state === "failed")
+          ? msg`All its servers are listed as failed: ${tally.described(members)}.`
+          : msg`None of its servers answers: ${tally.described(members)}.`,
+        ...running.slice(0, 1).flatMap((name) => doubtsAbout(tally, name)),
+      ],
+      toBeCertain:
+        running.length > 0 ? "" : msg`Its servers may also be down. List the members on one of them.`,
+      firstStep: isStopped
+        ? msg`Start ${tally.names(members)} again, with their data. Connections to them are refused.`
+        : msg`Check the route to ${place}, and that ${tally.port(members[0])} is open for TCP and UDP between
+          all servers, in both directions.`,
     };
   });
 }
 
 /** A WAN pool exchanges lists once a minute, so it takes longer than that to see whether the server runs. */
+function isSilent(tally: Tally, member: string): boolean {
+  const probes = tally.ownProbes(member);
+  const missed = probes.slice(probes.map(({ outcome }) => outcome === "silent").lastIndexOf(false) + 1);
+  // A host whose agent is stopped refuses connections.
+  if (missed.length < 3 || !missed.some(({ over }) => over === "tcp")) return false;
+  return tally.isDoubted(member) && tally.othersAnswering([member], "udp") > 0;
+}
+
 export function silentWanServer(tally: Tally): Found[] {
-  if (tally.pool.poolType !== "wan") return [];
-  const isSilent = (member: string): boolean => {
-    const probes = tally.ownProbes(member);
-    const missed = probes.slice(probes.map(({ outcome }) => outcome === "silent").lastIndexOf(false) + 1);
-    // A host whose agent is stopped refuses connections.
-    return missed.length >= 3 && missed.some(({ over }) => over === "tcp");
-  };
+  // Where only servers gossip, this pool is their only one, and a silent server is simply down.
+  if (tally.pool.poolType !== "wan" || PRODUCTS[tally.pool.kind].onlyServersGossip) return [];
   return tally.subjects
-    .filter((name) => isSilent(name) && tally.isDoubted(name) && tally.othersAnswering([name], "udp") > 0)
+    .filter((name) => isSilent(tally, name))
     .map((member) => {
       const [name, port] = [tally.names([member]), tally.port(member)];
       return {

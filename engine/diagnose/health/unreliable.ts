@@ -1,7 +1,8 @@
-/** Members that answer only some of the time: slow ones, those that lose packets, and those that flap. */
+/** Members that answer only some of the time: slow ones, distant ones, and those that lose packets. */
 import { msg, type Message } from "../../base/message.ts";
+import { timingsOf } from "../../view/timings.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
-import { doubtsAbout, type Found } from "./cause.ts";
+import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
 import { THIS_MACHINE, type Probe } from "./signals.ts";
 import { isLate, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
 
@@ -25,9 +26,42 @@ function certaintyFromHere(tally: Tally, member: string): Pick<Found, "certainty
     ? { certainty: "likely" }
     : {
         certainty: "possible",
-        toBeCertain: msg`No member has suspected it, so only the path from this machine may be affected.
-          \`lanekeeper check-pool\` asks other members to try.`,
+        toBeCertain: msg`No member has suspected it, so only the path from this machine may be affected.`,
       };
+}
+
+/** Fewer pings may all have fallen into one pause. */
+const SLOW_PINGS_MIN = 8;
+
+/** A process that pauses answers at once between its pauses. A slow network never does. */
+export function highLatency(tally: Tally): Found[] {
+  const { probeTimeoutMs } = timingsOf(tally.pool, 1);
+  const slowness = (pings: readonly Probe[]): Message | undefined => {
+    const times = pings.flatMap(({ rttMs }) => (rttMs === undefined ? [] : [Math.round(rttMs)]));
+    const fastest = Math.min(...times);
+    const slowest = Math.max(...times);
+    const isSlow = fastest > probeTimeoutMs / 2 && slowest <= 4 * probeTimeoutMs && pings.some(isLate);
+    return times.length >= SLOW_PINGS_MIN && isSlow
+      ? msg`${times.length} pings took from ${fastest} to ${slowest} ms. The pool waits ${probeTimeoutMs} ms.`
+      : undefined;
+  };
+  const ofAll = slowness(ownPings(tally));
+  const members = tally.subjects.filter((member) => slowness(tally.ownProbes(member, "udp")) !== undefined);
+  if (ofAll !== undefined && !tally.subjects.some((member) => tally.isDoubted(member)))
+    return [thisMachine(tally.subjects, msg`The network between this machine and the pool is slow.`, ofAll)];
+  const [first] = members;
+  if (first === undefined) return [];
+  return [
+    {
+      kind: "highLatency",
+      members,
+      sentence: msg`The network to ${tally.described(members)} is too slow for gossip: every answer is slow.`,
+      evidence: [slowness(tally.ownProbes(first, "udp")) ?? "", ...doubtsAbout(tally, first)],
+      firstStep: msg`Check the path to ${tally.names(members)} for a saturated link, a tunnel, or a detour.
+        Members that are this far apart belong in separate pools.`,
+      ...certaintyFromHere(tally, first),
+    },
+  ];
 }
 
 export function slowMember(tally: Tally): Found[] {
@@ -115,50 +149,4 @@ export function lossSeenByPeers(tally: Tally): Found[] {
       tests both.`;
     return [{ ...found, certainty: "possible" as const, toBeCertain }];
   });
-}
-
-/** A member may be restarted twice in a row, and refutes a suspicion or two each time. */
-const RETURNS_MIN = 3;
-const REFUTATIONS_MIN = 5;
-
-export function flapping(tally: Tally): Found[] {
-  const refutations = tally.all("refuted").length;
-  // A sick member makes the healthy ones refute, so only a member with most of the refutations counts.
-  const isRefuting = (member: string): boolean => {
-    const count = tally.count("refuted", member);
-    if (count < REFUTATIONS_MIN || 2 * count <= refutations) return false;
-    const accusers = sendersOf(tally.all("suspected").filter(({ to }) => to === member));
-    const isAlone = tally.explained.size === 0 && accusers.length !== 1;
-    return tally.count("suspected", member) >= 2 && (isAlone || accusers.length >= 2);
-  };
-  const returning = tally.subjects.filter((member) => tally.count("returned", member) >= RETURNS_MIN);
-  const refuting = tally.subjects.filter(isRefuting);
-  const firstStep = msg`Run \`lanekeeper check-pool\`, which tells blocked ports, packet loss and slow members
-    apart. Don't force-leave a member that keeps coming back.`;
-  if (returning.length >= 3 && refuting.length === 0) {
-    return [
-      {
-        kind: "flapping",
-        certainty: "likely",
-        members: [],
-        affected: returning,
-        sentence: msg`Many members keep failing and coming back: ${tally.names(returning)}.`,
-        evidence: returning.slice(0, 3).flatMap((member) => doubtsAbout(tally, member)),
-        toBeCertain: msg`The cause is probably the network, or one sick member that accuses the others.`,
-        firstStep,
-      },
-    ];
-  }
-  const members = returning.length >= 3 ? refuting : [...new Set([...returning, ...refuting])];
-  return members.map((member) => ({
-    kind: "flapping",
-    certainty: "likely",
-    members: [member],
-    sentence: refuting.includes(member)
-      ? msg`${tally.described([member])} is flapping: other members keep suspecting it.`
-      : msg`${tally.described([member])} is flapping: it keeps failing and coming back.`,
-    evidence: doubtsAbout(tally, member),
-    toBeCertain: msg`It may be restarting, overloaded, or losing packets. Its uptime and its log show which.`,
-    firstStep,
-  }));
 }

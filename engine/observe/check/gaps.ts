@@ -4,7 +4,7 @@ import type { HealthFinding } from "../../diagnose/health/signals.ts";
 import { adviceWithFlags } from "../client/problems.ts";
 import { coveringRanges } from "../client/ranges.ts";
 import type { KnownMember } from "./memberList.ts";
-import type { Peer } from "./requests.ts";
+import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
@@ -73,8 +73,11 @@ export function unexplained(
   pairs: readonly CheckedPair[],
 ): Message[] {
   const usable = checked.filter((peer) => !results.isUnusable(peer));
-  const silent = usable.filter((peer) => results.sentTo(peer).every(({ result }) => result !== "answered"));
-  const answering = usable.filter((peer) => !silent.includes(peer));
+  const has = (peer: Peer, wanted: Exchange["result"]): boolean =>
+    results.sentTo(peer).some(({ result }) => result === wanted);
+  const refusing = usable.filter((peer) => has(peer, "refused"));
+  const silent = usable.filter((peer) => !has(peer, "refused") && !has(peer, "answered"));
+  const answering = usable.filter((peer) => !has(peer, "refused") && has(peer, "answered"));
   const isUnreliable = (peer: Peer): boolean => {
     const own = results.sentTo(peer).filter(({ request }) => request.kind !== "indirect");
     const neverWorks = own.some(({ request: { kind } }) =>
@@ -96,6 +99,14 @@ export function unexplained(
   const pairNames = (some: readonly CheckedPair[]): Named[] =>
     some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
   return [
+    ...about(
+      refusing.filter((peer) => has(peer, "answered")),
+      (names) => msg`Stopped or restarted during this check: ${names}. Read the log from just before that.`,
+    ),
+    ...about(
+      refusing.filter((peer) => !has(peer, "answered")),
+      (names) => msg`Not running: ${names}. The host answers, but refuses connections to the gossip port.`,
+    ),
     ...about(
       silent,
       (names) => msg`No answer from ${names}: stopped, or not reachable at the advertised address. Check

@@ -58,7 +58,7 @@ export function isActive({ state }: KnownMember): boolean {
 }
 
 /**
- * Every member that hasn't left, in the state that most lists give it. `lastSeen` has addresses that the
+ * Every member, in the state that most lists give it. `lastSeen` has addresses that the
  * lists may have forgotten.
  */
 export function combineLists(
@@ -71,7 +71,6 @@ export function combineLists(
     const best = entries.find(isActive) ?? entries.find(({ ip }) => ip !== "") ?? entries[0];
     if (best === undefined) return [];
     const state = majorityOf(entries.map((entry) => entry.state)) ?? best.state;
-    if (state === "left") return [];
     return [{ ...best, state, ...(best.ip === "" ? lastSeen.get(name) : undefined) }];
   });
 }

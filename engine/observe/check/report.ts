@@ -1,11 +1,11 @@
 /** The result of a check as data: who reaches whom, the findings, and what stays open. */
-import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { findCauses } from "../../diagnose/health/findCauses.ts";
 import type { HealthFinding } from "../../diagnose/health/signals.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { toCheckVerdict } from "../../view/publicNames.ts";
-import { judge, type Verdict } from "../../view/verdict.ts";
+import { findingsOf, judge, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import { notChecked, unexplained } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
@@ -29,10 +29,11 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
 export interface CheckReport {
   readonly verdict: ReturnType<typeof toCheckVerdict>;
   readonly summary: Message;
+  /** The most urgent first. */
   readonly findings: readonly HealthFinding[];
   /** What couldn't be checked or explained. With any of these, the verdict isn't `healthy`. */
   readonly gaps: readonly Message[];
-  /** How much of the pool was checked, and what such a check can't show. */
+  /** How much of the pool was checked. */
   readonly scope: readonly Message[];
   /** Members that haven't left. */
   readonly poolSize: number;
@@ -55,37 +56,51 @@ export function buildReport(
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
-  const findings = findCauses(signalsOf(results));
+  const found = findCauses(signalsOf(results));
+  const symptoms = found.length === 0 && isComplete ? unexplained(results, peers, pairs) : [];
   const gaps = [
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
-    ...notChecked(results, peers, findings),
-    ...(findings.length === 0 && isComplete ? unexplained(results, peers, pairs) : []),
+    ...notChecked(results, peers, found),
+    ...symptoms,
   ];
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
   const judged = judge({
-    findings,
+    findings: found,
     failed: results.members.flatMap(({ name, state }) => (state === "failed" ? [name] : [])),
     reasons: gaps.map((sentence) => ({ kind: "gap", sentence })),
-    shown:
-      members.length < poolSize
-        ? msg`No problem found in a sample of this pool.`
-        : PRODUCTS[results.kind].isTcpOnly
-          ? msg`No problem found: every member answers, and lists all others as alive.`
-          : msg`Healthy: every member answers, and reaches all others.`,
+    shown: joinMessages([shownBy(results, members.length), raftUnseen(results)]),
   });
+  const findings = findingsOf(judged, "problem", "doubt");
   const verdict = toCheckVerdict(judged);
-  const summary = summaryOf(judged);
+  const summary = summaryOf(judged, symptoms);
   const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
   return { verdict, summary, findings, gaps, scope, poolSize, members, pairs, pairsTried, cost };
 }
 
-/** Findings and gaps follow it in full. */
-function summaryOf({ outcome, reasons, established = "" }: Verdict): Message {
-  const problems = reasons.filter(({ kind }) => kind === "problem").length;
-  if (problems > 0) return msg`Found ${problems}{a problem|# problems} in this pool.`;
-  if (outcome === "well") return established;
-  return outcome === "trouble" ? (reasons[0]?.sentence ?? "") : msg`Can't tell whether this pool is healthy.`;
+function shownBy({ kind, members }: Results, checked: number): Message {
+  if (checked < members.length)
+    return msg`No problem found in a sample of ${checked} of the ${members.length} members.`;
+  return PRODUCTS[kind].isTcpOnly
+    ? msg`No problem found: every member answers, and lists all others as alive.`
+    : msg`Gossip is healthy: every member answers, and reaches all others.`;
+}
+
+/** Servers that all gossip may still not reach each other's RPC port. */
+function raftUnseen({ kind }: Results): Message {
+  const { raft } = PRODUCTS[kind];
+  return raft === undefined ? "" : msg`Whether Raft has a leader shows only in \`${term(raft.listPeers)}\`.`;
+}
+
+/** The answer in one sentence. What the members did says more than that others have failed. */
+function summaryOf({ reasons, established = "" }: Verdict, symptoms: readonly Message[]): Message {
+  const [first] = reasons;
+  const [symptom] = symptoms;
+  if (first === undefined) return established;
+  if (first.finding !== undefined) return first.sentence;
+  if (symptom !== undefined) return symptom;
+  if (first.kind !== "failed") return msg`Can't tell whether this pool is healthy.`;
+  return msg`${first.sentence} Gossip can't tell a crash from a machine that was terminated. No other problem found.`;
 }
 
 function checkedMember(results: Results, peer: Peer): CheckedMember {
@@ -111,11 +126,8 @@ function scopeOf(results: Results, checked: number, pairsTried: number): Message
     msg`Checked ${checked} of ${size}{1 member|# members}.`,
     asked > checked ? msg`${asked - checked} more got only a first ping.` : "",
   ]);
-  if (PRODUCTS[results.kind].isTcpOnly)
-    return [members, msg`A ring gossips over TCP only, so the paths between its members weren't tested.`];
-  return [
-    joinMessages([members, msg`Tried ${pairsTried} of ${size * (size - 1)} pairs, counting each direction.`]),
-    msg`TCP and large packets were tested only from this machine. Pairs were tested with small UDP packets.`,
-    msg`Two agents with one name show only in logs: run \`lanekeeper diagnose\` on them.`,
-  ];
+  const pairs = PRODUCTS[results.kind].isTcpOnly
+    ? msg`A ring gossips over TCP only, so the paths between its members weren't tested.`
+    : msg`Tried ${pairsTried} of ${size * (size - 1)} pairs over UDP, counting each direction.`;
+  return [joinMessages([members, pairs])];
 }

@@ -20,8 +20,11 @@ export function checkReportText(report: CheckReport, terminal = PIPE): string {
     ${Math.ceil(durationMs / 1_000)} s.`;
   return toTerminal(
     [
-      [title(report.summary), list(report.gaps)],
       ...report.findings.map(findingBlocks),
+      [
+        ...(report.findings.length === 0 ? [title(report.summary)] : []),
+        list(report.gaps.filter((gap) => gap !== report.summary)),
+      ],
       memberTable(report),
       paragraph(...legend(report), ...report.scope, cost),
     ],

@@ -30,6 +30,7 @@ export class Results {
   readonly lists: readonly MemberList[];
   /** Without those that left. */
   readonly members: readonly KnownMember[];
+  readonly left: readonly KnownMember[];
   readonly kind: PoolKind;
   private readonly probeTimeoutMs: number;
   private readonly byAddress = new Map<string, Exchange[]>();
@@ -44,7 +45,9 @@ export class Results {
     this.lists = exchanges.flatMap(({ request: { to }, list }) =>
       list !== undefined && (to.name === "" || to.name === list.reporter) ? [list] : [],
     );
-    this.members = combineLists(this.lists, target.lastSeen ?? new Map());
+    const listed = combineLists(this.lists, target.lastSeen ?? new Map());
+    this.members = listed.filter(({ state }) => state !== "left");
+    this.left = listed.filter(({ state }) => state === "left");
     this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");
     this.probeTimeoutMs = timingsOf({ kind: this.kind, poolType: target.poolType }, 1).probeTimeoutMs;
   }

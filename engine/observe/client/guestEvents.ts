@@ -18,7 +18,7 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
     case "missed":
       return observer.handleProbe(nowMs, event.name, event.over, event.outcome);
     case "pong":
-      observer.handleProbe(nowMs, event.name, "udp", "answered");
+      observer.handleProbe(nowMs, event.name, "udp", "answered", event.rttMs);
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
     case "unanswered":
       return observer.reporterFailed(nowMs, event.address, event.problem);

@@ -2,19 +2,29 @@
  * Turns what an observer sees into signals for the table of causes, and keeps the findings that result. A
  * finding lasts while its signals recur, and ends when they have aged out.
  */
+import { formatAddress } from "../../base/address.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { mapArguments, msg, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
 import { placedByName, type Member } from "../../diagnose/evidence/member.ts";
+import { isLeaderless } from "../../diagnose/evidence/raft.ts";
 import { findCauses } from "../../diagnose/health/findCauses.ts";
+import { leaderlessSignal } from "../../diagnose/health/fromEvidence.ts";
 import {
   THIS_MACHINE,
   type HealthFinding,
+  type HealthMember,
   type Listing,
+  type PoolSignals,
   type Probe,
   type Signal,
 } from "../../diagnose/health/signals.ts";
 import type { PoolEvent } from "../../view/event.ts";
+import type { HealthKind } from "../../view/findingKinds.ts";
+import { isIncomplete } from "../../view/poolVerdict.ts";
+import { timingsOf } from "../../view/timings.ts";
 import { stateOf, type FindingRow, type MemberState, type Reporter } from "../../view/view.ts";
+import { isAboutKey } from "./problems.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
 /** How long signals count, ms. Members fail far more rarely than they are pinged. */
@@ -23,6 +33,13 @@ const CHANGES_COUNT_MS = 600_000;
 const SIGNALS_MAX = 3_000;
 /** A finding outlasts its signals by this long, ms, so that it doesn't come and go. */
 const LINGER_MS = 30_000;
+/** These rest on the members' states, which don't come and go. */
+const ENDS_AT_ONCE: readonly string[] = [
+  "quorumLost",
+  "noLeader",
+  "serversDown",
+  "networkDown",
+] satisfies HealthKind[];
 /** The time between two evaluations, ms. In a large pool, it is one millisecond per member. */
 const PAUSE_MS = 2_000;
 
@@ -42,6 +59,7 @@ export class LiveHealth {
   private recorded: Recorded[] = [];
   private readonly held = new Map<string, Held>();
   private evaluatedAtMs = -Infinity;
+  private leaderSeenAtMs = -Infinity;
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
@@ -53,17 +71,32 @@ export class LiveHealth {
   }
 
   /** Records how a request of this machine ended. A late ack replaces the record of its missed ping. */
-  recordProbe(atMs: number, to: string, over: Probe["over"], outcome: Probe["outcome"]): void {
-    const signal: Probe = { kind: "probe", atMs, from: THIS_MACHINE, to, over, outcome };
+  recordProbe(
+    atMs: number,
+    to: string,
+    over: Probe["over"],
+    outcome: Probe["outcome"],
+    rttMs?: number,
+  ): void {
+    const signal: Probe = { kind: "probe", atMs, from: THIS_MACHINE, to, over, outcome, rttMs };
     if (over !== "udp" || outcome !== "late") return this.record(atMs, to, signal);
     const isMissed = ({ member, signal: old }: Recorded): boolean =>
       member === to && old.kind === "probe" && old.over === "udp" && old.outcome === "silent";
     const at = this.recorded.map(isMissed).lastIndexOf(true);
-    if (at >= 0) this.recorded[at] = { atMs, member: to, signal };
+    const missed = this.recorded[at];
+    if (missed === undefined) return;
+    const { probeTimeoutMs } = timingsOf(this.viewBuilder.get("info"), 1);
+    this.recorded[at] = {
+      atMs,
+      member: to,
+      signal: { ...signal, rttMs: probeTimeoutMs + atMs - missed.atMs },
+    };
   }
 
   /** Records an event about a member that was in the state `before`. */
   recordEvent({ atMs, kind, member, by, isAccusation }: PoolEvent, before: MemberState): void {
+    if (before !== "failed" && (kind === "memberJoined" || before === "unknown"))
+      this.recordStart(atMs, member);
     if (before === "unknown") return;
     // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
     if (kind === "memberFailed" && before === "alive")
@@ -80,34 +113,80 @@ export class LiveHealth {
 
   /**
    * Runs the table if that is due, and adds an event for each finding that begins or ends. Returns whether
-   * the findings changed. If pools have merged, a split is their separation and no trouble.
+   * the findings changed. If pools have merged, failed members and splits are their separation, and no trouble.
    */
   evaluate(nowMs: number, isMerged: boolean): boolean {
     const { count } = this.viewBuilder.table;
-    if (nowMs - this.evaluatedAtMs < Math.max(PAUSE_MS, count)) return false;
+    if (count === 0 || nowMs - this.evaluatedAtMs < Math.max(PAUSE_MS, count)) return false;
     this.evaluatedAtMs = nowMs;
     this.recorded = this.recorded.filter(
       ({ atMs, signal }) => nowMs - atMs < (signal.kind === "probe" ? PROBES_COUNT_MS : CHANGES_COUNT_MS),
     );
-    const { kind, poolType } = this.viewBuilder.get("info");
-    const signals = [...this.recorded.map(({ signal }) => signal), ...(isMerged ? [] : this.opposingLists())];
-    const isQuiet = signals.every((signal) => signal.kind === "probe" && signal.outcome === "answered");
-    if (isQuiet && poolType !== "wan" && this.held.size === 0) return false;
     const before = JSON.stringify(this.findings);
-    const listed = this.listMembers().map((member) =>
-      poolType === "wan" ? placedByName(member, kind) : member,
-    );
-    const found = findCauses({ kind, poolType, members: listed, signals });
+    const found = findCauses(this.signals(nowMs, isMerged));
     const explained = new Set(found.flatMap(({ members }) => members));
     for (const [id, { row, members, seenAtMs }] of this.held) {
       if (found.some((finding) => finding.id === id)) continue;
       const isReplaced = members.some((member) => explained.has(member));
-      if (!isReplaced && nowMs - seenAtMs < LINGER_MS) continue;
+      if (!isReplaced && !ENDS_AT_ONCE.includes(row.kind) && nowMs - seenAtMs < LINGER_MS) continue;
       this.held.delete(id);
       if (!isReplaced) this.notify(nowMs, "healthEnded", members, msg`No longer seen: ${row.sentence}`);
     }
     for (const finding of found) this.hold(nowMs, finding);
     return JSON.stringify(this.findings) !== before;
+  }
+
+  private signals(nowMs: number, isMerged: boolean): PoolSignals {
+    const listed = this.listMembers();
+    const { kind: given, poolType } = this.viewBuilder.get("info");
+    // A gossip address doesn't say which product is there.
+    const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? given;
+    const { stateSinceMs } = this.viewBuilder.table.columns;
+    const members = listed.map((member): HealthMember => {
+      const sinceMs = stateSinceMs[member.id ?? 0] ?? 0;
+      const placed = placedByName(member, kind, poolType);
+      return sinceMs === 0 ? placed : { ...placed, forMs: nowMs - sinceMs };
+    });
+    const recorded = this.recorded.map(({ signal }) => signal);
+    const isQuiet = recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered");
+    const signals = [
+      ...(isQuiet ? [] : recorded),
+      ...this.keyRefusals(members),
+      ...(isMerged ? [] : [...this.opposingLists(), ...this.states(nowMs, members)]),
+    ];
+    return { kind, poolType, members, signals };
+  }
+
+  private states(nowMs: number, members: readonly HealthMember[]): Signal[] {
+    const reporters = this.viewBuilder.get("reporters");
+    // Peers that can't be read any more are kept for a while, but their leader may be gone.
+    const raft = (this.viewBuilder.get("raft") ?? []).filter(({ readAtMs }) =>
+      reporters.every(({ answeredAtMs }) => answeredAtMs <= readAtMs),
+    );
+    const isComplete = !isIncomplete({ reporters, problems: this.viewBuilder.get("problems") });
+    const states = { kind: "states", members, isComplete, raft: raft.map(({ peers }) => peers) } as const;
+    const leaderless = raft.find(isLeaderless);
+    if (leaderless === undefined && raft.length > 0) this.leaderSeenAtMs = nowMs;
+    return leaderless === undefined
+      ? [states]
+      : [states, leaderlessSignal(leaderless.peers, nowMs - this.leaderSeenAtMs)];
+  }
+
+  private keyRefusals(members: readonly HealthMember[]): Signal[] {
+    const refusing = this.viewBuilder
+      .get("reporters")
+      .flatMap(({ problem, address }) => (problem !== undefined && isAboutKey(problem) ? [address] : []));
+    return (refusing.length === 0 ? [] : members)
+      .filter((member) => member.state !== "left" && refusing.includes(formatAddress(member)))
+      .map(({ name }) => ({ kind: "keyRefused", member: name }));
+  }
+
+  /** The signal outlasts the member, whose next start may have another name. */
+  private recordStart(atMs: number, name: string): void {
+    const { table } = this.viewBuilder;
+    const id = table.find(name);
+    const isOld = id === undefined || table.columns.stateSinceMs[id] === 0 || table.columns.port[id] === 0;
+    if (!isOld) this.record(atMs, "", { kind: "started", address: this.viewBuilder.address(id), name });
   }
 
   private record(atMs: number, member: string, signal: Signal): void {

@@ -1,6 +1,6 @@
 # Alerts on the metrics of `lanekeeper observe … --metrics`, for Prometheus and compatible tools. Adjust the thresholds.
 # Whether `observe` itself still runs is for your own alert on `up`.
-# Tested: promtool reads these rules, and fires those for merged pools, failed members and pools that don't answer.
+# Tested: promtool reads these rules, and fires those for merged pools, servers and members that are down, and pools that don't answer.
 groups:
   - name: lanekeeper
     rules:
@@ -20,8 +20,26 @@ groups:
         annotations:
           summary: "{{ $labels.pool }} may be mixed with another gossip pool."
           description: The finding says what would make it certain.
+      - alert: GossipQuorumLost
+        expr: max by (pool) (lanekeeper_findings{kind=~"quorumLost|noLeader", certainty=~"certain|likely"}) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "The servers of {{ $labels.pool }} probably have no leader."
+          description: >-
+            Start the missing servers again, with their data. Don't force-leave a server or delete its data. `lanekeeper observe`
+            names them.
+      - alert: GossipServerDown
+        expr: max by (pool) (lanekeeper_findings{kind="serversDown", certainty=~"certain|likely"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "A server of {{ $labels.pool }} is down."
+          description: Don't restart another server until it is back. `lanekeeper observe` names it.
       - alert: GossipPoolSplit
-        expr: max by (pool, kind) (lanekeeper_findings{kind=~"split|wanUnreachable", certainty=~"certain|likely"}) > 0
+        expr: >-
+          max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
+          kind=~"split|cutOff|networkDown|wanUnreachable"}) > 0
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -30,7 +48,7 @@ groups:
       - alert: GossipMemberSick
         expr: >-
           max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
-          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|flapping|unreachableAddress"}) > 0
+          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|flapping|missingKey|unreachableAddress"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -48,7 +48,7 @@ export function rosterOfView(view: PoolView): Roster {
   const poolType = pool?.poolType ?? view.info.poolType;
   // Gossip lists members in any order, but people look for a name in rules and tables.
   const members = (pool?.members ?? [])
-    .map((member) => (poolType === "wan" && hasRaft(kind) ? placedByName(member, kind) : member))
+    .map((member) => (hasRaft(kind) ? placedByName(member, kind, poolType) : member))
     .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
   const raft = (view.raft ?? []).map(({ reporter, peers }) => ({

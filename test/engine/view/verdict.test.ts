@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { ok } from "../../../engine/base/result.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
-import { MergeAlarm } from "../../../engine/cli/commands/observe/mergeAlarm.ts";
+import { PoolAlarm } from "../../../engine/cli/commands/observe/poolAlarm.ts";
 import { poolJson, verdictPart } from "../../../engine/cli/poolOutput.ts";
 import { filteredByHeader, raftUnknown } from "../../../engine/observe/client/apiProblems.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
@@ -154,7 +154,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
 function isAlarmSent(view: PoolView): boolean {
   let isSent = false;
   const send = () => Promise.resolve(ok(void (isSent = true)));
-  const alarm = new MergeAlarm({ keepsAlarms: false, send }, "a", () => undefined);
+  const alarm = new PoolAlarm({ keepsAlarms: false, send }, "a", () => undefined);
   alarm.handle({ kind: "view", view });
   alarm.end();
   return isSent;

@@ -1,4 +1,6 @@
 /** The body of an alarm, for each kind of receiver. */
+import { isMerge } from "../../../view/findingKinds.ts";
+import { fromPublicKind } from "../../../view/publicNames.ts";
 import type { NamedFinding } from "../../poolOutput.ts";
 
 export interface Alarm {
@@ -33,7 +35,7 @@ export const ALARM_FORMATS = {
         labels:
           finding === undefined
             ? { alertname: "LanekeeperTest", severity: "info" }
-            : { alertname: "GossipPoolsMixed", severity: "critical", pool, finding: finding.id },
+            : { alertname: alertName(finding), severity: "critical", pool, finding: finding.id },
         annotations: { summary: text, certainty: finding?.certainty },
         startsAt: new Date(startsAtMs).toISOString(),
         endsAt: new Date(endsAtMs).toISOString(),
@@ -63,3 +65,7 @@ export const ALARM_FORMATS = {
     }),
   },
 } as const satisfies Readonly<Record<string, AlarmFormat>>;
+
+function alertName({ kind }: NamedFinding): string {
+  return isMerge({ kind: fromPublicKind(kind) }) ? "GossipPoolsMixed" : "GossipPoolTrouble";
+}

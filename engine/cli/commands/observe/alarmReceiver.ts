@@ -11,10 +11,14 @@ export interface WebhookOptions {
   readonly webhook?: string | true;
   readonly webhookFormat?: keyof typeof ALARM_FORMATS;
   readonly webhookTest?: boolean;
+  /** Also decides the exit code of `--once`. */
+  readonly alarmOn?: "merge" | "trouble";
 }
 
 export interface AlarmReceiver {
   readonly keepsAlarms: boolean;
+  /** Whether it gets all troubles, and not only merges. */
+  readonly wantsTrouble?: boolean;
   send(alarm: Alarm): Promise<Result<void, WebhookFailure>>;
 }
 
@@ -22,6 +26,7 @@ export interface AlarmReceiver {
 export function alarmReceiver({
   webhook,
   webhookFormat,
+  alarmOn,
 }: WebhookOptions): Result<AlarmReceiver, string> | undefined {
   if (webhook === undefined)
     return webhookFormat === undefined ? undefined : fail("--webhook-format needs --webhook");
@@ -35,6 +40,7 @@ export function alarmReceiver({
   if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
   return ok({
     keepsAlarms: format.keepsAlarms === true,
+    wantsTrouble: alarmOn === "trouble",
     send: (alarm) => postJson(parsed.value, format.body(alarm)),
   });
 }

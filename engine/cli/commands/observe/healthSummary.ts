@@ -2,11 +2,13 @@
  * The summary that `observe` prints when it ends: the health findings that last, and those that have ended.
  */
 import { rows, title, type Document } from "../../../base/document.ts";
-import { joinMessages, t } from "../../../base/message.ts";
+import { joinMessages, t, textOf } from "../../../base/message.ts";
 import { durationText } from "../../../view/formatting.ts";
 import { isAboutHealth } from "../../../view/findingKinds.ts";
 import { poolVerdict } from "../../../view/poolVerdict.ts";
-import type { FindingRow, PoolView } from "../../../view/view.ts";
+import { isRingView } from "../../../view/ring.ts";
+import { memberName, stateOf, type FindingRow, type PoolView } from "../../../view/view.ts";
+import type { PoolWords } from "../../input/accessArguments.ts";
 import { findingParts } from "../../poolOutput.ts";
 
 /** Of a long session, the latest findings are kept. */
@@ -29,28 +31,39 @@ export class HealthSummary {
     for (const id of [...this.seen.keys()].slice(0, -FINDINGS_MAX)) this.seen.delete(id);
   }
 
-  document(last: PoolView, pool: string): Document {
+  /** `words` give the arguments with which the pool can be checked. */
+  document(last: PoolView, pool: string, words?: PoolWords): Document {
     const lasting = last.findings.filter(isAboutHealth);
     const ended = [...this.seen.values()].filter(({ id }) => !lasting.some((each) => each.id === id));
     const duration = durationText(last.atMs - this.startedAtMs);
     const count = lasting.length + ended.length;
     const { outcome, reasons } = poolVerdict(last);
-    const others = joinMessages(
-      reasons.flatMap(({ finding, sentence }) => (finding && isAboutHealth(finding) ? [] : [sentence])),
-    );
-    const answer =
+    const named = new Set(lasting.flatMap(({ members }) => members.map((id) => memberName(last, id))));
+    const others = reasons
+      .filter(
+        ({ finding, names }) =>
+          !(finding && isAboutHealth(finding)) && !names?.every((name) => named.has(name)),
+      )
+      .map(({ sentence }) => sentence);
+    const first =
       count > 0
         ? t`${count}{One health finding|# health findings} in ${duration}.`
         : outcome === "well"
-          ? t`No sick member found in ${duration}. ${coverage(last)}`
-          : t`After ${duration}: ${others} ${coverage(last)}`;
+          ? t`No sick member found in ${duration}.`
+          : t`After ${duration}:`;
+    const answer = textOf(joinMessages([first, ...others, count > 0 ? "" : coverage(last, words)]));
     const endings = rows(ended.map(({ sentence }) => [t`Ended`, sentence]));
     return [[title(pool === "" ? answer : `${pool}: ${answer}`), endings], ...findingParts(lasting)];
   }
 }
 
-/** What the silence is worth: a member that wasn't asked can't show a blocked port. */
-function coverage({ count, columns }: PoolView): string {
-  const pinged = columns.rttMs.subarray(0, count).filter((rttMs) => !Number.isNaN(rttMs)).length;
-  return t`${pinged} of ${count} members answered a ping. For a full check, run \`lanekeeper check-pool\`.`;
+/** What the silence is worth: a member that wasn't pinged can't show a blocked port. APIs and rings get no pings. */
+function coverage(view: PoolView, words: PoolWords | undefined): string {
+  if (view.info.attach === "api" || isRingView(view) || words === undefined) return "";
+  const { state, rttMs } = view.columns;
+  const alive = [...rttMs.subarray(0, view.count)].filter((_, id) => stateOf(state[id]) === "alive");
+  const pinged = alive.filter((each) => !Number.isNaN(each)).length;
+  if (pinged === alive.length) return "";
+  return t`Only ${pinged} of the ${alive.length} members that run answered a ping. To try them all, run
+    \`lanekeeper check-pool ${words.checking(view)}\`.`;
 }

@@ -24,6 +24,12 @@ export function addCommand(program: Command): void {
       "also show Consul's last elected leader and the WAN pool; its servers must be in --cidr",
     )
     .option("--once", "print the members and exit (exit code 3: pools have merged)")
+    .addOption(
+      new Option(
+        "--alarm-on <what>",
+        "trouble: --webhook also sends servers that are down, a lost quorum and the like, and --once exits with 4 on them, or with 5 if it can't tell (default: merge)",
+      ).choices(["merge", "trouble"]),
+    )
     .option("--record <file>", "save a recording (*.lkrec) with pseudonyms for names, addresses and tags")
     .option("--no-redact", "record real names, addresses and tags")
     .option(

@@ -15,7 +15,7 @@ import { attachRequest, type PoolAccess } from "../../../io/network/attachReques
 import { alarmReceiver, sendTestAlarm, type WebhookOptions } from "./alarmReceiver.ts";
 import { observeFederation, wrongFederation } from "./federation.ts";
 import { HealthSummary } from "./healthSummary.ts";
-import { MergeAlarm } from "./mergeAlarm.ts";
+import { PoolAlarm } from "./poolAlarm.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
 import { PoolComparison } from "./poolComparison.ts";
 import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
@@ -29,6 +29,8 @@ import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isAboutHealth, isMerge } from "../../../view/findingKinds.ts";
 import { poolVerdict } from "../../../view/poolVerdict.ts";
+import { toCheckVerdict } from "../../../view/publicNames.ts";
+import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
 import { mergesOf } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
 import type { PoolProblem, PoolView } from "../../../view/view.ts";
@@ -81,16 +83,18 @@ export interface Watch {
   readonly words?: PoolWords;
   /** Compares this pool with the others; absent if it is the only one. */
   readonly comparison?: PoolComparison | undefined;
-  readonly alarm?: MergeAlarm | undefined;
+  readonly alarm?: PoolAlarm | undefined;
   /** Called once its members are printed. */
   readonly onShown?: (view: PoolView, request: AttachRequest) => void;
 }
 
-/** The exit code of `--once` for merged pools. */
+/** The exit codes of `--once` for merged pools, and with `--alarm-on trouble` for all else. */
 const MERGED = 3;
+const TROUBLE_CODES = { healthy: 0, problem: 4, unknown: 5 } as const;
+const WORST_FIRST = [MERGED, TROUBLE_CODES.problem, 2, 1, TROUBLE_CODES.unknown];
 
 /**
- * Returns 0 if the pool was read, 1 if not, 2 for wrong use, and with `--once` 3 for merged pools. Without
+ * Returns 0 if the pool was read, 1 if not, 2 for wrong use, and with `--once` the codes above. Without
  * `--once` it runs until `stopped` resolves.
  */
 export async function observeOnePool(
@@ -124,8 +128,8 @@ export async function observeOnePool(
     const words = new PoolWords(address, options);
     print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
     watch.onShown?.(view, request.value);
-    const isOne = compare(view, options, { ...watch, words });
-    if (options.once === true) return isOne || mergesOf(poolVerdict(view)).length > 0 ? MERGED : 0;
+    const compared = compare(view, options, { ...watch, words });
+    if (options.once === true) return exitCodeOf(view, compared, options);
     await follow(pool, options, stopped, { ...watch, words });
     return 0;
   } finally {
@@ -133,6 +137,19 @@ export async function observeOnePool(
     recording.value?.stop();
     await pool.detach();
   }
+}
+
+/** `compared` are the findings about this pool and another one. */
+function exitCodeOf(
+  view: PoolView,
+  compared: readonly OnePoolFinding[],
+  { alarmOn }: ObserveOptions,
+): number {
+  const verdict = poolVerdict(view);
+  if (mergesOf(verdict).length > 0 || !compared.every(isAboutHealth)) return MERGED;
+  if (alarmOn !== "trouble") return 0;
+  const isSplit = compared.some(({ certainty }) => certainty !== "possible");
+  return TROUBLE_CODES[isSplit ? "problem" : toCheckVerdict(verdict)];
 }
 
 /** Retries until the pool answers or the command is stopped: metrics and alarms have to outlast an outage. */
@@ -239,7 +256,7 @@ async function follow(
     if (isCompared) compare(view, options, watch);
   });
   await stopped;
-  if (options.output === "text") printBelow(summary.document(pool.snapshot(), watch.title));
+  if (options.output === "text") printBelow(summary.document(pool.snapshot(), watch.title, watch.words));
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
@@ -259,12 +276,16 @@ function planCommand(view: PoolView, { words }: Watch): string {
   return escapeControlChars(`  ${label} ${plan}`);
 }
 
-/** Prints what comparing this pool with the others shows. Returns whether it is the same as one of them. */
-function compare(view: PoolView, { output }: ObserveOptions, { title, comparison, words }: Watch): boolean {
+/** Prints and returns what comparing this pool with the others shows. */
+function compare(
+  view: PoolView,
+  { output }: ObserveOptions,
+  { title, comparison, words }: Watch,
+): OnePoolFinding[] {
   const findings = comparison?.update({ name: title, view, source: words?.reading(view) }) ?? [];
   if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
   else if (findings.length > 0) printBelow(findingParts(findings));
-  return findings.some((finding) => !isAboutHealth(finding));
+  return findings;
 }
 
 /** The verdict comes after the table, because a terminal shows the end of a long text. */
@@ -319,12 +340,12 @@ export async function runObserve(
   if (problem !== undefined) return exitWith(2, problem);
   // In Kubernetes, the pods show whether two pools are one.
   const comparison = given.length > 1 && kube === undefined ? new PoolComparison() : undefined;
-  const alarms: MergeAlarm[] = [];
+  const alarms: PoolAlarm[] = [];
   try {
     const watchOf = (name: string): Watch => {
       const title = given.length > 1 || kube !== undefined || options.federation === true ? name : "";
       const metered = metrics?.add(name);
-      const alarm = webhook && new MergeAlarm(webhook.value, name, warn, [...alarms]);
+      const alarm = webhook && new PoolAlarm(webhook.value, name, warn, [...alarms]);
       if (alarm !== undefined && comparison !== undefined) alarms.push(alarm);
       return { title, metered, comparison, alarm };
     };
@@ -338,12 +359,10 @@ export async function runObserve(
           observeOnePool(seed, { ...own, poolType: "wan" }, stopped, watch),
         );
       };
-      return Math.max(
-        await observeOnePool(address, own, stopped, { ...watchOf(name), onShown }),
-        await wanCode,
-      );
+      return [await observeOnePool(address, own, stopped, { ...watchOf(name), onShown }), await wanCode];
     });
-    return Math.max(...(await Promise.all(codes)));
+    const returned = (await Promise.all(codes)).flat();
+    return WORST_FIRST.find((code) => returned.includes(code)) ?? 0;
   } finally {
     await metrics?.end();
   }
@@ -357,6 +376,8 @@ function wrongUse(addresses: readonly string[], options: ObserveOptions): string
     return "--metrics needs a pool that is observed continuously; leave out --once";
   if (options.webhook !== undefined && options.once === true)
     return "--webhook is called while a pool is observed; with --once, use the exit code";
+  if (options.alarmOn !== undefined && options.once !== true && options.webhook === undefined)
+    return "--alarm-on needs --once or --webhook";
   const federation = wrongFederation(addresses.length, options);
   if (federation !== undefined || addresses.length < 2) return federation;
   if (options.record !== undefined) return "--record saves one pool; run the command once for each pool";

@@ -52,7 +52,7 @@ it.concurrent(
     );
     expect(err).toMatch(/at most 50 requests a second[^]*within a minute/);
     expect(err).toContain(range);
-    expect(out).toMatch(/^Healthy[^]*Tried 20 of 20 pairs/);
+    expect(out).toMatch(/^Gossip is healthy[^]*Tried 20 of 20 pairs/);
     expect(code).toBe(0);
   },
 );

@@ -65,8 +65,50 @@ describe("the table of causes", () => {
     expect(causes(probes("c", script))).toEqual([]);
   });
 
-  it("blames this machine if it misses most members, or one that others reach", () => {
-    expect(causes(NAMES.flatMap((name) => probes(name, NO_UDP)))).toEqual(["thisMachine:"]);
+  it("blames no member if none answers over UDP, as soon as the pool as a whole shows it", () => {
+    expect(causes(NAMES.flatMap((name) => probes(name, NO_UDP)))).toEqual(["udpBlocked:"]);
+    expect(causes(NAMES.flatMap((name) => probes(name, "u- t+")))).toEqual(["udpBlocked:"]);
+  });
+
+  it("makes one finding of several members without UDP", () => {
+    expect(causes(probes("c", NO_UDP), probes("d", NO_UDP), probes("a", "u+"))).toEqual(["udpBlocked:c,d"]);
+  });
+
+  it("blames the key, and not the address, if a member that the pool doubts refuses it", () => {
+    const refused: Signal = { kind: "keyRefused", member: "c" };
+    const unreached = [
+      { kind: "returned", member: "c" },
+      ...probes("c", "u- u- u-"),
+      { kind: "failed", member: "c" },
+    ] as const;
+    expect(causes([...unreached])).toEqual(["unreachableAddress:c"]);
+    expect(causes([...unreached], refused)).toEqual(["missingKey:c"]);
+    expect(causes(refused)).toEqual([]);
+  });
+
+  it("blames the network if every answer is slow, and the member if some are fast", () => {
+    const taking = (to: string, ...times: number[]): Probe[] =>
+      times.flatMap((rttMs) => probes(to, rttMs > 500 ? "u~" : "u+").map((probe) => ({ ...probe, rttMs })));
+    const slow = [700, 400, 800, 650, 320, 550, 480, 760, 610, 300, 720];
+    expect(causes(taking("a", 1), taking("c", ...slow))).toEqual(["highLatency:c"]);
+    expect(causes(taking("c", ...slow.map((rttMs) => (rttMs > 500 ? rttMs : 1))))).toEqual(["slowMember:c"]);
+    expect(causes(NAMES.flatMap((name) => taking(name, 700, 400)))).toEqual(["thisMachine:"]);
+  });
+
+  it("tells a crash loop by refused connections, or by new names at one address", () => {
+    expect(causes(probes("c", "tx u- u+ u- tx u+ tx"))).toEqual(["crashLoop:c"]);
+    const starts = (everyMs: number): Signal[] =>
+      ["w", "x", "y", "z"].map((name, at) => ({
+        kind: "started",
+        name,
+        address: "10.1.0.9:9094",
+        atMs: at * everyMs,
+      }));
+    expect(causes(starts(20_000))).toEqual(["crashLoop:10.1.0.9:9094"]);
+    expect(causes(starts(150_000))).toEqual([]);
+  });
+
+  it("blames this machine for a member that others reach", () => {
     expect(causes(probes("c", NO_UDP), probes("c", "u+", "a"))).toEqual(["thisMachine:"]);
   });
 
@@ -86,10 +128,11 @@ describe("the table of causes", () => {
     expect(causes(open, probes("e", "u- u-", "c"), probes("c", "u-", "e"))).toEqual(["linkCut:c,e"]);
   });
 
-  it("blames no member for a split, unless one has another key", () => {
+  it("blames no member for a split, unless it is alone or has another key", () => {
     const lists = [list("a", "abdef", "c"), list("c", "c", "abdef")];
     const keys = NAMES.map((member): Signal => ({ kind: "primaryKey", member, key: Number(member === "c") }));
-    expect(causes(lists)).toEqual(["split:"]);
+    expect(causes(list("a", "abde", "cf"), list("c", "cf", "abde"))).toEqual(["split:"]);
+    expect(causes(lists)).toEqual(["cutOff:c"]);
     expect(causes(lists, keys)).toEqual(["missingKey:c"]);
     expect(causes(keys)).toEqual([]);
   });

@@ -40,9 +40,14 @@ const B = [
   server("t13", "10.2.0.13", "dc1"),
   client("d11", "10.2.0.21", "dc1"),
 ];
-const FOREIGN = [server("s21", "10.2.0.11", "dc2"), client("c21", "10.2.0.21", "dc2")];
-const WAN = [server("s11.dc1", "10.1.0.11", "dc1"), server("s12.dc1", "10.1.0.12", "dc1")];
-const WAN_FOREIGN = server("s21.dc2", "10.2.0.11", "dc2");
+/** For clusters that are complete with fewer than three servers. */
+const ANY_SIZE = { tags: { expect: "0" } };
+const FOREIGN = [server("s21", "10.2.0.11", "dc2", ANY_SIZE), client("c21", "10.2.0.21", "dc2")];
+const WAN = [
+  server("s11.dc1", "10.1.0.11", "dc1", ANY_SIZE),
+  server("s12.dc1", "10.1.0.12", "dc1", ANY_SIZE),
+];
+const WAN_FOREIGN = server("s21.dc2", "10.2.0.11", "dc2", ANY_SIZE);
 
 function at(seenMs: number, members: readonly Member[]): Member[] {
   return members.map((one) => ({ ...one, firstSeenMs: seenMs }));
@@ -300,7 +305,7 @@ describe("kind H, half-mixed", () => {
     expect(told(evidence([pool]))).toEqual(["one-sided likely"]);
   });
 
-  const [p, r] = [server("p1", "10.1.0.1", "dc1"), server("r1", "10.2.0.1", "dc1")];
+  const [p, r] = [server("p1", "10.1.0.1", "dc1", ANY_SIZE), server("r1", "10.2.0.1", "dc1", ANY_SIZE)];
 
   it("is possible when one agent's list lacks members of another's, and not before and after a join", () => {
     const lists = (reporter: string, atMs?: number) => [

@@ -152,9 +152,7 @@ it.each<[Fault, string]>([
 it("prints the answer first, and then who reaches whom", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
   expect(checkReportText(report)).toMatchInlineSnapshot(`
-    "Found a problem in this pool.
-
-    Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
+    "Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
       Do first  Check routes and firewall rules between the two hosts, in both directions, for port 7946.
       Confirm   Try to connect from each of the two hosts to the other.
       Evidence  20 pings between the two got no answer.
@@ -167,9 +165,7 @@ it("prints the answer first, and then who reaches whom", () => {
 
     TCP, UDP, LARGE: answers to this machine's requests.
     Numbered columns: whether the row's member reaches that member (+ reaches it, X doesn't reach it).
-    Checked 4 of 4 members. Tried 12 of 12 pairs, counting each direction.
-    TCP and large packets were tested only from this machine. Pairs were tested with small UDP packets.
-    Two agents with one name show only in logs: run \`lanekeeper diagnose\` on them.
+    Checked 4 of 4 members. Tried 12 of 12 pairs over UDP, counting each direction.
     Sent 138 requests (29 kB) in 11 s.
     "
   `);
@@ -280,7 +276,21 @@ it("blames no healthy member, and not this machine, for a member that flaps", ()
     const flap = { kind: "flap", targets, stoppedMs: 15_000, runningMs: 10_000 } as const;
     const report = new Scene(8).after(flap, afterMs).check();
     expect([report.verdict, ...causes(report)], checkReportText(report)).toEqual(["unknown"]);
-    expect(gapsOf(report)).toContain(n(3));
+    expect(textOf(report.summary)).toMatch(
+      /^(Stopped or restarted during this check|Not running): dc1-client-3/,
+    );
+  }
+});
+
+it.each([
+  [["dc1-server-3"], "serversDown"],
+  [["dc1-server-2", "dc1-server-3"], "quorumLost"],
+])("names the dead servers %j, even when gossip has only their names", (servers, kind) => {
+  for (const afterMs of [20_000, 180_000]) {
+    const scene = new Scene(0, { product: "consul", datacenters: [{ name: "dc1", servers: 3, clients: 3 }] });
+    const report = scene.after({ kind: "kill", targets: servers }, afterMs).check();
+    expect([report.verdict, ...causes(report)]).toEqual(["problem", [kind, ...servers].join(" ")]);
+    expect(checkReportText(report).split("\n")[0]).toContain(servers[0]);
   }
 });
 
@@ -301,11 +311,12 @@ it("calls a pool healthy after a member has left, and with 1 % loss everywhere",
   expect(scene.check()).toMatchObject({ verdict: "healthy", poolSize: 7 });
 });
 
-it("blames this machine when only it gets no UDP", () => {
+it("names both causes when no member answers over UDP", () => {
   const scene = new Scene();
   scene.runtime.network.filter([CHECKER], { drops: "incomingUdp" });
   const report = scene.check();
-  expect([report.verdict, ...causes(report)]).toEqual(["unknown", "thisMachine"]);
+  expect([report.verdict, ...causes(report)]).toEqual(["unknown", "udpBlocked"]);
+  expect(textOf(report.summary)).toMatch(/on all members, or between this machine and them/);
 });
 
 it("names a member that only its peers can't reach over UDP", () => {

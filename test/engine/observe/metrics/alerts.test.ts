@@ -5,6 +5,7 @@ import { parse } from "yaml";
 import { expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
+import { HEALTH_KINDS, KINDS } from "../../../../engine/view/findingKinds.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { readOpenMetrics } from "./readOpenMetrics.ts";
 
@@ -13,6 +14,8 @@ interface AlertFile {
     readonly rules: readonly { readonly alert: string; readonly expr: string }[];
   }[];
 }
+
+const ONLY_IN_CHECKS = ["notJoined", "linkCut", "largePacketsDropped"];
 
 const { groups } = parse(readFileSync("engine/observe/metrics/alerts.yml", "utf8")) as AlertFile;
 const { panels } = JSON.parse(readFileSync("engine/observe/metrics/grafana.json", "utf8")) as {
@@ -29,6 +32,14 @@ const view = { ...samplePool(500), raft: [{ reporter: "a", readAtMs: 0, peers: [
 const reading = { name: "dc1 LAN", id: "dc1", view, counters: new PoolMeter() };
 const served = [...readOpenMetrics(expositionText(poolFamilies([reading]))).values()].flatMap(
   ({ samples }) => samples,
+);
+
+it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].severity === "trouble" && !ONLY_IN_CHECKS.includes(kind)))(
+  "an alert fires on %s",
+  (kind) =>
+    expect(groups.flatMap(({ rules }) => rules.map(({ expr }) => expr)).join()).toMatch(
+      new RegExp(`\\b${kind}\\b`),
+    ),
 );
 
 it.each([...groups.flatMap(({ rules }) => rules), ...panelQueries])(

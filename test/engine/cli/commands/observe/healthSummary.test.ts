@@ -2,6 +2,8 @@
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
+import { PoolWords } from "../../../../../engine/cli/input/accessArguments.ts";
+import type { PoolView } from "../../../../../engine/view/view.ts";
 import { poolStatus } from "../../../../../engine/view/poolStatus.ts";
 import { barSummary } from "../../../../../extension/statusSummary.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
@@ -19,10 +21,12 @@ const [start, healthy] = [viewAfter(1_000), viewAfter(20_000)];
 TROUBLES.tcpBlocked(pool, sick);
 const blocked = viewAfter(60_000);
 
-it("says how much was seen if nothing was found", () => {
-  expect(toTerminal(new HealthSummary(start).document(healthy, ""))).toMatch(
-    /No sick member found in 20 s\. 5 of 5 members answered a ping/,
-  );
+it("names the check only if some members that run were never pinged", () => {
+  const words = new PoolWords("10.1.0.1:7946", { cidr: ["10.1.0.0/24"], poolType: "lan" });
+  const summary = (last: PoolView): string => toTerminal(new HealthSummary(start).document(last, "", words));
+  expect(summary(healthy)).toBe("No sick member found in 20 s.\n");
+  expect(summary(start)).toMatch(/Only \d of the 5 members .*check-pool 10.1.0.1:7946 --cidr 10.1.0.0\/24/);
+  expect(summary({ ...start, info: { ...start.info, attach: "api" } })).not.toMatch(/ping/);
 });
 
 it("ends with the evidence and the first step of a finding that lasts", () => {

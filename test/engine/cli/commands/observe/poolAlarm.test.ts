@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { fail, ok } from "../../../../../engine/base/result.ts";
-import { MergeAlarm } from "../../../../../engine/cli/commands/observe/mergeAlarm.ts";
+import { PoolAlarm } from "../../../../../engine/cli/commands/observe/poolAlarm.ts";
 import type { WebhookFailure } from "../../../../../engine/io/network/webhook.ts";
 import type { FindingRow, PoolView } from "../../../../../engine/view/view.ts";
 import { samplePool } from "../../../../webview/samplePool.ts";
@@ -23,12 +23,13 @@ beforeEach(() => void vi.useFakeTimers({ now: 0 }));
 afterEach(() => void vi.useRealTimers());
 
 /** An alarm whose receiver gives `failures` first, and accepts what comes after them. */
-function alarmWith(keepsAlarms: boolean, failures: WebhookFailure[] = []) {
+function alarmWith(keepsAlarms: boolean, failures: WebhookFailure[] = [], wantsTrouble = false) {
   const sent: { atS: number; text: string; isEnd: boolean }[] = [];
   const warnings: string[] = [];
-  const alarm = new MergeAlarm(
+  const alarm = new PoolAlarm(
     {
       keepsAlarms,
+      wantsTrouble,
       send: ({ text, endsAtMs }) => {
         sent.push({ atS: Date.now() / 1_000, text, isEnd: endsAtMs <= Date.now() });
         const failure = failures.shift();
@@ -67,6 +68,25 @@ describe("a receiver that shows each message", () => {
       5,
     );
     expect(sent).toEqual([]);
+  });
+
+  it("gets other troubles on request, and that no member answers", async () => {
+    const { see, sent } = alarmWith(false, [], true);
+    const down = {
+      ...MERGE,
+      id: "down",
+      kind: "serversDown",
+      sentence: "s3 is down.",
+      firstStep: "Start it.",
+    };
+    await see([down, { ...down, id: "perhaps", certainty: "possible" }], 5);
+    const problem = { kind: "timeout", message: "", advice: "" } as const;
+    const reporters = view.reporters.map((reporter) => ({ ...reporter, answeredAtMs: 1, problem }));
+    await see([down], 30, { reporters, info: { ...view.info, attach: "shadow" } });
+    expect(sent.map(({ text }) => text)).toEqual([
+      "dc1: s3 is down. First safe step: Start it.",
+      expect.stringContaining("dc1: No member answers"),
+    ]);
   });
 
   it("gets a merge again only if it was gone for a minute", async () => {

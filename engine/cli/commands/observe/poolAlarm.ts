@@ -1,17 +1,17 @@
 /**
- * Sends an alarm when an observed pool has merged with another one, and again when that becomes certain. An
- * alarm counts as sent only when the receiver has accepted it.
+ * Sends an alarm when an observed pool has merged with another one or, on request, has any other trouble; and
+ * again when that becomes certain. An alarm counts as sent only when the receiver has accepted it.
  */
-import { t } from "../../../base/message.ts";
+import { msg, t, textOf } from "../../../base/message.ts";
 import { onePool } from "../../../diagnose/verdict/onePool.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
-import { isAnswering, poolVerdict } from "../../../view/poolVerdict.ts";
-import { mergesOf } from "../../../view/verdict.ts";
+import { isAnswering, lastAnswerMs, poolVerdict } from "../../../view/poolVerdict.ts";
+import { findingsOf, hasReason, mergesOf } from "../../../view/verdict.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
 
-/** A merge has ended when a pool that answers hasn't shown it for this long. */
+/** An alarm has ended when a pool that answers hasn't shown it for this long. */
 const ENDED_AFTER_MS = 60_000;
 /** Pauses after the first failures in a row. */
 const PAUSES_MS = [1_000, 5_000, 20_000];
@@ -22,7 +22,7 @@ const RETRY_AFTER_MAX_MS = 3_600_000;
 /** Long, so that an alarm doesn't look resolved just because Lanekeeper has stopped. */
 const LASTS_MS = 24 * 3_600_000;
 
-interface Merge {
+interface Raised {
   readonly startsAtMs: number;
   row: FindingRow;
   finding: NamedFinding;
@@ -31,10 +31,10 @@ interface Merge {
   accepted: { readonly atMs: number; readonly isCertain: boolean } | undefined;
 }
 
-export class MergeAlarm extends PoolMirror {
-  private readonly merges = new Map<string, Merge>();
+export class PoolAlarm extends PoolMirror {
+  private readonly raised = new Map<string, Raised>();
   /** For each other pool that has turned out to be this one, the finding that says so. */
-  private readonly sameAs = new Map<MergeAlarm, FindingRow>();
+  private readonly sameAs = new Map<PoolAlarm, FindingRow>();
   private readonly timers = [
     setInterval(() => void this.sendNext(), 1_000).unref(),
     setInterval(() => this.compare(), COMPARE_EVERY_MS).unref(),
@@ -47,7 +47,7 @@ export class MergeAlarm extends PoolMirror {
     private readonly receiver: AlarmReceiver,
     private readonly pool: string,
     private readonly warn: (message: string) => void,
-    private readonly others: readonly MergeAlarm[] = [],
+    private readonly others: readonly PoolAlarm[] = [],
   ) {
     super();
   }
@@ -74,7 +74,7 @@ export class MergeAlarm extends PoolMirror {
       const found = onePool({ name: other.pool, view: other.view }, { name: this.pool, view });
       if (found === undefined) this.sameAs.delete(other);
       // A merge that a pool shows by itself has an alarm already.
-      else if (this.merges.has(id) || ![view, other.view].some(showsMerge))
+      else if (this.raised.has(id) || ![view, other.view].some(showsMerge))
         this.sameAs.set(other, {
           ...found,
           id,
@@ -85,19 +85,24 @@ export class MergeAlarm extends PoolMirror {
     this.follow(view, Date.now());
   }
 
-  /** A merge that is only "possible" starts no alarm, but doesn't end one either. */
+  /** A finding that is only "possible" starts no alarm, but doesn't end one either. */
   private follow(view: PoolView, nowMs: number): void {
-    const merges = mergesOf(poolVerdict(view));
-    const rows = [...view.findings.filter((row) => merges.includes(row)), ...this.sameAs.values()];
-    for (const [id, merge] of this.merges) {
+    const verdict = poolVerdict(view, { nowMs });
+    const troubles = [
+      ...findingsOf(verdict, "problem"),
+      ...(hasReason(verdict, "silent") ? [silence(view)] : []),
+    ];
+    const found = [...mergesOf(verdict), ...(this.receiver.wantsTrouble === true ? troubles : [])];
+    const rows = [...found, ...this.sameAs.values()];
+    for (const [id, alarm] of this.raised) {
       const isMissing = isAnswering(view) && !rows.some((row) => row.id === id);
-      merge.missingSinceMs = isMissing ? (merge.missingSinceMs ?? nowMs) : undefined;
+      alarm.missingSinceMs = isMissing ? (alarm.missingSinceMs ?? nowMs) : undefined;
     }
     for (const row of rows) {
-      const known = this.merges.get(row.id);
+      const known = this.raised.get(row.id);
       if (row.certainty === "possible" || known?.row === row) continue;
-      const merge = known ?? { startsAtMs: nowMs, missingSinceMs: undefined, accepted: undefined };
-      this.merges.set(row.id, Object.assign(merge, { row, finding: namedFinding(view, row) }));
+      const alarm = known ?? { startsAtMs: nowMs, missingSinceMs: undefined, accepted: undefined };
+      this.raised.set(row.id, Object.assign(alarm, { row, finding: namedFinding(view, row) }));
     }
   }
 
@@ -105,11 +110,11 @@ export class MergeAlarm extends PoolMirror {
     const nowMs = Date.now();
     if (this.isSending) return;
     if (!this.receiver.keepsAlarms) this.forgetEnded(nowMs);
-    const merge = [...this.merges.values()].find((each) => this.isDue(each, nowMs));
-    if (merge === undefined || nowMs < this.failures.untilMs) return;
+    const alarm = [...this.raised.values()].find((each) => this.isDue(each, nowMs));
+    if (alarm === undefined || nowMs < this.failures.untilMs) return;
     const { pool } = this;
-    const { finding, startsAtMs } = merge;
-    const isEnd = hasEnded(merge, nowMs);
+    const { finding, startsAtMs } = alarm;
+    const isEnd = hasEnded(alarm, nowMs);
     const text = t`${pool}: ${finding.sentence} First safe step: ${finding.firstStep}`;
     const endsAtMs = isEnd ? nowMs : nowMs + LASTS_MS;
     this.isSending = true;
@@ -118,23 +123,25 @@ export class MergeAlarm extends PoolMirror {
     if (!sent.ok) return this.pause(sent.error.reason, sent.error.retryAfterMs);
     if (this.failures.count > 0) this.warn(`the webhook has now accepted the alarm for ${pool}`);
     this.failures = { count: 0, reason: "", untilMs: 0 };
-    merge.accepted = isEnd ? undefined : { atMs: nowMs, isCertain: finding.certainty === "certain" };
-    if (isEnd && merge.missingSinceMs !== undefined) this.merges.delete(finding.id);
+    alarm.accepted = isEnd ? undefined : { atMs: nowMs, isCertain: finding.certainty === "certain" };
+    if (isEnd && alarm.missingSinceMs !== undefined) this.raised.delete(finding.id);
   }
 
   private forgetEnded(nowMs: number): void {
-    for (const [id, merge] of this.merges) {
-      if (!hasEnded(merge, nowMs)) continue;
-      this.merges.delete(id);
-      if (merge.accepted === undefined)
-        this.warn(`the merge of ${this.pool} is no longer seen; its alarm was never delivered`);
+    for (const [id, alarm] of this.raised) {
+      if (!hasEnded(alarm, nowMs)) continue;
+      this.raised.delete(id);
+      if (alarm.accepted === undefined)
+        this.warn(
+          `an alarm for ${this.pool} was never delivered, and its cause is no longer seen: ${textOf(alarm.finding.sentence)}`,
+        );
     }
   }
 
-  private isDue(merge: Merge, nowMs: number): boolean {
-    const { accepted, finding } = merge;
+  private isDue(alarm: Raised, nowMs: number): boolean {
+    const { accepted, finding } = alarm;
     if (accepted === undefined || (finding.certainty === "certain" && !accepted.isCertain)) return true;
-    return this.receiver.keepsAlarms && (hasEnded(merge, nowMs) || nowMs - accepted.atMs >= REPEAT_MS);
+    return this.receiver.keepsAlarms && (hasEnded(alarm, nowMs) || nowMs - accepted.atMs >= REPEAT_MS);
   }
 
   private pause(reason: string, retryAfterMs: number): void {
@@ -146,6 +153,21 @@ export class MergeAlarm extends PoolMirror {
   }
 }
 
+/** When all members are down, none is left to report that. */
+function silence(view: PoolView): FindingRow {
+  return {
+    id: "silent",
+    kind: "silent",
+    certainty: "likely",
+    sentence: msg`No member answers any more.`,
+    evidence: view.problems.map(({ message }) => message),
+    toBeCertain: msg`Try to reach the pool from another machine.`,
+    firstStep: msg`Check that its agents run, and the network between them and the machine that observes them.`,
+    members: [],
+    sinceMs: lastAnswerMs(view),
+  };
+}
+
 function isFirstAskedDown({ reporters }: PoolView): boolean {
   return reporters[0]?.problem !== undefined;
 }
@@ -154,6 +176,6 @@ function showsMerge(view: PoolView): boolean {
   return mergesOf(poolVerdict(view)).some(({ certainty }) => certainty !== "possible");
 }
 
-function hasEnded({ missingSinceMs }: Merge, nowMs: number): boolean {
+function hasEnded({ missingSinceMs }: Raised, nowMs: number): boolean {
   return missingSinceMs !== undefined && nowMs - missingSinceMs >= ENDED_AFTER_MS;
 }

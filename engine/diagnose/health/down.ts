@@ -1,0 +1,241 @@
+/** The plainest troubles, which one member list shows: servers or a whole network are down. */
+import { either, joinMessages, msg, term, type Message } from "../../base/message.ts";
+import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
+import { clusterName, isPresent, isServer } from "../evidence/member.ts";
+import type { Found } from "./cause.ts";
+import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
+import { missingServers, type Servers } from "./servers.ts";
+import type { HealthFinding, HealthMember, States } from "./signals.ts";
+import type { Tally } from "./tally.ts";
+
+/** In a pool that is known to be split, the failed members run. */
+function trustedStates(tally: Tally, earlier: readonly HealthFinding[]): readonly States[] {
+  const isSplit = earlier.some(
+    ({ kind, certainty }) => ["split", "cutOff", "notJoined"].includes(kind) && certainty !== "possible",
+  );
+  return isSplit ? [] : tally.all("states");
+}
+
+function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
+  return forMs >= SETTLED_MS;
+}
+
+function namesOf(members: readonly HealthMember[]): string[] {
+  return members.map(({ name }) => name);
+}
+
+/** Only one member is left in a list. That it lost its network is likelier than that all others stopped. */
+export function aloneInList(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+  return trustedStates(tally, earlier).flatMap((states) => {
+    const [alone, other] = states.members.filter(isPresent);
+    if (alone === undefined || other !== undefined || !states.isComplete) return [];
+    const failed = states.members.filter(
+      ({ name, state }) => state === "failed" && !tally.explained.has(name) && !tally.wasStopped(name),
+    );
+    const [servers] = missingServers(tally.pool.kind, states);
+    // If only the other servers have failed, a lost quorum is as likely, and more urgent.
+    const enough = Math.max(2, isServer(alone) ? (servers?.size ?? 0) : 0);
+    const isOwn = (member: HealthMember): boolean => ["", clusterName(alone)].includes(clusterName(member));
+    if (failed.length < enough || !failed.some(isOwn)) return [];
+    const name = tally.names([alone.name]);
+    return {
+      ...cutOff(tally, alone.name, msg`It lists all ${failed.length} other members as failed.`),
+      affected: namesOf(failed),
+      toBeCertain: joinMessages([
+        msg`Ask another member. If the others are really down, ${name} isn't at fault.`,
+        servers === undefined
+          ? ""
+          : msg`Then ${placeOf(servers)} has lost its quorum: start its servers first.`,
+      ]),
+    };
+  });
+}
+
+export function cutOff(tally: Tally, member: string, evidence: Message): Found {
+  return {
+    kind: "cutOff",
+    certainty: "likely",
+    members: [member],
+    sentence: msg`${tally.described([member])} runs, but is probably cut off from all other members.`,
+    evidence: [evidence],
+    firstStep: msg`Check the firewall, routes and gossip key of ${tally.names([member])}, for TCP and UDP on
+      ${tally.port(member)}. Don't force-leave the members that it lists as failed.`,
+  };
+}
+
+/** It is reported at once, and even if another finding says why the servers are missing. */
+export function quorumLost(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+  return trustedStates(tally, earlier).flatMap((states) =>
+    missingServers(tally.pool.kind, states)
+      .filter((servers) => servers.tolerance < 0 && (servers.down.length > 0 || isLasting(servers)))
+      .map((servers): Found => {
+        const found = aboutServers(tally, servers);
+        const network = failedNetworks(states).find((each) => holdsAny(each, servers));
+        const lost =
+          servers.peers === undefined
+            ? msg`The quorum of ${placeOf(servers)} is probably lost: ${headCount(servers)}.`
+            : msg`There is no leader in ${placeOf(servers)}, because the quorum is lost: ${headCount(servers)}.`;
+        return {
+          ...found,
+          kind: "quorumLost",
+          members: [...new Set([...found.members, ...namesOf(network?.members ?? [])])],
+          sentence: joinMessages([
+            lost,
+            network === undefined ? whoIsDown(tally, servers) : allGone(tally, network),
+          ]),
+          firstStep: joinMessages([
+            network === undefined ? bringBack(tally, servers) : checkNetwork(network),
+            msg`Don't force-leave a server or delete its data. Only if they are gone for good, copy Raft's
+              folder on each server that is left, and then recover with peers.json.`,
+          ]),
+        };
+      }),
+  );
+}
+
+export function networkDown(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+  return trustedStates(tally, earlier).flatMap((states) => {
+    const members = states.members.filter((member) => isPresent(member) || !tally.explained.has(member.name));
+    return failedNetworks({ members })
+      .filter((network) => network.members.some(hasSettled))
+      .map((network): Found => {
+        const servers = missingServers(tally.pool.kind, states).find((each) => holdsAny(network, each));
+        return {
+          kind: "networkDown",
+          certainty: "likely",
+          about: network.range,
+          members: namesOf(network.members),
+          sentence: joinMessages([allGone(tally, network), servers === undefined ? "" : whatIsLeft(servers)]),
+          evidence: [msg`Members in other networks are alive.`],
+          toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,
+          firstStep: checkNetwork(network),
+        };
+      });
+  });
+}
+
+export function serversDown(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+  const isOpen = (servers: Servers): boolean => {
+    const explained = servers.down.filter(({ name }) => tally.explained.has(name));
+    return servers.tolerance >= 0 && explained.length < servers.size - servers.running.length;
+  };
+  return trustedStates(tally, earlier)
+    .flatMap((states) => missingServers(tally.pool.kind, states))
+    .filter((servers) => isOpen(servers) && isLasting(servers))
+    .map((servers) => ({
+      ...aboutServers(tally, servers),
+      kind: "serversDown",
+      sentence: joinMessages([whoIsDown(tally, servers), whatIsLeft(servers)]),
+      firstStep: msg`${bringBack(tally, servers)} Until then, don't restart or stop another server.`,
+    }));
+}
+
+/** Enough servers run, as far as is known, but Raft's peers have no leader. */
+export function noLeader(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+  if (!hasRaft(tally.pool.kind) || earlier.some(({ kind }) => kind === "quorumLost")) return [];
+  const { port, listPeers } = raftProductOf(tally.pool.kind).raft;
+  return tally
+    .all("leaderless")
+    .filter(hasSettled)
+    .map(({ servers }) => ({
+      kind: "noLeader",
+      certainty: "likely",
+      members: [],
+      about: [...servers].sort().join(","),
+      sentence: msg`There is no leader among ${tally.names(servers)}, so every write fails.`,
+      evidence: [msg`Raft lists them all as followers.`],
+      toBeCertain: msg`Run \`${term(listPeers)} -stale\` on another server. An election takes only seconds.`,
+      firstStep: msg`Check that all these servers run, and that they reach each other on TCP port ${port}.
+        Don't force-leave a server or delete its data.`,
+    }));
+}
+
+/** A server that restarts, or a cluster that is starting, is no finding. */
+function isLasting({ down, running }: Servers): boolean {
+  return down.length > 0 ? down.some(hasSettled) : running.every(hasSettled);
+}
+
+function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
+  return down.some((server) => members.includes(server));
+}
+
+function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sentence" | "firstStep"> {
+  const { cluster, down, expected, peers, untagged } = servers;
+  const { listPeers } = raftProductOf(tally.pool.kind).raft;
+  const left = down.filter(({ state }) => state === "left");
+  const isNew = down.length + untagged.length === 0 && peers === undefined;
+  return {
+    certainty: peers === undefined ? "likely" : "certain",
+    members: namesOf(down),
+    // The same in the LAN and the WAN pool, where the names end with the datacenter.
+    about:
+      down.length === 0 ? cluster : String(down.map(({ name }) => name.replace(`.${cluster}`, "")).sort()),
+    evidence: [
+      expected > 1 ? msg`The servers expect ${expected} (\`bootstrap_expect\`).` : "",
+      isNew ? msg`If the cluster is new, it elects no leader until all have joined.` : "",
+      left.length === 0
+        ? ""
+        : msg`${tally.names(namesOf(left))} ${left.length}{is|are} listed as left, which Autopilot also does
+          to a server that crashed.`,
+      down.some((server) => untagged.includes(server))
+        ? msg`Gossip no longer says whether ${tally.names(namesOf(down))} ${down.length}{was a server|were
+          servers}, but no other member is gone.`
+        : "",
+      peers === undefined
+        ? ""
+        : msg`Raft has ${peers.filter(({ voter }) => voter).length}{one voter|# voters}.`,
+    ].filter((line) => line !== ""),
+    toBeCertain:
+      peers === undefined ? msg`Run \`${term(listPeers)} -stale\` on a server of ${placeOf(servers)}.` : "",
+  };
+}
+
+function placeOf({ cluster }: Servers): Message {
+  return cluster || msg`the cluster`;
+}
+
+function headCount({ running, size }: Servers): Message {
+  return msg`${running.length} of ${size}{1 server|# servers} ${running.length}{runs|run}`;
+}
+
+function whatIsLeft(servers: Servers): Message {
+  const { tolerance, peers } = servers;
+  if (tolerance !== 0) return msg`In ${placeOf(servers)}, ${headCount(servers)}.`;
+  return peers === undefined
+    ? msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would probably cost the quorum.`
+    : msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would cost the quorum.`;
+}
+
+/** More candidates than this are no help. */
+const CANDIDATES_MAX = 4;
+
+function whoIsDown(tally: Tally, { down, untagged, running, size }: Servers): Message {
+  const names = tally.described(namesOf(down));
+  if (down.length > 0)
+    return isWanPool(tally.pool.kind, tally.pool.poolType)
+      ? msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down, or out of reach over the WAN.`
+      : msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down.`;
+  const missing = msg`${size - running.length}{A server is|# servers are} missing`;
+  return untagged.length === 0 || untagged.length > CANDIDATES_MAX
+    ? msg`${missing}.`
+    : msg`${missing}, perhaps ${either(namesOf(untagged))}.`;
+}
+
+function bringBack(tally: Tally, { down, untagged }: Servers): Message {
+  const { members } = raftProductOf(tally.pool.kind).commands;
+  if (down.length > 0)
+    return msg`Start ${tally.names(namesOf(down))} again, with ${down.length}{its|their} data. If
+      ${down.length}{it runs, check its|they run, check their} network.`;
+  return untagged.length > 0
+    ? msg`Start the missing servers again, with their data. \`${term(members)}\` shows which they are.`
+    : msg`Start the missing servers, and check that their \`retry_join\` leads to the others.`;
+}
+
+function allGone(tally: Tally, { range, members }: FailedNetwork): Message {
+  return msg`All members in ${range} are gone: ${tally.names(namesOf(members))}.`;
+}
+
+function checkNetwork({ range }: FailedNetwork): Message {
+  return msg`Check the zone of ${range}, and the routes to it.`;
+}

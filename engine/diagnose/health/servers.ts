@@ -1,0 +1,86 @@
+/** How many servers each cluster has, how many of them run, and whether those are a quorum. */
+import { groupBy } from "../../base/collections.ts";
+import { hasRaft, type PoolKind } from "../../base/products.ts";
+import type { RaftPeer } from "../../view/view.ts";
+import { clusterName, expectedServers, isPresent, isServer } from "../evidence/member.ts";
+import { isSameServer } from "../evidence/raft.ts";
+import type { HealthMember, States } from "./signals.ts";
+
+export interface Servers {
+  readonly cluster: string;
+  /** How many there should be. */
+  readonly size: number;
+  /** What their tags say of `bootstrap_expect`; 0 if nothing. */
+  readonly expected: number;
+  readonly running: readonly HealthMember[];
+  /** Those of the missing servers that are known by name. */
+  readonly down: readonly HealthMember[];
+  /** Members that are gone, and of which gossip has only the names. Any of them may have been a server. */
+  readonly untagged: readonly HealthMember[];
+  /** How many more may fail. Negative without a quorum. */
+  readonly tolerance: number;
+  /** Raft's peers, if they were read. Without them, `tolerance` is an estimate. */
+  readonly peers: readonly RaftPeer[] | undefined;
+}
+
+/** The clusters that have a running member, and that lack a server. */
+export function missingServers(kind: PoolKind, states: States): Servers[] {
+  if (!hasRaft(kind)) return [];
+  const clusters = groupBy(states.members, clusterName);
+  const untagged = (clusters.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
+  return [...clusters]
+    .filter(([, members]) => members.some(isPresent))
+    .map(([cluster, members]) => count(cluster, members.filter(isServer), untagged, states))
+    .filter(({ size, running }) => running.length < size);
+}
+
+function count(
+  cluster: string,
+  servers: readonly HealthMember[],
+  untagged: readonly HealthMember[],
+  { isComplete, raft }: States,
+): Servers {
+  const running = servers.filter(isPresent);
+  const gone = servers.filter(({ state }) => state === "failed" || state === "left");
+  const isAmong = (members: readonly HealthMember[], peer: RaftPeer): boolean =>
+    members.some((member) => isSameServer(peer, member));
+  const peers = raft.find((each) => each.some((peer) => isAmong(servers, peer)));
+  const voters = peers?.filter(({ voter }) => voter);
+  // Autopilot takes a failed server out of Raft, and then marks it as left.
+  const voting = gone.filter(
+    (server) => voters?.some((peer) => isSameServer(peer, server)) ?? server.state === "failed",
+  );
+  const removed = gone.filter((server) => !voting.includes(server));
+  const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
+  const usual = isComplete ? usualSize(running.length, voting.length, removed.length + untagged.length, expected) : 0;
+  const size = peers === undefined && isComplete ? usual : Math.max(usual, running.length + voting.length);
+  const missing = size - running.length;
+  const named = voting.length < missing ? gone : voting;
+  const silentVotes =
+    voters?.filter((peer) => (isComplete ? !isAmong(running, peer) : isAmong(gone, peer))).length ??
+    Math.max(voting.length, missing - removed.length);
+  const votes = voters?.length ?? running.length + silentVotes;
+  const spare = votes - silentVotes - (Math.floor(votes / 2) + 1);
+  const hasLeader = peers?.some((peer) => peer.leader && !isAmong(gone, peer)) === true;
+  // A filtered list may lack the servers that run.
+  const mayHaveQuorum = hasLeader || (peers === undefined && !isComplete);
+  return {
+    cluster,
+    size,
+    expected,
+    running,
+    down: named.length === 0 && untagged.length === missing ? untagged : named,
+    untagged,
+    tolerance: mayHaveQuorum ? Math.max(0, spare) : spare,
+    peers,
+  };
+}
+
+/** A cluster has an odd number of servers, at least as many as they expect. Those beyond that were replaced. */
+function usualSize(running: number, failed: number, left: number, expected: number): number {
+  const isWhole = running >= 3 && running % 2 === 1;
+  if (expected > 1 && (isWhole || running === expected)) return Math.max(running, expected);
+  const listed = running + failed;
+  if (listed % 2 === 0) return Math.max(expected, isWhole ? listed - 1 : listed + Math.min(1, left));
+  return Math.max(expected, listed === 1 && left >= 2 && expected === 0 ? 3 : listed);
+}

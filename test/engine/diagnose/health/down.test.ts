@@ -1,0 +1,176 @@
+/** What one member list, with or without Raft's peers, shows to be down. */
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts";
+import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
+import { client, evidence, list, member, raftOf, server } from "../verdict/lists.ts";
+
+const STATES = { a: "alive", f: "failed", l: "left" } as const;
+
+/** One letter for each server: alive, failed or left. */
+function servers(script: string, expected = 3): Member[] {
+  return Array.from(script, (letter, at) =>
+    server(`s${at + 1}`, `10.1.0.${at + 1}`, "dc1", {
+      state: STATES[letter as keyof typeof STATES],
+      tags: { expect: String(expected) },
+    }),
+  );
+}
+
+function clients(script: string, subnet = 0): Member[] {
+  return Array.from(script, (letter, at) =>
+    client(`c${subnet}-${at + 1}`, `10.1.${subnet}.${at + 101}`, "dc1", {
+      state: STATES[letter as keyof typeof STATES],
+    }),
+  );
+}
+
+function told(given: Evidence): string[] {
+  return findMerges(given).map(({ id, certainty }) => `${id} ${certainty}`);
+}
+
+function sentenceOf(given: Evidence): string {
+  return textOf(findMerges(given)[0]?.sentence ?? "");
+}
+
+describe("servers", () => {
+  it.each([
+    ["aaf", 3, "serversDown:s3", "2 of 3 servers run, so one more failure would probably"],
+    ["aal", 3, "serversDown:s3", "2 of 3 servers run, so one more failure would probably"],
+    ["aal", 0, "serversDown:s3", "2 of 3 servers run"],
+    ["aaaal", 3, "serversDown:s5", "4 of 5 servers run."],
+    ["aaaff", 0, "serversDown:s4,s5", "3 of 5 servers run, so one more"],
+    ["aaall", 5, "serversDown:s4,s5", "3 of 5 servers run."],
+    ["all", 0, "serversDown:s2,s3", "1 of 3 servers runs"],
+    ["aa", 3, "serversDown:dc1", "A server is missing"],
+    ["aff", 3, "quorumLost:s2,s3", "probably lost: 1 of 3"],
+    ["aff", 1, "quorumLost:s2,s3", "probably lost: 1 of 3"],
+    ["afl", 3, "quorumLost:s2,s3", "probably lost: 1 of 3"],
+    ["aafff", 5, "quorumLost:s3,s4,s5", "probably lost: 2 of 5"],
+    ["fff", 3, "quorumLost:s1,s2,s3", "probably lost: 0 of 3"],
+  ])("%s that expect %i: %s", (script, expected, id, words) => {
+    const given = evidence([[...servers(script, expected), ...clients("aa")]]);
+    expect(told(given)).toEqual([`${id} likely`]);
+    expect(sentenceOf(given)).toContain(words);
+  });
+
+  it.each([
+    ["aaa", 3],
+    ["aaal", 3],
+    ["aaaf", 3],
+    ["aaaf", 0],
+    ["aaalll", 3],
+    ["aaaff", 3],
+    ["al", 1],
+    ["aa", 2],
+  ])("%s that expect %i are complete, or were replaced", (script, expected) => {
+    expect(told(evidence([[...servers(script, expected), ...clients("aa")]]))).toEqual([]);
+  });
+
+  it("are named from a filtered list, which says nothing about the quorum", () => {
+    expect(told(evidence([list(servers("aff"), { isPartial: true })]))).toEqual(["serversDown:s2,s3 likely"]);
+    expect(told(evidence([list(servers("a"), { isPartial: true })]))).toEqual([]);
+  });
+
+  it("are counted for each of two pools with one name", () => {
+    const other = ["t1", "t2", "t3"].map((name, at) => server(name, `10.2.0.${at + 1}`, "dc1"));
+    expect(told(evidence([servers("aal"), other]))).toEqual(["serversDown:s3 likely"]);
+  });
+
+  it("never go unmentioned while fewer run than they expect", () => {
+    const script = fc.string({ unit: fc.constantFrom("a", "f", "l"), minLength: 1, maxLength: 8 });
+    fc.assert(
+      fc.property(script, fc.constantFrom(3, 5), (others, expected) => {
+        const all = servers(`a${others}`, expected);
+        fc.pre(all.filter(({ state }) => state === "alive").length < expected);
+        expect(told(evidence([[...all, ...clients("aa")]])).join()).toMatch(/^(serversDown|quorumLost):/);
+      }),
+      { seed: 57 },
+    );
+  });
+});
+
+describe("Raft's peers", () => {
+  const withRaft = (script: string, voters: number, hasLeader: boolean): Evidence => {
+    const raft = raftOf(servers(script).slice(0, voters));
+    const peers = raft.peers.map((peer) => ({ ...peer, leader: peer.leader && hasLeader }));
+    return evidence([servers(script)], { raft: [{ ...raft, peers }] });
+  };
+
+  it.each([
+    ["aff", 3, false, ["quorumLost:s2,s3 certain"]],
+    ["all", 3, false, ["quorumLost:s2,s3 certain"]],
+    ["aal", 2, true, ["serversDown:s3 certain"]],
+    ["aaaf", 4, true, ["serversDown:s4 certain"]],
+    ["aaaf", 3, true, []],
+    ["aaa", 3, false, ["noLeader:s1,s2,s3 likely"]],
+  ])("of %s with %i voters (leader: %s) give %j", (script, voters, hasLeader, findings) => {
+    expect(told(withRaft(script, voters, hasLeader))).toEqual(findings);
+  });
+
+  it("show that there is no leader by themselves, unless their form never shows one", () => {
+    const { raft } = withRaft("aaa", 3, false);
+    expect(told(evidence([], { raft }))).toEqual(["noLeader:s1,s2,s3 likely"]);
+    const unnamed = raft.map((each) => ({
+      ...each,
+      peers: each.peers.map((peer) => ({ ...peer, node: "" })),
+    }));
+    expect(told(evidence([], { raft: unnamed }))).toEqual([]);
+  });
+
+  it("lead to a recovery only after the servers, and after a copy", () => {
+    const [finding] = findMerges(withRaft("aff", 3, false));
+    expect(textOf(finding?.firstStep ?? "")).toMatch(
+      /^Start s2 and s3 again.*copy Raft's folder.*peers\.json/,
+    );
+  });
+});
+
+describe("a network", () => {
+  const up = [...servers("aaa"), ...clients("aaaa", 1)];
+
+  it("whose members have all failed is one finding, whatever its size", () => {
+    expect(told(evidence([[...up, ...clients("ff", 2)]]))).toEqual(["networkDown:10.1.2.0/24 likely"]);
+    const zone = [...clients("ff", 16), ...clients("f", 23), ...clients("ff", 31)];
+    expect(told(evidence([[...up, ...zone]]))).toEqual(["networkDown:10.1.16.0/20 likely"]);
+  });
+
+  it("is the cause of a lost quorum, and no second finding", () => {
+    const far = ["s2", "s3"].map((name, at) => server(name, `10.1.2.${at + 1}`, "dc1", { state: "failed" }));
+    const given = evidence([[...servers("a"), ...far, ...clients("aa"), ...clients("f", 2)]]);
+    expect(told(given)).toEqual(["quorumLost:s2,s3 likely"]);
+    expect(sentenceOf(given)).toContain("All members in 10.1.2.0/24 are gone");
+  });
+
+  it.each([
+    ["has a member that runs", clients("fffa", 2)],
+    ["has one member", clients("f", 2)],
+    ["was emptied by clients that left", clients("lll", 2)],
+    ["is as empty as terminations elsewhere explain", [...clients("ff", 2), ...clients("fffffa", 3)]],
+  ])("is no finding if it %s", (_, others) => {
+    expect(told(evidence([[...up, ...others]]))).toEqual([]);
+  });
+});
+
+describe("the only member that a list has as alive", () => {
+  it("is probably cut off, unless only the other servers have failed", () => {
+    expect(told(evidence([[...servers("aff"), ...clients("ff")]]))).toEqual(["cutOff:s1 likely"]);
+    expect(told(evidence([[...servers("fff"), ...clients("af")]]))).toEqual(["cutOff:c0-1 likely"]);
+    expect(told(evidence([servers("aff")]))).toEqual(["quorumLost:s2,s3 likely"]);
+  });
+
+  it("is no finding beside one failed member", () => {
+    const serf = [member("a", "10.1.0.1"), member("b", "10.1.0.2", { state: "failed" })];
+    expect(told(evidence([serf]))).toEqual([]);
+  });
+
+  it("gets one finding if the list of the others is there too", () => {
+    const lists = [servers("aff"), servers("faa")].map((some, at) => [
+      ...some,
+      ...clients(at === 0 ? "ff" : "aa"),
+    ]);
+    expect(told(evidence(lists))).toEqual(["cutOff:s1 likely"]);
+  });
+});

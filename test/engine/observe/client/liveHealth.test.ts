@@ -1,0 +1,84 @@
+/** When a watched pool's missing servers become a finding, and when that ends. */
+import { expect, it } from "vitest";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
+import { poolVerdict } from "../../../../engine/view/poolVerdict.ts";
+import type { RaftPeer } from "../../../../engine/view/view.ts";
+
+const STATUSES = { a: "alive", f: "failed", l: "left" } as const;
+const TAGS = { role: "consul", dc: "dc1", port: "8300", vsn: "2", build: "1.8.7:", expect: "3" };
+
+function agent(name: string, ip: string, letter: string, tags: Record<string, string>): ListedMember {
+  const status = STATUSES[letter as keyof typeof STATUSES];
+  return { name, ip, port: 8301, status, tags: Object.entries(tags), versions: [1, 5, 2, 2, 5, 4] };
+}
+
+function peers(hasLeader: boolean): RaftPeer[] {
+  return [1, 2, 3].map((at) => {
+    return {
+      id: "",
+      node: `s${at}`,
+      address: `10.1.0.${at}:8300`,
+      voter: true,
+      leader: hasLeader && at === 1,
+    };
+  });
+}
+
+/** Reads an agent every 5 s. A script has one letter for each server: alive, failed or left. */
+function watch() {
+  const info = { id: "p", name: "p", kind: "consul", poolType: "lan", attach: "api" } as const;
+  const observer = new Observer({ ...info, environment: "unknown", encrypted: undefined });
+  let nowMs = 1_000;
+  return (script: string, seconds: number, raft?: readonly RaftPeer[]): string => {
+    const members = [
+      ...Array.from(script, (letter, at) => agent(`s${at + 1}`, `10.1.0.${at + 1}`, letter, TAGS)),
+      agent("c1", "10.1.0.9", "a", { role: "node", dc: "dc1" }),
+    ];
+    const reading = { reporter: "10.1.0.1:8500", self: "s1", members, raft, problems: [], coordinates: [] };
+    for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 5_000)
+      observer.handleReading(nowMs, { ...reading, partial: undefined, isEncrypted: undefined });
+    const view = observer.viewBuilder.snapshot(nowMs);
+    return [poolVerdict(view).outcome, ...view.findings.map(({ id }) => id)].join(" ");
+  };
+}
+
+it("reports a server that was down before, with the first answer", () => {
+  expect(watch()("aal", 5)).toBe("trouble serversDown:s3");
+});
+
+it("makes no finding of a restart, but doesn't call the pool well meanwhile", () => {
+  const read = watch();
+  expect([read("aaa", 60), read("aaf", 10), read("aal", 15), read("aaa", 5)]).toEqual([
+    "well",
+    "trouble",
+    "unknown",
+    "well",
+  ]);
+});
+
+it("reports a server that stays away, until another one replaces it", () => {
+  const read = watch();
+  read("aaa", 60);
+  expect([read("aal", 30), read("aala", 5)]).toEqual(["trouble serversDown:s3", "well"]);
+});
+
+it("reports a lost quorum at once", () => {
+  const read = watch();
+  read("aaa", 60);
+  expect(read("aff", 5)).toBe("trouble quorumLost:s2,s3");
+});
+
+it("reports that there is no leader only if no election follows", () => {
+  const read = watch();
+  read("aaa", 60, peers(true));
+  expect([read("aaa", 10, peers(false)), read("aaa", 20, peers(false)), read("aaa", 5, peers(true))]).toEqual(
+    ["well", "trouble noLeader:s1,s2,s3", "well"],
+  );
+});
+
+it("doesn't trust the leader of peers that can't be read any more", () => {
+  const read = watch();
+  read("aaa", 60, peers(true));
+  expect(read("aff", 5)).toBe("trouble quorumLost:s2,s3");
+});
