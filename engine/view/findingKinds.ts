@@ -37,8 +37,10 @@ export interface Facts {
     | "split" //      several, whose servers may be of one cluster
     | "merged"
     | undefined;
+  /** `diagnose/health` found it. Some kinds also show in a log, which names no member to start. */
+  readonly isOfMembers?: true;
   /** Another explanation that the evidence leaves open. */
-  readonly mayBe?: "cut" | "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | undefined;
+  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | undefined;
 }
 
 export interface KindRow<Kind extends string = string, Step extends string = string> {
@@ -92,6 +94,7 @@ const HEALTH = { severity: "trouble", isAboutHealth: true, step: "checkHealth" }
 
 const LAYER = { severity: "trouble", isLayer: true } as const;
 const VAGUE_LAYER = { ...LAYER, isLastResort: true } as const;
+const IN_MEMBERS = { isOfMembers: true, step: "checkHealth" } as const;
 const FIND_PODS = { platform: "kubernetes", step: "findPods" } as const;
 const PUBLISH_PORT = { platform: "docker", step: "publishPort" } as const;
 
@@ -236,9 +239,10 @@ export const KINDS = {
     ...HEALTH,
     title: msg`Quorum lost`,
     supersedes: [{ kinds: ["noLeader"] }],
-    when: [{ mayBe: "cut", step: "reopenRpc" }],
+    when: [IN_MEMBERS],
+    step: "reopenRpc",
   },
-  noLeader: { ...HEALTH, title: msg`No leader` },
+  noLeader: { ...HEALTH, ...LAYER, title: msg`No leader`, when: [IN_MEMBERS], step: "readPeers" },
   serversDown: { ...HEALTH, title: msg`Server down` },
   networkDown: { ...HEALTH, title: msg`Network down` },
   cutOff: { ...HEALTH, title: msg`Cut off` },
@@ -310,7 +314,6 @@ export const KINDS = {
     step: "readOtherLog",
   },
   joinFailed: { ...VAGUE_LAYER, title: msg`Not joined`, step: "checkJoinList" },
-  noLeader: { ...LAYER, title: msg`No leader`, step: "readPeers" },
   ringUnusable: { ...LAYER, title: msg`Ring unusable`, step: "readRing" },
   noPath: { ...VAGUE_LAYER, title: msg`Unknown destination`, step: "findCaller" },
   apiUnreachable: {

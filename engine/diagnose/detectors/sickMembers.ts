@@ -76,6 +76,7 @@ function toDetection(finding: HealthFinding, lists: readonly Pool[]): Detection 
   const listed = lists.flatMap((list) => list.members.filter(({ name }) => members.includes(name)));
   return {
     ...rest,
+    isOfMembers: true,
     todo: firstStep,
     checks: typeof toBeCertain === "string" ? [] : [toBeCertain],
     members: [...new Map(listed.map((member) => [member.name, member])).values()],

@@ -172,12 +172,15 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
     about:
       down.length === 0 ? cluster : String(down.map(({ name }) => name.replace(`.${cluster}`, "")).sort()),
     evidence: [
-      expected > 1 ? msg`The servers expect ${expected} (\`bootstrap_expect\`).` : "",
-      isNew ? msg`If the cluster is new, it elects no leader until all have joined.` : "",
+      down.length > 0 && left.length === 0
+        ? msg`The pool lists ${tally.names(namesOf(down))} as failed.`
+        : "",
       left.length === 0
         ? ""
         : msg`${tally.names(namesOf(left))} ${left.length}{is|are} listed as left, which Autopilot also does
           to a server that crashed.`,
+      expected > 1 ? msg`The servers expect ${expected} (\`bootstrap_expect\`).` : "",
+      isNew ? msg`If the cluster is new, it elects no leader until all have joined.` : "",
       down.some((server) => untagged.includes(server))
         ? msg`Gossip no longer says whether ${tally.names(namesOf(down))} ${down.length}{was a server|were
           servers}, but no other member is gone.`

@@ -193,7 +193,13 @@ export class Observer {
   }
 
   /** Records how a request of the guest to a member ended. */
-  handleProbe(nowMs: number, name: string, over: Probe["over"], outcome: Probe["outcome"], rttMs?: number): void {
+  handleProbe(
+    nowMs: number,
+    name: string,
+    over: Probe["over"],
+    outcome: Probe["outcome"],
+    rttMs?: number,
+  ): void {
     const id = this.viewBuilder.table.find(name);
     if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
       this.partition.lose(this.viewBuilder.address(id));

@@ -23,7 +23,7 @@ interface Host {
 const id = (ip: string): string => `5b16bff1-42f1-af14-463a-${ip.replaceAll(".", "").padStart(12, "0")}`;
 /** The header, if the command prints one, and the cells of each row. */
 const COMMANDS: Readonly<
-  Record<string, { readonly head: readonly string[]; readonly row: (host: Host) => string[] }>
+  Record<string, { readonly head: readonly string[]; readonly row: (host: Host, at: number) => string[] }>
 > = {
   "consul members": {
     head: ["Node", "Address", "Status", "Type", "Build", "Protocol", "DC", "Partition", "Segment"],
@@ -49,7 +49,10 @@ const COMMANDS: Readonly<
   },
   "consul operator raft list-peers": {
     head: ["Node", "ID", "Address", "State", "Voter", "RaftProtocol"],
-    row: ({ name, ip }) => [name, id(ip), `${ip}:8300`, "follower", "true", "3"],
+    row: ({ name, ip }, at) => [name, id(ip), `${ip}:8300`, at === 0 ? "leader" : "follower",
+      "true",
+      "3",
+    ],
   },
 };
 

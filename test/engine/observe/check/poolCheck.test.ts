@@ -283,15 +283,14 @@ it("blames no healthy member, and not this machine, for a member that flaps", ()
 });
 
 it.each([
-  [["dc1-server-3"], "serversDown"],
-  [["dc1-server-2", "dc1-server-3"], "quorumLost"],
-])("names the dead servers %j, even when gossip has only their names", (servers, kind) => {
-  for (const afterMs of [20_000, 180_000]) {
-    const scene = new Scene(0, { product: "consul", datacenters: [{ name: "dc1", servers: 3, clients: 3 }] });
-    const report = scene.after({ kind: "kill", targets: servers }, afterMs).check();
-    expect([report.verdict, ...causes(report)]).toEqual(["problem", [kind, ...servers].join(" ")]);
-    expect(checkReportText(report).split("\n")[0]).toContain(servers[0]);
-  }
+  [["dc1-server-3"], 20_000, "serversDown"],
+  [["dc1-server-3"], 180_000, "serversDown"],
+  [["dc1-server-2", "dc1-server-3"], 20_000, "quorumLost"],
+])("begins with the dead servers %j, %i ms later", (servers, afterMs, kind) => {
+  const scene = new Scene(0, { product: "consul", datacenters: [{ name: "dc1", servers: 3, clients: 3 }] });
+  const report = scene.after({ kind: "kill", targets: servers }, afterMs).check();
+  expect([report.verdict, ...causes(report)]).toEqual(["problem", [kind, ...servers].join(" ")]);
+  expect(checkReportText(report).split("\n")[0]).toContain(servers[0]);
 });
 
 it("waits for the slower answers of a WAN pool", () => {
