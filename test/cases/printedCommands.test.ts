@@ -22,7 +22,10 @@ afterAll(() => {
 const PRINTED = /`lanekeeper ([^`]+)`|(?:^ +|: |\$ )lanekeeper (.+)$/gm;
 
 function commandsIn(out: string): string[] {
-  return [...out.matchAll(PRINTED)].map(([, quoted, rest]) => quoted ?? rest ?? "");
+  // A shell puts the name of a pipe in place of `<(…)`.
+  return [...out.replace(/<\([^()]*\)/g, "/dev/fd/63").matchAll(PRINTED)].map(
+    ([, quoted, rest]) => quoted ?? rest ?? "",
+  );
 }
 
 /** The command with its options and arguments, which it hasn't acted on; or what is wrong with them. */

@@ -2,7 +2,7 @@
  * Finds the edit that gives one environment another's value, where that value leads to a join. It compares
  * texts with those of a base commit. It can only add a warning: what it doesn't find proves nothing.
  */
-import { changeBetween, groupBy, memoize } from "../../base/collections.ts";
+import { changeBetween, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { findingAt, VALUE_COPIED } from "../config/ruleNames.ts";
 import type { FindingLocation, LintFinding } from "../finding.ts";
@@ -48,23 +48,20 @@ export class CopiedValues {
     const byName = groupBy([...ways.values()], ({ name }) => withoutEnvironment(name));
     return changed.flatMap((own) => {
       const way = ways.get(own.statement);
-      if (way === undefined) return [];
-      const added = addedBy(own);
-      const others = (byName.get(withoutEnvironment(way.name)) ?? [])
-        .filter(({ statement }) =>
-          statement.values.some(({ text }) => added.some((value) => value.text === text)),
-        )
-        .flatMap(({ source, statement }) => this.edits(source).get(statement) ?? [])
-        .filter((other) => differed(own, other) && areTwoEnvironments(own, other));
-      const findings = added.flatMap((value) =>
-        others.flatMap((other) => {
-          const theirs = other.statement.values.find(({ text }) => text === value.text);
-          const isSame = theirs !== undefined && (!value.isComputed || namesEnvironmentOf(value.text, other));
-          return isSame ? [findingOf(own, value, other.source.locate(theirs.span), way, this.shownPath)] : [];
-        }),
-      );
-      return findings.slice(0, 1);
+      return (way && this.firstCopy(own, way, byName.get(withoutEnvironment(way.name)) ?? [])) ?? [];
     });
+  }
+
+  private firstCopy(own: Edited, way: Step, namesakes: readonly Step[]): LintFinding | undefined {
+    for (const value of addedBy(own))
+      for (const { source, statement } of namesakes) {
+        const theirs = statement.values.find(({ text }) => text === value.text);
+        const other = theirs && this.edits(source).get(statement);
+        if (!theirs || !other || !differed(own, other) || !areTwoEnvironments(own, other)) continue;
+        if (!value.isComputed || namesEnvironmentOf(value.text, other))
+          return findingOf(own, value, source.locate(theirs.span), way, this.shownPath);
+      }
+    return undefined;
   }
 
   private sourceBefore(path: string): Source | undefined {
@@ -160,12 +157,12 @@ function asWords(text: string): string {
   return text.replace(/\W/g, "-");
 }
 
-function withoutEnvironment(name: string): string {
-  return name
+const withoutEnvironment = memoizeByText(5_000, (name) =>
+  name
     .split("_")
     .filter((word) => environmentWord(word) === undefined)
-    .join("_");
-}
+    .join("_"),
+);
 
 /** It shows no value, since any of them may be a secret. */
 function findingOf(

@@ -76,7 +76,7 @@ async function compareWithBase(
       t`Changes since ${ref} weren't checked: Git can't read that commit here. If this checkout is shallow or partial, fetch it first.` +
         "\n",
     );
-  return new CopiedValues(base.texts, session.fleet.shownPath).find(
+  return new CopiedValues(base.texts, (name) => session.fleet.shownPath(name)).find(
     session.files().map(({ source }) => source),
   );
 }
