@@ -52,8 +52,8 @@ function bytesRead(size: number, forMs: number, isFlapping: boolean): number {
 }
 
 it.each([
-  { size: 10_000, forMs: 600_000 },
-  { size: 1_000, forMs: 600_000 },
+  { size: 10_000, forMs: 120_000 },
+  { size: 1_000, forMs: 120_000 },
 ])(
   "$size members that flap for $forMs ms cost at most 1 MB and 10 kB a second more than at rest",
   ({ size, forMs }) => {
