@@ -160,8 +160,8 @@ export class LiveHealth {
   private states(nowMs: number, members: readonly HealthMember[]): Signal[] {
     const reporters = this.viewBuilder.get("reporters");
     // Peers that can't be read any more are kept for a while, but their leader may be gone.
-    const raft = (this.viewBuilder.get("raft") ?? []).filter(({ readAtMs }) =>
-      reporters.every(({ answeredAtMs }) => answeredAtMs <= readAtMs),
+    const raft = (this.viewBuilder.get("raft") ?? []).filter(({ reporter, readAtMs }) =>
+      reporters.every(({ address, answeredAtMs }) => address !== reporter || answeredAtMs <= readAtMs),
     );
     const isComplete = !isIncomplete({ reporters, problems: this.viewBuilder.get("problems") });
     const states = { kind: "states", members, isComplete, raft: raft.map(({ peers }) => peers) } as const;
