@@ -169,7 +169,7 @@ export class ReadSchedule {
     return [...this.asked.values()].filter(({ isNew }) => isNew).length;
   }
 
-  at(text: string): Readonly<Pick<Asked, "hasAnswered" | "failures" | "isGivenUp">> | undefined {
+  at(text: string): Readonly<Pick<Asked, "listed" | "hasAnswered" | "failures" | "isGivenUp">> | undefined {
     return this.asked.get(text);
   }
 

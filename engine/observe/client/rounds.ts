@@ -81,6 +81,12 @@ export class Rounds {
     return this.targets.find(({ endpoint }) => endpoint.text === text);
   }
 
+  /** The name of the failed member at an endpoint. */
+  failedAt({ text }: Endpoint): string | undefined {
+    if (this.reads.at(text)?.listed !== "failed") return undefined;
+    return [...this.addresses].find(([, address]) => formatAddress(address) === text)?.[0];
+  }
+
   private nextInTurn(): Target | undefined {
     if (this.nextTarget >= this.targets.length) {
       this.nextTarget = 0;
