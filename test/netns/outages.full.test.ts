@@ -189,7 +189,6 @@ const SCENES: Readonly<Record<string, Scene>> = {
     finds: "cutOff:a1",
     onTheWay: /^(split|quorumLost|serversDown|networkDown):/,
     checked: /a1 .*cut off/,
-    isTrouble: true,
   },
   udp: {
     pool: consulPool,

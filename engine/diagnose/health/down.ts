@@ -52,6 +52,16 @@ export function aloneInList(tally: Tally, earlier: readonly HealthFinding[]): Fo
   });
 }
 
+/** A member that can't even send suspects no other, so its own list may look perfect. */
+export function excluded(tally: Tally): Found[] {
+  return tally
+    .all("excluded")
+    .filter(({ member }) => !tally.wasStopped(member))
+    .map(({ member }) =>
+      cutOff(tally, member, msg`It answers this machine, but the others list it as gone.`),
+    );
+}
+
 export function cutOff(tally: Tally, member: string, evidence: Message): Found {
   return {
     kind: "cutOff",

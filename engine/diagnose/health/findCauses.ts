@@ -6,7 +6,7 @@
 import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause } from "./cause.ts";
-import { aloneInList, networkDown, noLeader, quorumLost, serversDown } from "./down.ts";
+import { aloneInList, excluded, networkDown, noLeader, quorumLost, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
 import { linkCut, notJoined, split } from "./partitions.ts";
 import { crashLoop, flapping } from "./restarts.ts";
@@ -20,6 +20,7 @@ const CAUSES: readonly Cause[] = [
   crashLoop, //             is started again and again at one address
   unreachableAddress, //    shows signs of life, but nothing answers at its address
   split, //                 running members list each other as failed
+  excluded, //              answers this machine, but the others list it as gone
   aloneInList, //           lists all others as failed
   datacenterUnreachable, // no server of a datacenter answers in the WAN pool
   notJoined, //             lists that should agree have no member in common

@@ -31,7 +31,7 @@ export interface Probe extends Dated {
   readonly rttMs?: number | undefined;
 }
 
-/** One member's list. Members that left are in neither array. */
+/** One member's list. */
 export interface Listing {
   readonly kind: "list";
   /** "" if unknown. */
@@ -69,6 +69,8 @@ export type Signal = Dated &
     | { readonly kind: "suspected"; readonly from: string; readonly to: string }
     /** `from` couldn't decrypt a message of `to`. */
     | { readonly kind: "undecryptable"; readonly from: string; readonly to: string }
+    /** The member answers and lists itself as alive, but most others list it as failed or left. */
+    | { readonly kind: "excluded"; readonly member: string }
     /** The member can't decrypt this machine's requests. */
     | { readonly kind: "keyRefused"; readonly member: string }
     /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */

@@ -1,5 +1,5 @@
 /** Turns the results of a check into signals for the table of causes. */
-import { placedByName } from "../../diagnose/evidence/member.ts";
+import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/health/signals.ts";
 import { isActive, type MemberList } from "./memberList.ts";
 import type { Exchange } from "./requests.ts";
@@ -18,6 +18,9 @@ export function signalsOf(results: Results): PoolSignals {
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
       { kind: "states", members, isComplete: true, raft: [] },
       ...lists.map(listSignal),
+      ...members
+        .filter((member) => !isPresent(member) && lists.some((list) => list.reporter === member.name))
+        .map(({ name }) => ({ kind: "excluded" as const, member: name })),
       ...exchanges.flatMap((exchange) => exchangeSignals(results, exchange)),
     ],
   };

@@ -14,7 +14,6 @@ import {
   THIS_MACHINE,
   type HealthFinding,
   type HealthMember,
-  type Listing,
   type PoolSignals,
   type Probe,
   type Signal,
@@ -23,7 +22,8 @@ import type { PoolEvent } from "../../view/event.ts";
 import type { HealthKind } from "../../view/findingKinds.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import { timingsOf } from "../../view/timings.ts";
-import { stateOf, type FindingRow, type MemberState, type Reporter } from "../../view/view.ts";
+import type { FindingRow, MemberState } from "../../view/view.ts";
+import { Disagreements } from "./disagreements.ts";
 import { isAboutKey } from "./problems.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
@@ -59,12 +59,15 @@ export class LiveHealth {
   private recorded: Recorded[] = [];
   private readonly held = new Map<string, Held>();
   private evaluatedAtMs = -Infinity;
+  private readonly disagreements: Disagreements;
   private leaderSeenAtMs = -Infinity;
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
     private readonly listMembers: () => readonly Member[],
-  ) {}
+  ) {
+    this.disagreements = new Disagreements(viewBuilder);
+  }
 
   get findings(): FindingRow[] {
     return [...this.held.values()].map(({ row }) => row);
@@ -152,7 +155,7 @@ export class LiveHealth {
     const signals = [
       ...(isQuiet ? [] : recorded),
       ...this.keyRefusals(members),
-      ...(isMerged ? [] : [...this.opposingLists(), ...this.states(nowMs, members)]),
+      ...(isMerged ? [] : [...this.disagreements.signals(nowMs), ...this.states(nowMs, members)]),
     ];
     return { kind, poolType, members, signals };
   }
@@ -219,28 +222,5 @@ export class LiveHealth {
     link: Pick<PoolEvent, "finding"> = {},
   ): void {
     this.viewBuilder.notify({ atMs, kind, member, by: "", incarnation: 0, detail, ...link });
-  }
-
-  /**
-   * The latest list, and the latest one that contradicts it: each of the two reporters calls the other
-   * failed.
-   */
-  private opposingLists(): Listing[] {
-    const [latest, ...others] = this.viewBuilder
-      .get("reporters")
-      .filter(({ problem, answeredAtMs }) => problem === undefined && answeredAtMs > 0)
-      .sort((a, b) => b.answeredAtMs - a.answeredAtMs);
-    if (latest === undefined) return [];
-    const listsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
-      member !== undefined && stateOf(states[member]) === "failed";
-    const other = others.find((each) => listsFailed(latest, each) && listsFailed(each, latest));
-    return other === undefined ? [] : [this.listOf(latest), this.listOf(other)];
-  }
-
-  private listOf({ member = 0, states }: Reporter): Listing {
-    const { table } = this.viewBuilder;
-    const named = (state: MemberState): string[] =>
-      [...states].flatMap((code, id) => (stateOf(code) === state ? [table.name(id)] : []));
-    return { kind: "list", reporter: table.name(member), alive: named("alive"), failed: named("failed") };
   }
 }

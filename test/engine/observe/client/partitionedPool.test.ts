@@ -150,3 +150,13 @@ it("goes on with another member's view when the first one no longer answers", ()
   pool.observer.reporterFailed(1, `${addressOf("a1")}:7946`, problem);
   expect(pool.answers("a2", ["a1"]).shown).toBe("a1 failed, a2 alive, b1 alive, b2 alive");
 });
+
+it("names the member whose side is shown, if it alone sees nothing wrong", () => {
+  const pool = new Pool().answers("a1", []);
+  const findingsAfter = (rounds: number): string[] => {
+    for (let round = 0; round < rounds; round += 1)
+      pool.answers("a2", ["a1"]).answers("b1", ["a1"], "left").answers("a1", []);
+    return pool.observer.viewBuilder.get("findings").map(({ id }) => id);
+  };
+  expect([findingsAfter(2), findingsAfter(5)]).toEqual([[], ["cutOff:a1"]]);
+});

@@ -1,0 +1,68 @@
+/** What the members that answer say about each other, where that differs: the view shows only one side. */
+import type { Listing, Signal } from "../../diagnose/health/signals.ts";
+import { stateOf, type MemberState, type Reporter } from "../../view/view.ts";
+import { isGone } from "./stateRules.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+
+/** Only the latest answers are compared with each other. */
+const REPORTERS_MAX = 16;
+/** A member that has restarted answers before it has joined again, but not for this long, ms. */
+const REJOIN_MS = 10_000;
+
+export class Disagreements {
+  /** By address: since when most other members have listed it as gone. */
+  private goneSinceMs: ReadonlyMap<string, number> = new Map();
+
+  constructor(private readonly viewBuilder: ViewBuilder) {}
+
+  signals(nowMs: number): Signal[] {
+    const latestFirst = this.viewBuilder
+      .get("reporters")
+      .filter(
+        ({ problem, answeredAtMs, member }) =>
+          problem === undefined && answeredAtMs > 0 && member !== undefined,
+      )
+      .sort((a, b) => b.answeredAtMs - a.answeredAtMs);
+    return [...this.opposingLists(latestFirst), ...this.excluded(latestFirst.slice(0, REPORTERS_MAX), nowMs)];
+  }
+
+  /** The latest list, and the latest one that contradicts it. */
+  private opposingLists([latest, ...others]: readonly Reporter[]): Listing[] {
+    if (latest === undefined) return [];
+    const other = others.find((each) => listsAsGone(latest, each) && listsAsGone(each, latest));
+    return other === undefined ? [] : [this.listOf(latest), this.listOf(other)];
+  }
+
+  private excluded(reporters: readonly Reporter[], nowMs: number): Signal[] {
+    const isMostly = (one: Reporter, sinceMs: number): boolean => {
+      const others = reporters.filter((other) => other !== one && other.answeredAtMs >= sinceMs);
+      return 2 * others.filter((other) => listsAsGone(other, one)).length > others.length;
+    };
+    const doubted = reporters.filter((one) => !listsAsGone(one, one) && isMostly(one, 0));
+    this.goneSinceMs = new Map(
+      doubted.map(({ address }) => [address, this.goneSinceMs.get(address) ?? nowMs]),
+    );
+    return doubted.flatMap((one): Signal[] => {
+      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + REJOIN_MS;
+      const isLasting = one.answeredAtMs >= lastingAtMs && isMostly(one, lastingAtMs);
+      return isLasting ? [{ kind: "excluded", member: this.viewBuilder.table.name(one.member ?? 0) }] : [];
+    });
+  }
+
+  private listOf({ member = 0, states }: Reporter): Listing {
+    const { table } = this.viewBuilder;
+    const named = (...wanted: MemberState[]): string[] =>
+      [...states].flatMap((code, id) => (wanted.includes(stateOf(code)) ? [table.name(id)] : []));
+    return {
+      kind: "list",
+      reporter: table.name(member),
+      alive: named("alive"),
+      failed: named("failed", "left"),
+    };
+  }
+}
+
+/** Autopilot marks a server that it doesn't reach as left. */
+function listsAsGone({ states }: Reporter, { member = 0 }: Reporter): boolean {
+  return isGone(stateOf(states[member]));
+}
