@@ -90,8 +90,9 @@ it.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
     // Clients come, go, fail and come back at another address; servers are replaced one by one.
     const { members } = watched;
     members.forEach((member, at) => (members[at] = refuted(member)));
-    const index = 3 + random.below(members.length - 3);
-    const chosen = members[index];
+    const clients = members.filter((member) => !isServer(member));
+    const chosen = clients[random.below(clients.length)];
+    const index = chosen === undefined ? -1 : members.indexOf(chosen);
     const kind = random.below(6);
     if (kind === 0) members.push(client((next += 1), "dc1", "10.1"));
     else if (kind === 1) forget(members);
@@ -103,8 +104,8 @@ it.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
     } else if (kind === 4 && chosen !== undefined) members[index] = { ...chosen, state: "suspect" };
     else if (random.below(20) === 0) {
       members.push(server((next += 1) % 250, "dc1", "10.1"));
-      const [, old] = members;
-      if (old !== undefined) members[1] = { ...old, state: "dead" };
+      const old = members.find((member, at) => at > 0 && isServer(member) && member.state !== "dead");
+      if (old !== undefined) members[members.indexOf(old)] = { ...old, state: "dead" };
     }
     watched.run(atMs);
     for (const { sentence } of watched.observer.viewBuilder.get("findings")) told.add(textOf(sentence));
@@ -112,6 +113,10 @@ it.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
   expect(watched.observer.viewBuilder.takeEvents().length).toBeGreaterThan(100);
   expect([...told]).toEqual([]);
 });
+
+function isServer({ tags }: FakeMember): boolean {
+  return tags?.["role"] === "consul";
+}
 
 /** No suspicion lasts. */
 function refuted(member: FakeMember): FakeMember {

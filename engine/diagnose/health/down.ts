@@ -34,10 +34,10 @@ export function aloneInList(tally: Tally, earlier: readonly HealthFinding[]): Fo
       ({ name, state }) => state === "failed" && !tally.explained.has(name) && !tally.wasStopped(name),
     );
     const [servers] = missingServers(tally.pool.kind, states);
-    // If only the other servers have failed, a lost quorum is as likely, and more urgent.
-    const enough = Math.max(2, isServer(alone) ? (servers?.size ?? 0) : 0);
+    // If only servers have failed, a lost quorum is as likely, and more urgent.
+    const enough = servers === undefined ? 0 : servers.size - servers.running.length + 1;
     const isOwn = (member: HealthMember): boolean => ["", clusterName(alone)].includes(clusterName(member));
-    if (failed.length < enough || !failed.some(isOwn)) return [];
+    if (failed.length < Math.max(2, enough) || !failed.some(isOwn)) return [];
     const name = tally.names([alone.name]);
     return {
       ...cutOff(tally, alone.name, msg`It lists all ${failed.length} other members as failed.`),
@@ -54,12 +54,18 @@ export function aloneInList(tally: Tally, earlier: readonly HealthFinding[]): Fo
 
 /** A member that can't even send suspects no other, so its own list may look perfect. */
 export function excluded(tally: Tally): Found[] {
-  return tally
-    .all("excluded")
-    .filter(({ member }) => !tally.wasStopped(member))
-    .map(({ member }) =>
-      cutOff(tally, member, msg`It answers this machine, but the others list it as gone.`),
-    );
+  const members = tally.all("excluded").flatMap(({ member }) => (tally.wasStopped(member) ? [] : [member]));
+  const [first] = members;
+  if (first === undefined) return [];
+  const evidence = msg`${members.length}{It answers|They answer} this machine, but the others list
+    ${members.length}{it|them} as gone.`;
+  const found = cutOff(tally, first, evidence);
+  if (members.length === 1) return [found];
+  const names = tally.names(members);
+  const sentence = msg`The pool is split: ${names} run, but are cut off from the other members.`;
+  const firstStep = msg`Check routes and firewalls between ${names} and the others, for TCP and UDP on
+    ${tally.port(first)}. Don't force-leave them: they are running.`;
+  return [{ ...found, kind: "split", members: [], affected: members, sentence, firstStep }];
 }
 
 export function cutOff(tally: Tally, member: string, evidence: Message): Found {
@@ -89,6 +95,12 @@ export function quorumLost(tally: Tally, earlier: readonly HealthFinding[]): Fou
         return {
           ...found,
           kind: "quorumLost",
+          toBeCertain: joinMessages([
+            found.toBeCertain ?? "",
+            states.members.filter(isPresent).length > 1
+              ? ""
+              : msg`The member that was asked may instead be cut off.`,
+          ]),
           members: [...new Set([...found.members, ...namesOf(network?.members ?? [])])],
           sentence: joinMessages([
             lost,
@@ -136,7 +148,12 @@ export function serversDown(tally: Tally, earlier: readonly HealthFinding[]): Fo
     .map((servers) => ({
       ...aboutServers(tally, servers),
       kind: "serversDown",
-      sentence: joinMessages([whoIsDown(tally, servers), whatIsLeft(servers)]),
+      sentence: joinMessages([
+        whoIsDown(tally, servers),
+        mayBeNew(servers)
+          ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`
+          : whatIsLeft(servers),
+      ]),
       firstStep: msg`${bringBack(tally, servers)} Until then, don't restart or stop another server.`,
     }));
 }
@@ -166,6 +183,16 @@ function isLasting({ down, running }: Servers): boolean {
   return down.length > 0 ? down.some(hasSettled) : running.every(hasSettled);
 }
 
+/** As many run as expected, and none was seen to go: one may have been added to replace another. */
+function isOneTooMany({ running, expected, down }: Servers): boolean {
+  const isOld = ({ state, forMs }: HealthMember): boolean => state === "left" && forMs === undefined;
+  return running.length >= Math.max(3, expected) && expected > 0 && down.every(isOld);
+}
+
+function mayBeNew({ down, untagged }: Servers): boolean {
+  return down.length + untagged.length === 0;
+}
+
 function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
   return down.some((server) => members.includes(server));
 }
@@ -174,9 +201,8 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
   const { cluster, down, expected, peers, untagged } = servers;
   const { listPeers } = raftProductOf(tally.pool.kind).raft;
   const left = down.filter(({ state }) => state === "left");
-  const isNew = down.length + untagged.length === 0 && peers === undefined;
   return {
-    certainty: peers === undefined ? "likely" : "certain",
+    certainty: isOneTooMany(servers) ? "possible" : peers === undefined ? "likely" : "certain",
     members: namesOf(down),
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
     about:
@@ -190,7 +216,6 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
         : msg`${tally.names(namesOf(left))} ${left.length}{is|are} listed as left, which Autopilot also does
           to a server that crashed.`,
       expected > 1 ? msg`The servers expect ${expected} (\`bootstrap_expect\`).` : "",
-      isNew ? msg`If the cluster is new, it elects no leader until all have joined.` : "",
       down.some((server) => untagged.includes(server))
         ? msg`Gossip no longer says whether ${tally.names(namesOf(down))} ${down.length}{was a server|were
           servers}, but no other member is gone.`

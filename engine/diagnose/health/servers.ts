@@ -52,7 +52,14 @@ function count(
   );
   const removed = gone.filter((server) => !voting.includes(server));
   const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
-  const usual = isComplete ? usualSize(running.length, voting.length, removed.length + untagged.length, expected) : 0;
+  const newestMs = Math.min(...running.map(({ ageMs = Infinity }) => ageMs));
+  // While servers are replaced one by one, there is one too many, beside those that went before it came.
+  const isReplacing =
+    running.length >= Math.max(3, expected) &&
+    newestMs < Infinity &&
+    gone.every(({ forMs = Infinity }) => forMs > newestMs);
+  const left = removed.length + (running.length < 3 ? untagged.length : 0);
+  const usual = isComplete && !isReplacing ? usualSize(running.length, voting.length, left, expected) : 0;
   const size = peers === undefined && isComplete ? usual : Math.max(usual, running.length + voting.length);
   const missing = size - running.length;
   const named = voting.length < missing ? gone : voting;

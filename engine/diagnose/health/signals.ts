@@ -87,6 +87,8 @@ export interface HealthMember extends Pick<Member, "name" | "ip" | "port" | "sta
   readonly label?: Message;
   /** How long it has been in its state, ms; absent if that began before the pool was first read. */
   readonly forMs?: number | undefined;
+  /** How long it has been listed, ms; absent if it was in the first list. */
+  readonly ageMs?: number | undefined;
 }
 
 /** The signals of one pool. */

@@ -99,6 +99,10 @@ function isRefusal(signal: Signal): boolean {
   return signal.kind === "probe" && signal.outcome === "refused";
 }
 
+function advertiseSetting({ pool }: Tally): string {
+  return PRODUCTS[pool.kind].settings.advertise[0] ?? "";
+}
+
 function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
   return {
     kind: "unreachableAddress",
@@ -113,7 +117,7 @@ function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
         ...doubtsAbout(tally, member),
       ]),
     toBeCertain: msg`Try to connect to ${tally.address(members[0] ?? "")} from another member's host.`,
-    firstStep: msg`Set the advertise address (\`-advertise\`) to the host's address and publish
+    firstStep: msg`Set the advertise address (\`${advertiseSetting(tally)}\`) to the host's address and publish
       ${tally.port(members[0])} for TCP and UDP, or use host networking.`,
   };
 }
@@ -141,7 +145,7 @@ function deadAddress(tally: Tally, member: string): Found {
     firstStep: isWan
       ? msg`Open ${port} for TCP and UDP to ${name} from all servers. If it is open, correct the WAN
           advertise address of ${name}.`
-      : msg`Correct the advertise address of ${name} (\`-advertise\`). If it is right, open ${port} for TCP
+      : msg`Correct the advertise address of ${name} (\`${advertiseSetting(tally)}\`). If it is right, open ${port} for TCP
           and UDP.`,
   };
 }
@@ -183,24 +187,26 @@ export function datacenterUnreachable(tally: Tally): Found[] {
   return lostDatacenters(tally).map(({ place, isRegion, servers }) => {
     const members = servers.map(({ name }) => name);
     const running = members.filter((name) => isRunningUnreached(tally, name));
-    const isStopped = members.some((name) => tally.wasStopped(name));
+    const isStopped = members.every((name) => tally.wasStopped(name));
+    const subject = isRegion ? msg`The region ${place}` : msg`The datacenter ${place}`;
     return {
       kind: "wanUnreachable",
       certainty: "likely",
       members,
-      sentence: isRegion
-        ? msg`The region ${place} is out of reach over the WAN.`
-        : msg`The datacenter ${place} is out of reach over the WAN.`,
+      sentence: isStopped ? msg`${subject} is down.` : msg`${subject} is out of reach over the WAN.`,
       evidence: [
         servers.every(({ state }) => state === "failed")
           ? msg`All its servers are listed as failed: ${tally.described(members)}.`
           : msg`None of its servers answers: ${tally.described(members)}.`,
+        ...(isStopped ? [msg`Their hosts refuse connections.`] : []),
         ...running.slice(0, 1).flatMap((name) => doubtsAbout(tally, name)),
       ],
       toBeCertain:
-        running.length > 0 ? "" : msg`Its servers may also be down. List the members on one of them.`,
+        isStopped || running.length > 0
+          ? ""
+          : msg`Its servers may also be down. List the members on one of them.`,
       firstStep: isStopped
-        ? msg`Start ${tally.names(members)} again, with their data. Connections to them are refused.`
+        ? msg`Start ${tally.names(members)} again, with ${members.length}{its|their} data.`
         : msg`Check the route to ${place}, and that ${tally.port(members[0])} is open for TCP and UDP between
           all servers, in both directions.`,
     };

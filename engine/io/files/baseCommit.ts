@@ -84,6 +84,7 @@ export class BaseCommit {
 
 /** Git's id for a file with this text. */
 function idOf(text: string): string {
+  // Stays English: it is Git's format.
   return createHash("sha1")
     .update(`blob ${Buffer.byteLength(text)}\0`)
     .update(text)

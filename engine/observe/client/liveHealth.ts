@@ -144,11 +144,14 @@ export class LiveHealth {
     const { kind: given, poolType } = this.viewBuilder.get("info");
     // A gossip address doesn't say which product is there.
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? given;
-    const { stateSinceMs } = this.viewBuilder.table.columns;
+    const { stateSinceMs, firstSeenMs: firstSeen } = this.viewBuilder.table.columns;
+    const [beganMs = 0] = firstSeen;
     const members = listed.map((member): HealthMember => {
       const sinceMs = stateSinceMs[member.id ?? 0] ?? 0;
       const placed = placedByName(member, kind, poolType);
-      return sinceMs === 0 ? placed : { ...placed, forMs: nowMs - sinceMs };
+      const { firstSeenMs = beganMs } = member;
+      const ageMs = firstSeenMs > beganMs ? nowMs - firstSeenMs : undefined;
+      return sinceMs === 0 ? placed : { ...placed, forMs: nowMs - sinceMs, ageMs };
     });
     const recorded = this.recorded.map(({ signal }) => signal);
     const isQuiet = recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered");

@@ -40,7 +40,7 @@ describe("servers", () => {
     ["aaf", 3, "serversDown:s3", "2 of 3 servers run, so one more failure would probably"],
     ["aal", 3, "serversDown:s3", "2 of 3 servers run, so one more failure would probably"],
     ["aal", 0, "serversDown:s3", "2 of 3 servers run"],
-    ["aaaal", 3, "serversDown:s5", "4 of 5 servers run."],
+    ["aaaaf", 3, "serversDown:s5", "4 of 5 servers run."],
     ["aaaff", 0, "serversDown:s4,s5", "3 of 5 servers run, so one more"],
     ["aaall", 5, "serversDown:s4,s5", "3 of 5 servers run."],
     ["all", 0, "serversDown:s2,s3", "1 of 3 servers runs"],
@@ -67,6 +67,10 @@ describe("servers", () => {
     ["aa", 2],
   ])("%s that expect %i are complete, or were replaced", (script, expected) => {
     expect(told(evidence([[...servers(script, expected), ...clients("aa")]]))).toEqual([]);
+  });
+
+  it("may lack one, or have one too many, if an even number runs", () => {
+    expect(told(evidence([servers("aaaal")]))).toEqual(["serversDown:s5 possible"]);
   });
 
   it("are named from a filtered list, which says nothing about the quorum", () => {
@@ -159,6 +163,7 @@ describe("the only member that a list has as alive", () => {
     expect(told(evidence([[...servers("aff"), ...clients("ff")]]))).toEqual(["cutOff:s1 likely"]);
     expect(told(evidence([[...servers("fff"), ...clients("af")]]))).toEqual(["cutOff:c0-1 likely"]);
     expect(told(evidence([servers("aff")]))).toEqual(["quorumLost:s2,s3 likely"]);
+    expect(told(evidence([[...servers("fff"), ...clients("a")]]))).toEqual(["quorumLost:s1,s2,s3 likely"]);
   });
 
   it("is no finding beside one failed member", () => {

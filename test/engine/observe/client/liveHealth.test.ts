@@ -63,6 +63,18 @@ it("reports a server that stays away, until another one replaces it", () => {
   expect([read("aal", 30), read("aala", 5)]).toEqual(["trouble serversDown:s3", "well"]);
 });
 
+it("makes no finding of servers that are replaced one by one, each after its successor has joined", () => {
+  const read = watch();
+  const steps = ["aaa", "aaaa", "aala", "aalaa", "allaa", "allaaa"].map((script) => read(script, 60));
+  expect(steps.filter((step) => step.includes(":"))).toEqual([]);
+});
+
+it("reports that one of five servers is down, although they expect only three", () => {
+  const read = watch();
+  read("aaaaa", 60);
+  expect(read("aaaal", 30)).toBe("trouble serversDown:s5");
+});
+
 it("reports a lost quorum at once", () => {
   const read = watch();
   read("aaa", 60);
