@@ -59,7 +59,12 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
 
 function poolText(pool: PoolStatus): string {
   const isCurrent = pool.answeredAtMs > 0 && !hasReason(pool, "silent");
-  const members = isCurrent ? t`${pool.alive} alive, ${pool.suspect} suspect, ${pool.failed} failed` : "";
+  const { alive, suspect, failed } = pool;
+  const counts =
+    suspect === undefined
+      ? t`${alive} alive, ${failed} failed`
+      : t`${alive} alive, ${suspect} suspect, ${failed} failed`;
+  const members = isCurrent ? counts : "";
   return `${pool.name}: ${[statusText(pool), members].filter((part) => part !== "").join("; ")}`;
 }
 

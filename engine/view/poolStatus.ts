@@ -35,7 +35,8 @@ export interface PoolStatus {
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
   readonly alive: number;
-  readonly suspect: number;
+  /** Undefined for an API, which doesn't report suspicions. */
+  readonly suspect: number | undefined;
   readonly failed: number;
 }
 
@@ -90,7 +91,7 @@ export function poolStatus(
       })),
     answeredAtMs: view === undefined ? 0 : lastAnswerMs(view),
     alive,
-    suspect,
+    suspect: view?.info.attach === "api" ? undefined : suspect,
     failed,
   };
 }

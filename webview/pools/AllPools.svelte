@@ -62,7 +62,9 @@
                 </span>{/if}
             </td>
             <td class="number" data-label={t`Alive`}>{wholeText(pool.alive)}</td>
-            <td class="number" data-label={t`Suspect`}>{wholeText(pool.suspect)}</td>
+            <td class="number" data-label={t`Suspect`}>
+              {pool.suspect === undefined ? "?" : wholeText(pool.suspect)}
+            </td>
             <td class="number" data-label={t`Failed`}>{wholeText(pool.failed)}</td>
             <td class="number" data-label={t`Last answer`}>{ageText(pool)}</td>
             <td>

@@ -16,9 +16,9 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
     case "leave":
       return observer.handleLeave(nowMs, event.from, event.intent);
     case "missed":
-      return observer.handleProbe(nowMs, event.name, event.over, event.outcome);
+      return observer.handleProbe(nowMs, event.name, event);
     case "pong":
-      observer.handleProbe(nowMs, event.name, "udp", "answered", event.rttMs);
+      observer.handleProbe(nowMs, event.name, { over: "udp", outcome: "answered", rttMs: event.rttMs });
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
     case "unanswered":
       return observer.reporterFailed(nowMs, event.address, event.problem);

@@ -39,6 +39,8 @@ import { Origins } from "./origins.ts";
 import type { RingSummary } from "./ringSummary.ts";
 import { Silence, Reporters } from "./reporters.ts";
 
+type OwnProbe = Pick<Probe, "over" | "outcome" | "rttMs">;
+
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
 
 const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
@@ -193,13 +195,7 @@ export class Observer {
   }
 
   /** Records how a request of the guest to a member ended. */
-  handleProbe(
-    nowMs: number,
-    name: string,
-    over: Probe["over"],
-    outcome: Probe["outcome"],
-    rttMs?: number,
-  ): void {
+  handleProbe(nowMs: number, name: string, { over, outcome, rttMs }: OwnProbe): void {
     const id = this.viewBuilder.table.find(name);
     if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
       this.partition.lose(this.viewBuilder.address(id));

@@ -49,10 +49,7 @@ const COMMANDS: Readonly<
   },
   "consul operator raft list-peers": {
     head: ["Node", "ID", "Address", "State", "Voter", "RaftProtocol"],
-    row: ({ name, ip }, at) => [name, id(ip), `${ip}:8300`, at === 0 ? "leader" : "follower",
-      "true",
-      "3",
-    ],
+    row: ({ name, ip }, at) => [name, id(ip), `${ip}:8300`, at === 0 ? "leader" : "follower", "true", "3"],
   },
 };
 
