@@ -108,6 +108,7 @@ interface Raft {
   /** The servers' RPC port. */
   readonly port: number;
   readonly listPeers: Command;
+  readonly removePeer: Command;
   /** Followed by `save`, `inspect` or `restore`. */
   readonly snapshot: Command;
   /** After servers were added, Raft takes no snapshot until something is written. */
@@ -161,6 +162,7 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   raft: {
     port: 8300,
     listPeers: "consul operator raft list-peers",
+    removePeer: "consul operator raft remove-peer -id=ID",
     snapshot: "consul snapshot",
     harmlessWrite: "consul kv delete lanekeeper-no-such-key",
     listData: "consul kv get -stale -keys",
@@ -208,6 +210,7 @@ export const NOMAD: RaftProduct = {
   raft: {
     port: 4647,
     listPeers: "nomad operator raft list-peers",
+    removePeer: "nomad operator raft remove-peer -peer-id=ID",
     snapshot: "nomad operator snapshot",
     harmlessWrite: "nomad system reconcile summaries",
     listData: `nomad operator api '/v1/jobs?stale&namespace=*&pretty' </dev/null | sed -n '/"ID"/p'`,

@@ -70,15 +70,23 @@ export const FIRST = {
   findSender: msg`Find out which program connects. Don't give out the gossip key before you know. Point a health check or scraper to the HTTP port. If it is an agent of another pool, correct its join list.`,
   removeJoin: ({ program }) =>
     msg`If the two agents belong to different pools, remove the address from ${setting(program, "join")} of the agent that asks. If not, give them one gossip key and one datacenter name. No firewall rules are needed.`,
-  removeRingJoin: msg`Remove the names that lead to this pool from the join addresses (\`join_members\`, Alertmanager's \`--cluster.peer\`) of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
+  removeRingJoin: ({ program }) =>
+    program === "alertmanager"
+      ? msg`Remove the names that lead to this pool from \`--cluster.peer\` of the peer that asks. If both are one cluster, give them the same \`--cluster.label\` instead. No firewall rules are needed.`
+      : msg`Remove the names that lead to this pool from \`join_members\` of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
   forgetAddress: ({ members: [member] = [] }) =>
     msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good, run \`consul force-leave ${quoteIfNeeded(member?.name ?? "NAME")}\`: agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`,
-  compareLabels: msg`Check that the two releases have different labels (\`cluster_label\`; Alertmanager: \`--cluster.label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
-  askRaftPeer: msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`operator raft remove-peer -id=ID\` of \`consul\` or \`nomad\`.`,
+  compareLabels: ({ program }) =>
+    program === "alertmanager"
+      ? msg`Check that the two releases have different labels (\`--cluster.label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label.`
+      : msg`Check that the two releases have different labels (\`cluster_label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
+  askRaftPeer: ({ program }) =>
+    msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`${raftProductOf(poolKindOf(program)).raft.removePeer}\`.`,
   stopTogether: msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,
   labelRings: msg`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/ring\`), or writes keep failing. No firewall rules are needed.`,
   labelAlertmanagers: msg`Remove the other cluster's addresses from \`--cluster.peer\`. Then restart the peers one at a time with \`--cluster.label\`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,
-  readRings: msg`Don't change anything yet. Open the page /memberlist (Alertmanager: /api/v2/status) of one member of each side, and check that it lists all members of its own cluster and no others.`,
+  readRings: ({ program }) =>
+    msg`Don't change anything yet. Open the page ${program === "alertmanager" ? "/api/v2/status" : "/memberlist"} of one member of each side, and check that it lists all members of its own cluster and no others.`,
   forgetInstances: msg`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
   renameInRing: ({ program }) =>
     program === "alertmanager"

@@ -88,3 +88,18 @@ it.each([
   );
   expect(steps.filter((step) => foreign.test(step))).toEqual([]);
 });
+
+it.each([
+  ["consul", "raftStranger", "consul operator raft remove-peer -id=", /nomad/],
+  ["nomad", "raftStranger", "nomad operator raft remove-peer -peer-id=", /consul/],
+  ["ring", "one-sided", "/memberlist", /api\/v2/],
+  ["alertmanager", "one-sided", "/api/v2/status", /memberlist/],
+  ["ring", "foreignJoin", "join_members", /--cluster/],
+  ["alertmanager", "foreignJoin", "--cluster.peer", /join_members|cluster_label|rejoin_interval/],
+  ["ring", "reusedAddress", "cluster_label", /--cluster/],
+  ["alertmanager", "reusedAddress", "--cluster.label", /cluster_label/],
+] as const)("the step of %s for %s names %s", (program, kind, own, foreign) => {
+  const step = textOf(chooseStep({ kind, program, platform: "unknown", certainty: "likely" }).firstStep);
+  expect(step).toContain(own);
+  expect(step).not.toMatch(foreign);
+});
