@@ -47,6 +47,9 @@ export function leadsToCut(report: Report): boolean {
 }
 
 function supersedes(winner: Report, loser: Report): boolean {
+  // Lists and Raft's peers name the servers, where a log shows only the same trouble.
+  if (winner.kind === loser.kind && winner.isOfMembers !== loser.isOfMembers)
+    return winner.isOfMembers === true;
   if (ROWS[loser.kind].isLastResort === true) return ROWS[winner.kind].isLayer !== true;
   return (ROWS[winner.kind].supersedes ?? []).some(
     ({ kinds, atLeast = "possible", atMost = "certain" }) =>

@@ -20,6 +20,10 @@ const UNRESOLVED = at(
   1,
   `${MEMBERLIST} Failed to resolve kv.example: lookup kv.example on 10.0.0.2:53: no such host`,
 );
+const FOLLOWERS = [
+  "Node  ID  Address        State     Voter  RaftProtocol",
+  ...[1, 2, 3].map((host) => `n${host}    i${host}  10.1.0.${host}:8300  follower  true   3`),
+];
 const diagnosed = (lines: readonly string[]) => diagnose([{ name: "log", text: lines.join("\n") }]);
 
 it.each([
@@ -46,6 +50,7 @@ it.each([
     [at(1, `${MEMBERLIST} Failed to join 10.1.0.2:8300: EOF`)],
     ["wrongPort", "connectionCut"],
   ],
+  ["no leader in a log and among Raft's peers", [ELECTION, ...FOLLOWERS], ["noLeader"]],
   [
     "a health check",
     [at(1, '[WARN]  agent: Check socket connection failed: error="dial tcp 10.1.0.2:5432: i/o timeout"')],
