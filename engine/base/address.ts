@@ -147,6 +147,10 @@ export function isLoopback(host: string): boolean {
   return ip.ok ? ip.value.startsWith("127.") || ip.value === "::1" : /(^|\.)localhost\.?$/i.test(host);
 }
 
+export function isPrivateIp(ip: string): boolean {
+  return ["private", "uniqueLocal", "carrierGradeNat"].includes(addressRange(ip));
+}
+
 /** The /24 or /64 of an address, as text. A broken IPv6 address, as logs may have, is returned unchanged. */
 export function subnetOf(ip: string): string {
   if (ip === "") return "";

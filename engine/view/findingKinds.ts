@@ -40,7 +40,7 @@ export interface Facts {
   /** `diagnose/health` found it. Some kinds also show in a log, which names no member to start. */
   readonly isOfMembers?: true;
   /** Another explanation that the evidence leaves open. */
-  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | undefined;
+  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | "wrongJoin" | undefined;
 }
 
 export interface KindRow<Kind extends string = string, Step extends string = string> {
@@ -302,7 +302,7 @@ export const KINDS = {
   nothingListens: {
     ...VAGUE_LAYER,
     title: msg`Connection refused`,
-    when: [FIND_PODS, PUBLISH_PORT],
+    when: [{ mayBe: "wrongJoin", step: "correctJoin" }, FIND_PODS, PUBLISH_PORT],
     step: "startAgent",
   },
   certificate: { ...LAYER, title: msg`TLS fails`, step: "checkCertificate" },

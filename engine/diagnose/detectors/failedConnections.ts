@@ -1,11 +1,11 @@
 /** Compares the ends of failed connections, to find the lowest layer that fails: name, address, connection, TLS. */
-import { isLoopback, parseIp } from "../../base/address.ts";
+import { isLoopback, isPrivateIp, parseIp, subnetOf } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { NOMAD } from "../../base/products.ts";
 import { networkOf, PREFIXES } from "../census/traits.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { failedWith, roleOf, roleOfPort, type Failure } from "../evidence/failure.ts";
-import { factsOf } from "../evidence/memberEvents.ts";
+import { factsOf, memberEvents } from "../evidence/memberEvents.ts";
 import { aboutFailures, type Detection, type Detector } from "../verdict/finding.ts";
 
 export const failedConnections: Detector = {
@@ -16,6 +16,7 @@ export const failedConnections: Detector = {
       wrongAddress(failed, evidence) ??
       wrongPort(failed) ??
       otherNetwork(failed, evidence) ??
+      joinsOutside(evidence) ??
       unreached(evidence);
     return [unresolved(failures), connection, certificate(failures)].filter((found) => found !== undefined);
   },
@@ -96,6 +97,23 @@ function otherNetwork(failed: readonly Failure[], { logs }: Evidence): Detection
     ({ to }) =>
       msg`This agent joined at ${listed([...new Set(seeds)])}, but ${names.get(to) ?? ""} advertises ${to} and doesn't answer there.`,
   );
+}
+
+/** All members have private addresses, and no join address is one. A firewall would rather drop than refuse. */
+function joinsOutside({ failures, logs }: Evidence): Detection | undefined {
+  const own = logs.flatMap(memberEvents).map(({ ip }) => ip);
+  const joins = failures.filter(({ purpose }) => purpose === "join");
+  const isOutside = ({ to }: Failure): boolean => parseIp(to).ok && !isPrivateIp(to) && !isLoopback(to);
+  const isInside = (ip: string): boolean => parseIp(ip).ok && isPrivateIp(ip);
+  if (own.length === 0 || !own.every(isInside) || !joins.every(isOutside)) return undefined;
+  const networks = listed([...new Set(own.map(subnetOf))]);
+  const found = aboutFailures(
+    "nothingListens",
+    failedWith(joins, "refused"),
+    ({ port }, hosts) =>
+      msg`The joins go to ${hosts}, outside the agents' network ${networks}, and nothing listens there on port ${port}.`,
+  );
+  return found && { ...found, mayBe: "wrongJoin" };
 }
 
 /** So many hosts rarely fail together. */

@@ -92,6 +92,8 @@ export const LAYER_STEPS = {
     msg`If no member is there any more, the address is outdated. Otherwise open ${portOf(situation)} to it, or correct ${setting(situation.program, "advertise")} there.`,
   startAgent: ({ program, host = "", port = 0 }) =>
     msg`On ${host}, run \`ss -ltnp 'sport = :${port}'\`. Start the agent, or set ${setting(program, "bind")} to that address.`,
+  correctJoin: ({ program, host = "" }) =>
+    msg`Check ${setting(program, "join")}, and each name there with \`getent hosts NAME\` where the agent runs. If ${host} is meant, start the agent there or forward the port.`,
   checkCertificate: msg`Read the dates, names and issuer of the certificates on both ends with \`openssl x509 -noout -text -in FILE\`, and compare their TLS settings and clocks.`,
   readOtherLog: ({ host = "" }) =>
     msg`Read the log of ${host} for the same time. It has the reason: often another gossip key, TLS, or a limit of connections.`,

@@ -131,10 +131,6 @@ export function isPublicIp(ip: string): boolean {
   return range === "unicast" && (!ip.includes(":") || cidrContains(GLOBAL_IPV6, ip));
 }
 
-export function isPrivateIp(ip: string): boolean {
-  return ["private", "uniqueLocal", "carrierGradeNat"].includes(addressRange(ip));
-}
-
 function firstSetting(agent: Agent, keys: readonly string[]): Located<string> | undefined {
   for (const key of keys) {
     const setting = agent.settings.scalar(key);

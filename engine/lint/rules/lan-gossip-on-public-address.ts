@@ -1,16 +1,10 @@
 /** GM606: LAN gossip on a public IP address. */
+import { isPrivateIp } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
 import { rename } from "../fixes/edits.ts";
 import type { Fix } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
-import {
-  advertisedAddress,
-  boundAddress,
-  gossipAddress,
-  ipOfSetting,
-  isPrivateIp,
-  isPublicIp,
-} from "../model/gossip.ts";
+import { advertisedAddress, boundAddress, gossipAddress, ipOfSetting, isPublicIp } from "../model/gossip.ts";
 import { isSockaddrTemplate } from "../model/placeholder.ts";
 import type { Known, Located } from "../model/source.ts";
 import type { Report, Rule, Texts } from "../rule.ts";

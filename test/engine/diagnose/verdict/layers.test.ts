@@ -108,3 +108,15 @@ it.each([
   expect(step).toContain(own);
   expect(step).not.toMatch(foreign);
 });
+
+it.each([
+  ["10.0.7.15", "203.0.113.45", "correctJoin"],
+  ["172.17.0.2", "10.1.0.2", "publishPort"],
+  ["198.51.100.7", "203.0.113.45", "startAgent"],
+])("an agent at %s whose join of %s is refused gets the step %s", (own, target, step) => {
+  const { findings } = diagnosed([
+    at(0, `${SERF} EventMemberJoin: n1 ${own}`),
+    at(1, `${MEMBERLIST} Failed to join ${target}: dial tcp ${target}:8301: connect: connection refused`),
+  ]);
+  expect(findings.map((finding) => finding.step)).toEqual([step]);
+});
