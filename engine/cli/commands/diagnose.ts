@@ -149,10 +149,10 @@ function diagnosisJson(diagnosis: Diagnosis): object {
     version: 1,
     verdict: toDiagnoseVerdict(verdict),
     allClear: verdict.established ?? null,
-    findings: findings.map(({ members, sinceMs, checks, ...rest }) => ({
+    findings: findings.map(({ members, sinceMs, checks, program, ...rest }) => ({
       ...rest,
       kind: toPublicKind(rest.kind),
-      toBeCertain: checksText(checks),
+      toBeCertain: checksText(checks, program),
       members: members.map(({ name, ip, port, state, agent }) => ({
         name,
         ip,
@@ -178,7 +178,7 @@ function diagnosisJson(diagnosis: Diagnosis): object {
     settledBy: gaps.map(({ ask }) => ask),
     unknowns: [
       ...gaps.map(({ what, ask }) => ({ what, run: inWords(ask) })),
-      ...unknowns.map(({ what, check }) => ({ what, run: checkText(check) })),
+      ...unknowns.map(({ what, check }) => ({ what, run: checkText(check, diagnosis.program) })),
     ],
     read,
     unread,

@@ -121,7 +121,7 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType):
         msg`${log.from}, line ${first.line}: ${first.name} at ${first.ip}`,
         isRaftUnread ? RAFT_UNREAD : "",
       ],
-      checks: ["someMembers"],
+      checks: ["members"],
       raft: isRaftUnread ? "unread" : "apart",
       sinceMs: first.atMs,
     };

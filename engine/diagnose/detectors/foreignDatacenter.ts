@@ -50,7 +50,7 @@ export const foreignDatacenter: Detector = {
         certainty: "likely",
         sentence: msg`${server}, a server of ${datacenter}, is in the LAN pool of another datacenter.`,
         evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
-        checks: ["membersBothSides"],
+        checks: ["members"],
         raft: "otherNames",
         sinceMs: atMs,
       };
@@ -94,7 +94,7 @@ function inList(
         : "",
       isRaftSafe ? "" : RAFT_UNREAD_ON_A_SIDE,
     ],
-    checks: isConsul ? ["membersBothSides"] : ["lanes", "serfBothSides"],
+    checks: isConsul ? ["members"] : ["lanes", "members"],
     raft: isRaftSafe ? "apart" : "otherNames",
     members,
   };

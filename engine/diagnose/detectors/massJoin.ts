@@ -43,7 +43,7 @@ export const massJoin: Detector = {
         msg`first seen within seconds of each other: ${namesOf(newcomers)}`,
         msg`no member of ${listed(subnets)} was in the pool of ${earlier.length} before`,
       ],
-      checks: isRing(pool) ? ["ringPages"] : askStartTime(pool.product, newcomers),
+      checks: isRing(pool) ? ["members"] : askStartTime(pool.product, newcomers),
       raft: "apart",
       members: newcomers,
     };
@@ -103,7 +103,7 @@ function poolJoined(log: AgentLog, { newcomers, before }: MassJoin, { evidence }
         : msg`line ${join.line}: this agent, already in a pool, joined ${listed(join.addresses)}`,
       isSerf ? "" : aboutRaft,
     ],
-    checks: [isSerf ? "serfBothSides" : "raftBothSides", "lanes"],
+    checks: [isSerf ? "members" : "raftBothSides", "lanes"],
     raft: isSerf ? "apart" : shared === undefined ? "unread" : "merged",
     sinceMs: newcomers[0]?.atMs,
   };

@@ -57,7 +57,8 @@ export const otherProduct: Detector = {
           certainty: "likely",
           sentence: msg`${member} in this Nomad pool isn't a Nomad server.`,
           evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
-          checks: ["nomadBothSides"],
+          checks: ["members"],
+          program: "nomad",
           sinceMs: atMs,
         };
   },

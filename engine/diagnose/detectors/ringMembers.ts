@@ -155,7 +155,7 @@ function* keysOfTwoProducts(
     evidence: [...byOwner].map(
       ([owner, own]) => msg`${from}: ${own.at(-1) ?? ""} is a key of ${capital(owner)}`,
     ),
-    checks: [isLive ? "ringPages" : "ringLive"],
+    checks: [isLive ? "members" : "ringLive"],
     program: "ring",
   };
 }

@@ -48,7 +48,7 @@ export const sharedAddress: Detector = {
         yield {
           ...badAddress(ip, from),
           sentence: msg`${namesOf(sharing)} advertise one address of Docker's bridge, ${ip}.`,
-          checks: ["someMembers"],
+          checks: ["members"],
         };
     }
   },

@@ -146,10 +146,10 @@ function withoutFinding(diagnosis: Diagnosis): Block[] {
 }
 
 function details(diagnosis: Diagnosis): Block[] {
-  const { notes, gaps, unknowns, warnings, censuses } = diagnosis;
+  const { notes, gaps, unknowns, warnings, censuses, program } = diagnosis;
   const questions = new Set(censuses.map((census) => census.question?.sentence));
   const missing = gaps.flatMap(({ what, evidence }) => (questions.has(what) || evidence ? [] : [what]));
-  const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check)}.`);
+  const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check, program)}.`);
   const logged = warnings
     .slice(0, WARNINGS_MAX)
     .map(({ first, count, means }) =>
@@ -270,13 +270,13 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
 
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
 function findingBlocks(finding: Finding, confirm: readonly string[], isVerbose: boolean): Block[] {
-  const { certainty, evidence, checks, step } = finding;
+  const { certainty, evidence, checks, step, program } = finding;
   const open = checks.filter(
     (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
   );
   const confirmations = [
     ...(certainty === "certain" ? [] : confirm.map(unbroken)),
-    ...open.map((check) => capital(t`${checkText(check)}.`).replace(/\.\.$/, ".")),
+    ...open.map((check) => capital(t`${checkText(check, program)}.`).replace(/\.\.$/, ".")),
   ];
   return [
     title(findingTitle(finding)),

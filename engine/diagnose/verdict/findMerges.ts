@@ -101,7 +101,7 @@ function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): G
 /** A loose list may have rows of several agents, and a catalog has nodes that aren't members. */
 function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool): Detection {
   if (found.certainty !== "certain" || !isMerge(found) || !(isLoose || isCatalog)) return found;
-  return { ...found, certainty: "likely", checks: [isCatalog ? "membersBothSides" : "oneList"] };
+  return { ...found, certainty: "likely", checks: [isCatalog ? "members" : "oneList"] };
 }
 
 function complete(found: Detection, ofSource: Program, all: Pools): Report {

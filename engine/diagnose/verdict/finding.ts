@@ -8,6 +8,7 @@ import {
   type FindingKind,
   type FirstStep,
   type MergeKind,
+  type Program,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { RaftConfiguration, TextLine } from "../evidence/evidence.ts";
@@ -22,6 +23,7 @@ export interface Finding {
   readonly id: string;
   readonly kind: FindingKind;
   readonly certainty: Certainty;
+  readonly program: Program;
   readonly sentence: Message;
   readonly evidence: readonly Message[];
   /** What would make the finding certain; nothing if it already is. */

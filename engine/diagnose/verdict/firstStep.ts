@@ -19,8 +19,20 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
         Number(isRaftAtRisk(b.reason)) - Number(isRaftAtRisk(a.reason)) ||
         compareCertainty(a.report, b.report),
     )
-    .map(({ report: { id, kind, certainty, sentence, evidence, checks, members, sinceMs }, reason }) => {
-      return { id, kind, certainty, sentence, evidence, checks, members, sinceMs, ...chooseStep(reason) };
+    .map(({ report, reason }) => {
+      const { id, kind, certainty, program, sentence, evidence, checks, members, sinceMs } = report;
+      return {
+        id,
+        kind,
+        certainty,
+        program,
+        sentence,
+        evidence,
+        checks,
+        members,
+        sinceMs,
+        ...chooseStep(reason),
+      };
     });
 }
 

@@ -7,7 +7,7 @@ import { isMerge } from "../../view/findingKinds.ts";
 import type { Finding } from "./finding.ts";
 import { byDatacenter, grouped, mainProgram, mayHide, type Pools } from "./pools.ts";
 import { isServer } from "../evidence/member.ts";
-import { askFor, inWords, type Confirmation } from "./checks.ts";
+import { askFor, checkText, inWords, type Confirmation } from "./checks.ts";
 import { namedAll } from "./words.ts";
 
 export interface Note {
@@ -57,13 +57,11 @@ export interface Unknown {
   readonly check: Confirmation;
 }
 
-/** For each product, the option that lists the members' tags, and the way to read Raft. */
+/** For each product, the option that lists the members' tags. */
 const DETAILS = [
-  ["consul", msg`add \`-detailed\` to \`consul members\``, "raftBothSides"],
-  ["nomad", msg`add \`-verbose\` to \`nomad server members\``, "nomadRaftBothSides"],
+  ["consul", msg`add \`-detailed\` to \`consul members\``],
+  ["nomad", msg`add \`-verbose\` to \`nomad server members\``],
 ] as const;
-
-const BOTH_SIDES = { consul: "membersBothSides", nomad: "nomadBothSides", serf: "serfBothSides" } as const;
 
 /** The most useful first. */
 export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator<Unknown> {
@@ -72,7 +70,7 @@ export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator
   if (pools.length === 0)
     yield {
       what: msg`No member list was given, so the current members are unknown.`,
-      check: program === "ring" ? "ringPages" : inWords(askFor(program).members),
+      check: inWords(askFor(program).members),
     };
   const hiding = pools.filter((pool) => pool.members.length > 0 && mayHide(pool)).map(({ from }) => from);
   if (findings.length === 0 && hiding.length > 0)
@@ -80,7 +78,7 @@ export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator
       what: msg`ACLs may hide members from ${listed(hiding)}. Members that are missing there may be in the pool.`,
       check: "allNames",
     };
-  for (const [product, detailed, readRaft] of DETAILS) {
+  for (const [product, detailed] of DETAILS) {
     const members = pools.flatMap((pool) => (pool.product === product ? pool.present : []));
     if (members.length > 0 && members.every(({ known }) => known === "type"))
       yield {
@@ -89,7 +87,10 @@ export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator
       };
     const hasRaft = members.some(isServer) || evidence.logs.some((log) => log.product === product);
     if (hasRaft && evidence.raft.every(({ peers }) => peers.length === 0))
-      yield { what: msg`Raft was not read, so it may be merged.`, check: readRaft };
+      yield {
+        what: msg`Raft was not read, so it may be merged.`,
+        check: checkText("raftBothSides", product),
+      };
   }
   const [first, ...others] = pools.filter(
     ({ poolType, product }) => poolType === "lan" || PRODUCTS[product].onlyServersGossip,
@@ -97,7 +98,7 @@ export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator
   if (first !== undefined && others.length === 0 && evidence.logs.length === 0)
     yield {
       what: msg`Only one side was seen. The other side may look different, because each side accepts or refuses a join by itself.`,
-      check: first.program === first.product ? BOTH_SIDES[first.product] : "ringPages",
+      check: checkText("members", first.program),
     };
   if (lanes.length > 0 || findings.some(isMerge)) return;
   if (program === "consul")

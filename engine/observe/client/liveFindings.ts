@@ -230,7 +230,7 @@ function findingRow(finding: Finding, nowMs: number): FindingRow {
     ...(checks.includes("lanes") ? { needsLanes: true } : {}),
     evidence: evidence.map((each) => mapArguments(each, escapeControlChars)),
     sentence: mapArguments(sentence, escapeControlChars),
-    toBeCertain: mapArguments(checksText(checks), escapeControlChars),
+    toBeCertain: mapArguments(checksText(checks, finding.program), escapeControlChars),
     firstStep: mapArguments(firstStep, escapeControlChars),
     members: members.flatMap((member) => member.id ?? []),
     sinceMs: sinceMs ?? nowMs,

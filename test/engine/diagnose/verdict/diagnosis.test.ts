@@ -102,11 +102,13 @@ it("knows an answer for everything that was recorded", () => {
 
 it("says what to run next, whenever it is not certain", () => {
   for (const file of Object.keys(EXPECTED)) {
-    const { findings, unknowns } = diagnose([{ name: file, text: readFileSync(`${LOGS}/${file}`, "utf8") }]);
+    const { findings, unknowns, program } = diagnose([
+      { name: file, text: readFileSync(`${LOGS}/${file}`, "utf8") },
+    ]);
     const isCertain = findings.some(({ certainty }) => certainty === "certain");
     const next = [
-      ...unknowns.map(({ check }) => checkText(check)),
-      ...findings.map(({ checks }) => checksText(checks)),
+      ...unknowns.map(({ check }) => checkText(check, program)),
+      ...findings.map((finding) => checksText(finding.checks, finding.program)),
     ];
     expect(isCertain || worded(next).join().includes("run `"), file).toBe(true);
   }

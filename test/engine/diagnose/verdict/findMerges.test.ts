@@ -118,7 +118,7 @@ describe("kind P, plain pools", () => {
   it("is likely for plain Serf, which may span datacenters on purpose", () => {
     const finding = only(evidence([tagged]));
     expect(finding).toMatchObject({ kind: "pools", certainty: "likely" });
-    expect(worded(checksText(finding.checks))).toContain("--lane");
+    expect(worded(checksText(finding.checks, finding.program))).toContain("--lane");
   });
 
   it("is certain when the pool was watched as one datacenter and became two", () => {
@@ -198,7 +198,7 @@ describe("kind R, server sets of one datacenter name", () => {
   it("is never excluded by one side's Raft alone", () => {
     const finding = only(evidence([arrived], { raft: [raftOf(A.slice(0, 3))] }));
     expect(finding).toMatchObject({ kind: "raft", certainty: "likely" });
-    expect(worded(checksText(finding.checks))).toContain("list-peers");
+    expect(worded(checksText(finding.checks, finding.program))).toContain("list-peers");
   });
 
   it("is likely when two servers each elect themselves", () => {
@@ -212,7 +212,7 @@ describe("kind R, server sets of one datacenter name", () => {
     const finding = only(evidence([[...A, alone]]));
     expect(finding).toMatchObject({ kind: "raft", certainty: "possible", id: "mix/R/dc1" });
     expect(finding.members.map(({ name }) => name)).toEqual(["u1"]);
-    expect(worded(checksText(finding.checks))).toContain("--lane");
+    expect(worded(checksText(finding.checks, finding.program))).toContain("--lane");
   });
 
   it("is not seen in a set that grew, though the new servers wait for more", () => {

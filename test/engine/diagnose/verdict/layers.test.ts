@@ -1,6 +1,7 @@
 /** Failures are compared, the lowest layer is the answer, and its step is for this product alone. */
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
+import { checkText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
@@ -119,4 +120,15 @@ it.each([
     at(1, `${MEMBERLIST} Failed to join ${target}: dial tcp ${target}:8301: connect: connection refused`),
   ]);
   expect(findings.map((finding) => finding.step)).toEqual([step]);
+});
+
+it.each([
+  ["nomad", "nomad server members"],
+  ["alertmanager", "/api/v2/status"],
+  ["swarm", "journalctl -u docker"],
+  ["metallb", "metallb-system"],
+] as const)("%s is asked for its members with %s", (program, own) => {
+  const check = textOf(checkText("members", program));
+  expect(check).toContain(own);
+  expect(check).not.toMatch(/consul|serf|memberlist/);
 });
