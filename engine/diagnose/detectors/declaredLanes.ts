@@ -5,11 +5,10 @@ import type { PoolType } from "../../view/view.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
-import { ipOf, isSafeToIsolate, type RaftState } from "../evidence/raft.ts";
+import { ipOf, isSafeToIsolate, mayShareRaft, type RaftState } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
-import { haveOneRaftName } from "../verdict/raftGroups.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 interface Side<Item> {
@@ -41,11 +40,11 @@ function sidesOf<Item extends Placed>(lanes: readonly Lane[], all: readonly Item
 
 function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools): Detection {
   const raft = raftBetween(own, other, all);
-  const mayShareRaft = haveOneRaftName(pool, own.members, other.members);
-  const isFederation = pool.poolType === "wan" && !mayShareRaft;
+  const mayShare = mayShareRaft({ ...pool, kind: pool.product }, { a: own.members, b: other.members });
+  const isFederation = pool.poolType === "wan" && !mayShare;
   const kind = isFederation
     ? "federation"
-    : raft === "merged" || (mayShareRaft && raft !== "apart")
+    : raft === "merged" || (mayShare && raft !== "apart")
       ? "raft"
       : "pools";
   const isRaftUnread = kind === "raft" && raft !== "merged";
@@ -55,7 +54,7 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
   const sides = sidesOf(all.lanes, pool.members).map(({ members }) => members);
   const isRaftAtRisk = kind === "raft" || (mayBeConsul && !isSafeToIsolate(sides, all.evidence.raft));
   const areRolesKnown = pool.present.every(({ agent }) => agent.role !== "unknown");
-  const haveOtherNames = raft === "unread" && !mayShareRaft && areRolesKnown;
+  const haveOtherNames = raft === "unread" && !mayShare && areRolesKnown;
   return {
     ...merge(kind, own.lane.name, other.lane.name),
     certainty: isRaftUnread ? "likely" : "certain",

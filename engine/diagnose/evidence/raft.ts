@@ -1,9 +1,9 @@
 /** Matches Raft's peers with members, and finds out whether two groups of servers share a Raft. */
-import { NOMAD } from "../../base/products.ts";
+import { hasRaft, isWanPool, NOMAD, type PoolKind, type PoolType } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration } from "./evidence.ts";
-import type { Member } from "./member.ts";
+import { clusterName, isServer, type Member } from "./member.ts";
 
 /** Whether two server sets share a Raft, as far as Raft configurations were read. */
 export type RaftState = "unread" | "oneSide" | "apart" | "merged";
@@ -27,6 +27,25 @@ export function isSameServer(
 
 export function isPeer(member: Member, { peers }: Peers): boolean {
   return peers.some((peer) => isSameServer(peer, member));
+}
+
+type Sides = Readonly<Record<"a" | "b", readonly Member[]>>;
+
+/** Only servers with the same `clusterName` can share a Raft. */
+export function mayShareRaft(
+  { kind, poolType }: { kind: PoolKind; poolType: PoolType },
+  sides: Sides,
+): boolean {
+  return hasRaft(kind) && !isWanPool(kind, poolType) && sharedCluster(sides) !== undefined;
+}
+
+/** The datacenter, or Nomad's region, in which both sides have servers. */
+export function sharedCluster({ a, b }: Sides): string | undefined {
+  const ofA = new Set(a.filter(isServer).map(clusterName));
+  return b
+    .filter(isServer)
+    .map(clusterName)
+    .find((name) => ofA.has(name));
 }
 
 /** The answer is only `apart` if each side's own configuration was read completely. */

@@ -5,7 +5,7 @@ import type { Facts } from "../../view/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
-import { distinctRafts, ipOf, isPeer, stateBetween } from "../evidence/raft.ts";
+import { distinctRafts, ipOf, isPeer, mayShareRaft, stateBetween } from "../evidence/raft.ts";
 import { isInLane } from "../census/sides.ts";
 import { byCluster, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
 import { isRaftAtRisk } from "./finding.ts";
@@ -27,21 +27,13 @@ export function raftGroups(pool: Pool, members: readonly Member[]): RaftGroup[] 
     : [...groups].map(([name, own]) => ({ name, servers: own }));
 }
 
-/** Servers of one Consul datacenter or one Nomad region form one Raft. */
-export function haveOneRaftName(pool: Pool, own: readonly Member[], other: readonly Member[]): boolean {
-  const namesOf = (side: readonly Member[]): string[] =>
-    raftGroups(pool, side).flatMap(({ name, servers }) => (servers.length > 0 ? [name] : []));
-  const names = namesOf(own);
-  return namesOf(other).some((name) => names.includes(name));
-}
-
 export function raftBetween(
-  pool: Pool,
-  own: readonly Member[],
-  other: readonly Member[],
+  { product: kind, poolType }: Pool,
+  a: readonly Member[],
+  b: readonly Member[],
   raft: readonly RaftConfiguration[],
 ): Facts["raft"] {
-  return haveOneRaftName(pool, own, other) ? stateBetween(own, other, raft) : "otherNames";
+  return mayShareRaft({ kind, poolType }, { a, b }) ? stateBetween(a, b, raft) : "otherNames";
 }
 
 /** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */

@@ -5,13 +5,13 @@ import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { tornBy } from "../../diagnose/census/oneCluster.ts";
-import { ipOf, isSafeToIsolate } from "../../diagnose/evidence/raft.ts";
+import { ipOf, isSafeToIsolate, mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
 import { stepForMergedRaft } from "../../diagnose/verdict/firstStep.ts";
 import { copyFirst } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster } from "./roster.ts";
-import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { hasRaft, hasWanPool, isWanPool, PRODUCTS } from "../../base/products.ts";
 import { lineText } from "./plainText.ts";
 import { sideChoices } from "./sideChoices.ts";
@@ -217,20 +217,6 @@ function noCommonFamily({ a, b }: Split): PolicyRefusal | undefined {
     advice: NAME_OTHER_ADDRESSES,
     members: [],
   };
-}
-
-/** Only servers with the same `clusterName` can share a Raft. */
-export function mayShareRaft({ kind, poolType }: Roster, split: Pick<Split, "a" | "b">): boolean {
-  return hasRaft(kind) && !isWanPool(kind, poolType) && sharedCluster(split) !== undefined;
-}
-
-/** The datacenter, or Nomad's region, in which both sides have servers. */
-export function sharedCluster({ a, b }: Pick<Split, "a" | "b">): string | undefined {
-  const ofA = new Set(a.filter(isServer).map(clusterName));
-  return b
-    .filter(isServer)
-    .map(clusterName)
-    .find((name) => ofA.has(name));
 }
 
 /**

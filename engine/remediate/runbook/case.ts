@@ -5,14 +5,13 @@ import { t, type Message } from "../../base/message.ts";
 import type { FirewallFormatId } from "../firewall/format.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { mayShareRaft, sharedCluster } from "../../diagnose/evidence/raft.ts";
 import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
   isFederation,
   lanWanMerge,
-  mayShareRaft,
   namesText,
   oneCluster,
-  sharedCluster,
   sharedRaft,
   sharedRaftText,
   unreadRows,

@@ -11,7 +11,8 @@ import { clusterName, isServer, type RosterMember } from "../../diagnose/evidenc
 import { lineText } from "../firewall/plainText.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
 import { copyFirst, RING_WAY } from "../../diagnose/verdict/steps.ts";
-import { lanWanMerge, mayShareRaft } from "../firewall/refusal.ts";
+import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
+import { lanWanMerge } from "../firewall/refusal.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import type { MemberState, PoolType, PoolKind } from "../../view/view.ts";
 import { settleMs } from "./windows.ts";

@@ -5,7 +5,7 @@
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
-import { sharedCluster } from "../../firewall/refusal.ts";
+import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";

@@ -2,7 +2,7 @@
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, type CaseMember, type RunbookCase } from "../case.ts";
 import { downMembers, type Journal } from "../journal.ts";
-import { sharedCluster } from "../../firewall/refusal.ts";
+import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */

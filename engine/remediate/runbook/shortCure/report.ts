@@ -7,7 +7,7 @@ import { hasWanPool, PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import type { MemberList } from "../../../diagnose/evidence/evidence.ts";
 import { clusterName, isPresent, isServer } from "../../../diagnose/evidence/member.ts";
-import { sharedCluster } from "../../firewall/refusal.ts";
+import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";

@@ -8,9 +8,10 @@ import {
 } from "../../../../engine/diagnose/census/sides.ts";
 import { NO_EVIDENCE } from "../../../../engine/diagnose/evidence/evidence.ts";
 import type { RosterMember } from "../../../../engine/diagnose/evidence/member.ts";
+import { mayShareRaft, sharedCluster } from "../../../../engine/diagnose/evidence/raft.ts";
 import { poolsOf } from "../../../../engine/diagnose/verdict/pools.ts";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
-import { isFederation, mayShareRaft, sharedCluster } from "../../../../engine/remediate/firewall/refusal.ts";
+import { isFederation } from "../../../../engine/remediate/firewall/refusal.ts";
 import { caseSplit, openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, toStoredJournal } from "../../../../engine/remediate/runbook/journal.ts";
 import { roster } from "../../remediate/firewall/rosters.ts";
