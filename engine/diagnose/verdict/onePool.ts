@@ -1,12 +1,11 @@
 /** Reports a merge if the user named two pools, but their members list each other. */
-import { joinMessages, msg, type Message } from "../../base/message.ts";
-import { isAlertmanager, isRingView } from "../../view/ring.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { findMember, memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
-import { toPool } from "./pools.ts";
+import { toPool, type Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
-import { copyFirst, FIRST } from "./steps.ts";
+import { ifTwoPools } from "./steps.ts";
 
 export interface NamedPool {
   /** As the user named it. */
@@ -32,6 +31,7 @@ export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined 
   const listings = [listing(a, b), listing(b, a)].filter((each) => each !== undefined);
   if (listings.length < 2) return undefined;
   const isCertain = listings.every((each) => each.isCertain);
+  const pool = toPool(new ViewReader().list(a.view));
   return {
     kind: "onePool",
     certainty: isCertain ? "certain" : "likely",
@@ -40,25 +40,18 @@ export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined 
     sentence: isCertain
       ? msg`${a.name} and ${b.name} are one pool: each lists the other as alive.`
       : msg`${a.name} and ${b.name} seem to be one pool: they list some of the same members as alive.`,
-    firstStep: isRingView(a.view)
-      ? msg`If they should be two pools: ${isAlertmanager(new ViewReader().list(a.view).members) ? FIRST.labelAlertmanagers : FIRST.labelRings}`
-      : joinMessages([
-          copyAdviceFor(a.view, b.view),
-          msg`If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE ${a.source ?? `--from ${a.name}`} -o unmix\` shows what to do first.`,
-        ]),
+    firstStep: ifTwoPools(pool, isRaftAtRisk(pool, [a.view, b.view]), a.source ?? `--from ${a.name}`),
   };
 }
 
 /** The sides aren't known, so any two servers count whose datacenter is that of both members that were asked. */
-function copyAdviceFor(a: PoolView, b: PoolView): Message {
-  const pool = toPool(new ViewReader().list(a));
-  const asked = [a, b].flatMap((view) =>
+function isRaftAtRisk(pool: Pool, views: readonly PoolView[]): boolean {
+  const asked = views.flatMap((view) =>
     new ViewReader().list(view).members.filter(({ id }) => id === view.reporters[0]?.member),
   );
-  const isAtRisk = raftGroups(pool, pool.present).some(
+  return raftGroups(pool, pool.present).some(
     ({ name, servers }) => servers.length > 1 && asked.every((member) => clusterName(member) === name),
   );
-  return isAtRisk ? copyFirst(pool.product) : "";
 }
 
 export function areOnePool(a: NamedPool, b: NamedPool): boolean {

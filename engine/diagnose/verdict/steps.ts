@@ -10,7 +10,7 @@ import { replaceKey } from "../health/missingKey.ts";
 import { listPeers } from "./checks.ts";
 import { isRaftAtRisk, type Situation } from "./finding.ts";
 import { LAYER_STEPS, setting } from "./layerSteps.ts";
-import { poolKindOf } from "./pools.ts";
+import { isRing, poolKindOf, type Pool } from "./pools.ts";
 
 /**
  * Copies Raft's folder, also while the server runs. Once the other side's leader has sent its snapshot, a
@@ -107,3 +107,13 @@ export const FIRST = {
   readLogLine: ({ todo = "" }) => todo,
   askKeepers: msg`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const satisfies Readonly<Record<FirstStep, Sentence | ((situation: Situation) => Message)>>;
+
+/** For two pools that turn out to be one. `source` has the options with which a command reads it. */
+export function ifTwoPools(pool: Pool, mayShareRaft: boolean, source: string): Message {
+  if (isRing(pool))
+    return msg`If they should be two pools: ${pool.program === "ring" ? FIRST.labelRings : FIRST.labelAlertmanagers}`;
+  return joinMessages([
+    mayShareRaft ? copyFirst(pool.product) : "",
+    msg`If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE ${source} -o unmix\` shows what to do first.`,
+  ]);
+}
