@@ -147,6 +147,11 @@ export function isLoopback(host: string): boolean {
   return ip.ok ? ip.value.startsWith("127.") || ip.value === "::1" : /(^|\.)localhost\.?$/i.test(host);
 }
 
+/** A socket may listen there, but nobody can send to it. */
+export function isUnspecified(ip: string): boolean {
+  return ip === "0.0.0.0" || ip === "::";
+}
+
 export function isPrivateIp(ip: string): boolean {
   return ["private", "uniqueLocal", "carrierGradeNat"].includes(addressRange(ip));
 }

@@ -1,5 +1,5 @@
 /** Compares the ends of failed connections, to find the lowest layer that fails: name, address, connection, TLS. */
-import { isLoopback, isPrivateIp, parseIp, subnetOf } from "../../base/address.ts";
+import { isLoopback, isPrivateIp, isUnspecified, parseIp, subnetOf } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { NOMAD } from "../../base/products.ts";
 import { networkOf, PREFIXES } from "../census/traits.ts";
@@ -38,7 +38,7 @@ function unresolved(failures: readonly Failure[]): Detection | undefined {
 }
 
 function wrongAddress(failed: readonly Failure[], { logs }: Evidence): Detection | undefined {
-  const isRemote = (ip: string): boolean => parseIp(ip).ok && !isLoopback(ip) && !isNowhere(ip);
+  const isRemote = (ip: string): boolean => parseIp(ip).ok && !isLoopback(ip) && !isUnspecified(ip);
   const hasRemote = logs.some(
     ({ ip, facts }) => isRemote(ip) || facts.some((fact) => "ip" in fact && isRemote(fact.ip)),
   );
@@ -51,14 +51,10 @@ function wrongAddress(failed: readonly Failure[], { logs }: Evidence): Detection
     ) ??
     aboutFailures(
       "sharedAddress",
-      advertised.filter(({ to }) => isNowhere(to) || (hasRemote && isLoopback(to))),
+      advertised.filter(({ to }) => isUnspecified(to) || (hasRemote && isLoopback(to))),
       ({ to }) => msg`A member advertises "${to}", where the others can't reach it.`,
     )
   );
-}
-
-function isNowhere(ip: string): boolean {
-  return ip === "::" || ip === "0.0.0.0";
 }
 
 /** A client of Nomad joins the RPC port. */

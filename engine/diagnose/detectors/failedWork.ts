@@ -4,6 +4,18 @@ import type { LoggedWarning } from "../evidence/evidence.ts";
 import { failedWith, roleOf, type Failure } from "../evidence/failure.ts";
 import { aboutFailures, quoted, type Detection, type Detector } from "../verdict/finding.ts";
 
+/** Those of one kind become one finding, with the first sentence. */
+const STATES = [
+  ["noPeers", "noLeader", msg`This server has no Raft peers, so it elects no leader.`],
+  ["noLeader", "noLeader", msg`The servers have no leader, so nothing can be written.`],
+  ["emptyRing", "ringUnusable", msg`This member sees no instances in the ring.`],
+  [
+    "tooFewInstances",
+    "ringUnusable",
+    msg`The ring has fewer healthy instances than its replication factor needs.`,
+  ],
+] as const;
+
 export const failedWork: Detector = {
   inAll({ evidence: { failures, warnings } }) {
     const errors = warnings.filter(({ severity }) => severity === "error");
@@ -31,26 +43,7 @@ export const failedWork: Detector = {
       failed("noName", "noResolver", "refused", "noAnswer").length > 0
         ? undefined
         : aboutFailures("joinFailed", failed("notJoined"), () => msg`This agent hasn't joined its cluster.`),
-      aboutFailures(
-        "noLeader",
-        failed("noPeers"),
-        () => msg`This server has no Raft peers, so it elects no leader.`,
-      ) ??
-        aboutFailures(
-          "noLeader",
-          failed("noLeader"),
-          () => msg`The servers have no leader, so nothing can be written.`,
-        ),
-      aboutFailures(
-        "ringUnusable",
-        failed("emptyRing"),
-        () => msg`This member sees no instances in the ring.`,
-      ) ??
-        aboutFailures(
-          "ringUnusable",
-          failed("tooFewInstances"),
-          () => msg`The ring has fewer healthy instances than its replication factor needs.`,
-        ),
+      ...STATES.map(([error, kind, sentence]) => aboutFailures(kind, failed(error), () => sentence)),
       aboutFailures(
         "noPath",
         failed("noPath"),

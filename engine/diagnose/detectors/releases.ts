@@ -1,9 +1,8 @@
 /** What Kubernetes pods show about a pool: two releases in one ring, and addresses that were reused. */
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
-import { systemOfName } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
-import type { Member } from "../evidence/member.ts";
+import { systemOfMember } from "../evidence/member.ts";
 import { podName } from "../evidence/pods.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
@@ -18,7 +17,7 @@ export const twoReleases: Detector = {
     const [own, ownMembers] = first;
     for (const [other, members] of others) {
       // With the id that two products have in `ringMembers.ts`, both findings become one.
-      const products = [productOf(ownMembers), productOf(members)];
+      const products = [ownMembers, members].map(([member]) => (member ? systemOfMember(member) : ""));
       const areTwoProducts = !products.includes("") && products[0] !== products[1];
       yield {
         ...merge("pools", ...(areTwoProducts ? products : [own, other])),
@@ -35,10 +34,6 @@ export const twoReleases: Detector = {
     }
   },
 };
-
-function productOf([member]: readonly Member[]): string {
-  return member?.system ?? systemOfName(member?.name ?? "");
-}
 
 /** The warning before a merge: the pool still sends gossip to an address that another release has now. */
 export const reusedAddress: Detector = {

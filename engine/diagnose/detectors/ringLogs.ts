@@ -1,5 +1,5 @@
 /** Merged pools of Loki, Tempo, Mimir and Alertmanager, by their logs. */
-import { parseHostPort, parseIp } from "../../base/address.ts";
+import { isLoopback, parseHostPort, parseIp } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { capital } from "../../view/formatting.ts";
@@ -125,7 +125,7 @@ function readStarts({ from, facts }: AgentLog): Start[] {
 function seedIp(address: string): string {
   const place = parseHostPort(address, PRODUCTS.ring.gossipPort);
   const ip = parseIp(place.ok ? place.value.host : "");
-  return ip.ok && !/^(?:127\.|::1$)/.test(ip.value) ? ip.value : "";
+  return ip.ok && !isLoopback(ip.value) ? ip.value : "";
 }
 
 /** A member joined two lanes, another product's name, or an address that another product joined too. */

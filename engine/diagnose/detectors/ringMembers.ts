@@ -4,11 +4,11 @@
  */
 import { listed, msg } from "../../base/message.ts";
 import { capital } from "../../view/formatting.ts";
-import { hostOf, isAlertmanager, ringBit, systemOfName, systemOfRings } from "../../view/ring.ts";
+import { hostOf, isAlertmanager, ringBit, systemOfRings } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { environmentOf } from "../census/names.ts";
 import type { SeenStore } from "../evidence/evidence.ts";
-import { sidesByOrigin, type Member } from "../evidence/member.ts";
+import { sidesByOrigin, systemOfMember } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, largestFirst, type Pool, type Pools } from "../verdict/pools.ts";
@@ -29,16 +29,12 @@ export const ringMembers: Detector = {
   inAll: ({ evidence, pools }) => evidence.stores.flatMap((store) => [...keysOfTwoProducts(store, pools)]),
 };
 
-function productOf({ system, name }: Member): string {
-  return system ?? systemOfName(name);
-}
-
 /** One finding for each product except the one with the most members. */
 function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   // A ring sends requests to its unhealthy instances too.
-  const [first, ...others] = largestFirst(grouped(ring === "instances" ? all : present, productOf));
+  const [first, ...others] = largestFirst(grouped(ring === "instances" ? all : present, systemOfMember));
   if (first === undefined) return [];
-  const areAllKnown = present.every((member) => productOf(member) !== "");
+  const areAllKnown = present.every((member) => systemOfMember(member) !== "");
   return others.map((second) => {
     const proofs = [second, first].flatMap(([system, named]) => {
       const proven = named.filter((member) => member.system !== undefined);
@@ -143,7 +139,7 @@ function* keysOfTwoProducts(
   const isLive = strays !== undefined;
   if (systems.length < 2) return;
   const named = new Set(
-    pools.flatMap(({ ring, present }) => (ring === "instances" ? [] : present.map(productOf))),
+    pools.flatMap(({ ring, present }) => (ring === "instances" ? [] : present.map(systemOfMember))),
   );
   if (!isLive && !named.has("") && systems.some((each) => named.has(each))) return;
   yield {

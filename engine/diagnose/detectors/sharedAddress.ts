@@ -1,4 +1,5 @@
 /** Members that advertise one address, or one that others can't reach. */
+import { isLoopback, isUnspecified } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
 import { hostOf } from "../../view/ring.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
@@ -7,21 +8,19 @@ import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped, isRing, type Pool } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
 
-const UNSPECIFIED = ["0.0.0.0", "::"];
 /** Every host has Docker's default bridge, and can't reach that of another host. */
 const DOCKER = /^172\.17\.0\./;
-const LOOPBACK = /^(?:127\.|::1$)/;
 
 export const sharedAddress: Detector = {
   *inPool(pool) {
     // In a watched pool, an address is often reused before the member that had it has failed everywhere.
     const members = pool.members.filter((member) =>
       pool.isWatched
-        ? isPresent(member) && UNSPECIFIED.includes(member.ip)
+        ? isPresent(member) && isUnspecified(member.ip)
         : member.ip !== "" && (isPresent(member) || member.state === "failed"),
     );
-    const local = members.filter(({ ip }) => LOOPBACK.test(ip));
-    const remote = pool.present.filter(({ ip }) => ip !== "" && !LOOPBACK.test(ip));
+    const local = members.filter(({ ip }) => isLoopback(ip));
+    const remote = pool.present.filter(({ ip }) => ip !== "" && !isLoopback(ip));
     if (local[0] !== undefined && remote.length > local.length)
       yield {
         ...badAddress(local[0].ip, pool.from),
@@ -39,11 +38,11 @@ export const sharedAddress: Detector = {
   *inLog({ from, facts }) {
     const events = facts
       .filter((fact): fact is MemberEvent => "name" in fact && "ip" in fact && fact.poolType !== "wan")
-      .filter(({ ip }) => UNSPECIFIED.includes(ip) || DOCKER.test(ip))
+      .filter(({ ip }) => isUnspecified(ip) || DOCKER.test(ip))
       // Consul's servers join the WAN pool as `node.dc`, from the same address.
       .map(({ name, ip }) => ({ name: name.split(".", 1)[0] ?? "", ip }));
     for (const [ip, sharing] of grouped(events, (event) => event.ip)) {
-      if (UNSPECIFIED.includes(ip)) yield unspecified(ip, from, sharing);
+      if (isUnspecified(ip)) yield unspecified(ip, from, sharing);
       else if (countNames(sharing) > 1)
         yield {
           ...badAddress(ip, from),
@@ -56,7 +55,7 @@ export const sharedAddress: Detector = {
 
 function* atOneAddress(pool: Pool, members: readonly Member[]): Generator<Detection> {
   const ip = members[0]?.ip ?? "";
-  if (UNSPECIFIED.includes(ip)) yield { ...unspecified(ip, pool.from, members), members };
+  if (isUnspecified(ip)) yield { ...unspecified(ip, pool.from, members), members };
   else if (countNames(members) > 1 && members.some(isPresent) && !isRingRestart(pool, members, ip))
     yield {
       ...badAddress(ip, pool.from),
@@ -72,7 +71,7 @@ function isRingRestart(pool: Pool, members: readonly Member[], ip: string): bool
   if (!isRing(pool)) return false;
   const hosts = new Set(members.map(({ name }) => hostOf(name))).size;
   const isAlertmanager = pool.program === "alertmanager";
-  if ((DOCKER.test(ip) || LOOPBACK.test(ip)) && hosts > (isAlertmanager ? 2 : 1)) return false;
+  if ((DOCKER.test(ip) || isLoopback(ip)) && hosts > (isAlertmanager ? 2 : 1)) return false;
   return isAlertmanager || pool.ring === "instances" || hosts < members.length;
 }
 

@@ -2,6 +2,7 @@
 import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { Origin } from "../../view/columns.ts";
+import { systemOfName } from "../../view/ring.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { TextLine } from "./logFact.ts";
 
@@ -47,6 +48,11 @@ export interface RosterMember extends Member {
  */
 export function clusterName({ agent, system }: Pick<Member, "agent" | "system">): string {
   return PRODUCTS[agent.product].clusterNoun === "region" ? agent.region : (system ?? agent.datacenter);
+}
+
+/** Its product in a ring's pool, such as `loki`; "" if not even its name shows one. */
+export function systemOfMember({ system, name }: Member): string {
+  return system ?? systemOfName(name);
 }
 
 /** An agent of which only the product and the `clusterName` are known. */

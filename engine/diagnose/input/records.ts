@@ -265,8 +265,6 @@ function memberOf(fields: Fields, isNamed: boolean): Member | undefined {
     state: state ?? (isOfCatalog(fields) || isStateless(fields) ? "alive" : "unknown"),
     ...factsOf(fields),
     ...systemOf(name, fields),
-    firstSeenMs: undefined,
-    id: undefined,
   };
 }
 

@@ -161,8 +161,6 @@ const SERVERS: Table<Member> = {
       state: listedState(state),
       agent: tags === undefined ? typed : agentFacts(tagsOf(tags)),
       known: tags === undefined ? "type" : "tags",
-      firstSeenMs: undefined,
-      id: undefined,
     };
     return { form: "nomad", value, isTruncated: whole === undefined };
   },
@@ -215,7 +213,7 @@ function agentOf(
   rest: string,
   head: TableHead | undefined,
 ): Omit<Row<Member>, "at"> & { readonly form: TableForm } {
-  const seen = { ...found, state: listedState(state), firstSeenMs: undefined, id: undefined };
+  const seen = { ...found, state: listedState(state) };
   const typed: Cells | undefined = TYPED.exec(rest)?.groups;
   if (typed !== undefined) {
     // Every agent of Consul has a datacenter.

@@ -99,7 +99,7 @@ function linesWithUnknownAddress({ texts, evidence }: Case): TextLine[] {
     );
 }
 
-function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Gap[] {
+export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Gap[] {
   if (first === undefined) return [];
   const { from, line, text } = first;
   const what =

@@ -20,7 +20,7 @@ import {
 } from "../evidence/memberEvents.ts";
 import type { MessageGroup } from "../input/messageGroups.ts";
 import { quoted } from "./finding.ts";
-import type { Case, Gap } from "./gaps.ts";
+import { unreadGap, type Case, type Gap } from "./gaps.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, mainProgram, programOfLog } from "./pools.ts";
 import { askFor } from "./checks.ts";
@@ -68,12 +68,8 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
         what: msg`${namesOf(same)} advertise one address, ${ip}. That works only on one host.`,
         ask: ask.members,
       };
-  const unknown = given.texts.flatMap(({ messages }) => messages.groups).find(mayBeMemberEvent)?.lines[0];
-  if (unknown !== undefined)
-    yield {
-      what: msg`${unknown.from}, line ${unknown.line} may name a member, but was not read completely: "${unknown.text}".`,
-      ask: ask.members,
-    };
+  const unknown = given.texts.flatMap(({ messages }) => messages.groups).find(mayBeMemberEvent);
+  yield* unreadGap(unknown?.lines.slice(0, 1) ?? [], ask.members);
   for (const [from, logs] of grouped(evidence.logs, (log) => log.from)) {
     if (!logs.some(showsMembers)) continue;
     const what = logs.some(({ isPartial }) => isPartial)
