@@ -53,7 +53,7 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
       log.product !== "ring" && refused[0]?.refusal === "encryption"
         ? msg`This agent refuses ${listed(senders)}: their gossip keys differ, or only one has a key.`
         : log.product === "ring"
-          ? msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its \`join_members\` or peers, or still in its list.`
+          ? msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its join addresses, or still in its list.`
           : senders.length === 1
             ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
             : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
@@ -74,11 +74,9 @@ function refusedJoin(
       .slice(0, 5)
       .map(([text, same]) => msg`${from}, line ${same[0]?.line ?? 0}: ${text}, ${same.length}{once|# times}`),
     checks: [
-      product === "ring"
-        ? msg`look at the join addresses and the \`cluster_label\` of the member that asks, and at its page /memberlist`
-        : isAboutKeys
-          ? msg`compare the gossip keys of both`
-          : msg`look at retry_join, start_join and \`-join\` of the agent that asks, and compare the gossip keys of both`,
+      isAboutKeys
+        ? msg`compare the gossip keys of both`
+        : msg`look at the join addresses of the member that asks, and compare the gossip keys or labels of both`,
     ],
     mayBe: isAboutKeys ? "otherKey" : undefined,
     sinceMs: refused[0]?.atMs,

@@ -105,7 +105,7 @@ export const LAYER_STEPS = {
     const list = hasRaft(poolKindOf(program))
       ? msg`Run \`${listPeers(poolKindOf(program))}\` on each server.`
       : msg`List Raft's peers on each server.`;
-    return msg`${list} Start the peers that are down. If there are none, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`;
+    return msg`${list} Start the peers that are down. If it lists none, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`;
   },
   readRing: msg`Open the page /ring. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
   findCaller: ({ program }) =>

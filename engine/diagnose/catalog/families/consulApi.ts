@@ -46,7 +46,7 @@ export const CONSUL_API = family("Consul", [
       "RPC request for DC is currently failing as no path was found: datacenter=dc2 method=Catalog.ListNodes",
     weight: "watch",
     means: "A client requested data of {dc}, and this server knows no live server of {dc} in the WAN pool.",
-    todo: "Look for servers of {dc} in `consul members -wan`. If you separated {dc} on purpose, this is expected.",
+    todo: "Look for servers of {dc} in `consul members -wan`.",
     fails: ({ dc = "" }) => ({ error: "noPath", to: dc }),
     source: "consul agent/consul/rpc.go, forwardDC",
   },

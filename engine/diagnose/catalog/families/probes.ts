@@ -130,7 +130,7 @@ export const PROBES = family("memberlist", [
       "memberlist: Failed to send gossip to 10.1.0.3:7946: write udp 10.1.0.1:7946->10.1.0.3:7946: sendto: operation not permitted",
     weight: "act",
     means: "This host couldn't send gossip to {to}: {reason}.",
-    todo: "Check this host's firewall and routes for {to}. If {to} was blocked on purpose, the line ends when its member is removed from the list.",
+    todo: "Check this host's firewall and routes for {to}.",
     source: "memberlist state.go, gossip",
   },
   {
