@@ -102,6 +102,7 @@ export function openFailures({ failures, groups }: MessageSummary, logs: readonl
     const kind = fact.kind === "raftFollows" && fact.leader !== "" ? "leaderElected" : fact.kind;
     latest.set(kind, fact);
     if ("ip" in fact) latest.set(`${kind}/${fact.ip}`, fact);
+    if (fact.kind === "memberJoined") latest.delete(`memberLeft/${fact.ip}`);
   }
   const isOpen = ({ error, to, purpose, lastLine, lastAtMs }: Failure): boolean => {
     const isJoin = purpose === "join" || error === "notJoined";

@@ -32,6 +32,15 @@ it.each([
   ["all targets", [2, 3, 4].map(timeout), ["cutOffHost"]],
   ["a target that came back", [timeout(2), at(2, `${SERF} EventMemberJoin: n2 10.1.0.2`)], []],
   ["a target that has left", [at(0, `${SERF} EventMemberLeave: n2 10.1.0.2`), timeout(2)], []],
+  [
+    "a target that left, came back, and then doesn't answer",
+    [
+      at(0, `${SERF} EventMemberLeave: n2 10.1.0.2`),
+      at(0, `${SERF} EventMemberJoin: n2 10.1.0.2`),
+      timeout(2),
+    ],
+    ["noAnswer"],
+  ],
   ["a failure that passed", [timeout(2), at(9, "[INFO]  agent: Synced node info")], []],
   ["an empty address", [at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)], []],
   ["voters that don't answer", [ELECTION, VOTE], ["quorumLost"]],
