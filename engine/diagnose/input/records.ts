@@ -66,7 +66,7 @@ export function findRecords(value: unknown, command: Command): Found {
     if (record === undefined) return;
     if (field(record, "SortedMembers") !== undefined)
       stores.push({ system: "", keys: Object.keys(asRecord(field(record, "Store")) ?? {}) });
-    hasNoLeader ||= "leader_addr" in record && !/\d/.test(asText(record["leader_addr"]) ?? "");
+    hasNoLeader ||= "leader_addr" in record && (record["leader_addr"] ?? "") === "";
     const inner = poolOf(record, of);
     for (const [key, one] of Object.entries(record)) {
       const text = asText(one);

@@ -25,6 +25,14 @@ const FOLLOWERS = [
   "Node  ID  Address        State     Voter  RaftProtocol",
   ...[1, 2, 3].map((host) => `n${host}    i${host}  10.1.0.${host}:8300  follower  true   3`),
 ];
+const info = (leader: string): string[] => [
+  "$ consul info",
+  "consul:",
+  `\tleader_addr = ${leader}`,
+  "\tserver = true",
+  "serf_lan:",
+  "\tmembers = 3",
+];
 const diagnosed = (lines: readonly string[]) => diagnose([{ name: "log", text: lines.join("\n") }]);
 
 it.each([
@@ -41,6 +49,8 @@ it.each([
     ],
     ["noAnswer"],
   ],
+  ["a server without a leader's address", info(""), ["noLeader"]],
+  ["a leader whose address was masked", info("REDACTED"), []],
   ["a failure that passed", [timeout(2), at(9, "[INFO]  agent: Synced node info")], []],
   ["an empty address", [at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)], []],
   ["voters that don't answer", [ELECTION, VOTE], ["quorumLost"]],
