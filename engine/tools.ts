@@ -16,6 +16,7 @@ export { buildPolicy, CAREFUL } from "./remediate/firewall/buildPolicy.ts";
 export { setReadme } from "./remediate/runbook/ruleSet.ts";
 export { generatedFile } from "./io/files/generatedFiles.ts";
 export { findKubePools, kubeContexts } from "./io/kubernetes/discovery.ts";
+export { whoChanged } from "./io/files/whoChanged.ts";
 export { writeFiles } from "./io/files/writeFiles.ts";
 export { argumentsOf } from "./io/programs.ts";
 export { refusalToCheck } from "./io/network/checkPool.ts";

@@ -12,7 +12,6 @@ import {
   type RunbookCase,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { whoChanged } from "../commandLine.ts";
 import { toRange, uriOf, type Linting } from "../linting/linting.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { loadTools } from "../tools.ts";
@@ -78,9 +77,9 @@ export class MergeCauses implements vscode.Disposable {
 
   async whoChanged(poolId: string, wanted: LineLocation): Promise<string> {
     const { document, line } = await this.find(poolId, wanted);
-    // Git runs the filters that a repository configures.
     if (!vscode.workspace.isTrusted)
       throw new Error(t`Git isn't run in Restricted Mode. Trust this workspace first.`);
+    const { whoChanged } = await loadTools();
     return whoChanged(document.uri.fsPath, line.line, document.getText());
   }
 

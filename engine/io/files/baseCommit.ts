@@ -1,11 +1,8 @@
-/**
- * Reads files as a commit has them. Git only lists and prints stored objects here. It never looks at the work
- * tree or the index, so no filter, diff driver, monitor or hook applies, and it may fetch nothing.
- */
-import { execFile } from "node:child_process";
+/** Reads files as a commit has them. */
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { groupBy, memoizeByText } from "../../base/collections.ts";
+import { git } from "./git.ts";
 import { decodeConfig, repositoryOf } from "./workspaceFiles.ts";
 
 export interface BaseTexts {
@@ -16,9 +13,6 @@ export interface BaseTexts {
   /** Whether some repository has the commit, but not its files, as in a partial clone. */
   readonly isPartial: boolean;
 }
-
-const OUTPUT_BYTES_MAX = 256 * 1_048_576;
-const WAIT_MS_MAX = 20_000;
 
 /** Keeps what it has read, so that a further `read` only asks Git whether the commit is still the same. */
 export class BaseCommit {
@@ -103,27 +97,4 @@ async function readObjects(top: string, names: readonly string[]): Promise<Map<s
     at = id === undefined ? start : start + Number(size) + 1;
   }
   return objects;
-}
-
-/** Undefined if Git isn't installed, or fails. */
-function git(top: string, args: readonly string[], input = ""): Promise<Buffer | undefined> {
-  // A hook inherits variables such as GIT_DIR, which describe the repository that runs it.
-  const inherited = Object.entries(process.env).filter(([name]) => !/^GIT_(?!CONFIG_)/.test(name));
-  const options = {
-    // Older versions don't know the first variable. Then their fetch finds no protocol that it may use.
-    env: { ...Object.fromEntries(inherited), GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "" },
-    // Windows looks for a program in the working folder first.
-    cwd: path.dirname(process.execPath),
-    encoding: "buffer",
-    maxBuffer: OUTPUT_BYTES_MAX,
-    timeout: WAIT_MS_MAX,
-    windowsHide: true,
-  } as const;
-  const guards = ["--no-pager", "-c", "core.fsmonitor=", "-C", top];
-  return new Promise((resolve) => {
-    const child = execFile("git", [...guards, ...args], options, (error, stdout) =>
-      resolve(error ? undefined : stdout),
-    );
-    child.stdin?.on("error", () => undefined).end(input);
-  });
 }
