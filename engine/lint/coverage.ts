@@ -68,7 +68,7 @@ export function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
 }
 
 /** Whether it is a unit or a fragment that names no cluster, beside whole configs that no command starts. */
-function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolean {
+export function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolean {
   if (!part.isPart || part.cluster.kind !== "unknown" || part.cluster.setting !== undefined) return false;
   const above = folderOf(folderOf(part.home.path));
   return agents.some(

@@ -3,6 +3,7 @@ import type { Address } from "../../base/address.ts";
 import { CONSUL, NOMAD } from "../../base/products.ts";
 import { lanGuard, nomadGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { clientTags, serverLanTags, serverWanTags, type ConsulServer } from "../../protocol/products/tags.ts";
+import { belongsToNeighbor } from "../../lint/coverage.ts";
 import {
   agentName,
   gossips,
@@ -43,7 +44,8 @@ export class SimulatedMembers {
     private readonly fleet: Fleet,
     private readonly pools: PlannedPools,
   ) {
-    for (const agent of fleet.agents) if (gossips(agent)) this.enter(agent);
+    for (const agent of fleet.agents)
+      if (gossips(agent) && !onlyStartsOthers(agent, fleet)) this.enter(agent);
   }
 
   /** The agent's member in one pool. */
@@ -200,4 +202,10 @@ type Shared = Pick<SimulatedMember, "agent" | "seal" | "label" | "bind">;
 function identity(node: string, datacenter: string, host: number): ConsulServer {
   const id = `00000000-0000-4000-8000-${host.toString(16).padStart(12, "0")}`;
   return { node, datacenter, id, build: BUILD, port: CONSUL.raft.port };
+}
+
+/** A unit that starts the configs beside it is no further member, unless it has a join or an address of its own. */
+function onlyStartsOthers(agent: Agent, { agents }: Fleet): boolean {
+  const hasOwn = agent.joins.length + agent.addresses.length > 0;
+  return !agent.isClosed && !hasOwn && belongsToNeighbor(agent, agents);
 }

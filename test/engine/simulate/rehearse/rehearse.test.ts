@@ -204,3 +204,19 @@ it("gives exit code 1 and the place in JSON where lanes would meet, 0 where none
   expect((await run("test/fixtures/scenarios/s01-two-dc-clean/ws")).code).toBe(0);
   expect((await run("test/fixtures/no-such-folder")).code).toBe(2);
 });
+
+it("counts a unit as a member only if it does more than start the configs beside it", () => {
+  const config = (name: string): string =>
+    `datacenter = "${name}"\ndata_dir = "/opt/consul"\nserver = true\n`;
+  const poolsWith = (flags: string): string =>
+    rehearsalText(
+      rehearsed({
+        "conf/north.hcl": config("north"),
+        "conf/south.hcl": config("south"),
+        "conf/consul.service": `[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d/ ${flags}\n`,
+      }),
+    );
+  expect(poolsWith("")).toContain("pool of north: 1 member");
+  expect(poolsWith("")).not.toContain("consul.service");
+  expect(poolsWith("-retry-join 10.9.1.2")).toContain("pool of conf/consul.service");
+});
