@@ -114,20 +114,25 @@ export function addBefore(
 }
 
 /**
- * Inserts settings before the given one, each on its own line. No edits if the given setting doesn't start a
- * line.
+ * Inserts settings before the given one, each on its own line, and nested in `newParents`. No edits if the given
+ * setting doesn't start a line.
  */
 export function addYamlSettings(
   { path, span }: Location,
   settings: readonly (readonly [key: string, value: string])[],
   texts: Texts,
+  newParents: readonly string[] = [],
 ): TextEdit[] {
   const text = texts.text(path);
   const indent = text.slice(text.lastIndexOf("\n", span.start - 1) + 1, span.start);
   if (indent.trim() !== "" || settings.length === 0) return [];
-  const lines = settings.map(
-    ([key, value]) => `${key}: ${isPlain(value) ? value : JSON.stringify(value)}\n${indent}`,
-  );
+  const line = (depth: number, entry: string): string => `${"  ".repeat(depth)}${entry}\n${indent}`;
+  const lines = [
+    ...newParents.map((key, depth) => line(depth, `${key}:`)),
+    ...settings.map(([key, value]) =>
+      line(newParents.length, `${key}: ${isPlain(value) ? value : JSON.stringify(value)}`),
+    ),
+  ];
   const at = { start: span.start, end: span.start };
   const changes = settings.map(([key, value]) => ({ kind: "values", from: [], to: [value], key }) as const);
   return [{ path, span: at, text: lines.join(""), changes }];

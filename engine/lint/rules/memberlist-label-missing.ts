@@ -13,8 +13,9 @@ import {
   systemName,
 } from "../model/memberlistSystem.ts";
 import { known } from "../model/source.ts";
+import { parseConfig } from "../parse/language.ts";
 import type { Report, Rule } from "../rule.ts";
-import { MISPLACED_LABEL } from "../sources/charts.ts";
+import { MISPLACED_LABEL, ringPlaces } from "../sources/charts.ts";
 
 export const memberlistLabelMissing: Rule = {
   code: "GM1001",
@@ -67,9 +68,29 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
     at: agent.joins[0]?.at ?? list.at,
     severity: isAmongOthers && agent.joins.length > 0 ? "warning" : "information",
     message: t`${systemName(agent)} has no \`${labelName(agent)}\`. If another pool reaches one of its addresses, for example after a pod's IP is reused, the two merge. Set a label.`,
-    // A chart's values have their own keys for these settings, so there is no fix.
-    ...(list.from === "file" && list.written !== "chart" ? fixOf(agent, list.entry, fleet) : {}),
+    ...(list.from !== "file"
+      ? {}
+      : list.written === "chart"
+        ? fixInValues(agent, fleet)
+        : fixOf(agent, list.entry, fleet)),
   };
+}
+
+/** For a ring with its chart's own join list. There is no fix unless the file has one place for it. */
+function fixInValues(agent: Agent, fleet: Fleet): Pick<Report, "fix"> {
+  const {
+    system,
+    home: { path },
+  } = agent;
+  if (!/\.ya?ml$/.test(path)) return {};
+  const { roots } = parseConfig(path, fleet.text(path), "yaml");
+  const [place, ...others] = roots.flatMap((root) => ringPlaces(root, system));
+  if (place === undefined || others.length > 0) return {};
+  // In a file of values, a block without a join list is read apart from the chart's ring.
+  const block = memberlistAgents(fleet).find(
+    (other) => other.system === system && other.home.path === path && other.joins.length === 0,
+  );
+  return fixOf(block ?? agent, { path, span: place.first }, fleet, place.missing);
 }
 
 /**
@@ -77,7 +98,12 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
  * label reject each other. Not safe, because no file shows whether the previous rollout is complete. GM1003
  * offers the last one.
  */
-function fixOf(agent: Agent, { path, span }: Report["at"], fleet: Fleet): Pick<Report, "fix"> {
+function fixOf(
+  agent: Agent,
+  { path, span }: Report["at"],
+  fleet: Fleet,
+  newParents: readonly string[] = [],
+): Pick<Report, "fix"> {
   const verification = agent.settings.scalar(VERIFICATION);
   const isPrepared = verification !== undefined && String(known(verification)) === "true";
   const label = [agent.system, agent.site].filter((part) => part !== "").join("-");
@@ -91,12 +117,13 @@ function fixOf(agent: Agent, { path, span }: Report["at"], fleet: Fleet): Pick<R
     return setting?.known === true ? [setValue(setting, value, fleet)] : [];
   });
   const missing = wanted.filter(([name]) => agent.settings.scalar(name) === undefined);
-  const edits = [...written, ...addYamlSettings({ path, span }, missing, fleet)];
+  const added = addYamlSettings({ path, span }, missing, fleet, newParents);
+  if (missing.length > 0 && added.length === 0) return {};
   const title = isPrepared
     ? t`Set cluster_label "${label}" (round 2 of 3)`
     : t`Prepare the pool for a cluster_label (round 1 of 3)`;
   const reveals = ["memberlist-label-missing", "memberlist-label-verification-off"];
-  return { fix: { title, edits, isSafe: false, reveals } };
+  return { fix: { title, edits: [...written, ...added], isSafe: false, reveals } };
 }
 
 const VERIFICATION = "cluster_label_verification_disabled";

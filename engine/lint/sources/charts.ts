@@ -3,12 +3,14 @@ import type { Assignment, Document } from "../model/assignments.ts";
 import type { Location } from "../model/source.ts";
 import {
   entryOf,
+  findBelow,
   itemsOf,
   nodeAt,
   objectOf,
   stringOf,
   type ConfigNode,
   type ObjectNode,
+  type Span,
 } from "../parse/tree.ts";
 import { wordAssignment } from "./commandLine.ts";
 
@@ -46,6 +48,30 @@ export function placeInsteadOf(
     return `${chart}.structuredConfig.memberlist`;
   const isReplaced = (objectOf(nodeAt(parent, "memberlistConfig"))?.entries.length ?? 0) > 0;
   return key === "extraMemberlistConfig" && isReplaced ? "loki.memberlistConfig" : undefined;
+}
+
+/** Where a ring's settings can be added: before `first`, below the keys that are `missing` there. */
+export interface RingPlace {
+  readonly first: Span;
+  readonly missing: readonly string[];
+}
+
+/** The place in each set of values for Grafana's chart of Loki or Mimir. Other charts have other places. */
+export function ringPlaces(root: ConfigNode, system: string): readonly RingPlace[] {
+  if (system !== "loki" && system !== "mimir") return [];
+  return findBelow(root, (values) => {
+    const own = nodeAt(values, system);
+    const isOfChart = CHART_KEYS.some((key) => entryOf(own, key));
+    return isOfChart ? placeBelow(own, ["structuredConfig", "memberlist"]) : undefined;
+  });
+}
+
+function placeBelow(node: ConfigNode | undefined, keys: readonly string[]): RingPlace[] {
+  const [key, ...rest] = keys;
+  const inner = key === undefined ? undefined : nodeAt(node, key);
+  if (inner !== undefined) return placeBelow(inner, rest);
+  const first = objectOf(node)?.entries[0];
+  return first === undefined ? [] : [{ first: first.span, missing: keys }];
 }
 
 const LABEL_FLAG = /^--?memberlist\.cluster-label=(.*)$/;

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { applyEdits } from "../../../../engine/lint/fixes/edits.ts";
 import type { TextEdit } from "../../../../engine/lint/finding.ts";
 import { Source } from "../../../../engine/lint/model/source.ts";
 import { alternativesOf, FixVerifier, type Fixable } from "../../../../engine/lint/fixes/verifyFixes.ts";
@@ -78,3 +79,36 @@ it("proves the repairs in the values of Loki's chart", () => {
     "Use the service in this namespace",
   ]);
 });
+
+it.each([
+  ["values", "deploymentMode: SimpleScalable\nloki:\n  auth_enabled: false\n"],
+  ["Windows", "deploymentMode: SimpleScalable\r\nloki:\r\n  auth_enabled: false\r\n"],
+  ["structuredConfig", "ingester: {}\nmimir:\n    structuredConfig:\n        limits: {}\n"],
+  ["an umbrella chart", "loki:\n  write: {}\n  loki:\n    auth_enabled: false\n"],
+  [
+    "Flux",
+    "spec:\n  chart:\n    spec:\n      chart: loki\n  values:\n    loki:\n      auth_enabled: false\n",
+  ],
+])("labels a ring on its chart's defaults in three rounds: %s", (_, first) => {
+  let text = first;
+  for (const round of [1, 2, 3]) {
+    const [fix, ...others] = provenFixes(text);
+    expect([fix?.title, others]).toEqual([expect.stringContaining(`round ${round} of 3`), []]);
+    text = applyEdits(text, fix?.edits ?? []);
+  }
+  expect(text).toMatch(/structuredConfig:\s+memberlist:\s+cluster_label: (?:loki|mimir)-prod\s/);
+  expect(createSession([["prod/values.yaml", text]], { rules: RULES }).findings()).toEqual([]);
+});
+
+it.each([
+  ["another maker's chart", "ingester: {}\nloki:\n  overrideConfiguration: {}\n"],
+  ["values on one line", "write: {}\nloki: { auth_enabled: false }\n"],
+])("offers no label where its place isn't sure: %s", (_, text) => {
+  expect(provenFixes(text)).toEqual([]);
+});
+
+function provenFixes(text: string) {
+  const session = createSession([["prod/values.yaml", text]], { rules: RULES });
+  const proven = new FixVerifier(session, (_, findings) => findings).each(session.findings());
+  return [...proven].map(({ fix }) => fix);
+}
