@@ -129,15 +129,13 @@ function areTwoEnvironments(one: Edited, other: Edited): boolean {
   );
 }
 
-function wordsOfPlace({ source, statement: { within, name } }: Edited): Set<string> {
-  return new Set([source.path, ...within, name].join(" ").match(/[a-z\d]+/gi));
-}
+const wordsOfPlace = memoize(
+  ({ source, statement: { within, name } }: Edited) =>
+    new Set([source.path, ...within, name].join(" ").match(/[a-z\d]+/gi)),
+);
 
 /** The innermost name of an environment counts. */
-function environmentOf({
-  source: { path },
-  statement: { name, within, branch },
-}: Edited): string | undefined {
+const environmentOf = memoize(({ source: { path }, statement: { name, within, branch } }: Edited) => {
   // In `stage == "qa"`, only the value names one.
   const words = [...within, branch.replace(/.*=/, ""), name]
     .reverse()
@@ -146,7 +144,7 @@ function environmentOf({
   return (
     words.find((word) => word !== undefined) ?? environmentWord(path) ?? (site === "" ? undefined : site)
   );
-}
+});
 
 function namesEnvironmentOf(text: string, other: Edited): boolean {
   const word = environmentWord(asWords(text));

@@ -1,5 +1,5 @@
 /** Follows names back from every join, label and datacenter setting, through all files. Nothing is evaluated. */
-import { memoize } from "../../base/collections.ts";
+import { flattened, memoize } from "../../base/collections.ts";
 import type { Source } from "../model/source.ts";
 import { FLAG, statementsOf, type Statement } from "./statements.ts";
 
@@ -38,9 +38,11 @@ const STEPS_MAX = 6;
 export function findWays(sources: readonly Source[]): ReadonlyMap<Statement, Step> {
   const ways = new Map<Statement, Step>();
   const seen = new Set([...NO_NAME].flatMap((name) => [name, `${name}[]`]));
-  let steps = sources
-    .flatMap(settingsIn)
-    .sort((a, b) => Number(b.goal === "join") - Number(a.goal === "join"));
+  const settings = flattened(sources, settingsIn);
+  let steps = [
+    ...settings.filter(({ goal }) => goal === "join"),
+    ...settings.filter(({ goal }) => goal !== "join"),
+  ];
   for (let length = 0; length <= STEPS_MAX && steps.length > 0; length += 1) {
     const wanted = new Map<string, Step>();
     for (const step of steps.filter(({ statement }) => !ways.has(statement))) {
