@@ -12,11 +12,12 @@ const JOIN_LIST =
 /** `kubectl apply` keeps a copy of each object in an annotation. */
 const APPLIED = /\blast-applied-configuration"?: (?:\|\n)?.*/g;
 
-/** A file without any of these can't hold a join, so nothing is lost if a part of it isn't read. */
+const SIGN_OF_JOIN =
+  /\b(?:consul|nomad|serf)\b(?!-template)|(?:retry|start)[-_]?join|memberlist|join_members|cluster\.(?:peer|join)|ha_peers|additionalPeers/i;
+
+/** If a file can't, nothing is lost when a part of it isn't read. */
 export function mayHoldJoin({ text }: Source): boolean {
-  return /\b(?:consul|nomad|serf)\b(?!-template)|(?:retry|start)[-_]join|memberlist|join_members|cluster\.(?:peer|join)/i.test(
-    text,
-  );
+  return SIGN_OF_JOIN.test(text);
 }
 
 /** The first join list in the file that is neither among its settings nor in a comment. */

@@ -84,6 +84,9 @@ it("a join list that isn't understood prevents an all-clear, even beside one tha
 it.each([
   ["a.sh", "ssh a <<A\nssh b <<B\nssh c <<C\nssh d <<D\nssh e <<E\nconsul join 10.0.0.1\nE\nD\nC\nB\nA\n"],
   ["a.tf", `a = ${"{ a = ".repeat(200)}{ consul_retry_join = ["10.0.0.1"] }`],
+  ["b.tf", `a = ${"{ a = ".repeat(200)}{ retryJoin = ["10.0.0.1"] }`],
+  ["c.tf", `a = ${"{ a = ".repeat(200)}{ additionalPeers = ["10.0.0.1:9094"] }`],
+  ["d.tf", `a = ${"{ a = ".repeat(200)}{ ha_peers = "10.0.0.1:9094" }`],
 ])("what is nested too deeply in %s prevents an all-clear", (path, text) => {
   expect(joinsOf(text, path)).toEqual(["?"]);
 });
