@@ -4,7 +4,7 @@
  */
 import { t } from "../../base/message.ts";
 import { isDecimal, isHexadecimal, isLetter, isNamePart, isWhitespace } from "./hcl1Literals.ts";
-import type { Comment, Problems } from "./tree.ts";
+import { matchesAt, type Comment, type Problems } from "./tree.ts";
 
 export type Hcl1TokenKind =
   | "name"
@@ -245,9 +245,4 @@ export class Hcl1Lexer {
     BARE.test(this.input);
     this.take("bare", Math.max(from, BARE.lastIndex));
   }
-}
-
-function matchesAt(pattern: RegExp, text: string, at: number): boolean {
-  pattern.lastIndex = at;
-  return pattern.test(text);
 }

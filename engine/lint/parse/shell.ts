@@ -3,7 +3,7 @@
  * lines of other languages, all of which the libraries for Bash reject.
  */
 import { addTo } from "../../base/collections.ts";
-import type { Span } from "./tree.ts";
+import { matchesAt, type Span } from "./tree.ts";
 
 /** A run of characters, without quotes and escapes. */
 export interface ShellText {
@@ -205,11 +205,6 @@ class ShellParser {
     const match = starts.exec(this.text);
     this.at = match === null ? this.text.length : match.index + match[0].length;
   }
-}
-
-function matchesAt(pattern: RegExp, text: string, at: number): boolean {
-  pattern.lastIndex = at;
-  return pattern.test(text);
 }
 
 function textAt(text: string, start: number): ShellText {

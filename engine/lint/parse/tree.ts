@@ -166,3 +166,9 @@ export function shorten(text: string): string {
   const line = text.split("\n", 1)[0] ?? "";
   return line.length > 40 ? `${line.slice(0, 40)}…` : line;
 }
+
+/** `pattern` must be sticky. Its `lastIndex` is then the end of the match. */
+export function matchesAt(pattern: RegExp, text: string, at: number): boolean {
+  pattern.lastIndex = at;
+  return pattern.test(text);
+}
