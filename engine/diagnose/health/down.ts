@@ -2,7 +2,7 @@
 import { either, joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
-import { clusterName, isPresent, isServer } from "../evidence/member.ts";
+import { clusterName, isPresent } from "../evidence/member.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { missingServers, type Servers } from "./servers.ts";

@@ -52,7 +52,11 @@ it.each([
   ["a server without a leader's address", info(""), ["noLeader"]],
   ["a leader whose address was masked", info("REDACTED"), []],
   ["a failure that passed", [timeout(2), at(9, "[INFO]  agent: Synced node info")], []],
-  ["an empty address", [at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)], []],
+  [
+    "an empty address, which is no name",
+    [at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)],
+    ["loggedError"],
+  ],
   ["voters that don't answer", [ELECTION, VOTE], ["quorumLost"]],
   ["an effect before its cause", [ELECTION, UNRESOLVED], ["unresolvedName", "noLeader"]],
   [
