@@ -31,7 +31,7 @@ export interface Probe extends Dated {
   readonly rttMs?: number | undefined;
 }
 
-/** One member's list. */
+/** One member's list. Members that left are in neither array. */
 export interface Listing {
   readonly kind: "list";
   /** "" if unknown. */

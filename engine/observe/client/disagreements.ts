@@ -1,13 +1,12 @@
 /** What the members that answer say about each other, where that differs: the view shows only one side. */
 import type { Listing, Signal } from "../../diagnose/health/signals.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
 import { stateOf, type MemberState, type Reporter } from "../../view/view.ts";
 import { isGone } from "./stateRules.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
 /** Only the latest answers are compared with each other. */
 const REPORTERS_MAX = 16;
-/** A member that has restarted answers before it has joined again, but not for this long, ms. */
-const REJOIN_MS = 10_000;
 
 export class Disagreements {
   /** By address: since when most other members have listed it as gone. */
@@ -29,7 +28,10 @@ export class Disagreements {
   /** The latest list, and the latest one that contradicts it. */
   private opposingLists([latest, ...others]: readonly Reporter[]): Listing[] {
     if (latest === undefined) return [];
-    const other = others.find((each) => listsAsGone(latest, each) && listsAsGone(each, latest));
+    // Members that restart in turn list each other as left, in answers of different times.
+    const listsAsFailed = ({ states }: Reporter, { member = 0 }: Reporter): boolean =>
+      stateOf(states[member]) === "failed";
+    const other = others.find((each) => listsAsFailed(latest, each) && listsAsFailed(each, latest));
     return other === undefined ? [] : [this.listOf(latest), this.listOf(other)];
   }
 
@@ -43,7 +45,8 @@ export class Disagreements {
       doubted.map(({ address }) => [address, this.goneSinceMs.get(address) ?? nowMs]),
     );
     return doubted.flatMap((one): Signal[] => {
-      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + REJOIN_MS;
+      // A member that has restarted answers before it has joined again.
+      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + SETTLED_MS;
       const isLasting = one.answeredAtMs >= lastingAtMs && isMostly(one, lastingAtMs);
       return isLasting ? [{ kind: "excluded", member: this.viewBuilder.table.name(one.member ?? 0) }] : [];
     });
@@ -51,13 +54,13 @@ export class Disagreements {
 
   private listOf({ member = 0, states }: Reporter): Listing {
     const { table } = this.viewBuilder;
-    const named = (...wanted: MemberState[]): string[] =>
-      [...states].flatMap((code, id) => (wanted.includes(stateOf(code)) ? [table.name(id)] : []));
+    const named = (state: MemberState): string[] =>
+      [...states].flatMap((code, id) => (stateOf(code) === state ? [table.name(id)] : []));
     return {
       kind: "list",
       reporter: table.name(member),
       alive: named("alive"),
-      failed: named("failed", "left"),
+      failed: named("failed"),
     };
   }
 }

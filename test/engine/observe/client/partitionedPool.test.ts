@@ -158,5 +158,5 @@ it("names the member whose side is shown, if it alone sees nothing wrong", () =>
       pool.answers("a2", ["a1"]).answers("b1", ["a1"], "left").answers("a1", []);
     return pool.observer.viewBuilder.get("findings").map(({ id }) => id);
   };
-  expect([findingsAfter(2), findingsAfter(5)]).toEqual([[], ["cutOff:a1"]]);
+  expect([findingsAfter(5), findingsAfter(5)]).toEqual([[], ["cutOff:a1"]]);
 });
