@@ -169,7 +169,7 @@ function isSilent(view: PoolView, nowMs: number): boolean {
 
 /** Two members that both answer, and report each other as failed: one of each side of a split. */
 export function opposingReporters(
-  { reporters, columns }: PoolView,
+  { reporters, columns }: Pick<PoolView, "reporters" | "columns">,
   nowMs: number,
 ): readonly [Reporter, Reporter] | undefined {
   const answering = reporters.filter(

@@ -1,5 +1,6 @@
 /** What the members that answer say about each other, where that differs: the view shows only one side. */
 import type { Listing, Signal } from "../../diagnose/health/signals.ts";
+import { opposingReporters } from "../../view/poolVerdict.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { stateOf, type MemberState, type Reporter } from "../../view/view.ts";
 import { isGone } from "./stateRules.ts";
@@ -15,24 +16,16 @@ export class Disagreements {
   constructor(private readonly viewBuilder: ViewBuilder) {}
 
   signals(nowMs: number): Signal[] {
-    const latestFirst = this.viewBuilder
-      .get("reporters")
+    const reporters = this.viewBuilder.get("reporters");
+    const sides = opposingReporters({ reporters, columns: this.viewBuilder.table.columns }, nowMs) ?? [];
+    const latest = reporters
       .filter(
         ({ problem, answeredAtMs, member }) =>
           problem === undefined && answeredAtMs > 0 && member !== undefined,
       )
-      .sort((a, b) => b.answeredAtMs - a.answeredAtMs);
-    return [...this.opposingLists(latestFirst), ...this.excluded(latestFirst.slice(0, REPORTERS_MAX), nowMs)];
-  }
-
-  /** The latest list, and the latest one that contradicts it. */
-  private opposingLists([latest, ...others]: readonly Reporter[]): Listing[] {
-    if (latest === undefined) return [];
-    // Members that restart in turn list each other as left, in answers of different times.
-    const listsAsFailed = ({ states }: Reporter, { member = 0 }: Reporter): boolean =>
-      stateOf(states[member]) === "failed";
-    const other = others.find((each) => listsAsFailed(latest, each) && listsAsFailed(each, latest));
-    return other === undefined ? [] : [this.listOf(latest), this.listOf(other)];
+      .sort((a, b) => b.answeredAtMs - a.answeredAtMs)
+      .slice(0, REPORTERS_MAX);
+    return [...sides.map((side) => this.listOf(side)), ...this.excluded(latest, nowMs)];
   }
 
   private excluded(reporters: readonly Reporter[], nowMs: number): Signal[] {
