@@ -49,7 +49,6 @@ export const LINT_ACTIONS = {
   addToBaseline: "lanekeeper.lint.addToBaseline",
   showConflict: "lanekeeper.lint.showConflict",
   showPlace: "lanekeeper.lint.showPlace",
-  revealLane: "lanekeeper.lint.revealLane",
 } as const;
 
 /** Commands about firewall rules and force-leave; the dashboard's handlers call some of them by id. */

@@ -69,18 +69,10 @@
 
   dashboard.connect();
 
-  /** Does nothing for a recording, whose time bar plays and pauses. */
-  function pause(): void {
-    if (pool.playback !== undefined) return;
-    if (moment.atMs === undefined && view !== undefined) moment.moveTo(view.atMs);
-    else moment.goLive();
-  }
-
-  const ACTS: Readonly<Record<KeyAct, () => void>> = {
+  const ACTS: Readonly<Record<Exclude<KeyAct, "pause">, () => void>> = {
     help: () => (isHelpShown = true),
     filter: () => document.querySelector<HTMLElement>(".filter")?.focus(),
     live: () => moment.goLive(),
-    pause,
     earlier: () => moment.step(-1),
     later: () => moment.step(1),
   };
@@ -88,8 +80,8 @@
   function onWindowKey(event: KeyboardEvent): void {
     if (event.key === "Escape" && !isHelpShown) return selection.clear();
     const act = actionForKey(event, arePlainKeysOn);
-    if (act === undefined || isHelpShown) return;
-    if (act === "pause" && pool.playback !== undefined) return;
+    // A recording's time bar plays and pauses.
+    if (act === undefined || act === "pause" || isHelpShown) return;
     event.preventDefault();
     ACTS[act]();
   }
@@ -104,7 +96,7 @@
 
 <p class="unseen" aria-live="polite">{announcer.sentence}</p>
 <div class="frame" class:is-stale={isStale} class:is-recording={pool.playback !== undefined}>
-  <Head {status} {ageMs} {isStale} onpause={pause} />
+  <Head {status} {ageMs} {isStale} />
   <div class="bar">
     <Tabs {page} onhelp={() => (isHelpShown = true)} />
     {#if FILTERED.includes(page)}<FilterBox {view} />{/if}

@@ -27,7 +27,7 @@ export const CERTAINTY_LABELS: Readonly<Record<FindingRow["certainty"], string>>
   possible: t`possible`,
 };
 
-type Noun = "member" | "event" | "file" | "pool" | "seed" | "finding" | "agent";
+type Noun = "member" | "event" | "file" | "pool" | "finding";
 
 /**
  * `1 member`, `1,412 members`. Two phrases per noun, because in other languages a plural is more than an
@@ -45,12 +45,8 @@ export function countText(count: number, noun: Noun): string {
       return isOne ? t`1 file` : t`${many} files`;
     case "pool":
       return isOne ? t`1 pool` : t`${many} pools`;
-    case "seed":
-      return isOne ? t`1 join address` : t`${many} join addresses`;
     case "finding":
       return isOne ? t`1 finding` : t`${many} findings`;
-    case "agent":
-      return isOne ? t`1 agent` : t`${many} agents`;
   }
 }
 

@@ -2,9 +2,8 @@
 import * as vscode from "vscode";
 import type { LintFinding, LaneLens, LaneSummary, LiveLane } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { COMMANDS, HCL, LINT_ACTIONS } from "../contributions.ts";
+import { COMMANDS, HCL, LINT_ACTIONS, VIEWS } from "../contributions.ts";
 import { readLintSettings } from "../settings.ts";
-import { laneText } from "../trees/agentConfigRows.ts";
 import { configOf, pathOf, toRange, uriOf, type Linting } from "./linting.ts";
 
 export const SOURCE = "Lanekeeper";
@@ -135,8 +134,7 @@ function lensesOf(
   const { path } = lens;
   const { start } = toRange(lens);
   const line = new vscode.Range(start, start);
-  const title = laneText(lane);
-  const commands: vscode.Command[] = [{ title, command: LINT_ACTIONS.revealLane, arguments: [lane.id] }];
+  const commands: vscode.Command[] = [{ title: lane.name, command: `${VIEWS.agentConfigs}.focus` }];
   if (live !== undefined) {
     const alive = t`${live.alive} alive now`;
     const title = live.isMatch ? alive : `$(warning)\u00a0${alive}, ${live.text}`;

@@ -1,19 +1,25 @@
 /** The rows of the *Agent Configs* view. No VS Code here. */
-import type { FleetSummary, LaneConflict, LaneSummary, LiveLane } from "../../engine/index.ts";
+import {
+  series,
+  type FleetSummary,
+  type LaneConflict,
+  type LaneSummary,
+  type LiveLane,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { LINT_ACTIONS } from "../contributions.ts";
 import type { BaseRow } from "./treeRow.ts";
 
-export interface ConfigRow extends BaseRow<
-  "lane" | "live" | "error" | "warning" | "files" | "file" | "seeds" | "seed" | "key" | "unnamed"
-> {
+export interface ConfigRow extends BaseRow<"lane" | "live" | "error" | "warning" | "file" | "unnamed"> {
   /** Of a row that stands for a file. */
   readonly path?: string;
   /** Ids of the two lanes in a conflict: the sides for firewall rules. */
   readonly lanes?: readonly [a: string, b: string];
 }
 
+/** At most this many files are named in a tooltip. */
+const FILES_MAX = 10;
 const FILE_START = { span: { start: 0, end: 0 }, line: 1, column: 1, endLine: 1, endColumn: 1 };
 
 /** Lanes that could merge come first, then by product and name; files that name no cluster come last. */
@@ -29,11 +35,6 @@ export function configRows({ lanes, unnamedFiles, live }: FleetSummary): ConfigR
     ...sorted.map((lane) => laneRow(lane, liveOf.get(lane.id))),
     ...(unnamedFiles.length === 0 ? [] : [unnamedRow(unnamedFiles)]),
   ];
-}
-
-/** `dc1 · 6 files · 5 seeds`. */
-export function laneText({ name, files, seeds }: LaneSummary): string {
-  return [name, countText(files.length, "file"), countText(seeds.length, "seed")].join(" · ");
 }
 
 /** `14 files, 3 pools, nothing that could merge them`, or the number of findings; `""` without files. */
@@ -72,14 +73,21 @@ function worst(conflicts: readonly LaneConflict[]): "error" | "warning" | undefi
 }
 
 function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
-  const { id, name, product, site, files, seeds, conflicts, keyFingerprints } = lane;
-  const where = site === "" ? product : `${product}, ${site}`;
-  const size = [where, countText(files.length, "file"), countText(seeds.length, "seed")];
+  const { id, name, product, site, files, conflicts, keyFingerprints } = lane;
   // The difference from the live pool comes first, because a narrow view cuts off the end.
-  const description = [...(live === undefined ? [] : [live.text]), ...size].join(" · ");
+  const description = [
+    ...(live === undefined ? [] : [live.text]),
+    site === "" ? product : `${product}, ${site}`,
+    ...keyFingerprints.map((fingerprint) => t`key ${fingerprint}`),
+  ].join(" · ");
   const summary = `${name}, ${description}`;
+  const children = [
+    ...(live === undefined ? [] : [liveRow(id, live)]),
+    ...conflicts.map((conflict, index) => conflictRow(id, index, conflict)),
+  ];
   return {
-    id,
+    // With the id that it had without children, VS Code would keep the row collapsed.
+    id: children.length === 0 ? id : `${id}/open`,
     label: name,
     description,
     icon: worst(conflicts) ?? "lane",
@@ -88,25 +96,9 @@ function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
         ? summary
         : t`${summary}, could merge with ${conflicts.map(({ otherName }) => otherName).join(", ")}`,
     contextValue: "lane",
-    expansion: conflicts.length > 0 ? "expanded" : "collapsed",
-    children: [
-      ...(live === undefined ? [] : [liveRow(id, live)]),
-      ...conflicts.map((conflict, index) => conflictRow(id, index, conflict)),
-      group(
-        `${id}/files`,
-        t`Files`,
-        "files",
-        files.map((file) => fileRow(id, file)),
-      ),
-      group(
-        `${id}/seeds`,
-        t`Join addresses`,
-        "seeds",
-        seeds.map((seed) => seedRow(id, seed)),
-      ),
-      agentsRow(lane),
-      ...keyFingerprints.map((fingerprint) => keyRow(id, fingerprint)),
-    ],
+    tooltip: t`${summary}: ${series(files, FILES_MAX)}`,
+    expansion: children.length === 0 ? undefined : "expanded",
+    children,
   };
 }
 
@@ -129,54 +121,21 @@ function conflictRow(laneId: string, index: number, conflict: LaneConflict): Con
   });
 }
 
-function agentsRow({ id, agentCount, serverCount }: LaneSummary): ConfigRow {
-  const servers = serverCount === 1 ? t`1 server` : t`${serverCount} servers`;
-  if (serverCount === agentCount) return leaf(`${id}/agents`, servers, "", "lane", "fact");
-  const among = serverCount === 0 ? "" : t`including ${servers}`;
-  return leaf(`${id}/agents`, countText(agentCount, "agent"), among, "lane", "fact");
-}
-
-function keyRow(id: string, fingerprint: string): ConfigRow {
-  return leaf(`${id}/key/${fingerprint}`, t`key ${fingerprint}`, t`fingerprint`, "key", "fact");
-}
-
-function fileRow(id: string, file: string): ConfigRow {
-  const location = { path: file, ...FILE_START };
+function fileRow(file: string): ConfigRow {
   const name = file.slice(file.lastIndexOf("/") + 1);
   const folder = file.slice(0, Math.max(0, file.length - name.length - 1));
-  return leaf(`${id}/file/${file}`, name, folder, "file", "file", {
-    click: [LINT_ACTIONS.showPlace, location],
+  return leaf(`unnamed/${file}`, name, folder, "file", "file", {
+    click: [LINT_ACTIONS.showPlace, { path: file, ...FILE_START }],
     path: file,
   });
 }
 
-function seedRow(id: string, { text, ...location }: LaneSummary["seeds"][number]): ConfigRow {
-  return leaf(`${id}/seed/${text}`, text, `${location.path}:${location.line}`, "seed", "seed", {
-    click: [LINT_ACTIONS.showPlace, location],
-  });
-}
-
 function unnamedRow(files: readonly string[]): ConfigRow {
-  const rows = files.map((file) => fileRow("unnamed", file));
   const tooltip = t`No file in the workspace says which cluster these agents belong to.`;
-  return { ...group("unnamed", t`Pool unknown`, "unnamed", rows), tooltip };
-}
-
-function group(
-  id: string,
-  label: string,
-  icon: ConfigRow["icon"],
-  children: readonly ConfigRow[],
-): ConfigRow {
   return {
-    id,
-    label,
-    description: String(children.length),
-    icon,
-
-    contextValue: "group",
-    expansion: children.length === 0 ? undefined : "collapsed",
-    children,
+    ...leaf("unnamed", t`Pool unknown`, String(files.length), "unnamed", "group", { tooltip }),
+    expansion: "collapsed",
+    children: files.map(fileRow),
   };
 }
 

@@ -268,7 +268,9 @@ function poolChildren(facts: PoolFacts): TreeRow[] {
   const own = new Map(whole === undefined ? [] : datacenters(whole.own));
   const foreign = foreignDatacenters(view);
   const hasRules = view.findings.every((finding) => offersRules(view, finding));
-  for (const [datacenter, count] of datacenters(view)) {
+  const groups = datacenters(view);
+  // A single datacenter would only repeat the pool.
+  for (const [datacenter, count] of groups.length > 1 ? groups : []) {
     const key = `dc/${encodeURIComponent(datacenter)}`;
     const row = group(facts, key, "group", datacenterText(datacenter), countText(count, "member"));
     const description = `${row.description} · ${t`other datacenter`}`;

@@ -2,9 +2,9 @@
 import * as vscode from "vscode";
 import { compareNames, isTest } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
-import { COLOURS, CONTEXTS, LINT_ACTIONS, VIEWS } from "../contributions.ts";
+import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
-import { onCommand, setContext } from "../log.ts";
+import { setContext } from "../log.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../settings.ts";
@@ -126,9 +126,7 @@ export function agentConfigsView({ linting }: Services): Tree<ConfigRow> {
     setContext(CONTEXTS.lintState, state);
   };
   const source = { rows, item, renew, icons: CONFIG_ICONS, changes: [linting.onFleet] };
-  const tree = new Tree(VIEWS.agentConfigs, source, { showCollapseAll: true });
-  onCommand(LINT_ACTIONS.revealLane, (id: string) => tree.reveal(id, { focus: true, expand: true }));
-  return tree;
+  return new Tree(VIEWS.agentConfigs, source);
 }
 
 function badgeOf(value: number, tooltip: string): vscode.ViewBadge | undefined {
@@ -167,10 +165,6 @@ const CONFIG_ICONS: Readonly<Record<ConfigRow["icon"], Icon>> = {
   live: ["broadcast"],
   error: ["error", "problemsErrorIcon.foreground"],
   warning: ["warning", "problemsWarningIcon.foreground"],
-  files: ["files"],
   file: ["file"],
-  seeds: ["radio-tower"],
-  seed: ["plug"],
-  key: ["key"],
   unnamed: ["question"],
 };

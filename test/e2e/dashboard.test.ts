@@ -87,25 +87,13 @@ describe.skipIf(isSkipped)("at the dashboard a person", () => {
     await eventually("the name", async () => (await workbench.clipboard()) === "dc1-client-1");
   });
 
-  it("opens the list of keys, pauses, and goes back to live by a key", async () => {
+  it("opens the list of keys, and closes it by a key", async () => {
     await dashboard.getByRole("tab", { name: "Overview" }).press("?");
     await dashboard.getByRole("dialog", { name: "Shortcuts" }).waitFor();
     expect(await seriousFindings(dashboard), "keys").toEqual([]);
     await workbench.screenshot("dashboard-keys");
     await workbench.page.keyboard.press("Escape");
     await dashboard.locator("dialog").waitFor({ state: "detached" });
-    await dashboard.getByRole("button", { name: "Pause" }).click();
-    await dashboard.getByText("Showing").waitFor();
-    await dashboard.getByRole("tab", { name: "Overview" }).press("l");
-    await dashboard.locator(".past").waitFor({ state: "detached" });
-  });
-
-  it("copies a member's address by key after a click on its row, which also shows it here", async () => {
-    await workbench.row("dc13 members").first().click();
-    await workbench.row("dc1-client-1alive").first().click();
-    await dashboard.getByRole("button", { name: "Close details" }).waitFor();
-    await workbench.page.keyboard.press("Control+C");
-    await eventually("the address", async () => /^127\.[\d.]+:\d+$/.test(await workbench.clipboard()));
   });
 
   it("copies what was counted as OpenMetrics", async () => {
@@ -194,6 +182,14 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await workbench.page.getByText("was recorded to").first().waitFor();
     const last = readFileSync(file, "utf8").trimEnd().split("\n").at(-1) ?? "";
     expect(last).toContain('"kind":"end"');
+  });
+
+  it("copies the address of a member that needs attention by key after a click on its row, which also shows it here", async () => {
+    await workbench.row("dc1-client-1failed").first().click();
+    await dashboard.getByRole("button", { name: "Close details" }).waitFor();
+    await workbench.page.keyboard.press("Control+C");
+    await eventually("the address", async () => /^127\.[\d.]+:\d+$/.test(await workbench.clipboard()));
+    await dashboard.getByRole("tab", { name: "Timeline" }).click();
   });
 
   it("marks the end of the fault, and that the member is back", async () => {

@@ -76,14 +76,13 @@ describe.skipIf(isSkipped)("by keyboard", () => {
     await page.locator(".table-body [role=row]").first().click();
     await page.getByRole("button", { name: "Close details" }).press("Enter");
     await hasFocus("grid");
-    await page.getByRole("button", { name: "Pause" }).press("Enter");
-    await page.getByText("Showing").waitFor();
-    await hasFocus("grid");
+    await page.keyboard.press("[");
     await page.getByRole("button", { name: "Back to Live" }).press("Enter");
     await page.locator(".past").waitFor({ state: "detached" });
     await hasFocus("grid");
     await page.getByRole("tab", { name: "Separate" }).click();
-    await page.getByRole("button", { name: "Pause" }).press("Enter");
+    await page.keyboard.press("[");
+    await page.getByRole("button", { name: "Back to Live" }).press("Enter");
     await hasFocus("tab");
   });
 

@@ -38,7 +38,7 @@ describe.skipIf(isSkipped)("a workspace that is not trusted", () => {
   });
 
   it("has its configs checked all the same", async () => {
-    await workbench.row("consul · 1 file · 1 join address").first().waitFor();
+    await workbench.row("dc1consul").first().waitFor();
   });
 
   it("offers no command that would send", async () => {
@@ -53,10 +53,10 @@ describe.skipIf(isSkipped)("a workspace that is not trusted", () => {
       "Start Test Cluster…",
     ]) {
       // The list changes some time after the typing, so wait until the previous result is gone.
-      await input.fill(">Lanekeeper: Lint Workspace");
-      await row("Lanekeeper: Lint Workspace").waitFor();
+      await input.fill(">Lanekeeper: Show Log");
+      await row("Lanekeeper: Show Log").waitFor();
       await input.fill(`>Lanekeeper: ${title}`);
-      await row("Lanekeeper: Lint Workspace").waitFor({ state: "detached" });
+      await row("Lanekeeper: Show Log").waitFor({ state: "detached" });
       expect(await row(`Lanekeeper: ${title}`).count()).toBe(0);
     }
   });

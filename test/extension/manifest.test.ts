@@ -32,7 +32,13 @@ const manifest = v.parse(
       keybindings: v.array(item),
       configuration: v.array(
         v.looseObject({
-          properties: v.record(v.string(), v.looseObject({ enum: v.optional(v.array(v.string())) })),
+          properties: v.record(
+            v.string(),
+            v.looseObject({
+              enum: v.optional(v.array(v.string())),
+              deprecationMessage: v.optional(v.string()),
+            }),
+          ),
         }),
       ),
       walkthroughs: v.array(
@@ -188,6 +194,18 @@ it("reads every setting that it offers, and offers every one that it reads", () 
   expect(settingKeys.sort()).toEqual([...read.map(([, id]) => id), EXTRA_VIEWS].sort());
   const unread = read.filter(([key]) => !new RegExp(`SETTINGS\\.${key}\\b`).test(code));
   expect(unread).toEqual([]);
+});
+
+it("keeps what hardly anybody needs out of the settings and the palette", () => {
+  const settings = contributes.configuration.flatMap(({ properties }) => Object.entries(properties));
+  expect(settings.flatMap(([key, { deprecationMessage }]) => (deprecationMessage ? [key] : []))).toEqual([
+    EXTRA_VIEWS,
+    "lanekeeper.dashboard.theme.density",
+    "lanekeeper.dashboard.updateRate",
+    "lanekeeper.dashboard.defaultPage",
+  ]);
+  for (const id of [contributions.COMMANDS.lintWorkspace, contributions.REMEDY_COMMANDS.verifyIsolation])
+    expect([inPalette.includes(id), inMenus.includes(id)], id).toEqual([false, true]);
 });
 
 it("lets a dashboard open on any of its pages", () => {

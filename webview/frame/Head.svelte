@@ -3,20 +3,17 @@
   import { worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
-  import { passFocus } from "../controls/passFocus.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";
 
   interface Props {
     status: PoolStatus | undefined;
-
     /** Time since the last answer. */
     ageMs: number;
     isStale: boolean;
-    onpause: () => void;
   }
-  let { status, ageMs, isStale, onpause }: Props = $props();
+  let { status, ageMs, isStale }: Props = $props();
   const { pool } = dashboard;
 
   const WATCHED: Readonly<Record<PoolView["info"]["attach"], string>> = {
@@ -28,11 +25,10 @@
     recording: t`recording`,
     evidence: t`pasted output`,
   };
-  const ENVIRONMENTS: Readonly<Record<PoolView["info"]["environment"], string>> = {
+  /** Those in which a mistake costs something. */
+  const ENVIRONMENTS: Partial<Record<PoolView["info"]["environment"], string>> = {
     production: t`production`,
     staging: t`staging`,
-    development: t`development`,
-    unknown: "",
   };
   const view = $derived(pool.view);
   const playback = $derived(pool.playback);
@@ -61,20 +57,13 @@
         {trouble}
       </button>
     {/if}
-    {#if view.info.environment !== "unknown"}<span class="chip environment-{view.info.environment}">
+    {#if view.info.environment in ENVIRONMENTS}<span class="chip environment-{view.info.environment}">
         {ENVIRONMENTS[view.info.environment]}
       </span>{/if}
     {#if playback !== undefined}<span class="chip">
         {playback.isRedacted ? t`recording, names redacted` : t`recording`}
       </span>{/if}
     <span class="quiet" title={how}>{how}</span>
-    <span class="age" class:warning={isStale}>
-      <span class:is-fresh={pool.isLive && !isStale}>{age}</span>
-      {#if pool.isLive && pool.lack?.kind !== "detached"}
-        <button type="button" class="tool" title={t`Pause all pages (Space)`} onclick={onpause} use:passFocus>
-          {t`Pause`}
-        </button>
-      {/if}
-    </span>
+    <span class="age" class:warning={isStale} class:is-fresh={pool.isLive && !isStale}>{age}</span>
   {/if}
 </header>

@@ -22,7 +22,7 @@ export const SHORTCUTS: readonly {
 }[] = [
   { keys: `Alt+1 … Alt+${PAGES.length}`, what: t`go to a page`, isPlain: false },
   { keys: "/", what: t`filter members`, isPlain: true },
-  { keys: t`Space`, what: t`pause or resume`, isPlain: true },
+  { keys: t`Space`, what: t`play or pause a recording`, isPlain: true },
   { keys: t`[ and ]`, what: t`go to the previous or next event`, isPlain: true },
   { keys: "L", what: t`back to live`, isPlain: true },
   { keys: "Esc", what: t`close details, then clear the selection`, isPlain: false },

@@ -10,7 +10,6 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import Suspicions from "../suspicion/Suspicions.svelte";
   import EventTable from "../timeline/EventTable.svelte";
-  import Strip from "../timeline/Strip.svelte";
   import Swimlanes from "../timeline/Swimlanes.svelte";
   import {
     eventsText,
@@ -20,7 +19,7 @@
     swimlanesOf,
     swimlanesWithin,
   } from "../timeline/swimlanes.ts";
-  import { between, LIVE, moved, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
+  import { LIVE, moved, windowOf, zoomed, type Zoom } from "../timeline/picture.ts";
   import { countText } from "../words.ts";
 
   let { view }: { view: PoolView } = $props();
@@ -162,12 +161,6 @@
             <Button label={t`Show more`} look="link" onclick={() => (lanesMax += 3 * LANES_MAX)} />
           </p>
         {/if}
-        <Strip
-          events={log.events}
-          {all}
-          window={shown}
-          onstretch={(aMs: number, bMs: number) => (zoom = between(aMs, bMs, all))}
-        />
         <p class="quiet key">
           <span>{t`━ alive`}</span> <span>{t`▨ suspect`}</span> <span>{t`■ failed`}</span>
           <span>{t`▭ leaving, left`}</span>

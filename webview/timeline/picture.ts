@@ -23,7 +23,7 @@ export interface Picture {
 }
 
 /** Width of the names, px: 180, or about a third of a narrow panel. */
-export function labelWidth(widthPx: number): number {
+function labelWidth(widthPx: number): number {
   return Math.round(Math.min(180, 0.34 * widthPx));
 }
 
@@ -269,12 +269,6 @@ export function moved(zoom: Zoom, all: TimeWindow, byPart: number): Zoom {
   const spanMs = window.toMs - window.fromMs;
   if (zoom.spanMs === undefined) return zoom;
   return { spanMs, endMs: endOr(Math.max(all.fromMs + spanMs, window.toMs + byPart * spanMs), all) };
-}
-
-/** Shows the time between two moments. */
-export function between(aMs: number, bMs: number, all: TimeWindow): Zoom {
-  const spanMs = Math.max(SPAN_MS_MIN, Math.abs(bMs - aMs));
-  return { spanMs, endMs: endOr(Math.max(aMs, bMs), all) };
 }
 
 function endOr(endMs: number, all: TimeWindow): number | undefined {

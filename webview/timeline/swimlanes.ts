@@ -146,25 +146,6 @@ export function isWithin(atMs: number, { fromMs, toMs }: TimeWindow): boolean {
   return fromMs <= atMs && atMs <= toMs;
 }
 
-/** Number of events in each of `parts` equal time spans; `trouble` counts only failures and merges. */
-export interface Density {
-  readonly all: readonly number[];
-  readonly trouble: readonly number[];
-}
-
-export function densityOf(events: readonly PoolEvent[], window: TimeWindow, parts: number): Density {
-  const all = new Array<number>(parts).fill(0);
-  const trouble = new Array<number>(parts).fill(0);
-  const partMs = Math.max(1, window.toMs - window.fromMs) / parts;
-  for (const { atMs, kind } of events) {
-    if (!isWithin(atMs, window)) continue;
-    const part = Math.min(parts - 1, Math.floor((atMs - window.fromMs) / partMs));
-    all[part] = (all[part] ?? 0) + 1;
-    if (kind === "memberFailed" || kind === "mixFound") trouble[part] = (trouble[part] ?? 0) + 1;
-  }
-  return { all, trouble };
-}
-
 /** Ids of the members that events are about, by name. */
 export function memberIds(
   { count, columns, strings }: PoolView,

@@ -84,8 +84,6 @@ function laneSummary(lane: ConfigLane, sourceOf: SourceOf): Shown["summary"] {
     product: lane.product,
     site: lane.site,
     keyFingerprints: [...new Set(keys)],
-    serverCount: lane.servers.length,
-    agentCount: lane.agents.length,
     files: [...new Set(flattened(lane.agents, filesOf))].sort(),
     seeds: [...seeds].map(([text, location]) => ({ text: hideSecrets(text), ...location })),
   };

@@ -39,8 +39,6 @@ export interface LaneSummary {
   readonly site: string;
   /** Fingerprints of the lane's gossip keys, never the keys themselves. */
   readonly keyFingerprints: readonly string[];
-  readonly serverCount: number;
-  readonly agentCount: number;
   readonly files: readonly string[];
   readonly seeds: readonly (FindingLocation & { readonly text: string })[];
   /** Errors first. */

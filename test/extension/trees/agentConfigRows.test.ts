@@ -1,11 +1,6 @@
 import { expect, it } from "vitest";
 import type { FleetSummary, LaneSummary } from "../../../engine/index.ts";
-import {
-  configRows,
-  conflictCount,
-  laneText,
-  summaryText,
-} from "../../../extension/trees/agentConfigRows.ts";
+import { configRows, conflictCount, summaryText } from "../../../extension/trees/agentConfigRows.ts";
 
 const location = { span: { start: 30, end: 39 }, line: 4, column: 1, endLine: 4, endColumn: 10 };
 
@@ -16,8 +11,6 @@ function lane(name: string, more: Partial<LaneSummary> = {}): LaneSummary {
     product: "consul",
     site: "",
     keyFingerprints: ["4f:9a:11:c0"],
-    serverCount: 1,
-    agentCount: 2,
     files: [`${name}/a.hcl`, `${name}/b.hcl`],
     seeds: [{ text: "10.1.0.1", path: `${name}/a.hcl`, ...location }],
     conflicts: [],
@@ -50,9 +43,9 @@ it("a lane that could merge comes first, expanded, and says how", () => {
   const rows = configRows(fleet(lane("dc1"), lane("dc2", { conflicts: [conflict] })));
   expect(rows.map(({ label, icon, expansion }) => [label, icon, expansion])).toEqual([
     ["dc2", "error", "expanded"],
-    ["dc1", "lane", "collapsed"],
+    ["dc1", "lane", undefined],
   ]);
-  expect(rows[0]?.ariaLabel).toBe("dc2, consul · 2 files · 1 join address, could merge with dc1");
+  expect(rows[0]?.ariaLabel).toBe("dc2, consul · key 4f:9a:11:c0, could merge with dc1");
   expect(rows[0]?.children?.[0]).toMatchObject({
     label: "could merge with dc1",
     icon: "error",
@@ -62,15 +55,10 @@ it("a lane that could merge comes first, expanded, and says how", () => {
   });
 });
 
-it("a lane shows its files, seeds, agents and key", () => {
-  const [row] = configRows(fleet(lane("dc1")));
-  expect(row?.children?.map(({ label, description }) => [label, description])).toEqual([
-    ["Files", "2"],
-    ["Join addresses", "1"],
-    ["2 agents", "including 1 server"],
-    ["key 4f:9a:11:c0", "fingerprint"],
+it("a lane without a conflict is one row, which names its files when it is pointed at", () => {
+  expect(configRows(fleet(lane("dc1")))).toMatchObject([
+    { children: [], tooltip: "dc1, consul · key 4f:9a:11:c0: dc1/a.hcl, dc1/b.hcl" },
   ]);
-  expect(row?.children?.[1]?.children?.[0]).toMatchObject({ label: "10.1.0.1", description: "dc1/a.hcl:4" });
 });
 
 it("every row has an id of its own", () => {
@@ -89,7 +77,6 @@ it("says that nothing could merge only when nothing could", () => {
   );
   expect(summaryText({ ...clear, fileCount: 0 })).toBe("");
   expect(conflictCount(fleet(lane("dc2", { conflicts: [conflict] })))).toBe(1);
-  expect(laneText(lane("dc1"))).toBe("dc1 · 2 files · 1 join address");
 });
 
 it("never says that nothing could merge lanes while the baseline hides what could", () => {

@@ -92,6 +92,11 @@ it("offers to contact members outside the allowed ranges, for as long as there a
   });
 });
 
+it("doesn't repeat a pool as its only datacenter", () => {
+  const facts = factsOf(3);
+  expect(childRows(facts, poolRow(facts))).toEqual([]);
+});
+
 it("observes a pool on a click", () => {
   expect(detachedRow(pool).click).toEqual(["lanekeeper.pool.observe", { poolId: pool.id }]);
 });

@@ -6,7 +6,6 @@ import {
   rowTop,
   timeAt,
   xOf,
-  between,
   LIVE,
   moved,
   ticksOf,
@@ -59,11 +58,7 @@ it("follows the present while it shows the newest events, and otherwise stays wh
 
 it("never shows time before or after what is kept", () => {
   expect(windowOf(moved(zoomed(LIVE, all, 50_000, 0.1), all, -99), all).fromMs).toBe(1_000);
-  expect(zoomed(between(20_000, 30_000, all), all, 25_000, 1_000)).toBe(LIVE);
-});
-
-it("shows the stretch between two moments, whichever comes first", () => {
-  expect(windowOf(between(30_000, 20_000, all), all)).toEqual({ fromMs: 20_000, toMs: 30_000 });
+  expect(zoomed({ spanMs: 10_000, endMs: 30_000 }, all, 25_000, 1_000)).toBe(LIVE);
 });
 
 it("puts the ticks of an axis on round times", () => {

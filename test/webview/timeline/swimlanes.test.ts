@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { EVENT_KINDS } from "../../../engine/view/event.ts";
 import {
-  densityOf,
   swimlanesOf,
   swimlanesWithin,
   marksOf,
@@ -98,11 +97,6 @@ it("goes from event to event of a lane", () => {
   ]);
   expect(spanAt(lane, 130)?.state).toBe("failed");
   expect(spanAt(lane, 49)).toBeUndefined();
-});
-
-it("counts events in equal parts, troubles apart", () => {
-  const density = densityOf(KILLED, { fromMs: 100, toMs: 160 }, 3);
-  expect(density).toEqual({ all: [3, 1, 2], trouble: [0, 1, 0] });
 });
 
 it("covers the time from the first moment until now without a gap, whatever happened", () => {

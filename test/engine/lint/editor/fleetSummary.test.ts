@@ -23,9 +23,9 @@ it("two lanes that could merge name each other, with both places", () => {
     "dc1/a.hcl": agent("dc1", "10.1.0.1", "10.1.0.2"),
     "dc2/b.hcl": agent("dc2", "10.2.0.1", "10.1.0.1"),
   });
-  expect(lanes.map(({ name, files, serverCount }) => [name, files, serverCount])).toEqual([
-    ["dc1", ["dc1/a.hcl"], 1],
-    ["dc2", ["dc2/b.hcl"], 1],
+  expect(lanes.map(({ name, files }) => [name, files])).toEqual([
+    ["dc1", ["dc1/a.hcl"]],
+    ["dc2", ["dc2/b.hcl"]],
   ]);
   const conflict = lanes[1]?.conflicts.find(({ rule }) => rule === "lan-join-other-datacenter");
   expect(conflict).toMatchObject({
