@@ -87,7 +87,7 @@ function noUdpFromHere(tally: Tally, members: readonly string[]): Found {
   const here = msg`This machine got answers over TCP, but none to its last ${missed} pings over UDP.`;
   const peersOf = (member: string): string[] => sendersOf(tally.peerProbes(member, "udp"));
   if (members.every((member) => peersOf(member).length >= 2)) {
-    const peers = tally.names([...new Set(members.flatMap(peersOf))]);
+    const peers = tally.names([...new Set(members.flatMap(peersOf))].sort());
     return noUdp(tally, members, [here, msg`Neither did ${peers}.`], "");
   }
   const found = noUdp(
