@@ -241,7 +241,7 @@ export function eventText(
     escapeControlChars(event.by),
     escapeControlChars(textOf(event.detail)),
   ];
-  const byRole = by === "" ? "" : event.isAccusation === true ? "accuser" : "reporter";
+  const byRole = byRoleOf(event);
   if (output === "json")
     return jsonText({
       version: 1,
@@ -255,6 +255,10 @@ export function eventText(
   if (member === "" || by === "")
     return `${time}  ${where}${[kind, member, detail].filter((part) => part !== "").join("  ")}`;
   return `${time}  ${where}${kind}  ${member}  ${byRole === "accuser" ? "suspected" : "reported"} by ${by}${detail === "" ? "" : ` (${detail})`}`;
+}
+
+export function byRoleOf({ by, isAccusation }: PoolEvent): "accuser" | "reporter" | "" {
+  return by === "" ? "" : isAccusation === true ? "accuser" : "reporter";
 }
 
 function findingText({ certainty, sentence, members, sinceMs, firstStep }: NamedFinding): string {

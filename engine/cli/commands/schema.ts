@@ -27,6 +27,7 @@ const seconds = { type: ["number", "null"] };
 const texts = list(text);
 const certainty = { enum: ["certain", "likely", "possible"] };
 const version = { const: 1 };
+const number = { type: "number" };
 
 function list(items: Schema): Schema {
   return { type: "array", items };
@@ -114,6 +115,10 @@ const censusFields = {
     type: ["object", "null"],
   }),
 };
+const verdict = record({
+  outcome: { enum: OUTCOMES },
+  reasons: list(record({ kind: text, sentence: text })),
+});
 const pings = record({ sent: whole, answered: whole, late: whole });
 const rehearsed = {
   merges: list(
@@ -159,10 +164,7 @@ export const OUTPUT_SCHEMA = {
       record({
         version,
         pool: record({ kind: text, plane: { enum: ["lan", "wan"] }, members: whole, isWhole: flag }),
-        verdict: record({
-          outcome: { enum: OUTCOMES },
-          reasons: list(record({ kind: text, sentence: text })),
-        }),
+        verdict,
         problems: list(record({ kind: text, message: text, advice: text })),
         findings: list(foundLive),
         census: { ...record(censusFields), type: ["object", "null"] },
@@ -187,6 +189,22 @@ export const OUTPUT_SCHEMA = {
       record({
         version,
         finding: record({ ...findingFields, toBeCertain: text }),
+      }),
+    ),
+    lastElected: about(
+      "observe --federation --format json: a line with the last leader heard of",
+      record({ version, lastElected: { type: ["string", "null"] } }),
+    ),
+    end: about(
+      "replay --format json: the last line",
+      record({
+        version,
+        end: record({
+          time,
+          states: { type: "object", additionalProperties: whole },
+          findings: whole,
+          verdict,
+        }),
       }),
     ),
     checkPool: about(
@@ -312,6 +330,35 @@ export const OUTPUT_SCHEMA = {
     rehearse: about(
       "rehearse --format json; `fixed` is the same after the quick fixes, where there are any",
       record({ version, ...rehearsed, fixed: { type: ["object", "null"] } }),
+    ),
+    unmixRehearse: about(
+      "unmix rehearse --format json",
+      record({
+        version,
+        kind: findingFields.kind,
+        members: whole,
+        seed: whole,
+        holds: about("whether the pools were still apart at the end", flag),
+        verdict: text,
+        seconds: whole,
+        transcript: list(record({ seconds: number, text })),
+        assumptions: texts,
+      }),
+    ),
+    clusterStatus: about(
+      "cluster status",
+      record({
+        version,
+        name: text,
+        runs: text,
+        state: { enum: ["starting", "running", "paused", "stopped"] },
+        speed: number,
+        reachedSpeed: number,
+        agents: list(record({ name: text, datacenter: text, role: text, state: text, address: text })),
+        pools: list(record({ key: text, name: text })),
+        faults: list(record({ id: whole, text, sinceMs: number, untilMs: number }, ["untilMs"])),
+        notes: texts,
+      }),
     ),
     decode: about(
       "decode --format json: the payload, or why it does not decode",

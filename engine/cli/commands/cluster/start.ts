@@ -1,5 +1,6 @@
 /** `lanekeeper cluster start`: runs a cluster until it is told to stop, and prints what happens in it. */
 import { jsonText } from "../../../base/json.ts";
+import { byRoleOf } from "../../poolOutput.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { textOf } from "../../../base/message.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
@@ -130,7 +131,10 @@ function eventLine(key: string, event: PoolEvent, output: StartOptions["output"]
   const { kind, member, by, incarnation, detail } = event;
   const time = new Date(event.atMs).toISOString();
   if (output === "json")
-    return jsonText({ version: 1, event: { time, pool: key, kind, member, by, incarnation, detail } });
+    return jsonText({
+      version: 1,
+      event: { time, pool: key, kind, member, by, byRole: byRoleOf(event), incarnation, detail },
+    });
   const words = [
     escapeControlChars(member),
     by === "" ? "" : `by ${escapeControlChars(by)}`,

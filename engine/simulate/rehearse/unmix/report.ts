@@ -36,6 +36,7 @@ function transcript({ lines }: UnmixRehearsal): string[] {
 export function unmixRehearsalJson(rehearsal: UnmixRehearsal): unknown {
   const { kind, members, seed, holds, verdict, tookMs, lines, assumptions } = rehearsal;
   return {
+    version: 1,
     kind: toPublicKind(kind),
     members,
     seed,
