@@ -56,7 +56,9 @@ export async function lanekeeper(): Promise<void> {
 /** The parser for a command line that begins with this word. */
 export async function programFor(called: string): Promise<Command> {
   const program = new Command("lanekeeper")
-    .description("Observe gossip pools of Consul, Serf and Nomad without joining them, and keep them apart.")
+    .description(
+      "Observe gossip pools of Consul, Serf, Nomad, Loki, Tempo, Mimir and Alertmanager without joining them, and keep them apart.",
+    )
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
     // The value of a mistyped option may be a secret.

@@ -97,9 +97,9 @@ const RIGHTS: Readonly<Record<string, string>> = {
   diagnose:
     'none. Make the lists with a token that can read node_prefix "" and operator: without it, members are missing',
   "check-pool": "the pool's gossip key if it has one; after a key rotation, the old key too",
-  firewall: BY_GOSSIP,
+  firewall: BY_API,
   "force-leave": `${BY_API}. The scripts need operator write, and read access to node_prefix "" and agent_prefix "" (Nomad: agent write, node read)`,
-  "unmix plan": BY_GOSSIP,
+  "unmix plan": BY_API,
   "unmix next": BY_API,
   "unmix verify": BY_GOSSIP,
 };
