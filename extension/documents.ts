@@ -1,8 +1,9 @@
-/** Opens and saves generated output: named untitled documents, files in a new folder, and read-only pages. */
+/** Opens and saves generated output: named untitled documents, files in a new folder, and results. */
 import { homedir } from "node:os";
 import * as vscode from "vscode";
+import type { CheckResult } from "../engine/view/checkResult.ts";
 import { t } from "../webview/l10n.ts";
-import { HCL } from "./contributions.ts";
+import { COMMANDS, HCL } from "./contributions.ts";
 import { loadTools } from "./tools.ts";
 
 interface MadeFile {
@@ -121,6 +122,12 @@ export function exists(file: vscode.Uri): Thenable<boolean> {
     () => true,
     () => false,
   );
+}
+
+/** Shows the result of a check in the pool's dashboard. */
+export async function showResult(poolId: string, result: CheckResult): Promise<void> {
+  const page = result.health === undefined ? "separate" : "overview";
+  await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page, result });
 }
 
 const SCHEME = "lanekeeper-report";

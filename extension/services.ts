@@ -33,7 +33,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const linterPath = script("lintWorker.mjs");
   const linting = own(new Linting(linterPath, log));
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
-  const actions = new RunbookActions(runbooks, sessions, reports, own(new RunbookPages(runbooks)));
+  const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },
     /** The path of the command line. */

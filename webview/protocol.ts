@@ -4,6 +4,7 @@
  */
 import * as v from "valibot";
 import type { AgentMetricsAnswer, VitalsSample } from "../engine/view/vitals.ts";
+import type { CheckResult } from "../engine/view/checkResult.ts";
 import type { ClusterStatus } from "../engine/view/cluster.ts";
 import type { EventLog } from "../engine/view/event.ts";
 import type { KeyringAnswer } from "../engine/view/keyring.ts";
@@ -71,6 +72,7 @@ export type Push =
       readonly changed: readonly PostedView[];
       readonly wanLog?: EventLog;
     }
+  | { readonly kind: "result"; readonly result: CheckResult }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
   /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
   | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }

@@ -20,6 +20,8 @@ export interface PageState {
   readonly columns?: readonly string[];
   /** Untested builds of agents whose notice the user dismissed. */
   readonly buildsAccepted?: readonly string[];
+  /** The time of the check whose result the user closed. */
+  readonly closedResultMs?: number;
   /** Whether single keys, without Ctrl or Alt, are shortcuts. */
   readonly arePlainKeysOn?: boolean;
 }

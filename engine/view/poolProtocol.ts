@@ -5,6 +5,7 @@
 import type { Address } from "../base/address.ts";
 import type { RaftKind } from "../base/products.ts";
 import type { Via } from "../base/via.ts";
+import type { CheckResult } from "./checkResult.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
@@ -181,7 +182,7 @@ export type WorkerReply =
   /** The thread is ready for commands. */
   | { readonly kind: "ready" }
   | { readonly kind: "preflight"; readonly report: PreflightReport }
-  | { readonly kind: "checked"; readonly text: string }
+  | { readonly kind: "checked"; readonly result: CheckResult }
   | { readonly kind: "joinPlan"; readonly plan: JoinPlan }
   | { readonly kind: "snapshot"; readonly view: PoolView }
   | { readonly kind: "delta"; readonly delta: ViewDelta }

@@ -1,7 +1,6 @@
 /** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
 import { formatAddress } from "../base/address.ts";
 import { unreachable } from "../base/assert.ts";
-import { hideSecrets } from "../base/hideSecrets.ts";
 import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
@@ -15,7 +14,7 @@ import {
   type MemberPlan,
 } from "../io/network/attach.ts";
 import { checkPool } from "../io/network/checkPool.ts";
-import { checkReportText } from "../observe/check/reportText.ts";
+import { checkResult } from "../observe/check/reportText.ts";
 import { NO_KEYRING } from "../view/keyring.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 
@@ -98,10 +97,7 @@ async function preflight(request: AttachRequest): Promise<void> {
 async function check({ request, lastSeen }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
   const report = await checkPool({ ...request, seeds: [request.seed], lastSeen });
   if (!report.ok) return reply({ kind: "problem", problem: report.error });
-  reply({
-    kind: "checked",
-    text: hideSecrets(checkReportText(report.value, { colours: false, width: 100 })),
-  });
+  reply({ kind: "checked", result: checkResult(report.value, Date.now()) });
 }
 
 async function attach(request: AttachRequest): Promise<void> {

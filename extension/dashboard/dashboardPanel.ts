@@ -10,6 +10,7 @@ import type {
   PoolView,
   RecordingCommand,
 } from "../../engine/index.ts";
+import type { CheckResult } from "../../engine/view/checkResult.ts";
 import { isUrgent, worstText } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { t } from "../../webview/l10n.ts";
@@ -30,6 +31,7 @@ export interface DashboardTarget extends Omit<PageTarget, "page"> {
   readonly of?: string;
   /** A page's name, of this release or an earlier one. */
   readonly page?: string;
+  readonly result?: CheckResult;
   /** Leaves the focus where it is, such as in the tree, whose keys need it. */
   readonly keepsFocus?: boolean;
 }
@@ -38,7 +40,8 @@ export class DashboardPanel {
   /** `loading` until the page has asked for its first snapshot: anything pushed earlier would be lost. */
   private state: "loading" | "ready" | "closed" = "loading";
   private target: DashboardTarget = {};
-
+  /** Of the last check. The page forgets it while it is hidden. */
+  private result: CheckResult | undefined;
   private sentRemediation = "";
   private sentPools = "";
   private federation = new FederationFeed();
@@ -110,6 +113,7 @@ export class DashboardPanel {
 
   reveal(target: DashboardTarget): void {
     this.target = target;
+    this.result = target.result ?? this.result;
     this.panel.reveal(undefined, target.keepsFocus);
     if (this.state === "ready") this.aim();
   }
@@ -135,6 +139,7 @@ export class DashboardPanel {
     const { member, of = this.poolId, runbook, rules } = this.target;
     const page = pageOf(this.target.page);
     this.target = {};
+    if (this.result !== undefined) this.push({ kind: "result", result: this.result });
     if (page !== undefined)
       this.push({
         kind: "page",

@@ -2,6 +2,7 @@
 import { memberRow, type MemberRow } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
+import { showResult } from "../documents.ts";
 import { onCommand } from "../log.ts";
 import { askInDialog, cancellable } from "../quickInput.ts";
 import type { Services } from "../services.ts";
@@ -10,7 +11,7 @@ import { seedText, type KnownPool } from "./pool.ts";
 import { choosePool, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
 
-export function registerCheckHealth({ sessions, reports }: Services): void {
+export function registerCheckHealth({ sessions }: Services): void {
   onCommand(COMMANDS.checkHealth, async (about?: PoolArgument) => {
     const pools = [...sessions.list().map(({ pool }) => pool), ...sessions.detachedPools()];
     const chosen = await choosePool(pools, about, sessions.inFront);
@@ -20,11 +21,10 @@ export function registerCheckHealth({ sessions, reports }: Services): void {
     const pool = gossipAccess(chosen, session, members);
     if (!(await askToCheck(pool))) return;
     const lastSeen = new Map(members.map(({ name, ip, port }) => [name, { ip, port }]));
-    const text = await cancellable(t`Checking ${pool.name}`, (cancel) =>
+    const result = await cancellable(t`Checking ${pool.name}`, (cancel) =>
       sessions.logins.keptDuring(() => sessions.check(pool, lastSeen, cancel)),
     );
-    // Indented, the report is a code block whatever its members are called.
-    if (text !== undefined) await reports.open(t`Health of ${pool.name}`, text.replace(/^(?=.)/gm, "    "));
+    if (result !== undefined) await showResult(pool.id, result);
   });
 }
 

@@ -13,6 +13,7 @@ import {
   type PreflightReport,
   type WorkerCommand,
 } from "../../engine/index.ts";
+import type { CheckResult } from "../../engine/view/checkResult.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { Log } from "../log.ts";
 import { cancellable } from "../quickInput.ts";
@@ -166,14 +167,14 @@ export class Sessions implements vscode.Disposable {
     pool: KnownPool,
     lastSeen: Extract<WorkerCommand, { kind: "check" }>["lastSeen"],
     cancel: vscode.CancellationToken,
-  ): Promise<string> {
+  ): Promise<CheckResult> {
     requireNetwork();
     const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
         this.workerPath,
         (reply) => {
-          if (reply.kind === "checked") resolve(reply.text);
+          if (reply.kind === "checked") resolve(reply.result);
           else if (reply.kind !== "problem") return;
           else reject(new Error(t`${reply.problem.message} ${reply.problem.advice}`));
           void worker.end();

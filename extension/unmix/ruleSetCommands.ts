@@ -5,7 +5,7 @@ import * as vscode from "vscode";
 import { fromStoredMember, rosterOfView, splitMembers, type SideKey } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS } from "../contributions.ts";
-import { openDocument, type ReportPages } from "../documents.ts";
+import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { chooseOne, askInDialog, showStatusMessage } from "../quickInput.ts";
@@ -17,11 +17,11 @@ import type { RuleSetRecord, RuleSets } from "./ruleSets.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
 
-export function registerRuleSetCommands({ sessions, ruleSets, reports }: Services): void {
+export function registerRuleSetCommands({ sessions, ruleSets }: Services): void {
   onClick(REMEDY_COMMANDS.verifyIsolation, (click) =>
     click.kind === "ruleSet"
-      ? verifySet(sessions, reports, ruleSets, find(ruleSets, click.id))
-      : verifySides(sessions, reports, click),
+      ? verifySet(sessions, ruleSets, find(ruleSets, click.id))
+      : verifySides(sessions, click),
   );
   onClick(REMEDY_COMMANDS.openSetFile, async (click) => {
     const set = await pick(ruleSets, click);
@@ -45,7 +45,7 @@ export function registerRuleSetCommands({ sessions, ruleSets, reports }: Service
 }
 
 /** Verifies the sides that were clicked or chosen. The result isn't stored. */
-async function verifySides(sessions: Sessions, reports: ReportPages, click: Click): Promise<void> {
+async function verifySides(sessions: Sessions, click: Click): Promise<void> {
   const poolId = (await chooseView(sessions, click))?.info.id;
   if (poolId === undefined) return;
   // Observing the pool again changes member ids, so clicked members would be lost.
@@ -57,13 +57,12 @@ async function verifySides(sessions: Sessions, reports: ReportPages, click: Clic
   const split = splitMembers(rosterOfView(subject.view).members, sides);
   const names = { a: sides.a.name, b: sides.b.name };
   const verification = (await loadTools()).poolVerification(() => session.view ?? subject.view, split);
-  const verified = await verifyIsolation(session, verification, { names, hasTimer: false });
-  if (verified !== undefined) await reports.open(t`Isolation`, verified.markdown);
+  await verifyIsolation(session, verification, { names, hasTimer: false });
 }
 
 async function verifySet(
   sessions: Sessions,
-  reports: ReportPages,
+
   ruleSets: RuleSets,
   set: RuleSetRecord,
 ): Promise<void> {
@@ -84,7 +83,7 @@ async function verifySet(
     unassigned: [],
     contested: [],
   });
-  const verified = await verifyIsolation(
+  await verifyIsolation(
     session,
     { plan },
     {
@@ -92,7 +91,6 @@ async function verifySet(
       record: (results, isConfirmed) => ruleSets.recordVerification(set.id, results, isConfirmed),
     },
   );
-  if (verified !== undefined) await reports.open(t`Isolation`, verified.markdown);
 }
 
 async function forget(ruleSets: RuleSets, { id, policyId }: RuleSetRecord): Promise<void> {

@@ -3,7 +3,7 @@ import * as vscode from "vscode";
 import { commandBlocks, type Action, type Journal, type RuleFile } from "../../engine/index.ts";
 import type { Answer } from "../../engine/view/remediation.ts";
 import { t } from "../../webview/l10n.ts";
-import { openDocument, saveFiles, type ReportPages } from "../documents.ts";
+import { openDocument, saveFiles } from "../documents.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { pickOne } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
@@ -14,7 +14,6 @@ export class RunbookActions {
   constructor(
     readonly runbooks: Runbooks,
     private readonly sessions: Sessions,
-    private readonly reports: ReportPages,
     private readonly records: RunbookPages,
   ) {}
 
@@ -121,20 +120,18 @@ export class RunbookActions {
     const verification = runbookVerification(journal, () => (session.view ? [session.view] : []));
     if (!verification.ok) throw new Error(outdatedText());
     try {
-      const { markdown, isWhole } =
-        (await verifyIsolation(session, verification.value, {
-          names: journal.case.names,
-          hasTimer: hasRollbackTimer(journal.case),
-          onRound: (results) => void this.runbooks.setRunning(id, rowsSoFar(journal, results)),
-          record: async (results, isConfirmed) => {
-            await this.runbooks.setRunning(id, undefined);
-            const recorded = await this.runbooks.change(id, (driver) =>
-              driver.recordPings(results, isConfirmed),
-            );
-            if (!recorded.ok) throw new Error(recorded.error);
-          },
-        })) ?? {};
-      if (markdown !== undefined && isWhole === false) await this.reports.open(t`Isolation`, markdown);
+      await verifyIsolation(session, verification.value, {
+        names: journal.case.names,
+        hasTimer: hasRollbackTimer(journal.case),
+        onRound: (results) => void this.runbooks.setRunning(id, rowsSoFar(journal, results)),
+        record: async (results, isConfirmed) => {
+          await this.runbooks.setRunning(id, undefined);
+          const recorded = await this.runbooks.change(id, (driver) =>
+            driver.recordPings(results, isConfirmed),
+          );
+          if (!recorded.ok) throw new Error(recorded.error);
+        },
+      });
     } finally {
       await this.runbooks.setRunning(id, undefined);
     }

@@ -1,11 +1,13 @@
 /**
  * The command *Verify Isolation…*: says what it would send, sends it only if the user agrees, and shows the
- * result as Markdown.
+ * result in the dashboard.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import * as vscode from "vscode";
 import { formatVia, type IsolationPlan, type RoundResult, type Verification } from "../../engine/index.ts";
+import { toPage } from "../../engine/view/checkResult.ts";
 import { t } from "../../webview/l10n.ts";
+import { showResult } from "../documents.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import { askInNotification } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
@@ -17,18 +19,18 @@ export interface VerifyQuestion {
   readonly names: { readonly a: string; readonly b: string };
   /** True if the rules undo themselves unless confirmed; then the user is asked whether they were. */
   readonly hasTimer: boolean;
-  /** Called after each round with all results so far. */
+  /** For a runbook, which shows the results itself: called after each round with all of them so far. */
   readonly onRound?: (results: readonly RoundResult[]) => void;
   /** Called once every pair was asked. `isConfirmed`: the user says that no rollback timer runs. */
   readonly record?: (results: readonly RoundResult[], isConfirmed: boolean) => Promise<void>;
 }
 
-/** Undefined if nothing was asked. If the user cancels midway, it has the results until then. */
+/** If the user cancels midway, it shows the results until then. */
 export async function verifyIsolation(
   session: PoolSession,
   verification: Verification,
   question: VerifyQuestion,
-): Promise<{ readonly markdown: string; readonly isWhole: boolean } | undefined> {
+): Promise<void> {
   const { plan } = verification;
   if (session.pool.via !== undefined)
     throw new Error(
@@ -40,11 +42,11 @@ export async function verifyIsolation(
     );
   }
   const isConfirmed = await askConsent(plan, question);
-  if (isConfirmed === undefined) return undefined;
+  if (isConfirmed === undefined) return;
   const { verify } = await loadTools();
   const location = vscode.ProgressLocation.Notification;
   const soFar: RoundResult[] = [];
-  const { results, markdown } = await vscode.window.withProgress(
+  const { results, document } = await vscode.window.withProgress(
     { location, title: t`Verifying isolation`, cancellable: true },
     (progress, cancel) =>
       verify(verification, {
@@ -68,7 +70,9 @@ export async function verifyIsolation(
         },
       }),
   );
-  return results.length === 0 ? undefined : { markdown, isWhole: results.length === plan.rounds.length };
+  const isInRunbook = question.onRound !== undefined && results.length === plan.rounds.length;
+  if (results.length > 0 && !isInRunbook)
+    await showResult(session.pool.id, { atMs: Date.now(), blocks: toPage(document) });
 }
 
 /**

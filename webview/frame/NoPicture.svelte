@@ -5,6 +5,7 @@
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import ConnectVia from "./ConnectVia.svelte";
+  import Result from "./Result.svelte";
 
   /** After this time, ms, the page says what it waits for. */
   const PATIENCE_MS = 2_000;
@@ -21,6 +22,8 @@
   }
 </script>
 
+<!-- A pool can be checked without being observed. -->
+{#if dashboard.result !== undefined}<Result result={dashboard.result} />{/if}
 <div class="notice">
   {#if lack?.kind === "detached"}
     <p role="status">⚠ {lack.reason}</p>

@@ -1,5 +1,6 @@
 /** The verdicts on the pools of the picture, in its words: what is wrong and where, the worst first. */
-import { escapeControlChars, listed, wholeText } from "../../engine/view/formatting.ts";
+import type { CheckResult } from "../../engine/view/checkResult.ts";
+import { clockText, escapeControlChars, listed, wholeText } from "../../engine/view/formatting.ts";
 import { compareReasons, findingsOf, outcomeOf, type Reason } from "../../engine/view/verdict.ts";
 import { findMember, stateCode, type FindingRow } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
@@ -16,8 +17,11 @@ export interface Headline {
 
 const KINDS = { merged: "merge", trouble: "degraded", unknown: "question", well: "well" } as const;
 
-/** Never empty. What two pools both show is said once, by the one from which the whole cluster has it. */
-export function headlinesOf(picture: Picture): Headline[] {
+/**
+ * Never empty. What two pools both show is said once, by the one from which the whole cluster has it. A check sees
+ * more than observing does, so there is no all-clear above a result that has none.
+ */
+export function headlinesOf(picture: Picture, check?: CheckResult): Headline[] {
   const { whole, pools, hidden } = picture;
   const reasons = pools
     .flatMap((pool) => pool.verdict.reasons.map((reason) => ({ pool, reason })))
@@ -25,7 +29,7 @@ export function headlinesOf(picture: Picture): Headline[] {
     .sort((a, b) => compareReasons(a.reason, b.reason));
   const said = reasons.flatMap(({ pool, reason }) => linesOf(reason, pool, picture));
   const lines = [
-    ...(said.length === 0 ? [allAlive(picture)] : said),
+    ...(said.length === 0 ? [aboutCheck(check) ?? allAlive(picture)] : said),
     ...(hidden === 0
       ? []
       : [{ kind: "question", text: t`${hidden} more groups aren't drawn. See Members.` } as const]),
@@ -33,6 +37,14 @@ export function headlinesOf(picture: Picture): Headline[] {
   return lines
     .filter(({ text }, at) => lines.findIndex((other) => other.text === text) === at)
     .map(({ kind, text }) => ({ kind, text: escapeControlChars(text) }));
+}
+
+function aboutCheck(check: CheckResult | undefined): Headline | undefined {
+  if (check?.health === undefined || check.health.outcome === "well") return undefined;
+  return {
+    kind: KINDS[check.health.outcome],
+    text: t`Checked at ${clockText(check.atMs)}: ${check.health.summary}`,
+  };
 }
 
 function isRepeated(

@@ -6,6 +6,7 @@
   import Later from "../controls/Later.svelte";
   import { passFocus } from "../controls/passFocus.ts";
   import Sentence from "../controls/Sentence.svelte";
+  import Result from "../frame/Result.svelte";
   import { t } from "../l10n.ts";
   import Drawing from "../overview/Drawing.svelte";
   import Findings from "../overview/Findings.svelte";
@@ -28,7 +29,8 @@
   const others = $derived(federation.views.map((each) => dashboard.observed(each)));
   const picture = $derived(pictureOf([dashboard.observed(view), ...others]));
   const { whole } = $derived(picture);
-  const [headline, ...more] = $derived(headlinesOf(picture));
+  const result = $derived(pool.isLive && dashboard.result?.health ? dashboard.result : undefined);
+  const [headline, ...more] = $derived(headlinesOf(picture, result));
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
@@ -87,6 +89,7 @@
       <RulesPreview {view} subject={sidesOf(rulesLink)} onclose={() => (rulesKey = "")} />
     </div>
   {/if}
+  {#if result !== undefined}<Result {result} />{/if}
   <Question {view} />
   {#if whole.view.findings.length > 0}
     <section aria-label={t`Findings`}>

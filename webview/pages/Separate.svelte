@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The Separate page: separate merged pools, and verify the result. */
   import type { PoolView } from "../../engine/view/view.ts";
+  import Result from "../frame/Result.svelte";
   import { t } from "../l10n.ts";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import Runbook from "../remediation/Runbook.svelte";
@@ -11,9 +12,11 @@
 
   const runbooks = $derived(dashboard.remedy.current.runbooks);
   const { runbook, rules } = $derived(dashboard.remedy);
+  const { result } = $derived(dashboard);
 </script>
 
 <div class="separate-page">
+  {#if result !== undefined && result.health === undefined}<Result {result} />{/if}
   {#if rules !== undefined && view !== undefined}
     <div class="card">
       <RulesPreview {view} subject={rules} onclose={() => (dashboard.remedy.rules = undefined)} />

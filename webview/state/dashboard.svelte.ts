@@ -2,6 +2,7 @@
  * The state that all parts of the page share: the pool, the user's choices, and the channel to the extension.
  */
 import { onMount } from "svelte";
+import type { CheckResult } from "../../engine/view/checkResult.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
 import { hasReason } from "../../engine/view/verdict.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
@@ -54,6 +55,8 @@ class Dashboard {
   pools = $state.raw<readonly PoolStatus[]>([]);
   /** The test cluster that the pool is in, if this page can steer it. */
   cluster = $state.raw<ShownCluster | undefined>();
+  /** Of the last check, until the user closes it. */
+  result = $state.raw<CheckResult | undefined>();
   /** The pool with the others of its cluster, as the pages show and count it. */
   readonly whole = $derived(
     this.pool.view &&
@@ -134,6 +137,11 @@ class Dashboard {
     this.goTo("separate", subject);
   }
 
+  closeResult(): void {
+    keepState({ closedResultMs: this.result?.atMs ?? 0 });
+    this.result = undefined;
+  }
+
   showMembers(filter: string): void {
     this.filter.set(filter);
     this.goTo("members");
@@ -172,6 +180,8 @@ class Dashboard {
     else if (push.kind === "federation") this.federation.handle(push);
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
+    else if (push.kind === "result" && push.result.atMs !== keptState().closedResultMs)
+      this.result = push.result;
     else if (push.kind === "selection") this.selection.restore(push.members);
     else if (push.kind === "select") {
       const view = this.federation.views.find(({ info }) => info.id === push.pool) ?? pool.view;

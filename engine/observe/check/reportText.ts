@@ -1,7 +1,18 @@
-/** The report of a pool's health check as plain text, for the terminal and the editor. */
-import { list, paragraph, rows, table, title, type Block } from "../../base/document.ts";
+/** The report of a pool's health check as a document, for the terminal and the dashboard. */
+import {
+  list,
+  paragraph,
+  rows,
+  table,
+  title,
+  unbroken,
+  type Block,
+  type Document,
+} from "../../base/document.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { t, textOf } from "../../base/message.ts";
+import { hideSecrets } from "../../base/hideSecrets.ts";
+import { toPage, type CheckResult } from "../../view/checkResult.ts";
 import { capital } from "../../view/formatting.ts";
 import type { CheckFinding, CheckReport, PingCount } from "./report.ts";
 import type { CheckedPair } from "./results.ts";
@@ -15,21 +26,32 @@ const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
 };
 
 export function checkReportText(report: CheckReport, terminal = PIPE): string {
+  return toTerminal(documentOf(report), terminal);
+}
+
+const OUTCOMES = { healthy: "well", problem: "trouble", unknown: "unknown" } as const;
+
+export function checkResult(report: CheckReport, atMs: number): CheckResult {
+  return {
+    atMs,
+    health: { outcome: OUTCOMES[report.verdict], summary: hideSecrets(textOf(report.summary)) },
+    blocks: toPage(documentOf(report), hideSecrets),
+  };
+}
+
+function documentOf(report: CheckReport): Document {
   const { requests, bytes, durationMs } = report.cost;
   const cost = t`Sent ${requests}{1 request|# requests} (${Math.ceil(bytes / 1_000)} kB) in
     ${Math.ceil(durationMs / 1_000)} s.`;
-  return toTerminal(
+  return [
+    ...report.findings.map(findingBlocks),
     [
-      ...report.findings.map(findingBlocks),
-      [
-        ...(report.findings.length === 0 ? [title(report.summary)] : []),
-        list(report.gaps.filter((gap) => gap !== report.summary)),
-      ],
-      memberTable(report),
-      paragraph(...legend(report), ...report.scope, cost),
+      ...(report.findings.length === 0 ? [title(report.summary)] : []),
+      list(report.gaps.filter((gap) => gap !== report.summary)),
     ],
-    terminal,
-  );
+    memberTable(report),
+    paragraph(...legend(report), ...report.scope, cost),
+  ];
 }
 
 function findingBlocks(finding: CheckFinding): Block[] {
@@ -52,8 +74,8 @@ function memberTable({ members, pairs }: CheckReport): Block[] {
     const pair = pairs.find((each) => each.from === from && each.to === to);
     return pair === undefined ? "." : MARKS[pair.result];
   };
-  const cells = (texts: readonly string[]): string =>
-    texts.map((text) => text.padStart(String(members.length).length)).join(" ");
+  const cells = (texts: readonly string[]) =>
+    unbroken(texts.map((text) => text.padStart(String(members.length).length)).join(" "));
   const numbers = cells(columns.map((_, at) => `${at + 1}`));
   const body = members.map(({ name, address, state, tcp, udp, paddedUdp }, at) => [
     `${at + 1}`,

@@ -1,6 +1,5 @@
 /** Sums up a verification: the result in one sentence, the gaps in the rules, and what stays unproven. */
-import { literal, pageTitle, paragraph, section, table, title } from "../../base/document.ts";
-import { toMarkdown } from "../../base/markdown.ts";
+import { literal, pageTitle, paragraph, section, table, title, type Document } from "../../base/document.ts";
 import { formatAddress } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, textOf } from "../../base/message.ts";
@@ -65,14 +64,14 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
   };
 }
 
-/** The result as Markdown, every pair in a table. */
-export function isolationMarkdown(results: readonly PairResult[], lists?: ListsSay): string {
+/** The result, with every pair in a table. */
+export function isolationDocument(results: readonly PairResult[], lists?: ListsSay): Document {
   const { summary, holds, holes, unproven, faults } = reportIsolation(results, lists);
   const pairs = results.map(({ round: { helper, target }, verdict }) => {
     const why = verdict.kind === "unknown" ? verdict.reason : "";
     return [lineText(helper.name, 60), lineText(target.name, 60), verdict.kind, textOf(why)].map(literal);
   });
-  return toMarkdown([
+  return [
     pageTitle(holds ? t`Isolation: no pair reaches each other over UDP` : t`Isolation: NOT shown to hold`),
     paragraph(summary),
     section(title(t`What is wrong`), holes),
@@ -84,7 +83,7 @@ export function isolationMarkdown(results: readonly PairResult[], lists?: ListsS
     ),
     title(t`Pairs`),
     table([t`helper`, t`target`, t`verdict`, t`why`], pairs),
-  ]);
+  ];
 }
 
 function stillActiveText(faults: readonly IsolationFault[]): string {

@@ -1,4 +1,5 @@
 /** Tests the isolation of two sides, for the command line and for the editor: pings first, then the members' lists. */
+import type { Document } from "../../base/document.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { readScale } from "../../observe/client/budget.ts";
@@ -13,7 +14,7 @@ import {
   type RoundResult,
 } from "./isolation.ts";
 import type { ListsSay } from "./isolationFaults.ts";
-import { conclusiveFromMs, isolationMarkdown, judgeLists, reportIsolation } from "./isolationReport.ts";
+import { conclusiveFromMs, isolationDocument, judgeLists, reportIsolation } from "./isolationReport.ts";
 import { downMembers, type Journal } from "./journal.ts";
 import { observeView, readLists, type SidedList } from "./observation.ts";
 import { currentStep } from "./runbook.ts";
@@ -73,7 +74,7 @@ export function poolVerification(view: () => PoolView, split: Split): Verificati
 export async function verify(
   { plan, lists }: Verification,
   verifier: Verifier,
-): Promise<{ readonly results: RoundResult[]; readonly markdown: string; readonly holds: boolean }> {
+): Promise<{ readonly results: RoundResult[]; readonly document: Document; readonly holds: boolean }> {
   const startedMs = verifier.now();
   const results = await runIsolation(plan, verifier);
   const isWhole = results.length === plan.rounds.length;
@@ -83,7 +84,7 @@ export async function verify(
   const isSilent = isWhole && kinds.has("blocked") && !kinds.has("open");
   const said = isSilent && lists !== undefined ? await awaitLists(lists, verifier, startedMs) : undefined;
   const holds = isWhole && reportIsolation(results, said).holds;
-  return { results, markdown: isolationMarkdown(results, said), holds };
+  return { results, document: isolationDocument(results, said), holds };
 }
 
 async function awaitLists(

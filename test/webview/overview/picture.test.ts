@@ -29,6 +29,19 @@ function read(own: PoolView | OtherPool, ...others: (PoolView | OtherPool)[]) {
 const EAST = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
 
+it.each([
+  ["trouble", /^degraded: Checked at .*: A link is cut\.$/],
+  ["unknown", /^question: Checked at/],
+  ["well", /^well: No problems seen/],
+] as const)(
+  "has an all-clear above the result of a check only if that is one too: %s",
+  (outcome, expected) => {
+    const check = { atMs: SAMPLE_MS, health: { outcome, summary: "A link is cut." }, blocks: [] };
+    const lines = headlinesOf(read(EAST).picture, check).map(({ kind, text }) => `${kind}: ${text}`);
+    expect(lines).toEqual([expect.stringMatching(expected)]);
+  },
+);
+
 describe("a federation", () => {
   it("is one picture of its LAN and WAN pools, in which each server appears once", () => {
     for (const pools of [

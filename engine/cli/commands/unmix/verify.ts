@@ -2,6 +2,7 @@
  * `lanekeeper unmix verify`: with `--send`, asks members of a live pool whether they reach the other side.
  * Exit codes: 0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use.
  */
+import { toMarkdown } from "../../../base/markdown.ts";
 import { ok } from "../../../base/result.ts";
 import { t, type Message } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
@@ -157,7 +158,7 @@ async function askMembers(
   if (!send) return exitWith(0, `would send ${size}; repeat with --send to do so`);
   warn(`asking ${size}`);
   let isRecorded = record === undefined;
-  const { markdown, holds } = await verify(verification, {
+  const { document, holds } = await verify(verification, {
     now: Date.now,
     ask: (probe) => asking.probe(probe),
     isCancelled: () => false,
@@ -173,7 +174,7 @@ async function askMembers(
       return waitUntil(pools, isAnswered, longestMs);
     },
   });
-  process.stdout.write(markdown);
+  process.stdout.write(toMarkdown(document));
   return isRecorded && holds ? 0 : 1;
 }
 

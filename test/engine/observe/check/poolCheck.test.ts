@@ -7,7 +7,7 @@ import { Secret } from "../../../../engine/base/secret.ts";
 import { NodeAead } from "../../../../engine/io/network/aead.ts";
 import { PoolCheck, type CheckOptions } from "../../../../engine/observe/check/poolCheck.ts";
 import type { CheckReport } from "../../../../engine/observe/check/report.ts";
-import { checkReportText } from "../../../../engine/observe/check/reportText.ts";
+import { checkReportText, checkResult } from "../../../../engine/observe/check/reportText.ts";
 import { compressIfShorter } from "../../../../engine/protocol/wire/compression.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
@@ -169,6 +169,17 @@ it("prints the answer first, and then who reaches whom", () => {
     Sent 138 requests (29 kB) in 11 s.
     "
   `);
+});
+
+it("gives the dashboard the same answer, in the same words", () => {
+  const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
+  const { health, blocks } = checkResult(report, 0);
+  expect(health?.outcome).toBe("trouble");
+  expect(blocks.map(({ kind }) => kind)).toEqual(["title", "rows", "table", "paragraph"]);
+  const texts = blocks.flatMap((block) =>
+    "texts" in block ? block.texts : [...("head" in block ? block.head : []), ...block.rows.flat()],
+  );
+  expect(texts.join(" ").match(/[^\s`]+/g)).toEqual(checkReportText(report).match(/\S+/g));
 });
 
 const HALF = [n(4), n(5), n(6)];

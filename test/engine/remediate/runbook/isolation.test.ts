@@ -10,7 +10,8 @@ import {
   type Round,
   type RoundResult,
 } from "../../../../engine/remediate/runbook/isolation.ts";
-import { isolationMarkdown, reportIsolation } from "../../../../engine/remediate/runbook/isolationReport.ts";
+import { toMarkdown } from "../../../../engine/base/markdown.ts";
+import { isolationDocument, reportIsolation } from "../../../../engine/remediate/runbook/isolationReport.ts";
 import type { MemberProbe, ProbeAnswer } from "../../../../engine/view/poolProtocol.ts";
 import { member } from "../firewall/rosters.ts";
 
@@ -149,7 +150,7 @@ describe("what a verification says together", () => {
   it("claims nothing when everybody is silent", async () => {
     const report = reportIsolation(await verify(2, 2, () => false));
     expect(report).toMatchObject({ holds: false, blocked: 0, unknown: 4 });
-    expect(isolationMarkdown(await verify(2, 2, () => false))).toContain("NOT shown to hold");
+    expect(toMarkdown(isolationDocument(await verify(2, 2, () => false)))).toContain("NOT shown to hold");
   });
 
   it("stops between two questions when cancelled", async () => {
