@@ -1,4 +1,5 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
+import { groupNames } from "../../engine/view/groupNames.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { opposingReporters } from "../../engine/view/poolVerdict.ts";
 import { ORIGINS } from "../../engine/view/columns.ts";
@@ -86,11 +87,10 @@ function byOrigin(view: PoolView, datacenter: string, ids: readonly MemberId[]):
   const isPlaced = (id: MemberId): boolean =>
     !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");
   const own = ids.filter((id) => !came.has(id) && isPlaced(id));
-  const [first, second] = [own, edge.members].map((side) => censusTitle(view, side));
-  const isNamed = first !== undefined && second !== undefined && first !== second;
+  const [first = t`this pool`, second = t`the other pool`] = titlesOf(view, [own, edge.members]);
   return withUnplaced(ids, [
-    { by: "origin", title: isNamed ? first : t`this pool`, ids: own },
-    { by: "origin", title: isNamed ? second : t`the other pool`, ids: edge.members },
+    { by: "origin", title: first, ids: own },
+    { by: "origin", title: second, ids: edge.members },
   ]);
 }
 
@@ -100,25 +100,29 @@ function censusSides({ census }: PoolView): Side[] {
   );
 }
 
-/** The label of the census group that has all these members. */
-function censusTitle(view: PoolView, members: readonly MemberId[]): string | undefined {
-  return censusSides(view).find(({ ids }) => {
-    const inGroup = new Set(ids);
-    return members.every((id) => inGroup.has(id));
-  })?.title;
+/** The labels of the census groups that have the sides' members, or else what their names have in common; or none. */
+function titlesOf(view: PoolView, sides: readonly (readonly MemberId[])[]): readonly string[] {
+  const groups = censusSides(view).map(({ title, ids }) => ({ title, ids: new Set(ids) }));
+  const titles = new Set(
+    sides.flatMap((side) => groups.find(({ ids }) => side.every((id) => ids.has(id)))?.title ?? []),
+  );
+  if (titles.size === sides.length) return [...titles];
+  return groupNames(sides.map((side) => side.map((id) => memberName(view, id)))) ?? [];
 }
 
 function halvesOf(view: PoolView): Side[] {
-  const reporters = opposingReporters(view, view.atMs) ?? [];
-  const halves = reporters.map(({ member = 0, states }, index) => {
+  const reporters = opposingReporters(view, view.atMs);
+  if (reporters === undefined) return [];
+  const halves = reporters.map(({ states }, index) => {
     const other = reporters[1 - index]?.states ?? [];
     // While the failures spread, both sides still list some members as running: their side is unknown.
-    const ids = [...states.keys()].filter((id) => isRunning(states[id]) && !isRunning(other[id]));
-    const named = censusTitle(view, ids);
-    return { by: "split", named, title: t`side of ${memberName(view, member)}`, ids, states } as const;
+    return [...states.keys()].filter((id) => isRunning(states[id]) && !isRunning(other[id]));
   });
-  const isNamed = new Set(halves.flatMap(({ named }) => named ?? [])).size === 2;
-  return halves.map(({ named, ...half }) => (isNamed ? { ...half, title: named ?? "" } : half));
+  const titles = titlesOf(view, halves);
+  return reporters.map(({ member = 0, states }, index) => {
+    const title = titles[index] ?? t`side of ${memberName(view, member)}`;
+    return { by: "split", title, ids: halves[index] ?? [], states };
+  });
 }
 
 /** The sides' members that are among `ids`, and a last group for the rest; undefined unless two have some. */

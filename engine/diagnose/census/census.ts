@@ -5,14 +5,17 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { expectedServers, isServer, type Member } from "../evidence/member.ts";
+import { groupNames } from "../../view/groupNames.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import { isIngester } from "./names.ts";
 import { selectorFor } from "./selectorFor.ts";
-import { groupKeys, type GroupKey, type Trait } from "./traits.ts";
+import { groupKeys, haveOwnNames, type GroupKey, type Trait } from "./traits.ts";
 
 export interface Group {
   /** Selects exactly these members as `--a` or `--b`: `dc1`, `prod-*`, `10.1.0.0/24`, or a list. */
   readonly selector: string;
+  /** For people: the selector, or what the names have in common if that says more. */
+  readonly name: string;
   readonly members: readonly Member[];
   /** Whether the group could be a cluster by itself. */
   readonly isWhole: boolean;
@@ -105,12 +108,15 @@ function includesGroups(larger: Partition, smaller: Partition): boolean {
 }
 
 function describe({ by, parts }: Partition, all: readonly Member[]): Grouping {
-  const groups = [...parts.values()].map((members) => {
+  const groups = [...parts.values()].map((members, at) => {
     let selector: string | undefined;
     return {
       // It takes several passes over the whole pool, and most groupings are never shown.
       get selector(): string {
         return (selector ??= selectorFor(members, all, by));
+      },
+      get name(): string {
+        return sideNames([...parts.values()], by)?.[at] ?? this.selector;
       },
       members,
       isWhole: by.includes("raft") || isWhole(members, all),
@@ -125,6 +131,11 @@ function describe({ by, parts }: Partition, all: readonly Member[]): Grouping {
     ),
     unplaced: all.filter((member) => !placed.has(member)),
   };
+}
+
+/** Undefined where the groups have names of their own, or their members' names don't tell them apart. */
+export function sideNames(sides: readonly (readonly Member[])[], by: readonly Trait[]): string[] | undefined {
+  return haveOwnNames(by) ? undefined : groupNames(sides.map((side) => side.map(({ name }) => name)));
 }
 
 /** Servers that a cluster needs, where their tags don't say how many they expect. */

@@ -1,7 +1,7 @@
 /** The pairs of sides that a pool's census suggests. */
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { isServer, type Member } from "../evidence/member.ts";
-import { takeCensus, type Group, type Grouping } from "./census.ts";
+import { sideNames, takeCensus, type Group, type Grouping } from "./census.ts";
 import { findClusters } from "./clusters.ts";
 import { tornBy } from "./oneCluster.ts";
 import { selectorFor } from "./selectorFor.ts";
@@ -37,7 +37,9 @@ export function sidePairs(members: readonly Member[], raft?: Parameters<typeof t
       if (tornBy([rest, b.members], isGuess) !== undefined) return [];
       if (isGuess && [rest, b.members].some(leavesClients)) return [];
       const isWhole = others.some((group) => group.isWhole);
-      return { by, unplaced, a: { selector: selectorFor(rest, members, by), members: rest, isWhole }, b };
+      const selector = selectorFor(rest, members, by);
+      const [name = selector] = sideNames([rest, b.members], by) ?? [];
+      return { by, unplaced, a: { selector, name, members: rest, isWhole }, b };
     }),
   );
   const key = ({ a, b }: SidePair): string => [a.selector, b.selector].sort().join("\n");

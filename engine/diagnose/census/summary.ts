@@ -39,7 +39,7 @@ export function summarizeCensus(
   const placed = new Set(shown.flatMap((group) => group.members));
   const others = members.filter((member) => !placed.has(member));
   const rest = describe("", shown.length === 0 ? msg`all` : msg`others`, others);
-  const labelOf = by.includes("release") ? releaseLabel : selectorLabel;
+  const labelOf = by.includes("release") ? releaseLabel : nameLabel;
   return {
     by,
     groups: [
@@ -84,11 +84,11 @@ function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftC
 
 function releaseLabel(group: Group): Message {
   const release = group.members.find((member) => (member.release ?? "") !== "")?.release ?? "";
-  return release === NO_POD ? msg`${selectorLabel(group)} (no pod seen)` : escapeControlChars(release);
+  return release === NO_POD ? msg`${nameLabel(group)} (no pod seen)` : escapeControlChars(release);
 }
 
-function selectorLabel({ selector }: Group): Message {
-  const terms = escapeControlChars(selector).split(",");
+function nameLabel({ name }: Group): Message {
+  const terms = escapeControlChars(name).split(",");
   return terms.length > 3 ? `${terms.slice(0, 2).join()},…` : terms.join();
 }
 

@@ -18,6 +18,11 @@ export type Trait =
   | "network"
   | "version";
 
+/** Whether groups with these traits are known by a better name than their members'. */
+export function haveOwnNames(by: readonly string[]): boolean {
+  return by.includes("datacenter") || by.includes("release");
+}
+
 export interface GroupKey {
   readonly trait: Trait;
   /** "" if the trait says nothing about the member. */

@@ -222,7 +222,7 @@ function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined 
   const foreign = new Set(sets.slice(1).flatMap((set) => set.map(({ name }) => name)));
   return {
     certainty: "possible",
-    evidence: msg`${servers.length} servers in ${listed(found.clusters.map(({ selector }) => selector))}: each group is a whole set by itself`,
+    evidence: msg`${servers.length} servers in ${listed(found.clusters.map(({ name }) => name))}: each group is a whole set by itself`,
     foreign: servers.filter(({ name }) => foreign.has(name)),
   };
 }

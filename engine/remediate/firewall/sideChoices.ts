@@ -33,5 +33,10 @@ export function likelySides(view: PoolView): SideChoice | undefined {
 
 function toChoice(roster: Roster, pair: SidePair): SideChoice | undefined {
   const sides = parseSides(roster.members, pair.a.selector, pair.b.selector);
-  return sides.ok ? { ...pair, sides: sides.value } : undefined;
+  if (!sides.ok) return undefined;
+  const { a, b } = sides.value;
+  return {
+    ...pair,
+    sides: { ...sides.value, a: { ...a, name: pair.a.name }, b: { ...b, name: pair.b.name } },
+  };
 }

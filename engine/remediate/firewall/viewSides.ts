@@ -1,5 +1,7 @@
 /** The two sides that an edge or a selection of a live view stands for. */
+import { groupNames } from "../../view/groupNames.ts";
 import { memberName, type EdgeRow, type MemberId, type PoolView } from "../../view/view.ts";
+import { haveOwnNames } from "../../diagnose/census/traits.ts";
 import { rosterOfView } from "./roster.ts";
 import {
   clusterSides,
@@ -16,7 +18,13 @@ import { sidesByOrigin, type RosterMember } from "../../diagnose/evidence/member
  */
 export function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): SidesRule {
   if (from !== to) return clusterSides([from], [to]);
-  return originSides(rosterOfView(view).members) ?? sidesOfMembers(view, members);
+  const met = originSides(rosterOfView(view).members);
+  return met === undefined ? sidesOfMembers(view, members) : byNames(view, met);
+}
+
+function byNames(view: PoolView, { a, b, apart }: SidesRule): SidesRule {
+  const names = groupNames([a, b].map(({ members }) => members.map((id) => memberName(view, id))));
+  return { a: { ...a, name: names?.[0] ?? a.name }, b: { ...b, name: names?.[1] ?? b.name }, apart };
 }
 
 /**
@@ -40,7 +48,7 @@ function originSides(members: readonly RosterMember[]): SidesRule | undefined {
 /** These members against all others. Their side's name stays English, like the documents that contain it. */
 export function sidesOfMembers(view: PoolView, members: readonly MemberId[]): SidesRule {
   const groups = censusSides(view, new Set(members));
-  if (groups !== undefined) return groups;
+  if (groups !== undefined) return haveOwnNames(view.census?.by ?? []) ? groups : byNames(view, groups);
   const [first] = members;
   const isOne = members.length === 1 && first !== undefined;
   return membersAgainstRest(isOne ? memberName(view, first) : `${members.length} members`, members);

@@ -178,8 +178,8 @@ it("a split is two groups whose members are alive, with a broken link", () => {
   const view = withSplit(poolOf("lan", { east: "a-1 a-2 a-3 b-1:failed b-2:failed" }));
   expect(read(view)).toMatchObject({
     headlines: ["broken: east is split in two: both sides are running, but don't reach each other."],
-    cards: ["side of a-1: 3 alive", "side of b-1: 2 alive"],
-    links: ["side of a-1 side of b-1 broken each lists the other as failed"],
+    cards: ["a-*: 3 alive", "b-*: 2 alive"],
+    links: ["a-* b-* broken each lists the other as failed"],
   });
 });
 

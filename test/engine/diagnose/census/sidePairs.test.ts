@@ -32,6 +32,14 @@ it("a finding that names all servers gets the two clusters as its sides", () => 
   expect(pairs.map(sideArguments)).toEqual([NETWORKS]);
 });
 
+it.each([
+  ["prod", "stage", ["prod-*", "stage-*"]],
+  ["consul", "consul", ["10.1.0.0/24", "10.2.0.0/24"]],
+])("the sides of %s-* and %s-* in two networks are called %j", (one, other, names) => {
+  const [pair] = sidePairs([...some(one, 3, 1, SERVER), ...some(other, 3, 2, SERVER)]);
+  expect(pair && [sideArguments(pair), pair.a.name, pair.b.name]).toEqual([NETWORKS, ...names]);
+});
+
 it("the servers of one of two clusters aren't proposed without their clients", () => {
   const members = ["blue", "green"].flatMap((name) => [
     ...some(`${name}-consul`, 3, 1, SERVER),

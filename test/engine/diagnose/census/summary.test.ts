@@ -40,6 +40,19 @@ it.each([
   expect(findingsOf(members)).toEqual(findings);
 });
 
+it("calls groups by their members' names, and selects them by their networks as before", () => {
+  const members = ["prod", "stage"].flatMap((name, at) =>
+    [1, 2, 3].map((n) => server(`${name}-s${n}`, `10.${4 + at}.0.${n}`, "dc1", WATCHED)),
+  );
+  expect(worded(summarizeCensus(toPool(list(members)), []))).toMatchObject({
+    groups: [
+      { label: "prod-*", selector: "10.4.0.0/24" },
+      { label: "stage-*", selector: "10.5.0.0/24" },
+    ],
+    question: { id: "census/10.4.0.0/24/10.5.0.0/24", sides: ["10.4.0.0/24", "10.5.0.0/24"] },
+  });
+});
+
 it("finds two server sets among clients of many names", () => {
   const clients = Array.from("abcdefghijklmnop", (letter, n) =>
     client(`${letter}pp-1`, `10.1.0.${100 + n}`, "dc1"),
