@@ -1,5 +1,8 @@
 /** Passes the translation that VS Code loaded to the files that do not import VS Code. */
 import * as vscode from "vscode";
+import { editorWords } from "../engine/view/commandWords.ts";
 import { setBundle } from "../webview/l10n.ts";
 
-setBundle(vscode.l10n.bundle ?? {});
+const { bundle = {} } = vscode.l10n;
+setBundle(bundle);
+setBundle({ ...bundle, ...editorWords() });

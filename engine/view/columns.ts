@@ -40,6 +40,8 @@ export const COLUMNS = {
   rings: { array: Uint32Array, holds: "number" },
   /** Its installation in Kubernetes, such as `prod/loki`; `?` if no pod that could be seen has its address. */
   release: { array: Uint32Array, holds: "text" },
+  /** The pod that it was last seen in, if its own name is random. */
+  pod: { array: Uint32Array, holds: "text" },
 } as const satisfies Record<string, ColumnKind>;
 
 /**

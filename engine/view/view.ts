@@ -294,6 +294,11 @@ export function memberName({ columns, strings }: PoolView, id: MemberId): string
   return strings[columns.name[id] ?? 0] ?? "";
 }
 
+/** For people: the pod's name instead of a random one. */
+export function shownName(view: PoolView, id: MemberId): string {
+  return view.strings[view.columns.pod[id] ?? 0] || memberName(view, id);
+}
+
 export function findMember({ columns, strings, count }: PoolView, name: string): MemberId | undefined {
   const id = columns.name.subarray(0, count).indexOf(strings.indexOf(name));
   return id < 0 ? undefined : id;

@@ -13,7 +13,7 @@ import type {
 import type { CheckResult } from "../../engine/view/checkResult.ts";
 import { isUrgent, worstText } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
-import { t } from "../../webview/l10n.ts";
+import { getBundle, t } from "../../webview/l10n.ts";
 import { ALL_POOLS, type FromExtension, pageOf, type PageTarget, type Push } from "../../webview/protocol.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
@@ -85,7 +85,7 @@ export class DashboardPanel {
       // VS Code discards a hidden page. When it is shown again, it loads again and asks for its snapshot.
       if (!panel.visible) this.state = "loading";
     });
-    const { bundle } = vscode.l10n;
+    const language = vscode.l10n.bundle === undefined ? "en" : vscode.env.language;
     webview.html = pageHtml({
       cspSource: webview.cspSource,
       scriptUri: asset("dashboard.js"),
@@ -93,7 +93,7 @@ export class DashboardPanel {
       nonce: crypto.randomUUID(),
       title: panel.title,
       poolId,
-      translation: bundle === undefined ? undefined : { language: vscode.env.language, bundle },
+      translation: { language, bundle: getBundle() },
     });
   }
 

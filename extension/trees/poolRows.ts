@@ -26,6 +26,7 @@ import {
   type PoolView,
   type WholeCluster,
 } from "../../engine/index.ts";
+import { shownName } from "../../engine/view/view.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, countText, datacenterText, raftText, STATE_WORDS } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
@@ -318,7 +319,7 @@ function memberItem(facts: PoolFacts, view: PoolView, id: MemberId, location: st
   const place = whole?.placeOf(id);
   const [poolId, member] = place === undefined ? [pool.id, id] : [place.view.info.id, place.id];
   const of = poolId === pool.id ? {} : { of: poolId };
-  const { name, state, stateSinceMs, address } = memberRow(view, id);
+  const { state, stateSinceMs, address } = memberRow(view, id);
   const word = STATE_WORDS[state];
   const isTimed = state !== "alive" && stateSinceMs !== 0;
   const now = isTimed ? `${word} ${durationText(view.atMs - stateSinceMs)}` : word;
@@ -326,7 +327,7 @@ function memberItem(facts: PoolFacts, view: PoolView, id: MemberId, location: st
   const isAbout = location === "attention" && state === "alive";
   return {
     id: `${pool.id}/${location}/m${member}${of.of ?? ""}`,
-    label: name,
+    label: shownName(view, id),
     description: joined(
       isStale(facts) ? t`was ${word}` : now,
       isOther ? t`other side` : isAbout ? t`named by a finding` : "",

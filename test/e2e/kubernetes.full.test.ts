@@ -53,10 +53,13 @@ it.skipIf(isSkipped)("finds the pools with kubectl, warns, and then shows the me
   await workbench.screenshot("kubernetes-picker");
   await workbench.choice("prod/alertmanager").click();
   await workbench.row("3 alive").first().waitFor();
+  await workbench.webview(".dot-name:text-is('prod/alertmanager-2')");
 
   await kube.losePod("prod/alertmanager-2", "a3");
   kube.addPod("alertmanager", "dev/alertmanager-1", "a3");
-  await notice("now belongs to pod dev/alertmanager-1").waitFor();
+  await notice("now belongs to pod dev/alertmanager-1")
+    .filter({ hasText: "of prod/alertmanager-2," })
+    .waitFor();
   await workbench.screenshot("kubernetes-warning");
 
   kube.startAlertmanager("a3", ["b1"]);

@@ -1,6 +1,8 @@
 /** When a real pool cannot be observed, each cause has its own kind of problem. */
 import { randomBytes } from "node:crypto";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { textOf } from "../../engine/base/message.ts";
+import { keyFingerprint } from "../../engine/base/secret.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
@@ -41,7 +43,8 @@ it.skipIf(isSkipped)("a key that is refused is not tried again", async () => {
     key: other,
     cidrs: [],
   });
-  expect(await attachGuest(request)).toMatchObject({ ok: false });
+  const attached = await attachGuest(request);
+  expect(attached.ok || textOf(attached.error.advice)).toContain(`fingerprint ${keyFingerprint(other)}.`);
   // The agent's log may arrive later than its answer.
   await eventually("the refusal in the agent's log", () => Promise.resolve(refusals() > before));
   expect(refusals() - before).toBe(1);

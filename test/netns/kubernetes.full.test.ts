@@ -180,7 +180,10 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
     await kube.losePod("prod/alertmanager-2", "a6");
     await printed("alertmanager", /memberReaped/);
     kube.addPod("alertmanager", "dev/alertmanager-1", "a6");
-    await printed("alertmanager", /10\.77\.1\.16, now belongs to pod dev\/alertmanager-1/);
+    await printed(
+      "alertmanager",
+      /of prod\/alertmanager-2, 10\.77\.1\.16, now belongs to pod dev\/alertmanager-1/,
+    );
     expect(kube.lab.log("alertmanager")).not.toContain("mixFound");
 
     kube.startAlertmanager("a6", ["b4"]);

@@ -5,7 +5,7 @@
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
   import { isOver } from "../../engine/view/poolVerdict.ts";
-  import { memberName, stateOf, type FindingRow } from "../../engine/view/view.ts";
+  import { shownName, stateOf, type FindingRow } from "../../engine/view/view.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
@@ -99,9 +99,9 @@
       <p class="finding-facts quiet">
         {#each members
           .slice(0, NAMED_MAX)
-          .sort((a, b) => compareNames(memberName(view, a), memberName(view, b))) as id (id)}
+          .sort((a, b) => compareNames(shownName(view, a), shownName(view, b))) as id (id)}
           <span>
-            <Button label={memberName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
+            <Button label={shownName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
             <StateBadge state={stateOf(view.columns.state[id])} />
           </span>
         {/each}

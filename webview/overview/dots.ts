@@ -3,11 +3,13 @@ import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
+import type { PoolVerdict } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf, roleOf } from "../../engine/view/role.ts";
 import {
   memberDatacenter,
   memberName,
   memberRow,
+  shownName,
   stateCode,
   stateOf,
   type FindingRow,
@@ -48,7 +50,7 @@ export function dotKey(view: PoolView, id: MemberId): string {
 
 /** Without the datacenter that ends a name in a WAN pool. */
 export function shortName(view: PoolView, id: MemberId): string {
-  const [name, suffix] = [memberName(view, id), `.${memberDatacenter(view, id)}`];
+  const [name, suffix] = [shownName(view, id), `.${memberDatacenter(view, id)}`];
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
@@ -60,6 +62,15 @@ export function warningsOf(findings: readonly FindingRow[]): Map<MemberId, strin
       return finding.members.map((id) => [id, title] as const);
     }),
   );
+}
+
+/** The members that the verdict names because they came back: they are alive, so nothing else would mark them. */
+export function returnedIn(view: PoolView, { reasons }: PoolVerdict): [MemberId, string][] {
+  const names = new Set(reasons.find(({ kind }) => kind === "returned")?.names);
+  const marks: [MemberId, string][] = [];
+  for (let id = 0; id < view.count && marks.length < names.size; id += 1)
+    if (names.has(memberName(view, id))) marks.push([id, t`Came back`]);
+  return marks;
 }
 
 /**

@@ -7,7 +7,7 @@ import { MEMBER_STATES, type MemberId, type PoolView, type StateCounts } from ".
 import { WholeCluster, type OtherPool } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { STATE_WORDS } from "../words.ts";
-import { dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
+import { dotKey, dotsOf, returnedIn, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
@@ -101,7 +101,14 @@ function divide({ view, meant = [], sameAs = [], isFailing: isStale = false }: O
   const links = linksOf(view, groups.slice(0, CARDS_MAX), verdict);
   // The members of a finding that a link shows are just a side, and none of them is at fault.
   const findings = view.findings.filter((each) => !links.some(({ finding }) => finding === each));
-  return { view, verdict, groups, links, isStale, warnings: warningsOf(findings) };
+  return {
+    view,
+    verdict,
+    groups,
+    links,
+    isStale,
+    warnings: new Map([...returnedIn(view, verdict), ...warningsOf(findings)]),
+  };
 }
 
 /**

@@ -5,11 +5,13 @@
 import { groupBy } from "../../base/collections.ts";
 import { hostOf, RING_SYSTEMS, startOfPeer } from "../../view/ring.ts";
 import { isPresent, isServer, type Member } from "../evidence/member.ts";
-import { installationOf, NO_POD, type Pod, type PodList } from "../evidence/pods.ts";
+import { installationOf, NO_POD, podName, type Pod, type PodList } from "../evidence/pods.ts";
 
 export interface Placement {
   /** The installation of each member, or `NO_POD`. Members that the pods say nothing about are absent. */
   readonly releases: ReadonlyMap<Member, string>;
+  /** The pods of those members whose own names are random. */
+  readonly podNames: ReadonlyMap<Member, string>;
   readonly reused: readonly ReusedAddress[];
 }
 
@@ -48,16 +50,20 @@ export function placeMembers(
     return taken.size === 0 || member.agent.role === "client";
   };
   const ownPods = present.filter(isOwnPod).map(({ pod }) => pod);
-  if (ownPods.length === 0) return { releases: new Map(), reused: [] };
+  if (ownPods.length === 0) return { releases: new Map(), podNames: new Map(), reused: [] };
 
   const isOfPool = inReleasesOf(ownPods);
   const hasUnseenServers = members.some((each) => isPresent(each) && isServer(each) && !holders.has(each.ip));
   const releaseOf = program === "consul" ? releaseNamer(ownPods, pods, hasUnseenServers) : installationOf;
   const releases = new Map<Member, string>();
+  const podNames = new Map<Member, string>();
   const reused: ReusedAddress[] = [];
   for (const pair of held) {
     if (!isOfPool(pair.pod)) reused.push(pair);
-    else if (isOwnPod(pair)) releases.set(pair.member, releaseOf(pair.pod));
+    else if (isOwnPod(pair)) {
+      releases.set(pair.member, releaseOf(pair.pod));
+      if (startOfPeer(pair.member.name) !== undefined) podNames.set(pair.member, podName(pair.pod));
+    }
   }
   const onNodes = new Set(pods.flatMap(({ isHostNetwork, ips }) => (isHostNetwork ? ips : [])));
   const seesAllPods = lists.some(({ isWhole }) => isWhole);
@@ -67,7 +73,7 @@ export function placeMembers(
     // Consul's clients may well run on machines outside of the cluster.
     if (isUnseen && !(seesAllPods && member.agent.role === "client")) releases.set(member, NO_POD);
   }
-  return { releases, reused: reused.filter(({ pod }) => !haveOtherLabels(ownPods, pod)) };
+  return { releases, podNames, reused: reused.filter(({ pod }) => !haveOtherLabels(ownPods, pod)) };
 }
 
 /** The products that can join a pool, by the pool's program. */

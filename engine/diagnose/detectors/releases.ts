@@ -45,7 +45,7 @@ export const reusedAddress: Detector = {
         kind: "reusedAddress",
         certainty: canMerge ? "likely" : "possible",
         sentence: joinMessages([
-          msg`The address of ${member.name}, ${member.ip}, now belongs to pod ${podName(pod)} of another release.`,
+          msg`The address of ${member.pod ?? member.name}, ${member.ip}, now belongs to pod ${podName(pod)} of another release.`,
           canMerge
             ? msg`This pool still tries to reach that address, and the pod gossips too: the two pools may merge at any moment.`
             : msg`Nothing shows that this pod gossips, but the next pod with that address may.`,

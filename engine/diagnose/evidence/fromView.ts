@@ -73,6 +73,7 @@ export class ViewReader {
     const rings = columns.rings[id] ?? 0;
     const roles = rings === 0 ? "" : ringRoles(rings);
     const release = strings[columns.release[id] ?? 0] ?? "";
+    const pod = strings[columns.pod[id] ?? 0] ?? "";
     const last = this.last[id];
     const isSame = last?.ip === ip && last.port === port && last.state === state && last.agent === agent;
     if (
@@ -80,6 +81,7 @@ export class ViewReader {
       (last.origin ?? "unknown") === origin &&
       (last.system ?? "") === system &&
       (last.release ?? "") === release &&
+      (last.pod ?? "") === pod &&
       (last.roles ?? "") === roles
     )
       return last;
@@ -92,6 +94,7 @@ export class ViewReader {
       ...(origin === "unknown" ? {} : { origin }),
       ...(system === "" ? {} : { system }),
       ...(release === "" ? {} : { release }),
+      ...(pod === "" ? {} : { pod }),
       ...(roles === "" ? {} : { roles }),
       ...(beganIn === agent.datacenter ? {} : { beganIn }),
     };

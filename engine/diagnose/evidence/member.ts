@@ -33,6 +33,8 @@ export interface Member {
   readonly isJoining?: true;
   /** Its installation in Kubernetes, such as `prod/loki`, or `NO_POD`; "" or absent if no pods show it. */
   readonly release?: string;
+  /** Such as `prod/alertmanager-0`, if its own name is random. */
+  readonly pod?: string;
   /** Its row in the view; undefined in pasted text. */
   readonly id?: MemberId | undefined;
 }

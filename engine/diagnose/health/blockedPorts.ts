@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
 import { THIS_MACHINE, type Probe } from "./signals.ts";
@@ -156,7 +157,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
     ...culprits.map(({ member, accusers, accused }) => {
       const evidence = [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)];
       if (accusers.length === 0) return noUdpInOwnLog(tally, member, accused, evidence);
-      const loss = msg`Heavy packet loss looks the same. \`lanekeeper check-pool\` tests both.`;
+      const loss = msg`Heavy packet loss looks the same. ${CLI.checkPool} tests both.`;
       return noUdp(tally, [member], evidence, tally.isDoubted(member) ? loss : "");
     }),
     ...[...groupBy(rest, ({ to }) => to)]

@@ -1,6 +1,7 @@
 /** Members that answer only some of the time: slow ones, distant ones, and those that lose packets. */
 import { msg, type Message } from "../../base/message.ts";
 import { timingsOf } from "../../view/timings.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
 import { THIS_MACHINE, type Probe } from "./signals.ts";
@@ -145,7 +146,7 @@ export function lossSeenByPeers(tally: Tally): Found[] {
     ]);
     if (accusers.length === 0 && tally.count("refuted", member) < 2) return [];
     if (tally.isDoubted(member)) return [found];
-    const toBeCertain = msg`If only large packets are dropped, the cause is the MTU. \`lanekeeper check-pool\`
+    const toBeCertain = msg`If only large packets are dropped, the cause is the MTU. ${CLI.checkPool}
       tests both.`;
     return [{ ...found, certainty: "possible" as const, toBeCertain }];
   });

@@ -42,8 +42,15 @@ export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
 
 function withReleases(pool: Pool, { pods }: Evidence): Pool {
   if (pods.length === 0) return pool;
-  const { releases, reused } = placeMembers([...pool.members, ...(pool.dropped ?? [])], pool.program, pods);
-  const members = pool.members.map((member) => ({ ...member, release: releases.get(member) ?? "" }));
+  const { releases, podNames, reused } = placeMembers(
+    [...pool.members, ...(pool.dropped ?? [])],
+    pool.program,
+    pods,
+  );
+  const members = pool.members.map((member) => {
+    const pod = member.pod ?? podNames.get(member);
+    return { ...member, release: releases.get(member) ?? "", ...(pod === undefined ? {} : { pod }) };
+  });
   return { ...toPool({ ...pool, members }), reused };
 }
 

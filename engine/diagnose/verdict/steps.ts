@@ -6,6 +6,7 @@ import { joinMessages, msg, type Message, type Sentence } from "../../base/messa
 import { NOMAD, raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { RingPage } from "../evidence/pods.ts";
 import { replaceKey } from "../health/missingKey.ts";
 import { listPeers } from "./checks.ts";
@@ -51,7 +52,7 @@ function saveSnapshot(kind: PoolKind): string {
 }
 
 /** For users who ask for what only Serf has. */
-export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. The unmix runbook has the steps and checks each one: \`lanekeeper unmix plan\`, with the same pool and sides, and \`-o unmix\`.`;
+export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. Follow ${CLI.runbook} with the same pool and sides: it has the steps and checks each one.`;
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {

@@ -13,7 +13,8 @@ export function namesOf(members: readonly { readonly name: string }[]): Message 
 }
 
 /** `s11 (10.0.0.1:8301)`. */
-function named({ name, ip, port }: Member): string {
+function named(member: Member): string {
+  const { ip, port, pod: name = member.name } = member;
   return ip === "" ? name : `${name} (${formatAddress({ ip, port })})`;
 }
 

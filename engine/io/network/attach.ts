@@ -29,6 +29,7 @@ import {
   type JoinIdentity,
 } from "../../observe/client/admission.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
+import { withTriedKeys } from "../../observe/client/problems.ts";
 import { coveringRanges } from "../../observe/client/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/tunnels.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
@@ -60,7 +61,8 @@ export async function attachGuest(
   if (!tunnel.ok) return tunnel;
   return firstThatAnswers(request, async (ip) => {
     const pool = createGuestPool(request, ip, tunnel.value, trace);
-    return { pool, problem: (await firstAnswer(pool)) ?? (await wrongMember(pool, request, ip)) };
+    const problem = (await firstAnswer(pool)) ?? (await wrongMember(pool, request, ip));
+    return { pool, problem: problem && withTriedKeys(problem, request.keys) };
   });
 }
 

@@ -168,10 +168,10 @@ export class LiveFindings {
     const pools = poolsOf(evidence, []);
     const [pool] = (pools.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : pools).pools;
     const findings = findMergesIn(pools).map((finding) => findingRow(finding, nowMs));
-    for (const { id, release = "" } of this.pods.length === 0
+    for (const { id, release = "", pod = "" } of this.pods.length === 0
       ? []
       : pools.pools.flatMap(({ members }) => members))
-      if (id !== undefined && this.viewBuilder.setRelease(id, release)) this.censusDueAtMs = nowMs;
+      if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
     this.show(findings, pool === undefined ? [] : edgesOf(pool));
     this.announce(
       findings.filter((finding) => isMerge(finding) || (this.pods.length > 0 && isWorthALine(finding))),

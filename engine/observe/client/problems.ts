@@ -8,6 +8,8 @@ import type { PoolProblem } from "../../view/view.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
 import type { Framing } from "../../protocol/wire/packet.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { keyFingerprint } from "../../base/secret.ts";
 
 const TLS_SERVER = msg`a TLS server`;
 /** First bytes that identify other services. */
@@ -188,11 +190,18 @@ const CHECK_PORT = msg`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the member.`;
 /** Since macOS 15, a program without this permission gets EHOSTUNREACH. */
 export const CHECK_MACOS = msg`On macOS, also allow VS Code or your terminal in System Settings > Privacy & Security > Local Network.`;
-const CHECK_TLS = msg`If the pool gossips over TLS (\`tls_enabled\`, \`--cluster.tls-config\`), Lanekeeper can't ask it: give its member page to \`lanekeeper diagnose\`.`;
+const CHECK_TLS = msg`If the pool gossips over TLS (\`tls_enabled\`, \`--cluster.tls-config\`), Lanekeeper can't ask it: give its member page to ${CLI.diagnose}.`;
 const CHECK_LOAD = msg`Ask another member, or try again later.`;
-const CHECK_KEY = msg`Compare the fingerprint of your key with that of the agents' key. During a key rotation, give both keys.`;
-const CHECK_LABEL = msg`Give the label from the agents' config (\`--label\`).`;
-const CHECK_RING = msg`If it is a pool of Loki, Tempo or Mimir, choose that (\`--ring\`, kind \`ring\`). Lanekeeper asks them in another way.`;
+const CHECK_KEY = msg`Compare your key with the one in an agent's config, or in its keyring file if keys were rotated. During a key rotation, give both keys.`;
+const CHECK_LABEL = msg`Give the label from the agents' config${CLI.label}.`;
+const CHECK_RING = msg`If it is a pool of Loki, Tempo or Mimir, choose that${CLI.ring}. Lanekeeper asks them in another way.`;
+
+/** Says which keys were tried, in the form in which the linter shows the keys of configs. */
+export function withTriedKeys(found: PoolProblem, keys: readonly Uint8Array[]): PoolProblem {
+  if (found.kind !== "wrongKey") return found;
+  const tried = msg`Tried the ${keys.length}{key with the fingerprint|keys with the fingerprints} ${listed(keys.map(keyFingerprint))}.`;
+  return { ...found, advice: joinMessages([tried, found.advice]) };
+}
 
 function noKeyThere(address: string): PoolProblem {
   return problem(
@@ -239,7 +248,7 @@ export function labelAppeared(address: string): PoolProblem {
   return problem(
     "labelMismatch",
     msg`${address} now closes connections without an answer. The pool probably has a new label.`,
-    msg`Observe it again with its \`cluster_label\`, or Alertmanager's \`--cluster.label\`, as the label (\`--label\`).`,
+    msg`Observe it again with its \`cluster_label\`, or Alertmanager's \`--cluster.label\`, as the label${CLI.label}.`,
   );
 }
 

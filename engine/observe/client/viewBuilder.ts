@@ -129,11 +129,12 @@ export class ViewBuilder {
     this.dirtyRows.add(id);
   }
 
-  /** Returns whether the release changed. */
-  setRelease(id: MemberId, release: string): boolean {
+  /** Returns whether the release or the pod changed. */
+  setRelease(id: MemberId, release: string, pod: string): boolean {
     const { columns, strings } = this.table;
-    if (columns.release[id] === strings.id(release)) return false;
+    if (columns.release[id] === strings.id(release) && columns.pod[id] === strings.id(pod)) return false;
     columns.release[id] = strings.id(release);
+    columns.pod[id] = strings.id(pod);
     this.dirtyRows.add(id);
     return true;
   }

@@ -16,6 +16,7 @@ import { hasRaft, hasWanPool, isWanPool, PRODUCTS } from "../../base/products.ts
 import { lineText } from "./plainText.ts";
 import { sideChoices } from "./sideChoices.ts";
 import type { SideKey, SideRule, SidesRule, Split } from "../../diagnose/census/sides.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { PolicyOptions } from "./policy.ts";
 
 export interface PolicyRefusal {
@@ -287,7 +288,7 @@ function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRef
   return {
     kind: "raftHoldsBoth",
     message: msg`${sharedRaftText(shared, rule)} Firewall rules could cost both sides their quorum.`,
-    advice: msg`${stepForMergedRaft(roster.kind)} Then follow \`lanekeeper unmix plan\`, which normally needs no firewall.`,
+    advice: msg`${stepForMergedRaft(roster.kind)} Then follow ${CLI.runbook}, which normally needs no firewall.`,
     members: [],
   };
 }
@@ -301,7 +302,7 @@ function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
       PRODUCTS[roster.kind].clusterNoun === "region"
         ? msg`Both sides have servers of one region, so they may share Raft. No rules are written until Raft shows them apart.`
         : msg`Both sides have servers of one datacenter name, so they may share Raft. No rules are written until Raft shows them apart.`,
-    advice: msg`${copyFirst(roster.kind)} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow \`lanekeeper unmix plan\`.`,
+    advice: msg`${copyFirst(roster.kind)} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow ${CLI.runbook}.`,
     members: [],
   };
 }

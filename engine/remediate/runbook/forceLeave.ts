@@ -15,6 +15,7 @@ import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import { lanWanMerge } from "../firewall/refusal.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import type { MemberState, PoolType, PoolKind } from "../../view/view.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { settleMs } from "./windows.ts";
 
 /** A name that may be forced out. */
@@ -298,7 +299,7 @@ function mayPrune({ id }: RosterMember, { prune, lists, listsAreComplete }: Leav
 }
 
 function sharedRaftNote({ kind }: Roster): string {
-  return t`The two sides may share Raft. ${copyFirst(kind)} If \`${listPeers(kind)}\` shows servers of both sides, force-leave them only when \`lanekeeper unmix plan\` says so.`;
+  return t`The two sides may share Raft. ${copyFirst(kind)} If \`${listPeers(kind)}\` shows servers of both sides, force-leave them only when ${CLI.runbook} says so.`;
 }
 
 function unreadNote(side: string): string {

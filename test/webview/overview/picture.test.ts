@@ -145,6 +145,19 @@ describe("members", () => {
     expect(after(301_000)).toMatchObject([{ kind: "well" }]);
   });
 
+  it("that came back are marked, as the headline names them", () => {
+    const view = poolOf("lan", { east: "east-c1 east-c2" });
+    view.columns.returnedAtMs[1] = SAMPLE_MS;
+    expect(read(view).dots).toEqual(["east-c1: alive", "east-c2: alive, Came back"]);
+  });
+
+  it("with a random name go by that of their pod", () => {
+    const view = poolOf("lan", { east: "01JB8ZQ4M5X7T2W9K3R6D0FNVC:failed" });
+    view.columns.pod[0] = view.strings.length;
+    const { headlines } = read({ ...view, strings: [...view.strings, "prod/alertmanager-0"] });
+    expect(headlines[0]).toBe("degraded: prod/alertmanager-0 has failed.");
+  });
+
   it("that are suspected have an arrow and a duration only where those are known", () => {
     const view = poolOf("lan", { east: "east-c1 east-c2:suspect east-c3:suspect" });
     view.columns.stateSinceMs[2] = 0;

@@ -1,4 +1,5 @@
 /** `lanekeeper dashboard HOST:PORT`: shows the dashboard of VS Code in a plain browser. Adds nobody to the pool. */
+import { PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { attachPool, preflightReport } from "../../../io/network/attach.ts";
 import { sendToCluster } from "../cluster/control.ts";
@@ -76,6 +77,6 @@ async function firstMemberAddress(name: string): Promise<Result<string | undefin
 function shownInfo(view: PoolView): Pick<PoolInfo, "name" | "kind"> {
   const { datacenters, kind, poolType } = preflightReport(view);
   const own = datacenters[0]?.name ?? "";
-  const name = own === "" ? view.info.name : own;
-  return { name: poolType === "wan" ? "WAN" : `${name} LAN`, kind };
+  const name = own === "" ? `${PRODUCTS[kind].name} at ${view.info.name}` : `${own} LAN`;
+  return { name: poolType === "wan" ? "WAN" : name, kind };
 }

@@ -4,6 +4,7 @@
  */
 import { msg } from "../../../base/message.ts";
 import { agentProductOf } from "../../../base/products.ts";
+import { CLI } from "../../../view/commandWords.ts";
 import type { RunbookCase } from "../case.ts";
 import { manualStep, type Runbook } from "../step.ts";
 import { cause, watch } from "./finish.ts";
@@ -20,7 +21,7 @@ export const bridgeRunbook = (runbookCase: RunbookCase): Runbook => ({
       why: msg`It carries user events from one pool to the other and joins again at once while it runs. No firewall rules are needed if the pools themselves did not merge.`,
       instruction: msg`Stop the bridging agent for good. With systemd, on its host: \`systemctl disable --now ${agentProductOf(runbookCase.poolKind).program}\`, or the unit that runs it.`,
       doneWhen: msg`it is stopped and doesn't start by itself. Before it ever starts again, its snapshot and the pools' addresses in its start script must be gone.`,
-      otherwise: msg`If you can't stop it, block its address on every member, as in the runbook for merged pools (\`--kind=pools\`).`,
+      otherwise: msg`If you can't stop it, block its address on every member, as in the runbook for merged pools${CLI.kindPools}.`,
       goBack: msg`Start it again.`,
     }),
     leaveStep({

@@ -4,6 +4,7 @@
  */
 import { msg } from "../../../base/message.ts";
 import { agentProductOf } from "../../../base/products.ts";
+import { CLI } from "../../../view/commandWords.ts";
 import type { RunbookCase } from "../case.ts";
 import { manualStep, type Runbook } from "../step.ts";
 import { cause, watch } from "./finish.ts";
@@ -23,7 +24,7 @@ export const oneSidedRunbook = (runbookCase: RunbookCase): Runbook => ({
           ? msg`On the side that lists the other, correct serf_lan_allowed_cidrs, serf_wan_allowed_cidrs, encrypt_verify_incoming, or retry_join_wan. Apply it to one agent at a time: \`systemctl restart consul\`.`
           : msg`On the side that lists the other, correct the join address or the gossip key. Apply it to one agent at a time: \`systemctl restart ${agentProductOf(runbookCase.poolKind).program}\`.`,
       doneWhen: msg`every agent of that side runs with the corrected setting.`,
-      otherwise: msg`Until then, keep firewall rules between the sides, as in the runbook for merged pools (\`--kind=pools\`).`,
+      otherwise: msg`Until then, keep firewall rules between the sides, as in the runbook for merged pools${CLI.kindPools}.`,
       goBack: msg`Restore the old setting.`,
     }),
     leaveStep({

@@ -4,6 +4,7 @@
  */
 import { msg } from "../../../base/message.ts";
 import { hasRaft } from "../../../base/products.ts";
+import { CLI } from "../../../view/commandWords.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
 import { isMerged, serversOf } from "../raftChecks.ts";
 import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
@@ -28,7 +29,7 @@ function checkAllReadAndSeparate(context: Context): Check {
   return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
 }
 
-const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft (\`--kind=raft\`) instead.`;
+const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft${CLI.kindRaft} instead.`;
 
 /**
  * A later reading may still show a shared Raft. If the rules are in place by then, they stay, and a runbook
@@ -44,7 +45,7 @@ function mergedRelapse(context: Context): Relapse | undefined {
   return sinceMs !== undefined && isMerged(context, sinceMs) && hasSharedRaft(runbookCase)
     ? {
         backTo: undefined,
-        reason: msg`Raft has servers of both sides. Start a runbook for merged pools and Raft (\`--kind=raft\`) before you do anything else.`,
+        reason: msg`Raft has servers of both sides. Start a runbook for merged pools and Raft${CLI.kindRaft} before you do anything else.`,
       }
     : undefined;
 }
@@ -58,7 +59,7 @@ const raftPeers = (runbookCase: RunbookCase): Step => ({
     ? readRaftText(runbookCase)
     : msg`There is nothing to do in this pool.`,
   doneWhen: msg`no server's configuration names a server of the other side.`,
-  otherwise: msg`Raft is merged. Start a runbook for merged pools and Raft (\`--kind=raft\`). Don't block anything more.`,
+  otherwise: msg`Raft is merged. Start a runbook for merged pools and Raft${CLI.kindRaft}. Don't block anything more.`,
   goBack: msg`Nothing was changed.`,
   check: (context) => {
     if (!hasRaft(context.journal.case.poolKind) || serversOf(context).length === 0)

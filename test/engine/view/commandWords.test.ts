@@ -1,0 +1,17 @@
+import { expect, it } from "vitest";
+import { textOf } from "../../../engine/base/message.ts";
+import { RING_WAY } from "../../../engine/diagnose/verdict/steps.ts";
+import { streamProblem } from "../../../engine/observe/client/problems.ts";
+import { editorWords } from "../../../engine/view/commandWords.ts";
+
+it.each([
+  [streamProblem("10.1.0.1:7946", "ended", 0).advice, "agents' config (`--label`).", "agents' config."],
+  [RING_WAY, "Follow `lanekeeper unmix plan`", "Follow the runbook of “Separate Pools”"],
+])(
+  "advice names the command line's words there, and none of them in the editor",
+  (advice, inTerminal, inEditor) => {
+    expect(textOf(advice)).toContain(inTerminal);
+    expect(textOf(advice, editorWords())).toContain(inEditor);
+    expect(textOf(advice, editorWords())).not.toMatch(/lanekeeper |--/);
+  },
+);
