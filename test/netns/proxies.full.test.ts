@@ -93,14 +93,16 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("Consul's
 
   it("gives a runbook each server's Raft through the way that it remembers", async () => {
     await lab.stop("tunnels");
-    const sides = "--a 10.77.1.0/24 --b 10.77.2.0/24";
+    // Each lone server has kept its own Raft. Without `--kind`, the short cure would begin, which contacts nothing.
+    const sides = "--a 10.77.1.0/24 --b 10.77.2.0/24 --kind pools";
     const plan = await operator.type(
       `lanekeeper unmix plan --from 10.77.1.11 --via ssh://bastion ${sides} -o unmix`,
     );
     const printed = /lanekeeper unmix next .*--http .*/.exec(plan.stdout)?.[0] ?? plan.stderr;
+    expect(printed).not.toContain("--via");
     await bastion.strayPackets();
     const next = await operator.type(printed.replace(/ --done \d+| --wait/g, ""));
-    expect(next.stdout, operator.transcript()).toMatch(/last read +2 member lists.*Raft/);
+    expect(next.stdout, operator.transcript()).toMatch(/last read +2 member lists.*Raft of 2 agents/);
     expect(await bastion.strayPackets()).toBe(0);
   });
 });
