@@ -7,8 +7,11 @@ import path from "node:path";
 import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { terminalsObstacle } from "../netns/terminals.ts";
+import { skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { packCli } from "./packCli.mjs";
+import { expectReadmeToRun } from "./readme.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-install-"));
 const repository = path.join(folder, "lanekeeper.git");
@@ -30,7 +33,7 @@ function run(line: string, cwd = fleet, variables: Readonly<Record<string, strin
   return { code: status, out: stdout + stderr };
 }
 
-/** The installed command lints, and observes a test cluster that it started. */
+/** The installed command lints, observes a test cluster that it started, and runs the README's commands. */
 async function expectToWork(prefix: string): Promise<void> {
   const command = `${prefix}/bin/lanekeeper`;
   expect(run(`${command} lint .`)).toEqual({ code: 1, out: found });
@@ -44,6 +47,8 @@ async function expectToWork(prefix: string): Promise<void> {
     cluster.kill();
     await once(cluster, "exit");
   }
+  const obstacle = terminalsObstacle();
+  if (!skip("netns", obstacle === undefined, obstacle ?? "")) await expectReadmeToRun(command);
 }
 
 beforeAll(() => {
