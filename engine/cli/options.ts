@@ -78,7 +78,7 @@ export function apiOptions(command: Command): Command {
   return command
     .option(
       "--http [url]",
-      "read the pool from the HTTP API of a Consul or Nomad agent (default: CONSUL_HTTP_ADDR or NOMAD_ADDR)",
+      "read the pool from the HTTP API of a Consul or Nomad agent (default: CONSUL_HTTP_ADDR or NOMAD_ADDR), of Alertmanager or, with --ring, from the page /memberlist",
     )
     .option(
       "--token-file <file>",
@@ -140,7 +140,7 @@ const SOURCES = "files with pasted member lists, - for standard input, or HOST:P
 export function ringOption(): Option {
   return new Option(
     "--ring",
-    "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only; --http then reads the page /memberlist",
+    "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only",
   );
 }
 

@@ -19,7 +19,7 @@ export interface RehearseOptions {
 export function addCommand(program: Command): void {
   program
     .command("rehearse")
-    .argument("[places...]", "folders and files with agent configs", ["."])
+    .argument("[places...]", "folders and files with agent configs, or - for standard input", ["."])
     .description("simulate a deployment of agent configs and report pools that would merge")
     .option("--config <file>", "lanekeeper.yaml to use (default: the nearest one)")
     .addOption(formatOption())

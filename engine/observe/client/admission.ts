@@ -124,7 +124,7 @@ export function laneOf(
   };
 }
 
-const GUEST = msg`Observe it as a guest (shadow): that shows the members and leaves no trace.`;
+const GUEST = msg`Observe it as a guest (shadow): that shows the members and adds none.`;
 
 function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
   const agents = members.filter((member) => isConsulAgent(member) && member.state !== "left");

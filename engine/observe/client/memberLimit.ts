@@ -62,7 +62,7 @@ export class MemberLimit {
   private adviceWhenFull(): Message {
     const { columns, count } = this.table;
     const gone = columns.state.subarray(0, count).filter((state) => state === stateCode("reaped")).length;
-    if (gone === 0) return msg`Raise lanekeeper.observe.maxMembers.`;
+    if (gone === 0) return msg`In VS Code, the setting lanekeeper.observe.maxMembers raises this limit.`;
     return msg`${wholeText(gone)} of those shown are gone. Stop observing and start again to make room.`;
   }
 }
