@@ -49,7 +49,7 @@ describe.skipIf(isSkipped).each([
     await operator.follow(instead, 20);
 
     const [shown, transcript] = [operator.shownSteps(), operator.transcript()];
-    expect(shown.length).toBeLessThanOrEqual(Number(/^Step 1 of (\d+)/m.exec(transcript)?.[1]));
+    expect(shown.length, transcript).toBeLessThanOrEqual(Number(/^Step 1 of (\d+)/m.exec(transcript)?.[1]));
     if (clientAddr === "0.0.0.0") {
       expect(shown, transcript).toEqual([...new Set(shown)]);
       expect(operator.typed.filter(({ code }) => code !== 0)).toEqual([]);

@@ -94,5 +94,5 @@ export function runLeave(
 
 /** Error output of the commands that failed; empty if none did. */
 export function complaints(outcomes: readonly Outcome[]): string[] {
-  return outcomes.filter(({ code }) => code !== 0).map(({ stderr }) => stderr);
+  return outcomes.filter(({ code }) => code !== 0).map(({ code, stderr }) => stderr || `exit code ${code}`);
 }

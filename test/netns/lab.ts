@@ -139,11 +139,9 @@ export class Lab {
         stdout = "",
         stderr = "",
       } = error as { code?: unknown; stdout?: string; stderr?: string };
-      return {
-        code: typeof code === "number" ? code : -1,
-        stdout,
-        stderr: stderr === "" ? String(error) : stderr,
-      };
+      return typeof code === "number"
+        ? { code, stdout, stderr }
+        : { code: -1, stdout, stderr: stderr || String(error) };
     }
   }
 

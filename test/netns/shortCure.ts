@@ -184,11 +184,7 @@ export function describeShortCure(scene: CureScene): void {
 
       const transcript = operator.transcript();
       expect(new Set(operator.shownSteps()).size, transcript).toBe(STEPS_MAX);
-      const words = wordsIn(
-        operator.typed
-          .map(({ stdout, stderr }) => `${stdout} ${stderr.replace(/^Error: Command failed.*/, "")}`)
-          .join(" "),
-      );
+      const words = wordsIn(operator.typed.map(({ stdout, stderr }) => `${stdout} ${stderr}`).join(" "));
       console.log(`${scene.title}: ${words} words, ${operator.typed.length} commands`);
       if (operator.shownSteps().length === STEPS_MAX)
         expect(words, transcript).toBeLessThanOrEqual(WORDS_MAX);
