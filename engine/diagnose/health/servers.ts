@@ -59,7 +59,8 @@ function count(
     newestMs < Infinity &&
     gone.every(({ forMs = Infinity }) => forMs > newestMs);
   const left = removed.length + (running.length < 3 ? untagged.length : 0);
-  const usual = isComplete && !isReplacing ? usualSize(running.length, voting.length, left, expected) : 0;
+  const isChanging = isReplacing || isTakenOver(running, gone, expected);
+  const usual = isComplete && !isChanging ? usualSize(running.length, voting.length, left, expected) : 0;
   const size = peers === undefined && isComplete ? usual : Math.max(usual, running.length + voting.length);
   const missing = size - running.length;
   const named = voting.length < missing ? gone : voting;
@@ -81,6 +82,22 @@ function count(
     tolerance: mayHaveQuorum ? Math.max(0, spare) : spare,
     peers,
   };
+}
+
+/** A whole new set of servers came beside a whole old one, and only old ones have left since. */
+function isTakenOver(
+  running: readonly HealthMember[],
+  gone: readonly HealthMember[],
+  expected: number,
+): boolean {
+  const isOld = ({ ageMs }: HealthMember): boolean => ageMs === undefined;
+  const old = running.filter(isOld).length;
+  const isWhole = (count: number): boolean => count >= Math.max(3, expected);
+  return (
+    isWhole(running.length - old) &&
+    isWhole(old + gone.length) &&
+    gone.every((server) => isOld(server) && server.state === "left")
+  );
 }
 
 /** A cluster has an odd number of servers, at least as many as they expect. Those beyond that were replaced. */

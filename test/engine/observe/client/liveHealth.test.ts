@@ -71,6 +71,13 @@ it("makes no finding of servers that are replaced one by one, each after its suc
   expect(steps.filter((step) => step.includes(":"))).toEqual([]);
 });
 
+it("makes no finding of old servers that leave after a whole new set has joined, unless a new one goes", () => {
+  const read = watch();
+  const steps = ["aaa", "aaaaaa", "laaaaa", "llaaaa", "lllaaa"].map((script) => read(script, 60));
+  expect(steps.filter((step) => step.includes(":"))).toEqual([]);
+  expect(read("lllaal", 30)).toMatch(/^trouble serversDown:.*s6/);
+});
+
 it("reports that one of five servers is down, although they expect only three", () => {
   const read = watch();
   read("aaaaa", 60);
