@@ -104,7 +104,9 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
     const finding = await watch.finding("raft");
     noteTime("R: from first sight to finding", watch.delayMs(finding));
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
-    expect(worded(finding.firstStep)).toMatch(/^Don't apply firewall rules .* raft list-peers/);
+    expect(worded(finding.firstStep)).toMatch(
+      /^Copy Raft's folder .* raft list-peers .* Don't restart a server, apply firewall rules, or force-leave yet\.$/,
+    );
     await eventually(
       "foreign peers",
       async () => (await peers(as1)).includes("bs1") || (await peers(bs1)).includes("as1"),

@@ -77,10 +77,11 @@ describe.skipIf(lacksSerf)("Serf agents", () => {
 describe.skipIf(lacksConsul)("Consul agents", () => {
   it.concurrent("start for the first time in three zones", async () => {
     const first = await lab.consul("s6", "6.01", 3);
-    const watch = await lab.watchFor(10_000, `${LOOPBACK}.6`, 8301, [
-      `${LOOPBACK}.7.0/24`,
-      `${LOOPBACK}.8.0/24`,
-    ]);
+    const cidrs = [6, 7, 8].map((zone) => `${LOOPBACK}.${zone}.0/24`);
+    const watch = await lab.watch(`${LOOPBACK}.6.1`, 8301, "lan", { cidrs });
+    await expectNoMerge(watch, 10_000);
+    // One server of three has no quorum.
+    expect(watch.view.findings.map(({ kind }) => kind)).toEqual(["quorumLost"]);
     await Promise.all(
       [7, 8].flatMap((zone) => [
         lab.consul(`s${zone}`, `${zone}.01`, 3, first),

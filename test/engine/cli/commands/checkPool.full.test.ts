@@ -37,7 +37,7 @@ function checkPool(...words: string[]): Promise<{ code: number | null; out: stri
 }
 
 it.concurrent(
-  "says first what it sends, and exits with 0 for a healthy pool",
+  "begins with its answer, says in its help what it sends, and exits with 0 for a healthy pool",
   { timeout: 150_000 },
   async () => {
     const [address, range] = await startPool();
@@ -50,8 +50,8 @@ it.concurrent(
       },
       110_000,
     );
-    expect(err).toMatch(/at most 50 requests a second[^]*within a minute/);
-    expect(err).toContain(range);
+    expect(err).toBe("");
+    expect((await checkPool("--help")).out).toMatch(/at most 50 requests a second.*within two minutes/);
     expect(out).toMatch(/^Gossip is healthy[^]*Tried 20 of 20 pairs/);
     expect(code).toBe(0);
   },
