@@ -163,7 +163,10 @@ describe.skipIf(isSkipped)("pools that are mixed a second time", () => {
 
   it("keep own members as leaving on agents that forced out, and that is an alarm (P8)", async () => {
     expect((await pools.statuses("a1")).get("a2")).toBe("leaving");
-    expect((await drive.look()).alarm).toContain("a2 is leaving on a1.");
+    // The first reading only holds the commands back.
+    expect((await drive.look()).actions.map(({ kind }) => kind)).not.toContain("forceLeave");
+    await eventually("a second reading", async () => (await drive.look()).alarm !== "");
+    expect(drive.board.alarm).toContain("a2 is leaving on a1.");
     expect(drive.board.actions.map(({ kind }) => kind)).not.toContain("forceLeave");
   });
 
