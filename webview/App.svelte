@@ -7,6 +7,7 @@
   import type { PoolView } from "../engine/view/view.ts";
   import { clockText, durationText } from "../engine/view/formatting.ts";
   import Button from "./controls/Button.svelte";
+  import Later from "./controls/Later.svelte";
   import { passFocus } from "./controls/passFocus.ts";
   import ClusterBar from "./frame/ClusterBar.svelte";
   import FilterBox from "./frame/FilterBox.svelte";
@@ -99,7 +100,9 @@
   <Head {status} {ageMs} {isStale} />
   <div class="bar">
     <Tabs {page} onhelp={() => (isHelpShown = true)} />
-    {#if FILTERED.includes(page)}<FilterBox {view} />{/if}
+    <Later>
+      {#if FILTERED.includes(page)}<FilterBox {view} />{/if}
+    </Later>
   </div>
   {#if pool.playback !== undefined}<TimeBar {arePlainKeysOn} playback={pool.playback} />{/if}
   {#if pool.playback === undefined && moment.atMs !== undefined}
@@ -142,7 +145,7 @@
         </p>
       </div>
     {:else}
-      <Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} />
+      <Later><Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} /></Later>
     {/if}
   </div>
   {#if view !== undefined}<Foot {view} {isStale} />{/if}

@@ -5,7 +5,7 @@ import { utcText } from "../base/time.ts";
 import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import type { JoinLine, RunbookView } from "./remediation.ts";
-import { memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
+import { idsWith, memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
 import { CERTAINTY_TEXTS } from "./formatting.ts";
 
 export interface FirstContact {
@@ -52,9 +52,11 @@ export function firstContact(
   if (id === undefined) return undefined;
   const { name, address, firstSeenMs: atMs } = memberRow(view, id);
   const named = new Set(members);
-  const [joiner, ...more] = [...origin.subarray(0, view.count)].flatMap((code, each) =>
-    ORIGINS[code] === (named.has(each) ? "bridge" : "inviter") ? [each] : [],
-  );
+  const [bridge, inviter] = [ORIGINS.indexOf("bridge"), ORIGINS.indexOf("inviter")];
+  const [joiner, ...more] = [
+    ...members.filter((each) => origin[each] === bridge),
+    ...idsWith(view, origin, inviter).filter((each) => !named.has(each)),
+  ];
   const through = joiner === undefined || more.length > 0 ? undefined : memberRow(view, joiner).name;
   const isInFirstList = atMs <= fromMs;
   const member = next !== undefined && firstSeenMs[next] === atMs ? undefined : { name, address };

@@ -6,6 +6,7 @@ import { roleOf } from "./role.ts";
 import { SETTLED_MS } from "./timings.ts";
 import {
   countStates,
+  idsWith,
   memberName,
   stateCode,
   stateOf,
@@ -92,7 +93,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
       if (kind === "partial") yield { kind: "gap", sentence: message };
   const { alive, suspect, failed } = countStates(view);
   if (alive + suspect + failed === 0) yield { kind: "gap", sentence: msg`No member is alive.` };
-  const { returnedAtMs, stateSinceMs } = view.columns;
+  const { stateSinceMs } = view.columns;
   // A server that stays away becomes a finding, which takes a little longer than that in a large pool.
   const justLeftAtMs = nowMs - SETTLED_MS - Math.max(SILENT_AFTER_MS, view.count);
   const left = namesIn(
@@ -105,11 +106,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     left,
     msg`${left.length}{Server|Servers} ${listed(left)} ${left.length}{has|have} just left.`,
   );
-  const returned = namesIn(
-    view,
-    "alive",
-    (id) => (returnedAtMs[id] || -Infinity) > nowMs - RETURNED_WITHIN_MS,
-  );
+  const returned = returnedIds(view, nowMs).map((id) => memberName(view, id));
   yield* aboutMembers(
     "returned",
     returned,
@@ -117,16 +114,26 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
   );
 }
 
+/** The members that are alive, but had failed a short while ago. */
+export function returnedIds(
+  { count, columns: { state, returnedAtMs } }: PoolView,
+  nowMs: number,
+): MemberId[] {
+  const sinceMs = Math.max(0, nowMs - RETURNED_WITHIN_MS);
+  const ids: MemberId[] = [];
+  for (let id = 0; id < count; id += 1)
+    if ((returnedAtMs[id] ?? 0) > sinceMs && stateOf(state[id]) === "alive") ids.push(id);
+  return ids;
+}
+
 function namesIn(
   view: PoolView,
   state: MemberState,
   isWanted: (id: MemberId) => boolean = () => true,
 ): string[] {
-  const code = stateCode(state);
-  const names: string[] = [];
-  for (let id = 0; id < view.count; id += 1)
-    if (view.columns.state[id] === code && isWanted(id)) names.push(memberName(view, id));
-  return names;
+  return idsWith(view, view.columns.state, stateCode(state))
+    .filter(isWanted)
+    .map((id) => memberName(view, id));
 }
 
 /** Whether members may be missing: ACLs filtered every list, it was cut short, or pods are in none. */

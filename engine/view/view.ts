@@ -294,6 +294,14 @@ export function memberName({ columns, strings }: PoolView, id: MemberId): string
   return strings[columns.name[id] ?? 0] ?? "";
 }
 
+/** The members that have this value in a column. Fast if they are few. */
+export function idsWith({ count }: PoolView, column: Uint8Array, value: number): MemberId[] {
+  const ids: MemberId[] = [];
+  for (let id = column.indexOf(value); id >= 0 && id < count; id = column.indexOf(value, id + 1))
+    ids.push(id);
+  return ids;
+}
+
 /** For people: the pod's name instead of a random one. */
 export function shownName(view: PoolView, id: MemberId): string {
   return view.strings[view.columns.pod[id] ?? 0] || memberName(view, id);

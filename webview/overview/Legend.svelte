@@ -16,7 +16,9 @@
 
 <ul class="picture-legend quiet" aria-label={t`Legend`}>
   {#each states as state (state)}<li><Glyph {state} />{STATE_WORDS[state]}</li>{/each}
-  {#if cards.some(({ hasServers }) => hasServers)}<li><Glyph state="alive" isServer />{t`server`}</li>{/if}
+  {#if cards.some(({ servers }) => servers.length > 0)}<li>
+      <Glyph state="alive" isServer />{t`server`}
+    </li>{/if}
   {#each leaders as leader (leader)}
     <li><span class="star">{LEADERS[leader].star}</span>{LEADERS[leader].words}</li>
   {/each}

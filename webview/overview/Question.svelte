@@ -13,7 +13,7 @@
 
   const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
   const { question, groups } = $derived(view.census ?? { question: undefined, groups: [] });
-  const isOpen = $derived(hasReason(poolVerdict(view, { meant }), "question"));
+  const isOpen = $derived(question !== undefined && hasReason(poolVerdict(view, { meant }), "question"));
 </script>
 
 {#if question !== undefined && isOpen}

@@ -3,11 +3,10 @@ import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import type { PoolVerdict } from "../../engine/view/poolVerdict.ts";
+import { returnedIds } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf, roleOf } from "../../engine/view/role.ts";
 import {
   memberDatacenter,
-  memberName,
   memberRow,
   shownName,
   stateCode,
@@ -54,23 +53,13 @@ export function shortName(view: PoolView, id: MemberId): string {
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
-/** By member, the title of the first of these findings that names it. */
-export function warningsOf(findings: readonly FindingRow[]): Map<MemberId, string> {
-  return new Map(
-    [...findings].reverse().flatMap((finding) => {
-      const title = isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
-      return finding.members.map((id) => [id, title] as const);
-    }),
-  );
-}
-
-/** The members that the verdict names because they came back: they are alive, so nothing else would mark them. */
-export function returnedIn(view: PoolView, { reasons }: PoolVerdict): [MemberId, string][] {
-  const names = new Set(reasons.find(({ kind }) => kind === "returned")?.names);
-  const marks: [MemberId, string][] = [];
-  for (let id = 0; id < view.count && marks.length < names.size; id += 1)
-    if (names.has(memberName(view, id))) marks.push([id, t`Came back`]);
-  return marks;
+/** By member, the title of the first of these findings that names it, or else that it came back from a failure. */
+export function warningsOf(view: PoolView, findings: readonly FindingRow[]): Map<MemberId, string> {
+  const named = [...findings].reverse().flatMap((finding) => {
+    const title = isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
+    return finding.members.map((id) => [id, title] as const);
+  });
+  return new Map([...returnedIds(view, view.atMs).map((id) => [id, t`Came back`] as const), ...named]);
 }
 
 /**
@@ -111,18 +100,23 @@ export const LEADERS = {
 
 function notable(group: Group, warnings: ReadonlyMap<MemberId, string>, isBrief: boolean): MemberId[] {
   const { view, ids, states } = group;
-  const inState = (code: number): MemberId[] => ids.filter((id) => states[id] === code);
+  const inState = (code: number): MemberId[] => firstOf(ids, TROUBLED_NAMED_MAX, (id) => states[id] === code);
   const kinds = [
-    ids.filter((id) => warnings.has(id)),
+    firstOf(ids, Math.min(warnings.size, TROUBLED_NAMED_MAX), (id) => warnings.has(id)),
     inState(stateCode("suspect")),
     inState(stateCode("failed")),
   ];
-  const shown = kinds.flatMap((members) => members.slice(0, TROUBLED_NAMED_MAX));
+  const shown = kinds.flat();
   const accusers = shown.flatMap((id) => accusersOf(view, id).slice(0, 1)).filter((id) => ids.includes(id));
-  const servers = isBrief
-    ? []
-    : ids.filter((id) => roleOf(view, id) === "server").slice(0, SERVERS_NAMED_MAX);
+  const servers = isBrief ? [] : group.servers.slice(0, SERVERS_NAMED_MAX);
   return [...new Set([...servers, ...shown, ...accusers])];
+}
+
+function firstOf(ids: readonly MemberId[], most: number, isWanted: (id: MemberId) => boolean): MemberId[] {
+  const found: MemberId[] = [];
+  for (let at = 0; at < ids.length && found.length < most; at += 1)
+    if (isWanted(ids[at] ?? 0)) found.push(ids[at] ?? 0);
+  return found;
 }
 
 function accusersOf({ accusations }: PoolView, id: MemberId): MemberId[] {

@@ -2,6 +2,7 @@
 import { groupNames } from "../../engine/view/groupNames.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { opposingReporters } from "../../engine/view/poolVerdict.ts";
+import { roleOf } from "../../engine/view/role.ts";
 import { ORIGINS } from "../../engine/view/columns.ts";
 import {
   MEMBER_STATES,
@@ -24,6 +25,7 @@ export interface Group {
   readonly title: string;
   readonly view: PoolView;
   readonly ids: readonly MemberId[];
+  readonly servers: readonly MemberId[];
   /** State codes by member. A half of a split has its own side's, because the other lists it as failed. */
   readonly states: Uint8Array;
 }
@@ -50,6 +52,7 @@ export function groupsOf(view: PoolView, meant: readonly string[]): Group[] {
       key: index === 0 ? datacenter : `${datacenter}\n${index}`,
       datacenter,
       view,
+      servers: side.ids.filter((id) => roleOf(view, id) === "server"),
       states: view.columns.state,
       ...side,
     }));

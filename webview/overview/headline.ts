@@ -103,7 +103,7 @@ function aboutOthers(
   const code = stateCode(state);
   const ids = groups
     .filter((group) => !isExplained(group))
-    .flatMap((group) => group.ids.filter((id) => group.states[id] === code && !named.has(id)))
+    .flatMap(({ ids, states }) => ids.filter((id) => states[id] === code && !named.has(id)))
     .filter((id) => whole.shows({ view, id }));
   if (ids.length === 0) return [];
   const names = listed(ids.map((id) => shortName(view, id)));

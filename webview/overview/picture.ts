@@ -2,12 +2,11 @@
 import { isWanPool } from "../../engine/base/products.ts";
 import { wholeText } from "../../engine/view/formatting.ts";
 import { poolVerdict, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
-import { roleOf } from "../../engine/view/role.ts";
 import { MEMBER_STATES, type MemberId, type PoolView, type StateCounts } from "../../engine/view/view.ts";
 import { WholeCluster, type OtherPool } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { STATE_WORDS } from "../words.ts";
-import { dotKey, dotsOf, returnedIn, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
+import { dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
@@ -27,7 +26,6 @@ export interface Card extends Group {
   readonly dots: readonly Dot[];
   /** Whether there are others, so that all members are drawn as small dots too. */
   readonly hasCrowd: boolean;
-  readonly hasServers: boolean;
   /** No member is running, and some have failed. */
   readonly isDown: boolean;
   readonly warnings: ReadonlyMap<MemberId, string>;
@@ -73,7 +71,6 @@ export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]
       isDown,
       dots: twin && wan?.isStale === false ? withWanTroubles(dots, dotsOf(twin, wan.warnings, true)) : dots,
       hasCrowd: dots.length < group.ids.length,
-      hasServers: group.ids.some((id) => roleOf(group.view, id) === "server"),
       warnings,
       isStale,
     };
@@ -107,7 +104,7 @@ function divide({ view, meant = [], sameAs = [], isFailing: isStale = false }: O
     groups,
     links,
     isStale,
-    warnings: new Map([...returnedIn(view, verdict), ...warningsOf(findings)]),
+    warnings: warningsOf(view, findings),
   };
 }
 

@@ -1,5 +1,4 @@
 /** The outlines of members as SVG paths: one shape for each state, and thousands of members in a few paths. */
-import { roleOf } from "../../engine/view/role.ts";
 import { stateOf, type MemberId, type MemberState } from "../../engine/view/view.ts";
 import type { Card } from "./picture.ts";
 
@@ -42,7 +41,7 @@ const TROUBLED_RADIUS_MIN = 3;
  * shorter than a circle for each. `server` and `warning` are frames around members.
  */
 export function crowdPaths(
-  { view, ids, states, warnings }: Pick<Card, "view" | "ids" | "states" | "warnings">,
+  { ids, servers, states, warnings }: Pick<Card, "ids" | "servers" | "states" | "warnings">,
   { pitch, columns }: Grid,
   isShown: (id: MemberId) => boolean,
 ): Map<MemberState | "hidden" | "server" | "warning", string> {
@@ -54,18 +53,27 @@ export function crowdPaths(
     paths.set(layer, (paths.get(layer) ?? "") + path);
   const layers = ids.map((id) => (isShown(id) ? stateOf(states[id]) : "hidden"));
   const r = Math.max(TROUBLED_RADIUS_MIN, Math.round(0.28 * pitch));
+  const xOf = (index: number): number => ((index % columns) + 0.5) * pitch;
+  const yOf = (index: number): number => (Math.floor(index / columns) + 0.5) * pitch;
   let runStart = 0;
   layers.forEach((layer, index) => {
-    const [id, column] = [ids[index] ?? 0, index % columns];
-    const [x, y] = [(column + 0.5) * pitch, (Math.floor(index / columns) + 0.5) * pitch];
-    if (column === 0 || layer !== layers[index - 1]) runStart = x;
-    const isRunEnd = column === columns - 1 || layer !== layers[index + 1];
-    if (layer !== "alive" && layer !== "hidden") add(layer, shapePath(layer, x, y, r));
-    else if (isRunEnd) add(layer, `M${runStart} ${y}H${x + 1}`);
-    const edge = pitch / 2 - 1.5;
-    if (roleOf(view, id) === "server")
-      add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);
-    if (warnings.has(id)) add("warning", circle(x, y, r + 4));
+    if (layer !== "alive" && layer !== "hidden") add(layer, shapePath(layer, xOf(index), yOf(index), r));
+    else if ((index + 1) % columns !== 0 && layer === layers[index + 1]) return;
+    else add(layer, `M${xOf(runStart)} ${yOf(index)}H${xOf(index) + 1}`);
+    runStart = index + 1;
   });
+  const edge = pitch / 2 - 1.5;
+  for (const index of indexesOf(new Set(servers), ids)) {
+    const [x, y] = [xOf(index), yOf(index)];
+    add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);
+  }
+  for (const index of indexesOf(warnings, ids)) add("warning", circle(xOf(index), yOf(index), r + 4));
   return paths;
+}
+
+function indexesOf(some: Pick<ReadonlySet<MemberId>, "has" | "size">, ids: readonly MemberId[]): number[] {
+  const indexes: number[] = [];
+  for (let at = 0; at < ids.length && indexes.length < some.size; at += 1)
+    if (some.has(ids[at] ?? 0)) indexes.push(at);
+  return indexes;
 }

@@ -4,6 +4,7 @@
   import { isRingView } from "../../engine/view/ring.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
+  import Later from "../controls/Later.svelte";
   import { t } from "../l10n.ts";
   import { FIRST_COLUMNS, TABLE_COLUMNS, type ColumnKey } from "../members/columns.ts";
   import MemberDetails from "../members/MemberDetails.svelte";
@@ -58,9 +59,11 @@
       <Button label={t`Clear Filter`} onclick={() => filter.set("")} />
     </div>
   {:else}
-    {#key isCompact}
-      <MemberTable {ids} count={shown.length} {view} {columns} {sorts} {onsort} {isCompact} />
-    {/key}
+    <Later>
+      {#key isCompact}
+        <MemberTable {ids} count={shown.length} {view} {columns} {sorts} {onsort} {isCompact} />
+      {/key}
+    </Later>
   {/if}
   {#if places.length === 1 && places[0] !== undefined}
     <MemberDetails {...places[0]} />

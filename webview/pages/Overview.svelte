@@ -67,7 +67,9 @@
       {/if}
     </Later>
     <div class="picture-foot">
-      {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+      <Later>
+        {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+      </Later>
       {#if pool.isLive && ["shadow", "member", "cluster"].includes(view.info.attach)}
         <Button
           label={t`Check Pool Health…`}

@@ -16,11 +16,18 @@ it("alive, suspect, failed and leaving members differ in shape", () => {
 
 it("a row of alive members is one line, which ends at a member in trouble or one that the filter hides", () => {
   const view = poolOf("lan", { east: "a-1 a-2 a-3:failed a-4 a-5 a-6" });
-  const card = { view, ids: [0, 1, 2, 3, 4, 5], states: view.columns.state, warnings: new Map() };
+  const card = {
+    ids: [0, 1, 2, 3, 4, 5],
+    servers: [1],
+    states: view.columns.state,
+    warnings: new Map([[4, "Slow"]]),
+  };
   const paths = crowdPaths(card, { pitch: 10, columns: 4, heightPx: 20 }, (id) => id !== 5);
   expect(Object.fromEntries(paths)).toEqual({
     alive: "M5 5H16M35 5H36M5 15H6",
     failed: shapePath("failed", 25, 5, 3),
     hidden: "M15 15H16",
+    server: "M11.5 1.5H18.5V8.5H11.5z",
+    warning: shapePath("alive", 5, 15, 7),
   });
 });
