@@ -53,7 +53,11 @@ export function ipFromBytes(bytes: Uint8Array): Result<string, string> {
 
 /** The 4 (IPv4) or 16 (IPv6) bytes of an IP literal that `parseIp` accepted. */
 export function ipToBytes(ip: string): Uint8Array {
-  return Uint8Array.from(ipaddr.parse(ip).toByteArray());
+  return new Uint8Array(bytesOf(ip));
+}
+
+function bytesOf(ip: string): number[] {
+  return CANONICAL_IPV4.test(ip) ? ip.split(".").map(Number) : ipaddr.parse(ip).toByteArray();
 }
 
 /** Splits `host`, `host:port`, `[v6]:port` or a bare IPv6 literal; the host may be a name. */
@@ -125,7 +129,7 @@ export function rangeAround(ips: readonly string[], ipv4BitsMax: number): Cidr |
 
 /** The first address of the range of `prefixBits` that `ip` lies in. */
 export function networkBase(ip: string, prefixBits: number): string {
-  const bytes = CANONICAL_IPV4.test(ip) ? ip.split(".").map(Number) : [...ipToBytes(ip)];
+  const bytes = bytesOf(ip);
   for (let i = 0; i < bytes.length; i += 1) {
     const kept = Math.min(8, Math.max(0, prefixBits - 8 * i));
     bytes[i] = (bytes[i] ?? 0) & (0xff << (8 - kept)) & 0xff;

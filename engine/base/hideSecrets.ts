@@ -250,8 +250,8 @@ export function hideIn(name: string, value: string): string {
   return HARMLESS_WORD.test(value) ? value : hideSecrets(value);
 }
 
-/** A word too short to be recognized as a secret, or a UUID, which in a tag is a node ID. */
-const HARMLESS_WORD = new RegExp(String.raw`^(?:[\w.-]{0,19}|${UUID})$`, "i");
+/** A word too short to be recognized as a secret, Consul's build, or a UUID, which in a tag is a node ID. */
+const HARMLESS_WORD = new RegExp(String.raw`^(?:[\w.-]{0,19}|\d[\d.]{1,9}:\w{0,8}|${UUID})$`, "i");
 
 function isHarmless(name: string, value: string): boolean {
   return HARMLESS_NAME.test(name) || isHarmlessValue(value);

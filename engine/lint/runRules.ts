@@ -44,10 +44,10 @@ export class RuleRunner {
     const found = new Map<string, LintFinding[]>();
     const seen = new Set<string>();
     for (const [rule, report] of this.reports(fleet)) {
-      const finding = toFinding(rule, report, sources);
       // Several agents may read one file: report its mistake once, not once for each agent.
-      const key = finding === undefined ? "" : `${finding.code}|${finding.path}|${finding.span.start}`;
-      if (finding === undefined || seen.has(key)) continue;
+      const key = `${rule.code}|${report.at.path}|${report.at.span.start}`;
+      const finding = seen.has(key) ? undefined : toFinding(rule, report, sources);
+      if (finding === undefined) continue;
       seen.add(key);
       addTo(found, finding.path, finding);
     }
@@ -114,18 +114,18 @@ function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding |
   if (source === undefined) return undefined;
   const related = (report.related ?? []).flatMap(({ at, message }): RelatedLocation[] => {
     const location = sources(at.path)?.locate(at.span);
-    return location === undefined ? [] : [{ ...location, message }];
+    return location === undefined ? [] : [{ message, ...location }];
   });
   const fixable = report.at.isIndirect === true ? undefined : report;
   const fix = resolveFix(fixable?.fix, sources);
   const choices = (fixable?.choices ?? []).flatMap((choice) => resolveFix(choice, sources) ?? []);
   return {
-    ...source.locate(report.at.span),
     rule: rule.id,
     code: rule.code,
     severity: severityOf(rule, report),
     message: report.message,
     related,
+    ...source.locate(report.at.span),
     ...(fix === undefined ? {} : { fix }),
     ...(choices.length === 0 ? {} : { choices }),
     ...(report.tags === undefined ? {} : { tags: report.tags }),

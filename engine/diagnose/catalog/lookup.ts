@@ -85,10 +85,10 @@ const candidatesFor = memoizeByText(REMEMBERED_PREFIXES, (beginning) => {
     .map(({ entry }) => entry);
 });
 
-/** The parts of a pattern: an escape, a character class, the opening of a group, or any other character. */
-const TOKEN = /\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?::|<\w+>|<?[=!]))?|./gs;
-/** A token that stands for one character, whatever its case: `a`, `\.` or `[Aa]`. */
-const LITERAL = /^(?:([^\\.[()|?*+{$])|\\(\W)|\[(\w)\3\])$/i;
+/** The parts of a pattern: plain words, an escape, a character class, the opening of a group, or a character. */
+const TOKEN = /[\w :]+(?![?*+{])|\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?::|<\w+>|<?[=!]))?|./gs;
+/** A token that stands for one text, whatever its case: `a b`, `\.` or `[Aa]`. */
+const LITERAL = /^(?:([^\\.[()|?*+{$]+)|\\(\W)|\[(\w)\3\])$/i;
 
 /** What each match of an anchored pattern begins with, in lower case: `^(?:a )?b+` gives `a b`, `b`. */
 export function literalPrefixes(pattern: RegExp): string[] {
@@ -110,7 +110,7 @@ function expand(before: string, tokens: readonly string[]): string[] {
     if (literal === undefined || /^[?*{]/.test(tokens[at + 1] ?? "")) break;
     prefix += literal.toLowerCase();
   }
-  return [prefix];
+  return [prefix.slice(0, PREFIX_CHARS)];
 }
 
 /** The alternatives of the group that begins before `start`, and what follows the group. */

@@ -64,7 +64,9 @@ export function tagsOf({ agent }: Member): string[] {
 
 export function networkOf(ip: string, [ipv4, ipv6]: (typeof PREFIXES)[number]): string {
   if (ip.includes(":")) return `${networkBase(ip, ipv6)}/${ipv6}`;
-  return ip === "" ? "" : `${ip.split(".", ipv4 / 8).join(".")}${".0".repeat(4 - ipv4 / 8)}/${ipv4}`;
+  let end = 0;
+  for (let bits = 0; bits < ipv4; bits += 8) end = ip.indexOf(".", end + 1);
+  return end < 0 ? "" : `${ip.slice(0, end)}${".0".repeat(4 - ipv4 / 8)}/${ipv4}`;
 }
 
 function byOrigin(members: readonly Member[]): GroupKey {
@@ -97,16 +99,11 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
 
 /** Names are compared by their first, their last and all of the words that not every member has. */
 function byName(members: readonly Member[]): GroupKey[] {
-  const stems = new Map(members.map((member) => [member, stemWords(member.name)]));
-  const [first = [], ...others] = stems.values();
-  const common = first.filter((word) => others.every((stem) => stem.includes(word)));
+  const stems = members.map(({ name }) => stemWords(name));
+  const common = stems[0]?.filter((word) => stems.every((stem) => stem.includes(word))) ?? [];
+  const own = new Map(members.map((one, at) => [one, stems[at]?.filter((word) => !common.includes(word))]));
   // Members without a word of their own are a group too: `consul-1` beside `staging-consul-1`.
   const words = (start: number, end?: number) => (member: Member) =>
-    `-${String(
-      stems
-        .get(member)
-        ?.filter((word) => !common.includes(word))
-        .slice(start, end),
-    )}`;
+    `-${String(own.get(member)?.slice(start, end))}`;
   return [words(0, 1), words(-1), words(0)].map((keyOf) => ({ trait: "name", keyOf }));
 }

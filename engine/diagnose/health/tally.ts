@@ -1,5 +1,5 @@
 /** A pool's signals, indexed for the questions that the table of causes asks. */
-import { groupBy } from "../../base/collections.ts";
+import { groupBy, memoize } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { clusterName } from "../evidence/member.ts";
@@ -12,6 +12,8 @@ export interface Complaint {
   readonly from: string;
   readonly to: string;
 }
+
+const membersByName = memoize(({ members }: PoolSignals) => new Map(members.map((one) => [one.name, one])));
 
 export class Tally {
   readonly members: ReadonlyMap<string, HealthMember>;
@@ -26,7 +28,7 @@ export class Tally {
     const signals = pool.signals.filter(
       (signal) => !explained.has(subjectOf(signal)) && !("from" in signal && explained.has(signal.from)),
     );
-    this.members = new Map(pool.members.map((member) => [member.name, member]));
+    this.members = membersByName(pool);
     this.byKind = groupBy(signals, ({ kind }) => kind);
     this.bySubject = groupBy(signals, subjectOf);
   }

@@ -33,7 +33,7 @@ const UNESCAPED_RESET = /\[(?:0{1,2}|39|0;\d\d?)m(?!\])/;
 const LIKE_LOG = /\d\d:\d\d:\d\d|\[[A-Z]{3,5}\]/;
 
 export function removeColors(text: string): string {
-  if (!text.includes("\u001b") && !/\[[\d;]*m/.test(text)) return text;
+  if (!text.includes("\u001b") && !hasColorCode(text)) return text;
   const shown = text.replace(CONTROL_SEQUENCE, "");
   const hasReset = UNESCAPED_RESET.test(shown.replace(WRITTEN_OUT, ""));
   return shown.replace(/[^\n]+/g, (line) => {
@@ -42,6 +42,16 @@ export function removeColors(text: string): string {
     const plain = line.replace(WRITTEN_OUT, "");
     return hasReset ? plain.replace(UNESCAPED, "") : plain;
   });
+}
+
+/** In a long log, `indexOf` finds the brackets several times as fast as a pattern. */
+function hasColorCode(text: string): boolean {
+  const code = /[\d;]*m/y;
+  for (let at = text.indexOf("["); at >= 0; at = text.indexOf("[", at + 1)) {
+    code.lastIndex = at + 1;
+    if (code.test(text)) return true;
+  }
+  return false;
 }
 
 /** Chats, wikis and word processors put in curly quotes, invisible marks and no-break spaces. */

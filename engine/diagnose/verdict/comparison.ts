@@ -11,7 +11,7 @@ const MOMENT_MS = 60_000;
 
 /** The lists to compare this one with. The relation is symmetric. */
 export function counterparts(pool: Pool, all: Pools): readonly Pool[] {
-  return pairLists(all).get(pool) ?? [];
+  return all.pools.length < 2 ? [] : (pairLists(all).get(pool) ?? []);
 }
 
 const pairLists = memoize(({ pools }: Pools): ReadonlyMap<Pool, readonly Pool[]> => {

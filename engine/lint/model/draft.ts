@@ -120,9 +120,10 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   let index: ConfigIndex | undefined;
   const used = new Set<string>();
   const launches = separateVariants(flattened(files, (file) => file.launches));
+  const embedded = fragments.filter(({ configMap, writtenTo }) => (configMap ?? writtenTo) !== undefined);
   const started = launches
     .filter(isAgent)
-    .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments)), fragments, used));
+    .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments)), embedded, used));
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
   for (const launch of launches.filter((each) => !isAgent(each))) attachJoinScript(launch, drafts);
@@ -224,13 +225,13 @@ function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[]): C
 function draftsOf(
   launch: Launch,
   index: ConfigIndex,
-  fragments: readonly Fragment[],
+  embedded: readonly Fragment[],
   used: Set<string>,
 ): AgentDraft[] {
   const paths = launch.lines.flatMap((line) => line.configPaths.map(({ path }) => path));
   const mapped = [
-    ...unique(launch.configMaps).flatMap((name) => configMapEntries(name, launch, fragments)),
-    ...fragments.filter(
+    ...unique(launch.configMaps).flatMap((name) => configMapEntries(name, launch, embedded)),
+    ...embedded.filter(
       ({ path, writtenTo }) =>
         writtenTo !== undefined && path === launch.path && paths.some((read) => isRead(writtenTo, read)),
     ),

@@ -146,7 +146,7 @@ export class Source {
 
   /** The edit for the file as it was saved, with its line ends. */
   edit({ span, text, changes = [] }: TextEdit): ResolvedEdit {
-    return { ...this.locate(span), text: text.replaceAll("\n", this.lineEnd), changes };
+    return { text: text.replaceAll("\n", this.lineEnd), changes, ...this.locate(span) };
   }
 
   /** The reverse of `edit`: converts an edit of the saved file into an edit of `text`. */

@@ -1,7 +1,8 @@
 /** GM602: an allow list that lets the other datacenter in as well. */
 import { ipToBytes } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import { msg, t } from "../../base/message.ts";
-import { clusterOf, type Agent, type AgentAddress } from "../model/agent.ts";
+import { clusterOf, type Agent } from "../model/agent.ts";
 import {
   allowListOf,
   covers,
@@ -89,26 +90,28 @@ class Admissions {
     if (before !== undefined) return before;
     const mates = agentsOfDatacenter(agent, this.fleet);
     const own = new Set(mates.flatMap(({ addresses }) => addresses.map(({ host }) => host)));
-    const found = this.fleet.agents.flatMap((other) => {
-      const cluster = clusterOf(other);
-      if (other.product !== "consul" || other.site !== agent.site || cluster === undefined) return [];
-      if (datacenterKey(other) === datacenter) return [];
-      return lanAddresses(other).flatMap(({ host, at }) =>
-        own.has(host) ? [] : [{ ip: host, at, bytes: ipToBytes(host), cluster }],
-      );
-    });
+    const found = this.fleet.index
+      .withKey(siteOfConsul, agent.site)
+      .flatMap((other) => (datacenterKey(other) === datacenter ? [] : lanAddresses(other)))
+      .filter(({ ip }) => !own.has(ip));
     this.foreigners.set(datacenter, found);
     return found;
   }
 }
 
-/** All literal addresses from which its gossip may come, whichever of them it advertises. */
-function lanAddresses({ addresses }: Agent): readonly AgentAddress[] {
-  return addresses.filter(
-    ({ host, isName, poolType, scope }) =>
-      !isName && poolType !== "wan" && scope === "" && !isLoopbackHost(host),
-  );
+function siteOfConsul({ product, site }: Agent): string[] {
+  return product === "consul" ? [site] : [];
 }
+
+/** All literal addresses from which its gossip may come, whichever of them it advertises. */
+const lanAddresses = memoize((agent: Agent): readonly Foreigner[] => {
+  const cluster = clusterOf(agent);
+  return agent.addresses.flatMap(({ host, at, isName, poolType, scope }) =>
+    cluster === undefined || isName || poolType === "wan" || scope !== "" || isLoopbackHost(host)
+      ? []
+      : { ip: host, at, bytes: ipToBytes(host), cluster },
+  );
+});
 
 /** Reports datacenters without the list, while another one of the site has it. */
 function* unguarded(agents: readonly Agent[], fleet: Fleet): Iterable<Report> {

@@ -1,6 +1,7 @@
 /** GM704: a snapshot that makes an agent rejoin another cluster at startup. */
 import { msg, series, t } from "../../base/message.ts";
 import { subnetOf } from "../../base/address.ts";
+import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { snapshotsOf, type Snapshot } from "../model/snapshot.ts";
 import type { Report, Rule } from "../rule.ts";
@@ -25,9 +26,8 @@ function* reportsOf({ rejoins, foreignMembers }: Snapshot, fleet: Fleet): Iterab
       related: [{ at: agent.home, message: t`the agent at ${rejoin.host}` }],
     };
   }
-  const unnamed = rejoins.filter((rejoin) => !isNamed(rejoin.host, fleet));
-  const networks = networksOf(fleet);
-  const far = unnamed.filter(({ host }) => !networks.has(subnetOf(host)));
+  const unnamed = rejoins.filter(({ host }) => fleet.index.withKey(addressesOf, host).length === 0);
+  const far = unnamed.filter(({ host }) => fleet.index.withKey(networksOf, subnetOf(host)).length === 0);
   const [reported, severity] = far.length > 0 ? [far, "warning" as const] : [unnamed, "information" as const];
   const [first] = reported;
   if (first === undefined) return;
@@ -46,22 +46,15 @@ function* reportsOf({ rejoins, foreignMembers }: Snapshot, fleet: Fleet): Iterab
   };
 }
 
-/** Whether any config has the address, as an agent's own or in a join list. */
-function isNamed(host: string, fleet: Fleet): boolean {
-  return addressesIn(fleet).includes(host);
-}
-
-/**
- * The networks of configured addresses. Clients are rarely listed, but usually share a network with members
- * that are.
- */
-function networksOf(fleet: Fleet): ReadonlySet<string> {
-  return new Set(addressesIn(fleet).map(subnetOf));
-}
-
-function addressesIn({ agents }: Fleet): string[] {
-  return agents.flatMap(({ addresses, joins }) => [
+/** The addresses in an agent's config: its own, and those of its join lists. */
+function addressesOf({ addresses, joins }: Agent): string[] {
+  return [
     ...addresses.map(({ host }) => host),
     ...joins.flatMap(({ target }) => (target.kind === "host" ? [target.host] : [])),
-  ]);
+  ];
+}
+
+/** Clients are rarely listed, but usually share a network with members that are. */
+function networksOf(agent: Agent): string[] {
+  return addressesOf(agent).map(subnetOf);
 }

@@ -194,7 +194,8 @@ export class LiveHealth {
       const sinceMs = stateSinceMs[member.id ?? 0] ?? 0;
       // An Alertmanager's own name is random.
       const label = member.system === ALERTMANAGER ? pods.get(member.id) : undefined;
-      const placed = { ...placedByName(member, kind, poolType), ...(label !== undefined && { label }) };
+      const named = placedByName(member, kind, poolType);
+      const placed = label === undefined ? named : { ...named, label };
       const { firstSeenMs = beganMs } = member;
       const ageMs = firstSeenMs > beganMs ? nowMs - firstSeenMs : undefined;
       return sinceMs === 0 ? placed : { ...placed, forMs: nowMs - sinceMs, ageMs };
