@@ -41,8 +41,12 @@ export default defineConfig({
       test: {
         ...project,
         exclude: isFull ? exclude : [...exclude, "**/*.full.test.ts"],
-        // What a test confirms stays out of the developer's home.
-        env: { XDG_STATE_HOME: path.resolve("out/state") },
+        env: {
+          // What a test confirms stays out of the developer's home.
+          XDG_STATE_HOME: path.resolve("out/state"),
+          // Reading these can take Node longer than a command takes. Only the full run downloads anything.
+          ...(!isFull && { NODE_EXTRA_CA_CERTS: "" }),
+        },
         sequence: { groupOrder: index + 1 },
         // Loading the engine again for each file would take longer than most files run.
         isolate: false,

@@ -3,6 +3,7 @@
  * finding lasts while its signals recur, and ends when they have aged out.
  */
 import { formatAddress } from "../../base/address.ts";
+import { areSame } from "../../base/collections.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { mapArguments, msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
@@ -57,6 +58,7 @@ interface Held {
 
 interface Run {
   readonly listed: readonly Member[];
+  readonly recorded: readonly Signal[];
   /** All other input, as JSON. */
   readonly input: string;
   readonly found: readonly HealthFinding[];
@@ -68,7 +70,7 @@ export class LiveHealth {
   private evaluatedAtMs = -Infinity;
   private readonly disagreements: Disagreements;
   private leaderSeenAtMs = -Infinity;
-  private last: Run = { listed: [], input: "", found: [] };
+  private last: Run = { listed: [], recorded: [], input: "", found: [] };
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
@@ -152,7 +154,8 @@ export class LiveHealth {
   /** The table takes about 5 µs for each member, so it runs again only if its input has changed. */
   private causes(nowMs: number, isMerged: boolean): readonly HealthFinding[] {
     const listed = this.listMembers();
-    const signals = this.signals(nowMs, isMerged, listed);
+    const recorded = this.recordedSignals();
+    const signals = [...this.keyRefusals(listed), ...(isMerged ? [] : this.disagreements.signals(nowMs))];
     const raft = this.raft();
     const leaderless = isMerged ? [] : this.leaderless(nowMs, raft);
     const reporters = this.viewBuilder.get("reporters");
@@ -164,17 +167,17 @@ export class LiveHealth {
     const age = [changedAtMs, Math.min(nowMs - changedAtMs, SETTLED_MS)];
     const input = JSON.stringify([info, isMerged, signals, raft, leaderless, isComplete, pods, age]);
     const { last } = this;
-    const isSame =
-      last.listed.length === listed.length && listed.every((each, at) => each === last.listed[at]);
-    if (isSame && input === last.input) return last.found;
+    if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded))
+      return last.found;
 
     // A gossip address doesn't say which product is there.
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
     const members = this.withAges(nowMs, listed, kind, new Map(pods));
     const states: Signal[] = isMerged ? [] : [{ kind: "states", members, isComplete, raft }];
-    const all = [...signals, ...states, ...leaderless];
+    const all = [...recorded, ...signals, ...states, ...leaderless];
     this.last = {
       listed,
+      recorded,
       input,
       found: findCauses({ kind, poolType: info.poolType, members, signals: all }),
     };
@@ -198,18 +201,14 @@ export class LiveHealth {
       const placed = label === undefined ? named : { ...named, label };
       const { firstSeenMs = beganMs } = member;
       const ageMs = firstSeenMs > beganMs ? nowMs - firstSeenMs : undefined;
-      return sinceMs === 0 ? placed : { ...placed, forMs: nowMs - sinceMs, ageMs };
+      return sinceMs === 0 ? placed : { forMs: nowMs - sinceMs, ageMs, ...placed };
     });
   }
 
-  private signals(nowMs: number, isMerged: boolean, listed: readonly Member[]): Signal[] {
+  /** None while they are only answers. */
+  private recordedSignals(): Signal[] {
     const recorded = this.recorded.map(({ signal }) => signal);
-    const isQuiet = recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered");
-    return [
-      ...(isQuiet ? [] : recorded),
-      ...this.keyRefusals(listed),
-      ...(isMerged ? [] : this.disagreements.signals(nowMs)),
-    ];
+    return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered") ? [] : recorded;
   }
 
   /** Peers that can't be read any more are kept for a while, but their leader may be gone. */
@@ -250,7 +249,7 @@ export class LiveHealth {
   }
 
   private record(atMs: number, member: string, signal: Signal): void {
-    this.recorded.push({ atMs, member, signal: { ...signal, atMs } });
+    this.recorded.push({ atMs, member, signal: { atMs, ...signal } });
     if (this.recorded.length > SIGNALS_MAX) this.recorded = this.recorded.slice(SIGNALS_MAX / 4);
   }
 

@@ -81,12 +81,14 @@ export async function eventually<T>(
 ): Promise<T> {
   const end = Date.now() + timeoutMs;
   for (;;) {
+    const began = Date.now();
     const value = await check();
     if (value !== undefined && value !== false) return value;
     if (Date.now() > end) {
       throw new Error(`waited ${timeoutMs} ms for: ${typeof what === "string" ? what : what()}`);
     }
-    await pause(50);
+    // A check that starts a program would otherwise keep a core busy.
+    await pause(Math.min(2_000, Math.max(50, Date.now() - began)));
   }
 }
 
