@@ -3,15 +3,18 @@ import { readFileSync } from "node:fs";
 import * as v from "valibot";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { MeteredPool } from "../../engine/observe/metrics/poolMeter.ts";
+import type { Printed } from "../cases/commands.ts";
 import { samplePool } from "../webview/samplePool.ts";
-import type { User } from "./user.ts";
 
-export async function surface(user: User): Promise<ReadonlySet<string>> {
-  const { out: schema } = await user.run("lanekeeper schema");
-  const { out: rules } = await user.run("lanekeeper rules");
+/** Runs a command line without a shell, and gives its exit code and output. */
+type Run = (line: string) => Promise<Printed>;
+
+export async function surface(run: Run): Promise<ReadonlySet<string>> {
+  const { out: schema } = await run("lanekeeper schema");
+  const { out: rules } = await run("lanekeeper rules");
   const { $defs } = v.parse(v.object({ $defs: v.record(v.string(), v.unknown()) }), JSON.parse(schema));
   return new Set([
-    ...(await commandLines(user, "lanekeeper")),
+    ...(await commandLines(run, "lanekeeper")),
     ...Object.entries($defs).flatMap(([name, shape]) => fieldLines(name, shape)),
     ...[...rules.matchAll(/^(\S+) +(\S+)/gm)].map(([, code, id]) => `rule ${code} ${id}`),
     ...manifestLines(),
@@ -20,8 +23,8 @@ export async function surface(user: User): Promise<ReadonlySet<string>> {
 }
 
 /** A command with its options and their choices, and all commands below it. */
-async function commandLines(user: User, command: string): Promise<string[]> {
-  const help = (await user.run(`${command} --help`)).out;
+async function commandLines(run: Run, command: string): Promise<string[]> {
+  const help = (await run(`${command} --help`)).out;
   // Long descriptions go on in lines that are indented further.
   const [options = "", commands = ""] = ["Options", "Commands"].map((title) =>
     new RegExp(`^${title}:\n((?: +.*\n)+)`, "m").exec(help)?.[1]?.replaceAll(/\n {4,}/g, " "),
@@ -36,8 +39,8 @@ async function commandLines(user: User, command: string): Promise<string[]> {
   const below = [...commands.matchAll(/^ {2}([\w-]+)/gm)].flatMap(([, name = ""]) =>
     name === "help" ? [] : [name],
   );
-  const theirs = await Promise.all(below.map((name) => commandLines(user, `${command} ${name}`)));
-  return [...lines, ...theirs.flat()];
+  for (const name of below) lines.push(...(await commandLines(run, `${command} ${name}`)));
+  return lines;
 }
 
 const field = v.object({

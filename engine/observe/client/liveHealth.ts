@@ -208,7 +208,9 @@ export class LiveHealth {
   /** None while they are only answers. */
   private recordedSignals(): Signal[] {
     const recorded = this.recorded.map(({ signal }) => signal);
-    return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered") ? [] : recorded;
+    return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered")
+      ? []
+      : recorded;
   }
 
   /** Peers that can't be read any more are kept for a while, but their leader may be gone. */
