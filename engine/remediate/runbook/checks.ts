@@ -1,11 +1,11 @@
 /** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
+import { flattened, memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
-
 import { lineText } from "../firewall/plainText.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import { mayRun } from "../firewall/roster.ts";
 import type { MemberState } from "../../view/view.ts";
-import { otherSide, wanAliases, type CaseMember } from "./case.ts";
+import { otherSide, wanAliases, type CaseMember, type RunbookCase } from "./case.ts";
 import { downMembers, type Journal } from "./journal.ts";
 import type { ListReading, Observation } from "./observation.ts";
 import type { Check, Context, SideCount } from "./step.ts";
@@ -14,14 +14,18 @@ import type { Check, Context, SideCount } from "./step.ts";
  * The agents whose lists must be read: all that may be running on either side, except those declared stopped.
  */
 export function agentsToRead(journal: Journal): CaseMember[] {
-  const { members } = journal.case;
   const down = downMembers(journal);
-  const second = wanAliases(journal.case);
+  return agentsOf(journal.case).filter(({ id }) => !down.has(id));
+}
+
+const agentsOf = memoize((opened: RunbookCase): readonly CaseMember[] => {
+  const { members } = opened;
+  const second = wanAliases(opened);
   const running = new Set(
     (["a", "b"] as const).flatMap((key) => mayRun(members.filter(({ side }) => side === key))),
   );
-  return members.filter((member) => running.has(member) && !down.has(member.id) && !second.has(member.id));
-}
+  return members.filter((member) => running.has(member) && !second.has(member.id));
+});
 
 /** Members that had left when the runbook was opened, and that a list shows as active again. */
 export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
@@ -76,7 +80,7 @@ function sightings(
 ): Sighting[] {
   const { members } = context.journal.case;
   const down = downMembers(context.journal);
-  return [...readingsSince(context, sinceMs).values()].flatMap((reading) => {
+  return flattened([...readingsSince(context, sinceMs).values()], (reading) => {
     const agent = members[reading.agent];
     if (agent === undefined || agent.side === "apart" || (on !== undefined && agent.side !== on)) return [];
     if (down.has(agent.id)) return [];

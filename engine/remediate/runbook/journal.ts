@@ -16,6 +16,7 @@ import {
   toPublicFields,
   type WithPublicFields,
 } from "../../view/publicNames.ts";
+import { memoize } from "../../base/collections.ts";
 
 export const JOURNAL_VERSION = 1;
 
@@ -251,10 +252,13 @@ export function hasStatement(
 
 /** Ids of the members that a person declared permanently stopped. */
 export function downMembers({ said }: Journal): ReadonlySet<number> {
-  return new Set(
-    said.flatMap(({ what, member }) => (what === "down" && member !== undefined ? [member] : [])),
-  );
+  return downIn(said);
 }
+
+const downIn = memoize(
+  (said: Journal["said"]) =>
+    new Set(said.flatMap(({ what, member }) => (what === "down" && member !== undefined ? [member] : []))),
+);
 
 const READ_ONLY_STEPS: ReadonlySet<string> = new Set(["backup", "freeze", "evidence"]);
 const READ_ONLY_ACTIONS: ReadonlySet<string> = new Set(["saveSnapshots", "readSnapshots"]);
