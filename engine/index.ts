@@ -74,6 +74,7 @@ export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from
 export type { KeyringAnswer } from "./view/keyring.ts";
 
 export type * from "./view/cluster.ts";
+export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
 export { areLinked, federatedWith, wanAddressesOf } from "./view/federation.ts";
 export { isApiOf, listsAgentOf, raftFor } from "./view/sameCluster.ts";

@@ -48,18 +48,12 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerLinks(services, dashboards),
     registerAssistant(services),
   );
-  openDemoOfNpmStart();
+  if (vscode.workspace.getWorkspaceFolder(services.demoFolder) !== undefined)
+    void vscode.commands.executeCommand(CLUSTER_COMMANDS.demo);
   leaveAll = async () => {
     await Promise.all([recordings.running.stopAll(), sessions.detachAll(), clusters.stopAll()]);
   };
   return createApi(services);
-}
-
-/** `npm start` names its workspace in this variable. Other windows of the same VS Code inherit it. */
-function openDemoOfNpmStart(): void {
-  const demo = process.env["LANEKEEPER_DEMO"];
-  const folder = demo === undefined ? undefined : vscode.workspace.getWorkspaceFolder(vscode.Uri.file(demo));
-  if (folder !== undefined) void vscode.commands.executeCommand(CLUSTER_COMMANDS.demo, folder.uri);
 }
 
 export function deactivate(): Promise<void> {

@@ -30,16 +30,18 @@ export function createServices(context: vscode.ExtensionContext) {
   const reports = own(new ReportPages());
   const sessions = own(new Sessions(script("poolWorker.mjs"), workspaceState, secrets, log));
   const startThread = recordingThreads(script("recordingWorker.mjs"));
-  const linterPath = script("lintWorker.mjs");
-  const linting = own(new Linting(linterPath, log));
+  const linting = own(new Linting(script("lintWorker.mjs"), log));
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },
     /** The path of the command line. */
     program: script("lanekeeper.mjs"),
-    linterPath,
-    storageUri: context.globalStorageUri,
+    /** `npm start` names it. In a desktop window, the storage has a scheme of its own, but it is on disk too. */
+    demoFolder: vscode.Uri.file(
+      process.env["LANEKEEPER_DEMO"] ??
+        vscode.Uri.joinPath(context.globalStorageUri, "lanekeeper-demo").fsPath,
+    ),
     globalState: new StoredState(context.globalState, warn),
     statuses: own(new PoolStatuses(sessions)),
     histories: new PoolHistories(() => readSettings().historyBytesMax),

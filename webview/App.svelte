@@ -12,6 +12,7 @@
   import ClusterBar from "./frame/ClusterBar.svelte";
   import FilterBox from "./frame/FilterBox.svelte";
   import Foot from "./frame/Foot.svelte";
+  import GuideBar from "./frame/GuideBar.svelte";
   import Head from "./frame/Head.svelte";
   import Messages from "./frame/Messages.svelte";
   import NoPicture from "./frame/NoPicture.svelte";
@@ -129,7 +130,11 @@
       />
     </div>
   {/if}
-  {#if cluster !== undefined}<ClusterBar {cluster} {status} />{/if}
+  {#if cluster?.guide !== undefined}
+    <GuideBar guide={cluster.guide} />
+  {:else if cluster !== undefined}
+    <ClusterBar {cluster} {status} />
+  {/if}
   <OtherPools pools={pools.filter(({ id, partOf }) => id !== view?.info.id && partOf === undefined)} />
   <Messages />
   <div id="page" class="page page-{page}" role="tabpanel" aria-labelledby={`tab-${page}`}>

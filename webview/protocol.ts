@@ -81,7 +81,24 @@ export type Push =
   | { readonly kind: "selection"; readonly members: readonly number[] }
   | { readonly kind: "settings"; readonly settings: DashboardSettings };
 
-export type ShownCluster = Pick<ClusterStatus, "runs" | "state" | "speed" | "pools" | "faults" | "scenario">;
+export type ShownCluster = Pick<
+  ClusterStatus,
+  "runs" | "state" | "speed" | "pools" | "faults" | "scenario"
+> & {
+  /** Only for the demo. */
+  readonly guide?: Guide | undefined;
+};
+
+/** The demo's current step. */
+export interface Guide {
+  readonly id: number;
+  readonly number: number | undefined;
+  readonly count: number;
+  readonly sentence: string;
+  readonly button: string | undefined;
+  /** When the wait ends, ms since 1970, if that is known. */
+  readonly untilMs: number | undefined;
+}
 
 /** What a snapshot contains besides the view. */
 interface WithSnapshot {
@@ -138,6 +155,7 @@ const CLUSTER_ACTIONS = [
   "speed",
   "runUntil",
   "nextStep",
+  "demo",
   "end",
 ] as const;
 
@@ -198,10 +216,12 @@ export function requestSchemas() {
       pool,
       member: index,
     }),
-    /** Test clusters only, like the next three. */
+    /** Test clusters only, like the next four. */
     injectFault: v.strictObject({ kind: v.picklist(["kill", "pause", "partition"]), pool, member: index }),
     undoFault: v.strictObject({ id: index }),
     steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
+    /** The button of the demo's step with this id. */
+    followGuide: v.strictObject({ step: index }),
     /** Does to the test cluster what the commands of a runbook's action do to real hosts. */
     practice: v.strictObject({ runbook: shortText, action: shortText }),
     /** The selected members, for commands from the palette and for the page's next load. */

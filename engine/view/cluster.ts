@@ -3,7 +3,7 @@
  * Shared by command line, worker and extension; structured-clone safe.
  */
 import { unreachable } from "../base/assert.ts";
-import { msg, series, type Message } from "../base/message.ts";
+import { listed, msg, type Message } from "../base/message.ts";
 import type { MemberProbe, ProbeAnswer, WorkerReply } from "./poolProtocol.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
@@ -11,6 +11,8 @@ export interface DatacenterSpec {
   readonly name: string;
   readonly servers: number;
   readonly clients: number;
+  /** A Serf cluster beside Consul's datacenters. Consul lets it into a LAN pool, unlike another datacenter. */
+  readonly product?: "serf";
 }
 
 export interface ClusterSpec {
@@ -106,6 +108,7 @@ export interface ActiveFault {
 export interface AgentStatus {
   readonly name: string;
   readonly datacenter: string;
+  readonly product: ClusterSpec["product"];
   readonly role: "server" | "client" | "rogue";
   readonly state: "running" | "paused" | "killed" | "left";
   /** `ip:port` in its LAN pool. */
@@ -218,70 +221,75 @@ export interface ScenarioChoice {
   readonly rules: readonly string[];
 }
 
-/** Describes a fault, the same on every surface: `partition dc1 | dc2`, `30 % loss dc1 ⇄ dc2`. */
+/** Describes a fault, the same on every surface: `dc1 is cut off from dc2`. */
 export function faultText(fault: Fault): Message {
+  return "targets" in fault ? memberFaultText(fault) : networkFaultText(fault);
+}
+
+function memberFaultText(fault: Extract<Fault, OnMembers>): Message {
+  const who = list(fault.targets);
+  const count = countOf(fault.targets);
   switch (fault.kind) {
     case "kill":
-      return msg`kill ${list(fault.targets)}`;
+      return msg`${who} ${count}{is|are} stopped`;
     case "pause":
-      return msg`pause ${list(fault.targets)}`;
+      return msg`${who} ${count}{is|are} paused`;
     case "leave":
-      return msg`leave ${list(fault.targets)}`;
+      return msg`${who} ${count}{leaves|leave} the pool`;
     case "slow":
-      return msg`slow ${list(fault.targets)}: stopped ${fault.stoppedMs} ms, running ${fault.runningMs} ms`;
+      return msg`${who} ${count}{is|are} overloaded`;
     case "clockSlow":
-      return msg`slow clock at ${list(fault.targets)}: ${fault.rate} s a second`;
+      return msg`the clock of ${who} runs slow`;
     case "wrongKey":
-      return msg`wrong key at ${list(fault.targets)}`;
+      return msg`${who} ${count}{has|have} the wrong gossip key`;
     case "rogueJoin":
-      return msg`rogue joins ${list(fault.targets)}`;
+      return msg`a stray Serf agent joins ${who}`;
     case "blockUdp":
-      return msg`block UDP to ${list(fault.targets)}`;
+      return msg`UDP to ${who} is blocked`;
     case "blockTcp":
-      return msg`block TCP to ${list(fault.targets)}`;
+      return msg`TCP to ${who} is blocked`;
     case "dropLarge":
-      return msg`drop packets over ${fault.bytesMax} bytes at ${list(fault.targets)}`;
+      return msg`packets over ${fault.bytesMax} bytes to and from ${who} are lost`;
     case "flap":
-      return msg`flap ${list(fault.targets)}: down ${fault.stoppedMs} ms, up ${fault.runningMs} ms`;
+      return msg`${who} ${count}{keeps|keep} crashing and restarting`;
     case "wrongAddress":
-      return msg`unreachable advertised address at ${list(fault.targets)}`;
+      return msg`${who} ${count}{advertises|advertise} an unreachable address`;
     case "duplicateName":
-      return msg`second agent named ${list(fault.targets)}`;
+      return msg`a second agent uses the name of ${who}`;
     case "separate":
-      return msg`separate pool of ${list(fault.targets)}`;
-    case "partition":
-      return fault.isOneWay
-        ? msg`partition: ${list(fault.from)} not heard by ${list(fault.to)}`
-        : msg`partition ${list(fault.from)} | ${list(fault.to)}`;
-    case "loss":
-      return msg`${percent(fault.probability)} loss ${between(fault)}`;
-    case "delay":
-      return fault.jitterMs > 0
-        ? msg`delay ${fault.delayMs} to ${fault.delayMs + fault.jitterMs} ms ${between(fault)}`
-        : msg`delay ${fault.delayMs} ms ${between(fault)}`;
-    case "duplicate":
-      return msg`${percent(fault.probability)} duplicated ${between(fault)}`;
-    case "reorder":
-      return msg`${percent(fault.probability)} held back by ${fault.byMs} ms ${between(fault)}`;
+      return msg`${who} ${count}{forms|form} a separate pool`;
     default:
       return unreachable(fault);
   }
 }
 
-function between({
-  from,
-  to,
-  isOneWay,
-}: {
-  from: FaultTargets;
-  to: FaultTargets;
-  isOneWay: boolean;
-}): Message {
-  return msg`${list(from)} ${isOneWay ? "→" : "⇄"} ${list(to)}`;
+function networkFaultText(fault: Extract<Fault, Between>): Message {
+  const [from, to] = [list(fault.from), list(fault.to)];
+  const way = fault.isOneWay ? msg`from ${from} to ${to}` : msg`between ${from} and ${to}`;
+  switch (fault.kind) {
+    case "partition":
+      return fault.isOneWay
+        ? msg`all packets ${way} are lost`
+        : msg`${from} ${countOf(fault.from)}{is|are} cut off from ${to}`;
+    case "loss":
+      return msg`${percent(fault.probability)} of the packets ${way} are lost`;
+    case "delay":
+      return msg`packets ${way} are up to ${(fault.delayMs + fault.jitterMs) / 1_000} s late`;
+    case "duplicate":
+      return msg`${percent(fault.probability)} of the packets ${way} arrive twice`;
+    case "reorder":
+      return msg`${percent(fault.probability)} of the packets ${way} arrive out of order`;
+    default:
+      return unreachable(fault);
+  }
 }
 
 function list(targets: FaultTargets): Message {
-  return targets.length > 3 ? msg`${targets.length} members` : series(targets);
+  return targets.includes("all") ? msg`all members` : listed(targets, 3);
+}
+
+function countOf(targets: FaultTargets): number {
+  return targets.includes("all") ? 2 : targets.length;
 }
 
 function percent(probability: number): string {

@@ -169,6 +169,8 @@ export interface CommandsView {
   readonly id: string;
   /** The key of their action. */
   readonly action: string;
+  /** Whether a click can apply them to a test cluster. */
+  readonly canPractice: boolean;
   readonly title: string;
   readonly where: string;
   readonly files: readonly string[];

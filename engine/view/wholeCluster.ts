@@ -115,7 +115,13 @@ export class WholeCluster {
       if (isPair) this.pairs.push([known, place]);
       // A server can be down in only one of its two pools. It then has a row for each.
       const isWorse = isPair && isDown(place) && !isDown(known);
-      return twin !== undefined && !isWorse ? twin : whole.count + ids.push(id) - 1;
+      // After a merge is undone, a member has left the pool of another datacenter, and runs in its own.
+      const isHome =
+        known !== undefined &&
+        stateOf(known.view.columns.state[known.id]) === "left" &&
+        memberDatacenter(view, id) === memberDatacenter(view, 0) &&
+        memberDatacenter(view, id) !== memberDatacenter(known.view, 0);
+      return twin !== undefined && !isWorse && !isHome ? twin : whole.count + ids.push(id) - 1;
     });
     this.rows.set(view.info.id, rows);
     for (const id of ids) this.added.push({ view, id });

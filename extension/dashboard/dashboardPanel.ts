@@ -260,7 +260,7 @@ export class DashboardPanel {
   }
 
   sendCluster(): void {
-    const status = this.services.clusters.ofPool(this.poolId)?.status;
+    const { status, guide } = this.services.clusters.ofPool(this.poolId) ?? {};
     const cluster = status && {
       runs: status.runs,
       state: status.state,
@@ -268,6 +268,7 @@ export class DashboardPanel {
       pools: status.pools,
       faults: status.faults,
       scenario: status.scenario,
+      guide,
     };
     if (this.state === "ready") this.push({ kind: "cluster", cluster });
   }

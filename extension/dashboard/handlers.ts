@@ -1,14 +1,6 @@
 /** Handles the requests of the dashboard's page, one function per request. */
 import * as vscode from "vscode";
-import {
-  memberRow,
-  type Action,
-  type AgentMetricsAnswer,
-  type Fault,
-  type RecordingCommand,
-  type RunbookCase,
-  type SideKey,
-} from "../../engine/index.ts";
+import { memberRow, type AgentMetricsAnswer, type RecordingCommand } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import type { Handlers, MemberCommand, PoolCommand, RequestName } from "../../webview/protocol.ts";
 import {
@@ -168,7 +160,7 @@ function clusterHandlers(
   poolId: string,
   clusters: TestClusters,
   remediations: Remediations,
-): Pick<Handlers, "injectFault" | "undoFault" | "steerCluster" | "practice"> {
+): Pick<Handlers, "injectFault" | "undoFault" | "steerCluster" | "followGuide" | "practice"> {
   const cluster = (): TestCluster => {
     const found = clusters.ofPool(poolId);
     if (found === undefined) throw new Error(t`This pool isn't in a running test cluster.`);
@@ -181,8 +173,9 @@ function clusterHandlers(
       const { name, datacenter } = memberRow(view, member);
       // In the WAN pool, a server's name ends with its datacenter.
       const targets = [name.endsWith(`.${datacenter}`) ? name.slice(0, -datacenter.length - 1) : name];
-      const fault = kind === "partition" ? partition(targets, ["all"]) : { kind, targets };
-      await cluster().order({ kind: "fault", request: { fault } });
+      await cluster().inject(
+        kind === "partition" ? { kind, from: targets, to: ["all"], isOneWay: false } : { kind, targets },
+      );
     },
     undoFault: async ({ id }) => {
       await cluster().order({ kind: "undo", id });
@@ -190,43 +183,14 @@ function clusterHandlers(
     steerCluster: async ({ action }) => {
       const { name, status } = cluster();
       if (action === "end") await cluster().stop();
-      else if (action === "fault" || action === "speed" || action === "runUntil")
+      else if (action === "fault" || action === "speed" || action === "runUntil" || action === "demo")
         await run(CLUSTER_COMMANDS[action], { cluster: name });
       else await cluster().order(commandOfButton(action, status, cluster().sessionOf(poolId)?.view));
     },
+    followGuide: ({ step }) => cluster().followGuide(step),
     practice: async ({ runbook, action: key }) => {
       const { action, journal } = await remediations.actionsOn(poolId, runbook).shownAction(runbook, key);
-      const apply = practiceOf(action, journal.case, cluster());
-      if (apply === undefined)
-        throw new Error(
-          t`A test cluster can only apply rules, force-leave, and remove rules, in a LAN pool.`,
-        );
-      await apply();
+      await cluster().practice(journal.case, action);
     },
   };
-}
-
-function partition(from: readonly string[], to: readonly string[]): Fault {
-  return { kind: "partition", from, to, isOneWay: false };
-}
-
-/** Undefined for actions that a test cluster can't simulate, such as recovering Raft. */
-function practiceOf(
-  action: Action,
-  { id, members, poolType }: RunbookCase,
-  cluster: TestCluster,
-): (() => Promise<unknown>) | undefined {
-  if (poolType !== "lan") return undefined;
-  const namesOn = (key: SideKey): string[] =>
-    members.filter(({ side }) => side === key).map(({ name }) => name);
-  if (action.kind === "block") return () => cluster.setRules(id, partition(namesOn("a"), namesOn("b")));
-  if (action.kind === "lift" || action.kind === "rollBack") return () => cluster.setRules(id, undefined);
-  if (action.kind !== "forceLeave") return undefined;
-  const own = new Set(namesOn(action.on));
-  const agent = cluster.status?.agents.find(({ name, state }) => state === "running" && own.has(name));
-  const names = action.members.flatMap((member) => members[member]?.name ?? []);
-  return (
-    agent &&
-    (() => cluster.order({ kind: "forceLeave", agent: agent.name, members: names, prune: action.prune }))
-  );
 }

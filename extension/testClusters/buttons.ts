@@ -24,7 +24,14 @@ export function commandOfButton(
     throw new Error(t`No member of this pool is left to do that with. Undo a fault first.`);
   if (button === "sicken")
     return { kind: "fault", request: { fault: { kind: "flap", targets: [own.name], ...USUAL_TURNS.flap } } };
-  const other = lastFirst.find(({ datacenter, state }) => datacenter !== home && state === "running");
-  if (other === undefined) throw new Error(t`No member of another pool is running. Undo a fault first.`);
+  // Consul refuses members of its other datacenters.
+  const other = lastFirst.find(
+    ({ datacenter, state, product, role }) =>
+      datacenter !== home &&
+      state === "running" &&
+      role !== "rogue" &&
+      [product, own.product].includes("serf"),
+  );
+  if (other === undefined) throw new Error(t`No member that this pool would accept is running.`);
   return { kind: "join", agent: other.name, through: own.name };
 }

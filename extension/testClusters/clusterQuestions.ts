@@ -16,6 +16,9 @@ import type { ClusterStart, TestCluster } from "./testCluster.ts";
 
 type Shape = Pick<ClusterSpec, "product" | "datacenters" | "runs"> & { readonly isEncrypted?: boolean };
 
+/** Consul refuses members of its other datacenters, so merges are practiced with this cluster. */
+export const SERF_CLUSTER = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
+
 const TWO = [
   { name: "dc1", servers: 3, clients: 12 },
   { name: "dc2", servers: 3, clients: 12 },
@@ -25,7 +28,8 @@ const TWO_SMALL = TWO.map(({ name }) => ({ name, servers: 0, clients: 3 }));
 
 const TEN_THOUSAND = [
   { name: "dc1", servers: 5, clients: 4_995 },
-  { name: "dc2", servers: 5, clients: 4_995 },
+  { name: "dc2", servers: 5, clients: 4_992 },
+  SERF_CLUSTER,
 ] as const;
 
 /** The cluster that the user chose, with a free name; undefined if they cancelled. */
@@ -33,14 +37,14 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
   const presets: readonly (vscode.QuickPickItem &
     Pick<ClusterStart, "accident"> & { readonly shape?: Shape })[] = [
     {
-      label: t`Two datacenters, 2×(3+12), WAN`,
-      detail: t`30 Consul-like members on this machine's loopback: real UDP and TCP`,
-      shape: { product: "consul", datacenters: TWO, runs: "sockets" },
+      label: t`Two Consul datacenters, and a Serf cluster`,
+      detail: t`33 members on this machine's loopback, with LAN and WAN pools. The Serf cluster can merge with a datacenter.`,
+      shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "sockets" },
     },
     {
-      label: t`Two datacenters, simulated`,
-      detail: t`The same in simulated time. Pause, step, or run up to 1000× faster. Nothing is sent.`,
-      shape: { product: "consul", datacenters: TWO, runs: "simulated" },
+      label: t`The same, simulated`,
+      detail: t`Stop time, step, or run up to 1000× faster. Nothing is sent.`,
+      shape: { product: "consul", datacenters: [...TWO, SERF_CLUSTER], runs: "simulated" },
     },
     {
       label: t`Two merged pools, to practice`,
@@ -50,7 +54,7 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
     },
     {
       label: t`Ten thousand, simulated`,
-      detail: t`Two datacenters of 5,000 members in simulated time. Needs about 500 MB of memory.`,
+      detail: t`Two datacenters of about 5,000 members in simulated time. Needs about 500 MB of memory.`,
       shape: { product: "consul", datacenters: TEN_THOUSAND, runs: "simulated" },
     },
     {
@@ -116,8 +120,12 @@ async function askShape(): Promise<Shape | undefined> {
   const datacenters = parseDatacenters(text ?? "");
   if (text === undefined || !datacenters.ok) return undefined;
   const kinds = [
-    { label: t`Consul on loopback`, product: "consul", runs: "sockets" },
-    { label: t`Consul in simulated time`, product: "consul", runs: "simulated" },
+    { label: t`Consul on loopback, with a Serf cluster beside it`, product: "consul", runs: "sockets" },
+    {
+      label: t`Consul in simulated time, with a Serf cluster beside it`,
+      product: "consul",
+      runs: "simulated",
+    },
     { label: t`Serf on loopback`, product: "serf", runs: "sockets" },
     { label: t`Serf in simulated time`, product: "serf", runs: "simulated" },
   ] as const;
@@ -130,7 +138,9 @@ async function askShape(): Promise<Shape | undefined> {
   const key = await pickOne(keys, { title: t`Start Test Cluster` });
   if (key === undefined) return undefined;
   const { product, runs } = kind;
-  return { product, runs, datacenters: datacenters.value, isEncrypted: key.isEncrypted };
+  const isTaken = datacenters.value.some(({ name }) => name === SERF_CLUSTER.name);
+  const beside = product === "consul" && !isTaken ? [SERF_CLUSTER] : [];
+  return { product, runs, datacenters: [...datacenters.value, ...beside], isEncrypted: key.isEncrypted };
 }
 
 /** The first of `wan`, `wan-2` and so on that no test cluster has. */

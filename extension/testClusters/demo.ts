@@ -1,109 +1,80 @@
-/** The demo: the side bar, the dashboard of two small datacenters, and beside it a config with a mistake. */
+/** *Open Demo*: a window with the demo's configs, its test cluster, and the wrong config beside the dashboard. */
 import * as vscode from "vscode";
-import type { ClusterSpec, LintCommand, LintReply } from "../../engine/index.ts";
-import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
+import type { ClusterSpec } from "../../engine/index.ts";
+import { CLUSTER_COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
-import { toDiagnostic } from "../linting/inEditor.ts";
-import { pathOf } from "../linting/linting.ts";
 import { onCommand } from "../log.ts";
 import type { Services } from "../services.ts";
-import { Thread } from "../thread.ts";
+import { SERF_CLUSTER } from "./clusterQuestions.ts";
+import { DemoGuide, EAST } from "./demoGuide.ts";
+import { WRONG_ADDRESS } from "./demoSteps.ts";
+import { DEMO_NAME } from "./testCluster.ts";
 
-/** Serf, because Consul would refuse the merge. Names and addresses are those of the configs in `extension/demo`. */
+/** Names and addresses are those of the configs in `extension/demo`. */
 const DEMO: ClusterSpec = {
-  name: "demo",
-  product: "serf",
-  datacenters: ["east", "west"].map((name) => ({ name, servers: 0, clients: 4 })),
+  name: DEMO_NAME,
+  product: "consul",
+  datacenters: [...["east", "west"].map((name) => ({ name, servers: 3, clients: 3 })), SERF_CLUSTER],
   runs: "sockets",
   addressRange: "127.71.0.0/16",
   isEncrypted: false,
   label: "",
   seed: 1,
 };
-const MISTAKE = "serf-west.json";
+const CONFIG = "serf-cache.json";
+/** The config's longest line fits into this width, and the picture needs that one, px. */
+const CONFIG_PX = 320;
+const PICTURE_PX = 900;
+
+const { executeCommand } = vscode.commands;
 
 export function registerDemo(services: Services, dashboards: Dashboards): void {
-  const { clusters } = services;
-  // `folder`: the workspace that `npm start` made of the demo's configs.
-  onCommand(CLUSTER_COMMANDS.demo, async (folder?: unknown) => {
-    const { executeCommand } = vscode.commands;
-    await executeCommand(`${VIEWS.pools}.focus`);
-    await clusters.delete(DEMO.name);
-    const start = (runs: ClusterSpec["runs"]) =>
-      clusters.start({ spec: { ...DEMO, runs }, scenario: undefined });
-    // The demo of another window may have the addresses.
-    const { firstPoolId = "" } = await start("sockets").catch(() => start("simulated"));
-    const configs = folder instanceof vscode.Uri ? folder : await copyConfigs(services);
-    const viewColumn = (await splitEditors()) ? vscode.ViewColumn.Two : vscode.ViewColumn.One;
-    const place = { viewColumn, preserveFocus: true, preview: false };
-    const { document } = await vscode.window.showTextDocument(vscode.Uri.joinPath(configs, MISTAKE), place);
+  const { clusters, runbooks, extension, demoFolder } = services;
+  const shipped = vscode.Uri.joinPath(extension.extensionUri, "extension", "demo");
+  let guide: DemoGuide | undefined;
+  onCommand(CLUSTER_COMMANDS.demo, async () => {
+    // The linter reads only the workspace, so the demo needs a window of its own.
+    if (vscode.workspace.getWorkspaceFolder(demoFolder) === undefined) {
+      await vscode.workspace.fs.copy(shipped, demoFolder, { overwrite: true });
+      const forceNewWindow = vscode.workspace.workspaceFolders !== undefined;
+      return executeCommand("vscode.openFolder", demoFolder, { forceNewWindow });
+    }
+    guide?.dispose();
+    await clusters.delete(DEMO_NAME);
+    await runbooks.resumed;
+    for (const { poolId, journal } of runbooks.list())
+      if (poolId.startsWith(`${DEMO_NAME}/`)) await runbooks.remove(journal.case.id);
+    await startCluster(services);
+    const config = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(demoFolder, CONFIG));
+    const original = await vscode.workspace.fs.readFile(vscode.Uri.joinPath(shipped, CONFIG));
+    guide = new DemoGuide(services, dashboards, config, new TextDecoder().decode(original));
+    await guide.restoreConfig();
+    await splitEditors();
+    await vscode.window.showTextDocument(config, { viewColumn: vscode.ViewColumn.Two, preview: false });
     await executeCommand("workbench.action.focusFirstEditorGroup");
-    await dashboards.open(firstPoolId, { page: "overview" });
-    if (pathOf(document.uri) === undefined) lintWhileOpen(services, configs, document);
+    return dashboards.open(EAST, { page: "overview" });
   });
 }
 
-/** The least width in pixels at which a config has room beside the dashboard. */
-const WIDE = 760;
-
-/** Makes a small second group, unless the window is too narrow for one. A layout that the user made stays. */
-async function splitEditors(): Promise<boolean> {
-  const { executeCommand } = vscode.commands;
-  if (vscode.window.tabGroups.all.length > 1) return true;
-  await executeCommand("vscode.setEditorLayout", {
-    orientation: 0,
-    groups: [{ size: 0.66 }, { size: 0.34 }],
-  });
-  const { groups } = await executeCommand<{ groups: { size: number }[] }>("vscode.getEditorLayout");
-  const isWide = groups.reduce((sum, { size }) => sum + size, 0) >= WIDE;
-  if (!isWide) await executeCommand("workbench.action.editorLayoutSingle");
-  return isWide;
+/** In simulated time if the addresses of the configs are taken, or if this machine has only 127.0.0.1. */
+async function startCluster({ clusters }: Services): Promise<void> {
+  const start = (runs: ClusterSpec["runs"]) =>
+    clusters.start({ spec: { ...DEMO, runs }, scenario: undefined });
+  const started = await start("sockets").catch(() => undefined);
+  if (started?.status?.agents[0]?.address === WRONG_ADDRESS) return;
+  await clusters.delete(DEMO_NAME);
+  await start("simulated");
 }
 
-/** A new copy each time, so that the user can edit it. */
-async function copyConfigs({ extension, storageUri }: Services): Promise<vscode.Uri> {
-  // In a desktop window, the storage has a scheme of its own, but it is on disk too.
-  const copy = vscode.Uri.file(vscode.Uri.joinPath(storageUri, "demo").fsPath);
-  await vscode.workspace.fs.copy(vscode.Uri.joinPath(extension.extensionUri, "extension", "demo"), copy, {
-    overwrite: true,
-  });
-  return copy;
-}
-
-let endLinting = (): void => undefined;
-
-/** The window's linter reads only the workspace, so the copy gets one of its own. */
-function lintWhileOpen({ linterPath }: Services, folder: vscode.Uri, document: vscode.TextDocument): void {
-  endLinting();
-  const diagnostics = vscode.languages.createDiagnosticCollection("lanekeeper-demo");
-  const show = (reply: LintReply): void => {
-    const found = reply.kind === "findings" ? reply.files.find(({ path }) => path === MISTAKE) : undefined;
-    // Related places would be looked for in the workspace.
-    if (found !== undefined)
-      diagnostics.set(
-        document.uri,
-        found.findings.map((each) => toDiagnostic({ ...each, related: [] })),
-      );
+/** Makes a narrow second group for the config. The side bar gives way if the picture needs its room. */
+async function splitEditors(): Promise<void> {
+  const split = (sizes: readonly number[]) =>
+    executeCommand("vscode.setEditorLayout", { orientation: 0, groups: sizes.map((size) => ({ size })) });
+  const widthPx = async (): Promise<number> => {
+    const { groups } = await executeCommand<{ groups: { size: number }[] }>("vscode.getEditorLayout");
+    return groups.reduce((sum, { size }) => sum + size, 0);
   };
-  const linter = new Thread<LintCommand, LintReply>(linterPath, show, () => diagnostics.dispose());
-  const roots = [{ folder: folder.fsPath, prefix: "" }];
-  linter.send({ kind: "start", start: { roots, configFile: "", baseline: "", files: [], isTrusted: false } });
-  const listening = vscode.Disposable.from(
-    vscode.workspace.onDidChangeTextDocument((event) => {
-      if (event.document === document)
-        linter.send({ kind: "text", path: MISTAKE, text: document.getText(), version: document.version });
-    }),
-    vscode.window.tabGroups.onDidChangeTabs(({ closed }) => {
-      if (
-        closed.some(
-          ({ input }) => input instanceof vscode.TabInputText && input.uri.path === document.uri.path,
-        )
-      )
-        endLinting();
-    }),
-  );
-  endLinting = () => {
-    listening.dispose();
-    void linter.kill();
-  };
+  await split([1, 1]);
+  if ((await widthPx()) < PICTURE_PX + CONFIG_PX) await executeCommand("workbench.action.closeSidebar");
+  await split([Math.max(CONFIG_PX, (await widthPx()) - CONFIG_PX), CONFIG_PX]);
 }

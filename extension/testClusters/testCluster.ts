@@ -3,7 +3,9 @@
  * Code here.
  */
 import {
+  canPractice,
   unreachable,
+  type Action,
   type ClusterAnswer,
   type ClusterCommand,
   type ClusterQuestions,
@@ -12,9 +14,12 @@ import {
   type ClusterWorkerCommand,
   type ClusterWorkerReply,
   type Fault,
+  type RunbookCase,
+  type SideKey,
   type WorkerReply,
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
+import type { Guide } from "../../webview/protocol.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import { PoolSession } from "../pools/poolSession.ts";
 import { Thread } from "../thread.ts";
@@ -26,6 +31,8 @@ const END_MS_MAX = 2_000;
  * generation.
  */
 export const ROOMY = { maxYoungGenerationSizeMb: 96 };
+
+export const DEMO_NAME = "demo";
 
 export interface ClusterStart {
   readonly spec: ClusterSpec;
@@ -39,6 +46,10 @@ export class TestCluster {
   status: ClusterStatus | undefined;
   /** Why it does not run. */
   failure: string | undefined;
+  /** Only the demo has one. */
+  guide: Guide | undefined;
+  private act: (() => Promise<void>) | undefined;
+  private acting: number | undefined;
   readonly sessions = new Map<string, PoolSession>();
   private worker: Thread<ClusterWorkerCommand, ClusterWorkerReply, ClusterQuestions> | undefined;
   /** The id of the fault that stands for each runbook's firewall rules. */
@@ -93,13 +104,52 @@ export class TestCluster {
     return text;
   }
 
-  /** Replaces a runbook's rules without a gap, or removes them. */
-  async setRules(runbook: string, fault: Fault | undefined): Promise<void> {
-    const answer = fault && (await this.send({ kind: "fault", request: { fault } }));
-    if (answer?.isDone === false) throw new Error(answer.text);
-    const before = this.rules.get(runbook);
-    this.rules.set(runbook, answer?.status.faults.at(-1)?.id);
+  /** Returns the fault's id. */
+  async inject(fault: Fault): Promise<number> {
+    const answer = await this.send({ kind: "fault", request: { fault } });
+    if (!answer.isDone) throw new Error(answer.text);
+    return answer.status.faults.at(-1)?.id ?? 0;
+  }
+
+  /** Force-leaves these members on a running agent among `on`. */
+  async forceLeave(on: readonly string[], members: readonly string[], prune = false): Promise<void> {
+    const agent = this.status?.agents.find(({ name, state }) => state === "running" && on.includes(name));
+    if (agent === undefined) throw new Error(t`No member of that pool is running. Undo a fault first.`);
+    await this.order({ kind: "forceLeave", agent: agent.name, members, prune });
+  }
+
+  /** Does what the commands of a runbook's action do to real hosts. */
+  async practice(runbookCase: RunbookCase, action: Action): Promise<void> {
+    const { id, members } = runbookCase;
+    if (!canPractice(runbookCase, action)) throw new Error(t`These commands need real hosts.`);
+    const namesOn = (key: SideKey) => members.filter(({ side }) => side === key).map(({ name }) => name);
+    if (action.kind === "forceLeave") {
+      const names = action.members.flatMap((member) => members[member]?.name ?? []);
+      return this.forceLeave(namesOn(action.on), names, action.prune);
+    }
+    // New rules replace the old ones without a gap.
+    const before = this.rules.get(id);
+    const rules = { kind: "partition", from: namesOn("a"), to: namesOn("b"), isOneWay: false } as const;
+    this.rules.set(id, action.kind === "block" ? await this.inject(rules) : undefined);
     if (before !== undefined) await this.send({ kind: "undo", id: before });
+  }
+
+  isRules(fault: number): boolean {
+    return [...this.rules.values()].includes(fault);
+  }
+
+  /** `act`: what the step's button does. */
+  setGuide(guide: Guide, act: () => Promise<void>): void {
+    const isNew = JSON.stringify(guide) !== JSON.stringify(this.guide);
+    [this.guide, this.act] = [guide, act];
+    if (isNew) this.onChange();
+  }
+
+  /** Ignores a click on a step that is over, or whose action is under way. */
+  async followGuide(step: number): Promise<void> {
+    if (this.guide?.id !== step || this.acting === step) return;
+    this.acting = step;
+    await this.act?.().finally(() => (this.acting = undefined));
   }
 
   sessionOf(poolId: string): PoolSession | undefined {
@@ -169,7 +219,7 @@ export class TestCluster {
       // Must be the id in the pool's views, which the dashboard uses.
       id: `${spec.name}/${key}`,
       name: `${spec.name}: ${name}`,
-      kind: spec.product,
+      kind: first?.product ?? spec.product,
       poolType: key === "wan" ? "wan" : "lan",
       host,
       port: Number(port),

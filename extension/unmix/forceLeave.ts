@@ -8,15 +8,16 @@ import {
   memberRow,
   rosterOfView,
   stateOf,
-  type MemberId,
+  type MemberState,
   type Place,
   type PoolView,
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
+import { relatedPools } from "../dashboard/federationFeed.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
-import { askInNotification, pickOne, showStatusMessage } from "../quickInput.ts";
+import { pickOne, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
@@ -31,24 +32,46 @@ async function generateForceLeave(services: Services, click: Click): Promise<voi
   const view = await chooseView(services.sessions, click);
   if (view === undefined) return;
   if (rosterOfView(view).kind === "ring") throw new Error(textOf((await loadTools()).RING_WAY));
-  const member = await chooseMember(view, click);
-  if (member === "sides")
+  const place = await chooseMember(services, view, click);
+  if (place === "sides")
     await openScripts(services, "poolId" in click ? click : { kind: "pool", poolId: view.info.id });
-  else if (member !== undefined) await offerLine(services, view, member);
+  else if (place !== undefined) await offerLine(services, place);
 }
 
-/** The member that was clicked, or a failed one that the user picks. Undefined if the user cancelled. */
-async function chooseMember(view: PoolView, click: Click): Promise<MemberId | "sides" | undefined> {
-  if (click.kind === "members") return click.members.length === 1 ? click.members[0] : "sides";
+/** The member that was clicked, or a failing one that the user picks. Undefined if the user cancelled. */
+async function chooseMember(
+  services: Services,
+  view: PoolView,
+  click: Click,
+): Promise<Place | "sides" | undefined> {
+  if (click.kind === "members") {
+    const [id, ...more] = click.members;
+    return id === undefined || more.length > 0 ? "sides" : { view, id };
+  }
   if ((click.kind !== "pool" && click.kind !== "palette") || onlyMerge(view) !== undefined) return "sides";
-  const failed = [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) === "failed");
+  // The dashboard shows the failed members of its other LAN pools too.
+  const others = relatedPools(services, view.info.id).flatMap((each) =>
+    each.view?.info.poolType === "lan" ? [each.view] : [],
+  );
+  const candidates = [
+    placesOf(view, "failed"),
+    others.flatMap((each) => placesOf(each, "failed")),
+    placesOf(view, "suspect"),
+  ];
+  const failed = candidates.find((places) => places.length > 0) ?? [];
   if (failed.length <= 1) return failed[0] ?? "sides";
-  const items = failed.map((id) => {
-    const { name, address } = memberRow(view, id);
-    return { label: name, description: address, id };
+  const items = failed.map((place) => {
+    const { name, address } = memberRow(place.view, place.id);
+    return { label: name, description: address, place };
   });
-  const side = { label: t`All Members of One Side…`, id: "sides" as const };
-  return (await pickOne([side, ...items], { placeHolder: t`Which failed member is gone for good?` }))?.id;
+  const side = { label: t`All Members of One Side…`, place: "sides" as const };
+  return (await pickOne([side, ...items], { placeHolder: t`Which failed member is gone for good?` }))?.place;
+}
+
+function placesOf(view: PoolView, state: MemberState): Place[] {
+  return [...Array(view.count).keys()].flatMap((id) =>
+    stateOf(view.columns.state[id]) === state ? [{ view, id }] : [],
+  );
 }
 
 function needsRunbook(text: string, { info }: PoolView): NeedsFirst {
@@ -78,7 +101,7 @@ async function openScripts({ sessions }: Services, click: Click): Promise<void> 
     await openDocument(file);
 }
 
-async function offerLine(services: Services, view: PoolView, id: MemberId): Promise<void> {
+async function offerLine(services: Services, { view, id }: Place): Promise<void> {
   const leave = (await loadTools()).leaveOne(view, id);
   if (!leave.ok) {
     const text = withoutLinks(leave.error.text);
@@ -90,7 +113,17 @@ async function offerLine(services: Services, view: PoolView, id: MemberId): Prom
       t`This member is alive in ${running.view.info.name}. Check the network, or stop it first.`,
     );
   const { advice, line } = leave.value;
-  if (!(await askInNotification(withoutLinks(`${advice} ${line}`), t`Copy Command`))) return;
+  const cluster = view.info.poolType === "lan" ? services.clusters.ofPool(view.info.id) : undefined;
+  const [apply, copy] = [t`Apply to Test Cluster`, t`Copy Command`];
+  const offers = cluster === undefined ? [copy] : [apply, copy];
+  const chosen = await vscode.window.showInformationMessage(withoutLinks(`${advice} ${line}`), ...offers);
+  const nameOf = (member: number): string => memberRow(view, member).name;
+  if (chosen === apply)
+    await cluster?.forceLeave(
+      placesOf(view, "alive").map((each) => nameOf(each.id)),
+      [nameOf(id)],
+    );
+  if (chosen !== copy) return;
   await vscode.env.clipboard.writeText(line);
   showStatusMessage(t`Copied the force-leave command`);
 }

@@ -14,6 +14,7 @@ import {
 import { t } from "../../webview/l10n.ts";
 import { toRange, uriOf, type Linting } from "../linting/linting.ts";
 import type { Sessions } from "../pools/sessions.ts";
+import { DEMO_NAME } from "../testClusters/testCluster.ts";
 import { loadTools } from "../tools.ts";
 import { Refresh } from "../trees/tree.ts";
 import type { Runbooks } from "./runbooks.ts";
@@ -118,8 +119,8 @@ export class MergeCauses implements vscode.Disposable {
   /** Prefers the sides of the open runbook, because an isolated pool soon forgets the other side. */
   private async mergedPool(poolId: string): Promise<MergedPool | undefined> {
     const view = this.sessions.get(poolId)?.view;
-    // No file configures the members of a test cluster.
-    if (view === undefined || isTest(view)) return undefined;
+    // Of test clusters, only the demo has configs.
+    if (view === undefined || (isTest(view) && !poolId.startsWith(`${DEMO_NAME}/`))) return undefined;
     const open = this.caseOf(poolId);
     if (open === undefined)
       return view.edges.every(({ expected }) => expected) ? undefined : (await loadTools()).mergedPool(view);

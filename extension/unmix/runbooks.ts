@@ -131,9 +131,9 @@ export class Runbooks implements vscode.Disposable {
     const { openJournal, testClusterOf } = await loadTools();
     await this.resumed;
     const { view, pool } = this.sessions.get(poolId) ?? {};
-    const opened = openJournal(runbookCase, Date.now());
-    const journal = pool?.api?.kind === "consulHttp" ? withApi(opened, pool.api.url, pool.api) : opened;
     const testCluster = view && testClusterOf(view);
+    const opened = openJournal(testCluster ? { ...runbookCase, isPractice: true } : runbookCase, Date.now());
+    const journal = pool?.api?.kind === "consulHttp" ? withApi(opened, pool.api.url, pool.api) : opened;
     for (const oldest of this.entries.slice(RUNBOOKS_MAX - 1)) await this.remove(oldest.journal.case.id);
     await this.store([
       { poolId, journal, ...(testCluster === undefined ? {} : { testCluster }) },

@@ -21,7 +21,7 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   const { page } = workbench;
   await workbench.showViews();
   await workbench.run("Lanekeeper: Start Test Cluster…");
-  await workbench.row("Two datacenters, 2×(3+12), WAN").click();
+  await workbench.row("Two Consul datacenters, and a Serf cluster").click();
   const dashboard = await workbench.webview(".foot");
 
   await workbench.run("Lanekeeper: Inject Fault…");
@@ -29,12 +29,12 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   await input.fill("dc1-client-7");
   await workbench.row("dc1-client-7").first().waitFor();
   await workbench.answer();
-  await workbench.row("kill dc1-client-7").first().waitFor();
+  await workbench.row("dc1-client-7 is stopped").first().waitFor();
   await input.fill("dc1-client-8");
-  await workbench.row("partition dc1-client-7 | dc1-client-8").first().click();
+  await workbench.row("dc1-client-7 is cut off from dc1-client-8").first().click();
   await workbench.row("until you clear it").first().click();
   await workbench
-    .row(/(kill|partition) .*until you clear it/)
+    .row(/is (stopped|cut off).*until you clear it/)
     .first()
     .waitFor();
 

@@ -127,12 +127,12 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.locator("input.input").first().fill("client-1");
     await workbench.choice("client-1").click();
-    await workbench.choice("kill").click();
+    await workbench.choice("is stopped").click();
     await workbench.row("until you clear it").first().click();
     const rows = dashboard.locator(".event-table tbody tr");
     await rows.filter({ hasText: "failed" }).first().waitFor();
     const what = (await rows.locator("td:nth-child(3)").allTextContents()).reverse();
-    expect(what[0]).toMatch(/^⚑ fault: kill .*client-1/);
+    expect(what[0]).toMatch(/^⚑ fault: .*client-1 is stopped/);
     expect(what.findIndex((words) => words.startsWith("suspected"))).toBeLessThan(what.indexOf("failed"));
     await workbench.screenshot("timeline-failed");
   });
@@ -141,7 +141,7 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await dashboard.locator(".swimlanes [role=grid]").focus();
     const cell = dashboard.locator("#swimlanes-cell");
     await workbench.page.keyboard.press("Home");
-    expect(await cell.textContent()).toMatch(/^Fault: kill .*client-1, since/);
+    expect(await cell.textContent()).toMatch(/^Fault: .*client-1 is stopped, since/);
     await workbench.page.keyboard.press("ArrowDown");
     expect(await cell.textContent()).toMatch(/client-1 at .*failed since/);
     const states: string[] = [];

@@ -1,4 +1,4 @@
-/** The buttons above the demo's dashboard make trouble, and each finding's card leads on. Takes pictures in three themes. */
+/** The buttons above a test cluster's dashboard make trouble, and each finding's card leads on. Takes pictures in three themes. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -26,9 +26,8 @@ it.skipIf(isSkipped)(
       await workbench.close();
       rmSync(folder, { recursive: true });
     });
-    await workbench.run("Lanekeeper: Open Demo");
-    await workbench.page.locator(".tab", { hasText: "serf-west.json" }).waitFor();
-    await workbench.run("View: Toggle Maximize Editor Group");
+    await workbench.run("Lanekeeper: Start Test Cluster…");
+    await workbench.choice("Two Consul datacenters").click();
     const page = await workbench.webview(".cluster-bar");
     const button = (name: string) => page.getByRole("button", { name, exact: true }).first();
     const wrong: string[] = [];
@@ -43,7 +42,7 @@ it.skipIf(isSkipped)(
     };
 
     await button("Make a Member Sick").click();
-    await page.locator(".finding", { hasText: "east-client-4" }).first().waitFor();
+    await page.locator(".finding", { hasText: "dc1-client-12" }).first().waitFor();
     expect(await page.locator(".finding").first().innerText()).not.toContain("before observing began");
     await look("sick");
     await page.getByRole("tab", { name: "Timeline" }).click();
@@ -64,6 +63,8 @@ it.skipIf(isSkipped)(
     await button("Mark as Done").click();
     await page.locator("#now-title", { hasText: "Isolate" }).waitFor();
     await look("runbook");
+    await button("Apply to Test Cluster").click();
+    await page.getByText(/Active fault: .* are cut off from cache-1/).waitFor();
     expect(wrong).toEqual([]);
     expect(workbench.violations).toEqual([]);
   },

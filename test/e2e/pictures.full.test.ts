@@ -85,13 +85,13 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.run("Lanekeeper: Detach from Pool");
     await workbench.run("View: Close All Editors");
     await workbench.run("Lanekeeper: Start Test Cluster…");
-    await workbench.row("Two datacenters, 2×(3+12), WAN").click();
-    await workbench.row("30 members on loopback").first().waitFor();
+    await workbench.row("Two Consul datacenters, and a Serf cluster").click();
+    await workbench.row("33 members on loopback").first().waitFor();
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.locator("input.input").first().fill("dc1-client-3");
     await workbench.row("dc1-client-3").first().waitFor();
     await workbench.page.keyboard.press("Enter");
-    await workbench.row("kill dc1-client-3").first().click();
+    await workbench.row("dc1-client-3 is stopped").first().click();
     await workbench.row("until you clear it").first().click();
     const dashboard = await workbench.webview(".foot");
     await dashboard.locator(".headline", { hasText: "dc1-client-3 has failed" }).waitFor();

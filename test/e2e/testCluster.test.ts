@@ -1,9 +1,10 @@
-/** A person opens the demo in a real VS Code, kills a member, merges its pools, and plays a guided accident. */
+/** A person starts a test cluster in a real VS Code, kills a member, merges its pools, and plays a guided accident. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -13,7 +14,10 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  const settings = { "workbench.colorTheme": "Default Light Modern" };
+  const settings = {
+    "workbench.colorTheme": "Default Light Modern",
+    "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16`,
+  };
   workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
 });
 
@@ -23,21 +27,13 @@ afterAll(async () => {
 });
 
 describe.skipIf(isSkipped)("Test Clusters", () => {
-  it("opens the demo with one click: two datacenters, and the config with the mistake beside them", async () => {
-    const { page } = workbench;
+  it("starts the default cluster from the side bar", async () => {
     await workbench.showViews();
-    await page
-      .locator(".welcome-view-content .monaco-button:not(.disabled)", { hasText: "Open Demo" })
-      .click();
+    await workbench.run("Lanekeeper: Start Test Cluster…");
+    await workbench.choice("Two Consul datacenters").click();
     const dashboard = await workbench.webview(".drawing");
-    await dashboard.getByText("8 members are alive in east and west").waitFor();
-    await page.locator(".squiggly-error").waitFor();
-    await workbench.row("east LAN4 alive").waitFor();
-    expect(await page.locator(".sidebar .pane-header h3").allTextContents()).toEqual([
-      "Pools",
-      "Agent Configs",
-    ]);
-    await workbench.screenshot("demo");
+    await dashboard.getByText("33 members are alive in dc1, dc2 and cache").waitFor();
+    await workbench.row("dc1 LAN15 alive").waitFor();
     expect(workbench.violations).toEqual([]);
   });
 
@@ -47,7 +43,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await dashboard.getByRole("button", { name: "Gossip Messages" }).click();
     const ping = dashboard
       .getByRole("row")
-      .filter({ hasText: /Ping to east-.*#/ })
+      .filter({ hasText: /Ping to dc1-.*#/ })
       .first();
     const number = /#\d+/.exec(await ping.innerText())?.[0] ?? "";
     await dashboard
@@ -64,27 +60,27 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
 
   it("shows a killed member as suspected, then failed, and as alive again when that is undone", async () => {
     await workbench.run("Lanekeeper: Inject Fault…");
-    await workbench.quickInput.locator("input.input").first().fill("east-client-3");
-    await workbench.row("east-client-3").first().waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("dc1-client-3");
+    await workbench.row("dc1-client-3").first().waitFor();
     await workbench.answer();
-    await workbench.row("kill east-client-3").first().click();
+    await workbench.row("dc1-client-3 is stopped").first().click();
     await workbench.row("until you clear it").first().waitFor();
     // A look elsewhere leaves the question open.
     const dashboard = await workbench.webview(".foot");
     await dashboard.locator(".foot .quiet").click();
     await workbench.row("until you clear it").first().click();
     await workbench
-      .row(/(kill|partition) .*until you clear it/)
+      .row(/is (stopped|cut off).*until you clear it/)
       .first()
       .waitFor();
-    await workbench.row("east-client-3 suspect").first().waitFor();
+    await workbench.row("dc1-client-3 suspect").first().waitFor();
     await workbench.screenshot("cluster-suspect");
-    await workbench.row("east-client-3 failed").first().waitFor();
-    await dashboard.getByRole("button", { name: /^east-client-3: failed/ }).waitFor();
+    await workbench.row("dc1-client-3 failed").first().waitFor();
+    await dashboard.getByRole("button", { name: /^dc1-client-3: failed/ }).waitFor();
     await workbench.screenshot("cluster-failed");
     await workbench.run("Lanekeeper: Clear Faults");
     await workbench
-      .row(/east LAN\S+ came back · 4 alive/)
+      .row(/dc1 LAN\S+ came back · 15 alive/)
       .first()
       .waitFor();
   });
@@ -92,12 +88,12 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   it("pings the member that is open, disconnects it from its details, and undoes that in the bar", async () => {
     const dashboard = await workbench.webview(".foot");
     await dashboard.getByRole("tab", { name: "Members" }).click();
-    await dashboard.getByRole("gridcell", { name: "east-client-2", exact: true }).click();
+    await dashboard.getByRole("gridcell", { name: "dc1-client-2", exact: true }).click();
     await workbench.run("Lanekeeper: Ping Member");
-    await workbench.notice("east-client-2 answered").waitFor();
+    await workbench.notice("dc1-client-2 answered").waitFor();
     await dashboard.getByRole("button", { name: "Disconnect" }).click();
     const bar = dashboard.getByRole("group", { name: "Test cluster" });
-    await bar.getByText(/Active fault: .*east-client-2/).waitFor();
+    await bar.getByText(/Active fault: .*dc1-client-2/).waitFor();
     await workbench.screenshot("cluster-details");
     expect(await seriousFindings(dashboard)).toEqual([]);
     await bar.getByRole("button", { name: "Undo Fault" }).click();
@@ -107,12 +103,12 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
   it("merges its pools, and starts again as it was when a stopped pool is observed again", async () => {
     const dashboard = await workbench.webview(".head");
     await dashboard.getByRole("button", { name: "Merge the Pools" }).click();
-    await workbench.page.locator(".statusbar-item", { hasText: "merged: east+west" }).waitFor();
+    await workbench.page.locator(".statusbar-item", { hasText: "merged: cache+dc1" }).waitFor();
     await workbench.run("Lanekeeper: Stop Test Cluster");
-    await workbench.row("demotest cluster · stopped").waitFor();
+    await workbench.row("loopbacktest cluster · stopped").waitFor();
     expect(await workbench.page.locator(".sidebar .codicon-pass-filled").count()).toBe(0);
     await dashboard.getByRole("button", { name: "Observe Again" }).click();
-    await workbench.row("east LAN4 alive").waitFor();
+    await workbench.row("dc1 LAN15 alive").waitFor();
     await workbench.run("View: Close All Editors");
   });
 

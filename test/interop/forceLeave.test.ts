@@ -51,6 +51,7 @@ describe.skipIf(isSkipped)("a member that failed in a Consul LAN pool", () => {
   const leave = async (name: string, style: LeaveStyle): Promise<string> => {
     const set: LeaveSet = {
       on: "a",
+      kind: "consul",
       sideName: "dc1",
       ownCount: 1,
       otherCount: 2,

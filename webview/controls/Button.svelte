@@ -17,13 +17,15 @@
   const isDetached = $derived(needsPool && dashboard.pool.lack?.kind === "detached");
   const title = $derived(isDetached ? t`Observe the pool again first.` : obstacle);
   const rest = $derived(title === "" ? given : { ...given, title, disabled: true, onclick: undefined });
+  /** In the demo, the guide has the only main button. */
+  const appearance = $derived(dashboard.cluster?.guide === undefined ? look : "secondary");
   const remedy = $derived(needsPool && "remedy");
 </script>
 
 {#if look === "link" || look === "tool"}
   <button type="button" {...rest} class={[look, remedy, rest.class]}>{label}</button>
 {:else}
-  <vscode-button appearance={look} role="presentation" {...rest} class={[remedy, rest.class]}>
+  <vscode-button {appearance} role="presentation" {...rest} class={[remedy, rest.class]}>
     {label}
   </vscode-button>
 {/if}

@@ -16,8 +16,7 @@
   const fault = $derived(faults.at(-1));
   const mergeObstacle = $derived.by(() => {
     if (cluster.pools.length < 2) return t`There is no other pool to merge with.`;
-    if (dashboard.pool.view?.info.kind === "consul")
-      return t`Consul refuses to merge datacenters with different names.`;
+    if (dashboard.pool.view?.info.poolType === "wan") return t`Open a LAN pool to merge it.`;
     if (status?.outcome === "merged") return t`The pools are merged.`;
     return isPaused ? t`Resume time to merge the pools.` : "";
   });

@@ -119,7 +119,10 @@ function allAlive({ cards, links, hidden }: Picture): Headline {
   const alive = cards.reduce((sum, { counts }) => sum + counts.alive, 0);
   const members = alive === 1 ? t`1 member is alive` : t`${wholeText(alive)} members are alive`;
   const where = listed(cards.map(({ title }) => title));
-  const isFederated = links.some(({ to }) => to.view.info.poolType === "wan");
+  const ends = links
+    .filter(({ to }) => to.view.info.poolType === "wan")
+    .flatMap(({ from, to }) => [from.key, to.key]);
+  const isFederated = cards.every(({ key }) => ends.includes(key));
   return {
     kind: "well",
     text: isFederated

@@ -36,7 +36,7 @@
     <p><strong><Sentence text={afterwards.check} /></strong></p>
     <CommandLines {runbook} lines={afterwards.lines} />
   {/if}
-  {#if dashboard.cluster !== undefined}
+  {#if commands.canPractice && dashboard.cluster !== undefined}
     <Button
       label={t`Apply to Test Cluster`}
       onclick={() => dashboard.send("practice", { runbook, action })}

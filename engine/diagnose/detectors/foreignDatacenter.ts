@@ -6,7 +6,14 @@ import { factsOf } from "../evidence/memberEvents.ts";
 import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
-import { byDatacenter, isWanSelf, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
+import {
+  byDatacenter,
+  hasSerfCluster,
+  isWanSelf,
+  mayBeBridgeList,
+  ownDatacenter,
+  type Pool,
+} from "../verdict/pools.ts";
 import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 export const foreignDatacenter: Detector = {
@@ -23,7 +30,10 @@ export const foreignDatacenter: Detector = {
       // A Raft with servers of both is a merge of another kind.
       if (datacenter === own || isIntended || state === "merged") continue;
       const isRaftSafe =
-        !hasRaft(pool.product) || state === "apart" || isSafeToIsolate([...groups.values()], raft);
+        !hasRaft(pool.product) ||
+        hasSerfCluster(pool) ||
+        state === "apart" ||
+        isSafeToIsolate([...groups.values()], raft);
       yield inList(pool, own, datacenter, members, isRaftSafe);
     }
   },
@@ -58,9 +68,9 @@ export const foreignDatacenter: Detector = {
 };
 
 /** Failed members count: once the sides are isolated, they are what remains of the merge. */
-function isOfLanPool(member: Member, { product }: Pool): boolean {
+function isOfLanPool(member: Member, pool: Pool): boolean {
   const isThere = (isPresent(member) || member.state === "failed") && member.known !== "nothing";
-  return isThere && member.agent.product === product && !isWanSelf(member);
+  return isThere && (member.agent.product === pool.product || hasSerfCluster(pool)) && !isWanSelf(member);
 }
 
 /** All had one datacenter when they were first seen, so the tag is being changed, member by member. */
@@ -69,13 +79,17 @@ function isBeingRenamed(members: readonly Member[]): boolean {
 }
 
 function inList(
-  { from, product, beganAs }: Pool,
+  pool: Pool,
   own: string,
   datacenter: string,
   members: readonly Member[],
   isRaftSafe: boolean,
 ): Detection {
+  const { from, product, beganAs } = pool;
   const isConsul = product === "consul";
+  const whyAccepted = hasSerfCluster(pool)
+    ? msg`one side runs plain Serf, and Consul checks the datacenter only of its own agents`
+    : msg`Consul refuses members of other datacenters in its LAN pool, but accepted them here`;
   const isThere = members.some(isPresent);
   const count = members.length;
   // A Serf pool may span datacenters on purpose, unless it had only one when watching began.
@@ -89,9 +103,7 @@ function inList(
     evidence: [
       msg`${from}: ${namedAll(members)} with datacenter ${datacenter}`,
       beganAs === own ? msg`the pool had only members of ${own} when Lanekeeper began to observe it` : "",
-      isConsul
-        ? msg`Consul refuses members of other datacenters in its LAN pool, but accepted them here`
-        : "",
+      isConsul ? whyAccepted : "",
       isRaftSafe ? "" : RAFT_UNREAD_ON_A_SIDE,
     ],
     checks: isConsul ? ["members"] : ["lanes", "members"],

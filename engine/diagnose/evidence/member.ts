@@ -55,6 +55,13 @@ export function clusterName({ agent, system }: Pick<Member, "agent" | "system">)
   return PRODUCTS[agent.product].clusterNoun === "region" ? agent.region : (system ?? agent.datacenter);
 }
 
+/** Whose commands a side of a pool takes: a Serf cluster that has merged with Consul keeps its own. */
+export function kindOfSide(kind: PoolKind, side: readonly Member[]): PoolKind {
+  const isSerf = ({ agent }: Member): boolean =>
+    agent.product === "serf" && agent.build === "" && agent.datacenter !== "";
+  return hasRaft(kind) && side.length > 0 && side.every(isSerf) ? "serf" : kind;
+}
+
 /** Its product in a ring's pool, such as `loki`; "" if not even its name shows one. */
 export function systemOfMember({ system, name }: Member): string {
   return system ?? systemOfName(name);

@@ -150,9 +150,23 @@ export function placeOf(all: Pools): Pick<Facts, "platform"> & { readonly namesp
   };
 }
 
-/** Members of a Consul or Nomad pool that are agents of another product. Any agent may be in a Serf pool. */
-export function otherProducts({ product, present }: Pool): Member[] {
-  if (PRODUCTS[product].roles === undefined) return [];
+/**
+ * Whether a Consul datacenter shares the list with a whole Serf cluster: several plain agents whose tags all name one
+ * other datacenter. Unlike a stray agent, they can't just be stopped.
+ */
+export const hasSerfCluster = memoize(({ members, poolType }: Pool): boolean => {
+  const known = members.filter((member) => member.known !== "nothing" && member.agent.isObserver !== true);
+  const consul = known.filter(({ agent }) => agent.product === "consul");
+  if (poolType !== "lan" || consul.length === 0 || known.length - consul.length < 2) return false;
+  const serf = known.filter(({ agent }) => agent.product === "serf" && agent.datacenter !== "");
+  if (consul.length + serf.length < known.length) return false;
+  return byDatacenter(consul).size === 1 && byDatacenter(serf).size === 1 && byDatacenter(known).size === 2;
+});
+
+/** Stray agents of another product in a Consul or Nomad pool. Any agent may be in a Serf pool. */
+export function otherProducts(pool: Pool): Member[] {
+  const { product, present } = pool;
+  if (PRODUCTS[product].roles === undefined || hasSerfCluster(pool)) return [];
   const own = present.filter(({ agent }) => agent.product === product);
   // Lanekeeper's own member does harm only where it is in two pools.
   const isBridged = product === "consul" && own.length < present.length && byDatacenter(own).size > 1;

@@ -39,8 +39,12 @@ export function joinLines(
   for (const agent of fleet.agents) {
     const cluster = agent.cluster.kind === "unknown" ? undefined : agent.cluster.name.toLowerCase();
     const named = sides.filter((_, at) => cluster !== undefined && datacenters[at]?.has(cluster) === true);
-    const from = only(matchingMembers(agent, members).map(({ side }) => side)) ?? only(named);
-    const isOfKind = agent.product === (kind === "ring" ? "memberlist" : kind);
+    const matched = only(matchingMembers(agent, members).map(({ side }) => side));
+    const from = matched ?? only(named);
+    // A side may be a Serf cluster, whatever the pool's product is.
+    const isOfKind =
+      agent.product === (kind === "ring" ? "memberlist" : kind) ||
+      (agent.product === "serf" && matched !== undefined);
     if (from !== undefined && isOfKind) unseen.delete(from);
     for (const join of agent.joins) {
       const location = `${join.at.path}:${join.at.span.start}`;

@@ -83,6 +83,10 @@ export class LiveHealth {
     return [...this.held.values()].map(({ row }) => row);
   }
 
+  forgetSignals(): void {
+    this.recorded = [];
+  }
+
   /** Records how a request of this machine ended. A late ack replaces the record of its missed ping. */
   recordProbe(
     atMs: number,

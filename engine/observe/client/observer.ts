@@ -196,6 +196,11 @@ export class Observer {
     this.findings.evaluate(nowMs);
   }
 
+  /** For a test cluster, which knows when a fault has ended. In a real pool, only time shows that. */
+  forgetSymptoms(): void {
+    this.findings.health.forgetSignals();
+  }
+
   /** A ping of ours was answered. */
   handlePong(nowMs: number, name: string, rttMs: number, coordinate: Coordinate | undefined): void {
     const id = this.viewBuilder.table.find(name);

@@ -5,7 +5,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { t } from "../../base/message.ts";
-import { agentProductOf, hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
+import { agentProductOf, hasRaft, isWanPool, raftProductOf, type PoolKind } from "../../base/products.ts";
 import { shellWord } from "../../base/shell.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
@@ -19,7 +19,7 @@ import {
   startLine,
   stopLine,
 } from "./agentText.ts";
-import type { CaseMember, RunbookCase } from "./case.ts";
+import { sideKinds, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import { partitionsOf } from "./forceLeave.ts";
 import { downMembers, type Journal } from "./journal.ts";
@@ -157,7 +157,9 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
   const inFolder = isWanPool(poolKind, poolType)
     ? "serf/remote.snapshot"
     : raftProductOf(poolKind).files.serfSnapshot;
-  const file = hasRaft(poolKind) ? `${serverFolder(poolKind)}/${inFolder}"` : '"${SNAPSHOT:?}"';
+  const kinds = sideKinds(runbookCase);
+  const fileOf = (kind: PoolKind): string =>
+    hasRaft(kind) ? `${serverFolder(kind)}/${inFolder}"` : '"${SNAPSHOT:?}"';
   return {
     title: t`Find snapshots that bring the other side back`,
     where: t`On every host, also where the agent is stopped. Nothing is changed.`,
@@ -167,16 +169,18 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
       const addresses = others.map((member) => formatAddress(member).replace(/[.[\]]/g, "\\$&"));
       return [
         ...onEach(hostsOf(runbookCase, side)),
-        `file=${file}`,
+        `file=${fileOf(kinds[side])}`,
         `[ -r "$file" ] || echo "$file is not there, or can't be read"`,
         `[ ! -r "$file" ] || ${REJOINS} "$file" | grep -E '^(${addresses.join("|")}) ' || echo "$file names no member of the other side"`,
       ];
     }),
     notes: [
       t`If a line names a member, the agent joins it when it starts, whatever its configuration says. Stop that agent, delete the file, and start it again.`,
-      hasRaft(poolKind)
-        ? DATA_DIR_NOTE
-        : t`SNAPSHOT is the agent's snapshot_path on that host. An agent without one rejoins no members by itself.`,
+      ...[...new Set(Object.values(kinds))].map((kind) =>
+        hasRaft(kind)
+          ? DATA_DIR_NOTE
+          : t`SNAPSHOT is the agent's snapshot_path on that host. An agent without one rejoins no members by itself.`,
+      ),
     ],
   };
 }

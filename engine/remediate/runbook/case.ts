@@ -4,7 +4,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
 import type { FirewallFormatId } from "../firewall/format.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
-import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { mayShareRaft, sharedCluster } from "../../diagnose/evidence/raft.ts";
 import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
@@ -40,6 +40,8 @@ export interface RunbookCase {
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
+  /** The members are those of a test cluster in the editor, which has no hosts. */
+  readonly isPractice?: true;
   readonly poolKind: PoolKind;
   readonly poolType: PoolType;
   /** The names of the sides, safe to print. For kind `lan-wan`, all members are on side `a`. */
@@ -171,6 +173,12 @@ export function addressesOf({ ip, port, alsoAt = [] }: CaseMember): readonly Add
 export function caseSplit({ members }: Pick<RunbookCase, "members">): Split {
   const on = (side: CaseMember["side"]): CaseMember[] => members.filter((member) => member.side === side);
   return { a: on("a"), b: on("b"), apart: on("apart"), unassigned: [], contested: [] };
+}
+
+/** The product of each side. They differ if a Serf cluster has merged with Consul. */
+export function sideKinds(runbookCase: RunbookCase): Readonly<Record<SideKey, PoolKind>> {
+  const { a, b } = caseSplit(runbookCase);
+  return { a: kindOfSide(runbookCase.poolKind, a), b: kindOfSide(runbookCase.poolKind, b) };
 }
 
 /**

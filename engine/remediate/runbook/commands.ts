@@ -231,13 +231,12 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   const name = `force-leave-${on}${prune ? "-prune" : ""}`;
   const whom = memberNames(membersOf(context, action));
   const settleSeconds = scriptSettleMs(context.journal) / 1_000;
-  const style = defaultStyle(runbookCase.poolKind);
   return {
     title: prune
       ? t`Forget ${whom} on ${runbookCase.names[on]}`
       : t`Force-leave ${whom} on ${runbookCase.names[on]}`,
     where: whereText(context, action, readings),
-    files: forceLeaveFiles({ ...plan, settleSeconds }, set, style, name),
+    files: forceLeaveFiles({ ...plan, settleSeconds }, set, defaultStyle(set.kind), name),
     lines: set.targets.length === 0 ? [] : [`sh ${name}.sh`],
     notes: [
       ...(prune ? [t`This is optional. It tidies the lists, and the pools are separate without it.`] : []),

@@ -7,7 +7,7 @@ import { msg, series, t, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
-import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
 import { copyFirst, RING_WAY } from "../../diagnose/verdict/steps.ts";
@@ -34,6 +34,8 @@ export interface RefusedTarget {
 /** What to run on one agent of one side. */
 export interface LeaveSet {
   readonly on: SideKey;
+  /** The product that runs there. */
+  readonly kind: PoolKind;
   /** Printable name of that side. */
   readonly sideName: string;
   /** How many agents that side has itself, and how many the other one. */
@@ -120,6 +122,7 @@ export function planForceLeave(
     }
     return {
       on,
+      kind: kindOfSide(roster.kind, split[on]),
       sideName: lineText(names[on], 40),
       ownCount: agentCount(split[on]),
       otherCount: agentCount(leaving),

@@ -26,7 +26,7 @@ export function forceLeaveScript(plan: Omit<LeavePlan, "sets">, set: LeaveSet, s
 export function forceLeaveFiles(
   plan: Omit<LeavePlan, "sets">,
   set: LeaveSet,
-  style = defaultStyle(plan.kind),
+  style = defaultStyle(set.kind),
   name = `force-leave-${set.on}`,
 ): readonly [script: RuleFile, bare: RuleFile] {
   return [
@@ -42,7 +42,7 @@ export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): st
       `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}. Run them on one of its agents, once it shows each name as failed or left.`,
     ]),
     ...set.targets.map(({ name, prune }) =>
-      forceLeaveLine(plan, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
+      forceLeaveLine({ ...plan, kind: set.kind }, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
     ),
   ].join("\n")}\n`;
 }

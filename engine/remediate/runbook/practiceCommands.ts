@@ -13,6 +13,13 @@ export function isOnOneLoopbackAddress({ members }: RunbookCase): boolean {
   return ips.size === 1 && ips.has("127.0.0.1");
 }
 
+/** Whether the editor can do to its test cluster what the action's commands do to real hosts. */
+export function canPractice({ isPractice, poolType }: RunbookCase, { kind }: Action): boolean {
+  return (
+    isPractice === true && poolType === "lan" && ["block", "lift", "rollBack", "forceLeave"].includes(kind)
+  );
+}
+
 /** Undefined for an action that a test cluster can't do. */
 export function practiceCommands(
   { members, names }: RunbookCase,

@@ -21,6 +21,7 @@ import type { IsolationPlan } from "./isolation.ts";
 import { judgeLists, pairsOf, reportIsolation } from "./isolationReport.ts";
 import type { Journal } from "./journal.ts";
 import type { IsolationRow } from "./observation.ts";
+import { canPractice } from "./practiceCommands.ts";
 import { readingsView } from "./readingsView.ts";
 import type { StepProgress } from "./runbook.ts";
 import { kindTitle } from "./runbookText.ts";
@@ -114,7 +115,7 @@ function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
     shortestMs: window?.fromMs ?? 0,
     longestMs: window?.toMs ?? 0,
     actions: actionViews(facts, nowMs),
-    commands: shown.map(commandsView),
+    commands: shown.map((each) => commandsView(journal.case, each)),
     statements: answers,
     needsOutput: current.report !== undefined,
     isStopped: check.isStopped === true,
@@ -134,11 +135,12 @@ function actionViews({ journal, status, seen, shown }: RunbookFacts, nowMs: numb
   });
 }
 
-function commandsView({ action, commands }: AllowedCommands): CommandsView {
+function commandsView(runbookCase: RunbookCase, { action, commands }: AllowedCommands): CommandsView {
   const { id, title, where, files, lines, afterwards, notes } = commands;
   return {
     id,
     action: actionKey(action),
+    canPractice: canPractice(runbookCase, action),
     title,
     where,
     files: files.map(({ name }) => name),

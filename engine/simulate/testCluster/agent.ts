@@ -1,6 +1,6 @@
 /** One agent of a cluster: its plan, its state, and its nodes while it runs. */
 import { formatAddress, type Address } from "../../base/address.ts";
-import { CONSUL, hasWanPool } from "../../base/products.ts";
+import { CONSUL } from "../../base/products.ts";
 import { lanGuard, wanGuard } from "../../protocol/products/mergeGuards.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
@@ -44,8 +44,8 @@ export class ClusterAgent implements NetworkEnd {
   }
 
   get status(): AgentStatus {
-    const { name, datacenter, role, lan } = this.plan;
-    return { name, datacenter, role, state: this.state, address: formatAddress(lan) };
+    const { name, datacenter, product, role, lan } = this.plan;
+    return { name, datacenter, product, role, state: this.state, address: formatAddress(lan) };
   }
 }
 
@@ -54,7 +54,7 @@ const BUILD = "1.8.7:";
 
 /** The options of the agent's node in a pool type. Only Consul servers have a WAN node. */
 export function nodeOptions(plan: AgentPlan, poolType: PoolType, spec: ClusterSpec): Options | undefined {
-  return poolType === "lan" ? lanOptions(plan, spec) : wanOptions(plan, spec);
+  return poolType === "lan" ? lanOptions(plan, spec) : wanOptions(plan);
 }
 
 function nameIn(plan: AgentPlan, poolType: PoolType): string {
@@ -76,7 +76,7 @@ function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
   const { datacenter, id, lan: address, role } = plan;
   const name = plan.nodeName ?? plan.name;
   const common = { swim: lan(SWIM), disableCoordinates: sizeOf(spec) > COORDINATES_MAX };
-  if (spec.product === "serf" || isPlainRogue(plan))
+  if (plan.product === "serf" || isPlainRogue(plan))
     return { name, address, config: serfAgent(common), tags: serfTags(plan) };
   const guard = lanGuard({ node: name, datacenter, id, segment: "" });
   const tags = role === "server" ? serverLanTags(serverOf(plan)) : clientTags(identityOf(plan));
@@ -93,8 +93,8 @@ function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
   };
 }
 
-function wanOptions(plan: AgentPlan, spec: ClusterSpec): Options | undefined {
-  if (plan.wan === undefined || !hasWanPool(spec.product)) return undefined;
+function wanOptions(plan: AgentPlan): Options | undefined {
+  if (plan.wan === undefined) return undefined;
   const config = consulWan({
     swim: wan({ gossipNodes: 3, ...SWIM }),
     timeoutOverride: reconnectTimeoutMs,

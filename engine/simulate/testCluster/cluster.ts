@@ -55,7 +55,8 @@ export class Cluster implements FaultTarget {
     const { spec, topology } = make;
     this.agents = topology.agents.map((plan) => new ClusterAgent(plan, lanKey(plan.datacenter)));
     // Stays English: it is the name of the pool.
-    for (const { name } of spec.datacenters) this.addPool(lanKey(name), `${name} LAN`, "lan");
+    for (const { name, product } of spec.datacenters)
+      this.addPool(lanKey(name), `${name} LAN`, "lan", product);
     if (topology.agents.some(({ wan }) => wan !== undefined)) this.addPool(WAN, "WAN", "wan");
     this.faults = new Faults(this);
   }
@@ -154,8 +155,9 @@ export class Cluster implements FaultTarget {
     if (!this.pools.has(lanKey(datacenter))) return fail(t`no datacenter is named ${datacenter}`);
     const plan = this.planExtraAgent();
     if (!plan.ok) return plan;
+    const twin = this.agent(nodeName ?? "")?.plan;
     const agent = this.add(
-      { ...plan.value, ...(nodeName === undefined ? {} : { nodeName, datacenter }) },
+      { ...plan.value, ...(twin && { nodeName: twin.name, datacenter, product: twin.product }) },
       datacenter,
     );
     this.restart(agent);
@@ -205,9 +207,9 @@ export class Cluster implements FaultTarget {
     return poolType === "wan" ? WAN : agent.lanPool;
   }
 
-  private addPool(key: string, name: string, poolType: PoolType): void {
+  private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): void {
     const { spec, runtime } = this.make;
-    const { product: kind, isEncrypted: encrypted, runs } = spec;
+    const { isEncrypted: encrypted, runs } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
     const info = { id: `${spec.name}/${key}`, name, kind, poolType, attach, encrypted };
     const security = { label: spec.label, keyring: this.keyring() };

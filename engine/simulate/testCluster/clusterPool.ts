@@ -139,6 +139,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   noteFault(note: FaultNote): void {
     const atMs = this.runtime.wallMs;
     this.observer.viewBuilder.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
+    if (note.sequel === "undone") this.observer.forgetSymptoms();
     this.feed.notify();
   }
 

@@ -63,7 +63,7 @@ export function attachCommands(
 ): AttachCommand[] {
   const first = cluster.agents.find(({ plan, isThere }) => plan.datacenter === datacenter && isThere);
   if (first === undefined) return [];
-  const { product, datacenters } = cluster.spec;
+  const { datacenters } = cluster.spec;
   const { ip, port } = first.plan.lan;
   const { addressing } = cluster;
   const hasPorts = addressing !== "addresses";
@@ -82,7 +82,7 @@ export function attachCommands(
     ...[`-tag dc=${datacenter}`, `-retry-join=${seed}`],
     ...file,
   ];
-  if (product === "serf") return [{ program: "serf", command: serf.join(" ") }];
+  if (first.plan.product === "serf") return [{ program: "serf", command: serf.join(" ") }];
   const consul = [
     ...["consul agent", `-node=real-consul-${datacenter}`, `-datacenter=${datacenter}`],
     ...[`-bind=${own}`, `-client=${own}`, `-retry-join=${seed}`, "-data-dir=$(mktemp -d)"],

@@ -31,6 +31,7 @@ export interface AgentPlan {
   /** The name that it gossips under instead, which is that of another agent. */
   readonly nodeName?: string;
   readonly datacenter: string;
+  readonly product: ClusterSpec["product"];
   readonly role: "server" | "client" | "rogue";
   /** A UUID, as Consul's node id. */
   readonly id: string;
@@ -65,13 +66,22 @@ export function planTopology(
   for (const datacenter of spec.datacenters) {
     // Each datacenter begins at a new third octet, so that it has a range of its own: 127.77.2.0/24.
     host = Math.ceil((host + 1) / 256) * 256;
+    const { product = spec.product } = datacenter;
     for (const { name, role } of agentsOf(datacenter)) {
       host = nextUsable(host + 1);
-      const place = agentAddress(range.value, host, addressing, agents.length, spec.product);
+      const place = agentAddress(range.value, host, addressing, agents.length, product);
       if (!place.ok) return place;
-      const wan = hasWanPool(spec.product) && role === "server" ? place.value.wan : undefined;
+      const wan = hasWanPool(product) && role === "server" ? place.value.wan : undefined;
       const { lan } = place.value;
-      agents.push({ name, datacenter: datacenter.name, role, id: nodeId(`${spec.name}/${name}`), lan, wan });
+      agents.push({
+        name,
+        datacenter: datacenter.name,
+        product,
+        role,
+        id: nodeId(`${spec.name}/${name}`),
+        lan,
+        wan,
+      });
     }
   }
   return ok({ agents, nextHost: Math.ceil((host + 1) / 256) * 256 });
@@ -96,7 +106,15 @@ export function planExtraAgent(
   if (!place.ok) return place;
   const name = `rogue-${number}`;
   const id = nodeId(`${spec.name}/${name}`);
-  return ok({ name, datacenter: "elsewhere", role: "rogue", id, lan: place.value.lan, wan: undefined });
+  return ok({
+    name,
+    datacenter: "elsewhere",
+    product: spec.product,
+    role: "rogue",
+    id,
+    lan: place.value.lan,
+    wan: undefined,
+  });
 }
 
 /** Number of agents in a specification. */
@@ -126,12 +144,13 @@ function loopbackRange(text: string): Result<Cidr, string> {
   return fail(t`${text} is not inside 127.0.0.0/8: test clusters live on loopback only`);
 }
 
-function* agentsOf({ name: dc, servers, clients }: DatacenterSpec): Generator<{
+function* agentsOf({ name: dc, servers, clients, product }: DatacenterSpec): Generator<{
   readonly name: string;
   readonly role: "server" | "client";
 }> {
   for (let i = 1; i <= servers; i += 1) yield { name: `${dc}-server-${i}`, role: "server" };
-  for (let i = 1; i <= clients; i += 1) yield { name: `${dc}-client-${i}`, role: "client" };
+  const prefix = product === undefined ? `${dc}-client` : dc;
+  for (let i = 1; i <= clients; i += 1) yield { name: `${prefix}-${i}`, role: "client" };
 }
 
 /** Skips addresses that end in 0, and those from .250 on, which are for real agents. */

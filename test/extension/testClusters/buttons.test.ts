@@ -7,6 +7,7 @@ const view = samplePool(3);
 const agents = ["dc1-server", "dc1-client", "dc2-server", "dc2-client"].map((name): AgentStatus => ({
   name,
   datacenter: name.slice(0, 3),
+  product: "serf",
   role: "client",
   state: "running",
   address: "",
@@ -19,6 +20,14 @@ it("merges by one join of another datacenter's client", () => {
     agent: "dc2-client",
     through: "dc1-client",
   });
+});
+
+it("merges Consul only with a Serf cluster, because it refuses its other datacenters", () => {
+  const consul = agents.map((agent): AgentStatus => ({ ...agent, product: "consul" }));
+  const cache = agents.slice(0, 1).map((agent) => ({ ...agent, name: "cache-1", datacenter: "cache" }));
+  const merge = (all: AgentStatus[]) => commandOfButton("merge", { agents: all, faults: [] }, view);
+  expect(merge([...cache, ...consul])).toEqual({ kind: "join", agent: "cache-1", through: "dc1-client" });
+  expect(() => merge(consul)).toThrow("would accept");
 });
 
 it("makes another member of the shown pool sick with each click, until none is left", () => {

@@ -98,6 +98,9 @@ export interface WorkbenchOptions {
   readonly language?: string;
   /** A network namespace in which server and browser both run. */
   readonly namespace?: string;
+  readonly viewport?: { readonly width: number; readonly height: number };
+  /** Variables of the extension host. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Playwright takes only the path of a program, so the wrapper goes into a script. */
@@ -128,6 +131,8 @@ export class Workbench {
     trusted = true,
     language,
     namespace,
+    env = {},
+    viewport = { width: 1400, height: 900 },
   }: WorkbenchOptions): Promise<Workbench> {
     const wrapper = namespace === undefined ? [] : ["ip", "netns", "exec", namespace];
     const server = await bootServer(await installServer(() => undefined), {
@@ -135,6 +140,7 @@ export class Workbench {
       ...(extension.endsWith(".vsix") ? { vsix: extension } : { extension }),
       folder,
       trusted,
+      env,
       builtIns: BUILT_INS,
       keybindings: [...UNLISTED.values()].map((command) => ({ command, key: chordOf(command).join(" ") })),
       settings: { ...STILL, ...LEAN, ...(trusted ? {} : RESTRICTED), ...settings },
@@ -142,7 +148,7 @@ export class Workbench {
     try {
       const executablePath = wrapper.length === 0 ? CHROMIUM : wrapChromium(wrapper, server.dataFolder);
       const browser = await chromium.launch({ executablePath, args: CHROMIUM_FLAGS });
-      const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
+      const page = await browser.newPage({ viewport });
       page.setDefaultTimeout(PATIENCE_MS);
       await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
       const workbench = new Workbench(page, browser, server);

@@ -113,6 +113,7 @@ const STATIC_HANDLERS = {
   injectFault: cluster,
   undoFault: cluster,
   steerCluster: cluster,
+  followGuide: cluster,
   practice: cluster,
   noteSelected: () => Promise.resolve(),
   moveTo: notRecorded,

@@ -29,7 +29,7 @@ export const consulAllowedCidrs: FirewallFormat = {
 
 export const gossipKeys: FirewallFormat = {
   id: "gossip-keys",
-  title: msg`A gossip key per lane`,
+  title: msg`A gossip key for each side`,
   group: "Agent configuration",
   isScript: false,
   isTested: false,
@@ -98,7 +98,7 @@ function keysText(policy: Policy): string {
     "Lanekeeper never writes a key into a file.",
   ];
   return text(
-    header(policy, { title: "a gossip key per lane", isTested: false, runsOn: undefined, notes }),
+    header(policy, { title: "a gossip key for each side", isTested: false, runsOn: undefined, notes }),
     steps,
   );
 }

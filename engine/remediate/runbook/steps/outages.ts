@@ -1,13 +1,13 @@
 /** The warnings about which side loses service during a step. */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
-import { otherSide } from "../case.ts";
+import { otherSide, sideKinds } from "../case.ts";
 import type { Journal } from "../journal.ts";
 import { serversOf } from "../raftChecks.ts";
 
 /** Who loses service once gossip between the sides is blocked. */
 export function isolationOutage({ case: runbookCase, survivor }: Journal): Message | undefined {
-  const { kind, poolKind, names, members } = runbookCase;
+  const { kind, names, members } = runbookCase;
   if (kind === "raft") {
     const loser =
       survivor === undefined ? msg`the side that doesn't have the leader` : names[otherSide(survivor)];
@@ -15,7 +15,7 @@ export function isolationOutage({ case: runbookCase, survivor }: Journal): Messa
   }
   if (kind === "federation")
     return msg`Requests from ${names.a} to ${names.b}, and back, fail from this step on.`;
-  if (poolKind !== "consul") return undefined;
+  if (Object.values(sideKinds(runbookCase)).some((each) => each !== "consul")) return undefined;
   const [served, ...others] = new Set(
     members.filter(isServer).flatMap(({ side }) => (side === "apart" ? [] : [side])),
   );

@@ -19,7 +19,9 @@ export function freeze(runbookCase: RunbookCase): Step {
     title: msg`Remove what rejoins the pools`,
     instruction: joinMessages([
       copy,
-      msg`On both sides, remove the other side's addresses from every ${joinSettingsText(runbookCase)}. To find them: \`${findJoinsCommand(runbookCase)}\`. If the merge came from a join that was typed by hand, there is nothing to remove.`,
+      msg`On both sides, remove the other side's addresses from every ${joinSettingsText(runbookCase)}.`,
+      runbookCase.isPractice ? "" : msg`To find them: \`${findJoinsCommand(runbookCase)}\`.`,
+      msg`If the merge came from a join that was typed by hand, there is nothing to remove.`,
     ]),
     why: msg`One leftover entry merges the pools again within a second after the firewall rules are removed. Start scripts, auto-join tags, and DNS names can lead to the other side too.`,
     doneWhen: msg`no config or script of either side names the other, and deployments of agents are paused until the last step.`,

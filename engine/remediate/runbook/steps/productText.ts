@@ -3,7 +3,7 @@ import { either, msg, type Message } from "../../../base/message.ts";
 import { agentProductOf, isWanPool } from "../../../base/products.ts";
 import { listPeers } from "../../../diagnose/verdict/checks.ts";
 import { firewallFormatOf } from "../../firewall/formats/index.ts";
-import type { RunbookCase } from "../case.ts";
+import { sideKinds, type RunbookCase } from "../case.ts";
 import { isOnOneLoopbackAddress } from "../practiceCommands.ts";
 
 function joinSettings({ poolKind, poolType }: RunbookCase): string[] {
@@ -18,8 +18,8 @@ export function joinSettingsText(runbookCase: RunbookCase): Message {
 
 /** Prints the join settings of a host whose configs are in the product's usual folder. */
 export function findJoinsCommand(runbookCase: RunbookCase): string {
-  const { configFolder } = agentProductOf(runbookCase.poolKind);
-  return `grep -rnE '${joinSettings(runbookCase).join("|")}' ${configFolder}`;
+  const folders = Object.values(sideKinds(runbookCase)).map((kind) => agentProductOf(kind).configFolder);
+  return `grep -rnE '${joinSettings(runbookCase).join("|")}' ${[...new Set(folders)].join(" ")}`;
 }
 
 export function listMembersCommand({ poolKind, poolType }: RunbookCase): string {

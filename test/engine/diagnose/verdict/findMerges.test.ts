@@ -362,6 +362,17 @@ describe("kind B, a member that belongs to neither", () => {
     expect(only(evidence([[...A, nomad("n1.eu", "eu")]]))).toMatchObject({ kind: "bridge" });
   });
 
+  it("is not a whole Serf cluster, which is cut off and not stopped", () => {
+    const tagged = (dc: string, at: number) => {
+      const plain = member(`m${at}`, `10.9.0.${at + 1}`);
+      return { ...plain, agent: { ...plain.agent, datacenter: dc } };
+    };
+    const found = (...dcs: string[]) => only(evidence([[...A, ...dcs.map(tagged)]]));
+    expect(found("cache", "cache")).toMatchObject({ kind: "pools", certainty: "certain", step: "cut" });
+    for (const dcs of [["cache"], ["cache", "queue"], ["cache", ""], ["dc1", "dc1"]])
+      expect(found(...dcs).kind).toBe("bridge");
+  });
+
   it("is not a name of which only the name is known", () => {
     const forgotten = { ...member("old", "", { state: "failed" }), known: "nothing" as const };
     expect(told(evidence([[...A, forgotten]]))).toEqual([]);

@@ -48,6 +48,7 @@ function run(
 ) {
   const set: LeaveSet = {
     on: "a",
+    kind: "serf",
     sideName: "dc1",
     ownCount: 2,
     otherCount: 2,
@@ -263,6 +264,7 @@ describe("a force-leave script", () => {
   it("has no token in any style, and passes shellcheck where that is installed", () => {
     const set: LeaveSet = {
       on: "a",
+      kind: "consul",
       sideName: "dc1",
       ownCount: 2,
       otherCount: 2,
@@ -318,7 +320,15 @@ describe("the bare commands", () => {
     { name: "-web-2", prune: true },
     { name: `$(touch\${IFS}${canary})`, prune: false },
   ];
-  const set: LeaveSet = { on: "a", sideName: "dc1", ownCount: 2, otherCount: 3, targets, refused: [] };
+  const set: LeaveSet = {
+    on: "a",
+    kind: "consul",
+    sideName: "dc1",
+    ownCount: 2,
+    otherCount: 3,
+    targets,
+    refused: [],
+  };
   const plan = { partition: "", settleSeconds: 0, batchSize: 5, pauseSeconds: 0, notes: [] };
 
   it("force out the members that the script does", () => {

@@ -177,5 +177,5 @@ it("notes on the timeline of every pool what was done", () => {
   cluster.inject({ fault: { kind: "pause", targets: ["dc1"] } });
   cluster.faults.undoAll();
   const told = [...(cluster.pools.get("wan")?.takeEvents() ?? [])].filter(({ kind }) => kind === "fault");
-  expect(worded(told.map(({ detail }) => detail))).toEqual(["pause dc1", "undone: pause dc1"]);
+  expect(worded(told.map(({ detail }) => detail))).toEqual(["dc1 is paused", "undone: dc1 is paused"]);
 });

@@ -34,9 +34,9 @@ async function told(command: ClusterCommand): Promise<string> {
 it("injects, lists and undoes faults", async () => {
   const request = parseFault("loss", ["dc1"], { to: ["dc2"], percent: "30", for: "1m", oneWay: true });
   expect(request.ok && (await told({ kind: "fault", request: request.value }))).toBe(
-    "1: 30 % loss dc1 → dc2",
+    "1: 30 % of the packets from dc1 to dc2 are lost",
   );
-  expect(run.status.faults.map(({ text }) => text)).toEqual(["30 % loss dc1 → dc2"]);
+  expect(run.status.faults.map(({ text }) => text)).toEqual(["30 % of the packets from dc1 to dc2 are lost"]);
   expect(await told({ kind: "undo", id: 1 })).toBe("undone");
   expect(await told({ kind: "undo", id: 1 })).toBe("fault 1 doesn't exist");
   expect(await told({ kind: "clearFaults" })).toBe("faults ended: 0");

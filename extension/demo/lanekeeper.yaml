@@ -1,0 +1,2 @@
+rules:
+  gossip-encryption-missing: off # the demo runs on loopback only

@@ -1,0 +1,133 @@
+/**
+ * A newcomer goes from `npm start` to separated pools, and clicks only what the screen says. The waits are real, so each
+ * walk takes minutes. The dark one also writes .vscode-test/screenshots/demo-animated.png, the animated picture of extension/media.
+ */
+import { writeFileSync } from "node:fs";
+import path from "node:path";
+import UPNG from "upng-js";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { skip } from "../support/agents/agents.ts";
+import { seriousFindings } from "../support/vscode/accessibility.ts";
+import { openDemo } from "../support/vscode/demo.ts";
+import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
+
+const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
+const TEN_MINUTES = 600_000;
+const UNWANTED =
+  /can't tell|not checked|\/etc\/|\d{4} ms|\blanes?\b|undefined|NaN|side unknown|has no server/i;
+const FRAME_MS = 3_500;
+
+/** Words of each sentence, and what the page shows with it. Those with a name are photographed. */
+const STORY: readonly { says: string; shows?: string; name?: string }[] = [
+  { says: "Each box is", shows: "15 members are alive", name: "start" },
+  { says: "Watch east-client-2", shows: "east-client-2 is suspected", name: "suspected" },
+  { says: "refuted the suspicion", shows: "No problems seen", name: "refuted" },
+  { says: "get the command", shows: "west-client-3 has failed", name: "failed" },
+  { says: "the underlined address", shows: "14 members are alive", name: "config" },
+  { says: "has merged two pools", shows: "serf-cache.json:7", name: "merged" },
+  { says: "The config is right", shows: "No address found", name: "fixed" },
+  { says: "you have done its first", shows: "Remove what rejoins the pools", name: "runbook" },
+  { says: "These firewall rules", shows: "sh rules.sh apply", name: "rules" },
+  { says: "Watch east and cache", shows: "Wait 2", name: "isolated" },
+  { says: "force-leave its members" },
+  { says: "no agent has saved an address" },
+  { says: "the firewall rules can go" },
+  { says: "separate pools again", shows: "14 members are alive", name: "apart" },
+];
+
+describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
+  it.each([
+    { look: "dark", theme: "Default Dark Modern", width: 1280 },
+    { look: "light", theme: "Default Light Modern", width: 820 },
+  ])("leads to separated pools in $look, at $width pixels", async ({ look, theme, width }) => {
+    const size = { width, height: 800 };
+    const workbench = await openDemo({ settings: { "workbench.colorTheme": theme }, viewport: size });
+    const { page } = workbench;
+    const dashboard = await workbench.webview(".guide");
+    const guide = dashboard.getByRole("group", { name: "Demo" });
+    const mainButtons = dashboard.locator(".is-primary, vscode-button[appearance=primary]");
+    await page.locator(".squiggly-error").waitFor();
+    const frames: Buffer[] = [];
+
+    for (const [index, { says, shows = says, name }] of STORY.entries()) {
+      await guide.getByText(says).waitFor({ timeout: TEN_MINUTES / 3 });
+      await dashboard.getByText(shows).first().waitFor();
+      const file = `.vscode-test/screenshots/demo-${look}-${index}-${name}.png`;
+      if (name !== undefined) frames.push(await page.screenshot({ path: file }));
+      expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
+      if (says.startsWith("Watch")) continue;
+      expect(await seriousFindings(dashboard)).toEqual([]);
+      expect(await mainButtons.count()).toBe(1);
+      if (index < STORY.length - 1) await mainButtons.click();
+      if (name !== "failed") continue;
+      const notice = workbench.notice("consul force-leave west-client-3");
+      await notice.waitFor();
+      frames.push(await page.screenshot({ path: file.replace(name, "command") }));
+      await notice.getByRole("button", { name: "Apply to Test Cluster" }).click();
+    }
+
+    expect(workbench.violations).toEqual([]);
+    if (look !== "dark") return;
+    const pixels = frames.flatMap((frame) => UPNG.toRGBA8(UPNG.decode(new Uint8Array(frame).buffer)));
+    const animated = UPNG.encode(
+      pixels,
+      size.width,
+      size.height,
+      256,
+      frames.map(() => FRAME_MS),
+    );
+    writeFileSync(".vscode-test/screenshots/demo-animated.png", new Uint8Array(animated));
+  });
+
+  it("goes on after detours, checks its pool, and starts again after a reload", async () => {
+    const workbench = await openDemo();
+    const { page } = workbench;
+    const dashboard = await workbench.webview(".guide");
+    const button = (name: string) => dashboard.getByRole("button", { name }).first();
+    await page.locator(".view-line", { hasText: "8301" }).click();
+    await page.keyboard.press("Control+Shift+K");
+    await button("Pause east-client-2").click();
+    await button("Stop west-client-3").click();
+    await button("Get Force-Leave Command").waitFor();
+    await workbench.run("Lanekeeper: Force-Leave Commands…");
+    await workbench.notice("consul force-leave west-client-3").getByText("Apply to Test Cluster").click();
+    await button("Restore the Config").click();
+    await button("Deploy the Config").click();
+    await button("Start Runbook…").click();
+    await workbench.choice("nftables").click();
+    await dashboard.locator(".now").getByText("serf-cache.json:7").waitFor();
+    await workbench.screenshot("demo-detour");
+    await button("and Save").click();
+    await dashboard.getByText("you have done its first").waitFor();
+
+    await dashboard.getByRole("tab", { name: "Overview" }).click();
+    await button("Check Pool Health…").click();
+    await page.locator(".monaco-dialog-box").getByRole("button", { name: "Send Pings" }).click();
+    await dashboard.getByText("Checked 9 of 9 members").waitFor({ state: "attached" });
+    await workbench.screenshot("demo-check");
+    expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
+
+    await dashboard.getByTitle("More actions for the demo").click();
+    await button("Start the Demo Again").click();
+    await button("Pause east-client-2").click();
+    await button("Stop west-client-3").waitFor();
+    await page.reload();
+    await (await workbench.webview(".guide")).getByText("Each box is").waitFor();
+    await page.locator(".squiggly-error").waitFor();
+    expect(await page.locator(".tabs-container .tab").count()).toBe(2);
+  });
+
+  it("opens in a window of its own from any other workspace", async () => {
+    const workbench = await Workbench.open({
+      folder: path.resolve("syntaxes"),
+      extension: path.resolve("."),
+    });
+    onTestFinished(() => workbench.close());
+    const opening = workbench.page.context().waitForEvent("page");
+    await workbench.run("Lanekeeper: Open Demo");
+    const demo = await opening;
+    await demo.locator(".squiggly-error").waitFor({ timeout: PATIENCE_MS });
+    await demo.getByRole("tab", { name: /demo: east LAN/ }).waitFor({ timeout: PATIENCE_MS });
+    expect(await workbench.page.locator(".tabs-container .tab").count()).toBe(0);
+  });
+});

@@ -1,0 +1,41 @@
+/** What a test cluster reports while somebody practices on it, in simulated time. */
+import { expect, it } from "vitest";
+import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
+import { USUAL_TURNS } from "../../../../engine/view/cluster.ts";
+import { specOf } from "./clusters.ts";
+
+function start() {
+  const cache = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
+  const started = simulateCluster(
+    specOf({ datacenters: [{ name: "dc1", servers: 3, clients: 3 }, cache] }),
+    1e12,
+  );
+  if (!started.ok) throw new Error(started.error);
+  const { cluster, runtime } = started.value;
+  /** Reads as often as the editor does. */
+  const findingsAfter = (seconds: number, key = "lan/dc1"): string[] => {
+    const pool = cluster.pools.get(key);
+    for (let passed = 0; passed < seconds; passed += 5) {
+      pool?.renew();
+      runtime.run(runtime.now + 5_000, () => false);
+    }
+    return pool?.snapshot().findings.map(({ kind }) => kind) ?? [];
+  };
+  return { cluster, findingsAfter };
+}
+
+it("merges its Serf cluster with a Consul datacenter, and both report merged pools", () => {
+  const { cluster, findingsAfter } = start();
+  const [joiner, server] = [cluster.agent("cache-3"), cluster.agent("dc1-server-1")];
+  if (joiner === undefined || server === undefined) throw new Error("no such members");
+  cluster.joinThrough(joiner, server);
+  expect([findingsAfter(5), findingsAfter(5, "lan/cache")]).toEqual([["pools"], ["pools"]]);
+});
+
+it("ends the finding of a flapping member within 40 s after the fault is undone", () => {
+  const { cluster, findingsAfter } = start();
+  cluster.inject({ fault: { kind: "flap", targets: ["dc1-client-3"], ...USUAL_TURNS.flap } });
+  expect(findingsAfter(110)).not.toEqual([]);
+  cluster.faults.undoAll();
+  expect(findingsAfter(40)).toEqual([]);
+});

@@ -1,0 +1,70 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { currentStep, WRONG_ADDRESS, type Seen } from "../../../extension/testClusters/demoSteps.ts";
+
+const START: Seen = {
+  ownFault: undefined,
+  isPaused: false,
+  wasSuspected: false,
+  isStopped: false,
+  stoppedState: "alive",
+  config: "wrong",
+  hasMerged: false,
+  runbook: undefined,
+};
+const at = (step: string | undefined, isReady: boolean, hasAlarm = false): Partial<Seen> => ({
+  runbook: { step, isReady, hasAlarm, untilMs: undefined },
+});
+const actionOf = (...changes: Partial<Seen>[]) =>
+  currentStep(changes.reduce<Seen>((seen, change) => ({ ...seen, ...change }), START)).action;
+
+it("leads from the first pause to separate pools, and never counts backwards", () => {
+  const story: readonly (readonly [Partial<Seen>, string | undefined])[] = [
+    [{}, "pause"],
+    [{ isPaused: true }, undefined],
+    [{ wasSuspected: true }, undefined],
+    [{ isPaused: false }, "stop"],
+    [{ isStopped: true, stoppedState: "suspect" }, undefined],
+    [{ stoppedState: "failed" }, "forceLeave"],
+    [{ stoppedState: "left" }, "deploy"],
+    [{ hasMerged: true }, "fix"],
+    [{ config: "unsaved" }, "fix"],
+    [{ config: "fixed" }, "startRunbook"],
+    [at("freeze", true), "doRunbookStep"],
+    [at("evidence", false), undefined],
+    [at("isolate", true), "doRunbookStep"],
+    [at("waitFailed", false), undefined],
+    [at("forceLeave", false), undefined],
+    [at("forceLeave", true), "doRunbookStep"],
+    [{ ...at("cause", true), hasMerged: false }, "doRunbookStep"],
+    [at("lift", false), undefined],
+    [at("lift", true), "doRunbookStep"],
+    [at("watch", false), "observe"],
+    [at(undefined, false), "observe"],
+  ];
+  let seen = START;
+  const steps = story.map(([change]) => currentStep((seen = { ...seen, ...change })));
+  expect(steps.map(({ action }) => action)).toEqual(story.map(([, action]) => action));
+  const numbers = steps.map(({ number = 0 }) => number);
+  expect(numbers).toEqual([...numbers].sort((a, b) => a - b));
+  expect(numbers.at(-1)).toBe(steps[0]?.count);
+});
+
+it("doesn't deploy an address that the config no longer has", () => {
+  expect(actionOf({ stoppedState: "left", config: "fixed" })).toBe("restore");
+});
+
+it("follows a user who skips ahead, but has the config fixed before the runbook's first step is confirmed", () => {
+  expect(actionOf({ isStopped: true, stoppedState: "failed" })).toBe("forceLeave");
+  expect(actionOf({ hasMerged: true }, at("freeze", true))).toBe("fix");
+});
+
+it("offers a way on after a fault of the user's own, and after an alarm", () => {
+  expect(actionOf({ ownFault: 3 }, at("waitFailed", false, true))).toBe("undoFault");
+  expect(actionOf(at("waitFailed", false, true))).toBe("startAgain");
+  expect(actionOf(at("isolate", true, true))).toBe("doRunbookStep");
+});
+
+it("names the address that the shipped config has", () => {
+  expect(readFileSync("extension/demo/serf-cache.json", "utf8")).toContain(`"${WRONG_ADDRESS}"`);
+});

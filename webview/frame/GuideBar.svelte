@@ -1,0 +1,37 @@
+<script lang="ts">
+  /** The demo's guide: one sentence, and at most one main button. */
+  import { durationText } from "../../engine/view/formatting.ts";
+  import Button from "../controls/Button.svelte";
+  import MoreMenu from "../controls/MoreMenu.svelte";
+  import { t } from "../l10n.ts";
+  import type { Guide } from "../protocol.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+
+  let { guide }: { guide: Guide } = $props();
+
+  const { id, number, count, sentence, button, untilMs = 0 } = $derived(guide);
+  const leftMs = $derived(untilMs - dashboard.nowMs);
+</script>
+
+<div class="cluster-bar guide" role="group" aria-label={t`Demo`}>
+  <p role="status">
+    <strong>{number === undefined ? t`Demo:` : t`Demo, ${number} of ${count}:`}</strong>
+    {sentence}
+  </p>
+  <!-- One element for all steps, so that it keeps the focus. -->
+  <Button
+    label={button ?? (leftMs > 0 ? t`Wait ${durationText(leftMs)}` : t`Wait…`)}
+    look="tool"
+    class={button !== undefined && "is-primary"}
+    aria-disabled={button === undefined}
+    onclick={() => dashboard.send("followGuide", { step: id })}
+  />
+  <MoreMenu
+    label={t`More actions for the demo`}
+    actions={[
+      { label: t`Start the Demo Again`, run: () => dashboard.send("steerCluster", { action: "demo" }) },
+      { label: t`Inject Fault…`, run: () => dashboard.send("steerCluster", { action: "fault" }) },
+      { label: t`Stop Test Cluster`, run: () => dashboard.send("steerCluster", { action: "end" }) },
+    ]}
+  />
+</div>
