@@ -48,7 +48,7 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
     if (pool !== undefined) await secrets.forget(pool.id);
   });
   onCommand(COMMANDS.copyAddress, (row?: TreeRow, rows?: readonly TreeRow[]) =>
-    copyMembers(sessions, rows ?? (row === undefined ? tree.view.selection : [row]), "address"),
+    copyMembers(sessions, rows ?? (row === undefined ? tree.selection : [row]), "address"),
   );
   onCommand(COMMANDS.copyName, (row?: TreeRow, rows?: readonly TreeRow[]) =>
     copyMembers(sessions, rows ?? (row === undefined ? [] : [row]), "name"),

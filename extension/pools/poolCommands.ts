@@ -22,7 +22,7 @@ export function registerPoolCommands({ sessions, secrets }: Services, tree: Pool
     if (pool !== undefined) await editPool(sessions, pool);
   });
   onCommand(COMMANDS.removePool, async (row?: TreeRow) => {
-    const pool = await choosePool(sessions.ownPools(), row ?? tree.view.selection[0]);
+    const pool = await choosePool(sessions.ownPools(), row ?? tree.selection[0]);
     if (pool !== undefined) await removePool(sessions, secrets, pool);
   });
 }

@@ -28,6 +28,8 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   private readonly emitter = new vscode.EventEmitter<Shown | undefined>();
   readonly onDidChangeTreeData = this.emitter.event;
   readonly view: vscode.TreeView<Shown>;
+  /** The view's own is empty while its rows are refreshed, which for a failed member is each second. */
+  selection: readonly Shown[] = [];
   /** What VS Code last got as the rows below each expanded row, by its id; `""` is the top. */
   private readonly sentRows = new Map<
     string,
@@ -41,6 +43,7 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
     options: Partial<vscode.TreeViewOptions<Shown>> = {},
   ) {
     this.view = vscode.window.createTreeView(id, { treeDataProvider: this, ...options });
+    this.view.onDidChangeSelection(({ selection }) => (this.selection = selection));
     const refresh = new Refresh(() => this.show());
     const listening = source.changes.map((onChange) => onChange(() => refresh.soon()));
     this.parts = vscode.Disposable.from(...listening, refresh, this.view, this.emitter);
