@@ -216,14 +216,7 @@ export function requestSchemas() {
       pool,
       member: index,
     }),
-    /** Test clusters only, like the next four. */
-    injectFault: v.strictObject({ kind: v.picklist(["kill", "pause", "partition"]), pool, member: index }),
-    undoFault: v.strictObject({ id: index }),
-    steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
-    /** The button of the demo's step with this id. */
-    followGuide: v.strictObject({ step: index }),
-    /** Does to the test cluster what the commands of a runbook's action do to real hosts. */
-    practice: v.strictObject({ runbook: shortText, action: shortText }),
+    ...testClusterSchemas(shortText, index),
     /** The selected members, for commands from the palette and for the page's next load. */
     noteSelected: v.strictObject({ members: memberIds }),
     ...timeSchemas(),
@@ -248,6 +241,22 @@ function rulesSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSc
     previewRules: v.strictObject(rules),
     /** Opens the previewed rules as a document, or saves all their files in a new folder of the workspace. */
     writeRules: v.strictObject({ ...rules, to: v.picklist(["document", "workspace"]) }),
+  };
+}
+
+function testClusterSchemas(shortText: v.GenericSchema<string>, index: v.GenericSchema<number>) {
+  return {
+    injectFault: v.strictObject({
+      kind: v.picklist(["kill", "pause", "partition"]),
+      pool: v.exactOptional(shortText),
+      member: index,
+    }),
+    undoFault: v.strictObject({ id: index }),
+    steerCluster: v.strictObject({ action: v.picklist(CLUSTER_ACTIONS) }),
+    /** The button of the demo's step with this id. */
+    followGuide: v.strictObject({ step: index }),
+    /** Does to the test cluster what the commands of a runbook's action do to real hosts. */
+    practice: v.strictObject({ runbook: shortText, action: shortText }),
   };
 }
 

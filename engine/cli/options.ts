@@ -138,10 +138,7 @@ const FROM = "--from <source...>";
 const SOURCES = "files with pasted member lists, - for standard input, or HOST:PORT of a live member";
 
 export function ringOption(): Option {
-  return new Option(
-    "--ring",
-    "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only",
-  );
+  return new Option("--ring", "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only");
 }
 
 /** `more` names a further source that the command can read. */

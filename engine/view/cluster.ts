@@ -29,6 +29,8 @@ export interface ClusterSpec {
   readonly label: string;
   /** Where members listen; inside 127.0.0.0/8. */
   readonly addressRange: string;
+  /** Shows only what the members' lists say. A guest of a real pool seldom hears who suspects a member. */
+  readonly hidesAccusers?: true;
 }
 
 /** Names of members and datacenters; `all` means every member. */

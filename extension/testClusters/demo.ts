@@ -20,6 +20,7 @@ const DEMO: ClusterSpec = {
   isEncrypted: false,
   label: "",
   seed: 1,
+  hidesAccusers: true,
 };
 const CONFIG = "serf-cache.json";
 /** The config's longest line fits into this width, and the picture needs that one, px. */

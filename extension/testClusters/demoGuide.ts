@@ -117,7 +117,7 @@ export class DemoGuide implements vscode.Disposable {
     return view === undefined ? "unknown" : stateOf(view.columns.state[findMember(view, name) ?? -1]);
   }
 
-  private actions(cluster: TestCluster, { ownFault = 0 }: Seen): Record<DemoAction, () => Thenable<unknown>> {
+  private actions(cluster: TestCluster, { ownFault = 0 }: Seen): Record<DemoAction, () => unknown> {
     const west = cluster.sessionOf(WEST)?.view;
     const members = [west && findMember(west, STOPPED)];
     return {
@@ -125,8 +125,7 @@ export class DemoGuide implements vscode.Disposable {
       pause: () => this.pauseUntilSuspected(cluster),
       stop: () => this.inject(cluster, { kind: "kill", targets: [STOPPED] }),
       // Its notification may stay unanswered, so the button doesn't wait for it.
-      forceLeave: async () =>
-        void executeCommand(REMEDY_COMMANDS.generateForceLeave, { poolId: WEST, members }),
+      forceLeave: () => void executeCommand(REMEDY_COMMANDS.generateForceLeave, { poolId: WEST, members }),
       restore: () => this.restoreConfig(),
       deploy: () => cluster.order({ kind: "join", agent: JOINER, through: "east-server-1" }),
       fix: () => this.fixConfig(),

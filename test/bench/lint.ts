@@ -276,8 +276,8 @@ function keystrokeRows(): void {
     "100 lines among all of test/fixtures",
     mixed,
     `median ${mixed.middle.toFixed(0)} ms`,
-    "250 ms",
-    mixed.high <= 250,
+    "100 ms",
+    mixed.high <= 100,
   );
 }
 

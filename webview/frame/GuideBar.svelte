@@ -22,7 +22,7 @@
   <Button
     label={button ?? (leftMs > 0 ? t`Wait ${durationText(leftMs)}` : t`Wait…`)}
     look="tool"
-    class={button !== undefined && "is-primary"}
+    class={{ "is-primary": button !== undefined }}
     aria-disabled={button === undefined}
     onclick={() => dashboard.send("followGuide", { step: id })}
   />

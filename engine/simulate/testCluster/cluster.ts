@@ -209,11 +209,18 @@ export class Cluster implements FaultTarget {
 
   private addPool(key: string, name: string, poolType: PoolType, kind = this.spec.product): void {
     const { spec, runtime } = this.make;
-    const { isEncrypted: encrypted, runs } = spec;
+    const { isEncrypted: encrypted, runs, hidesAccusers = false } = spec;
     const attach = runs === "sockets" ? ("cluster" as const) : ("simulation" as const);
     const info = { id: `${spec.name}/${key}`, name, kind, poolType, attach, encrypted };
     const security = { label: spec.label, keyring: this.keyring() };
-    this.pools.set(key, new ClusterPool(key, { ...info, environment: "development" }, runtime, security));
+    const pool = new ClusterPool(
+      key,
+      { ...info, environment: "development" },
+      runtime,
+      security,
+      hidesAccusers,
+    );
+    this.pools.set(key, pool);
   }
 
   private startAgent(agent: ClusterAgent, keyring: Keyring | undefined): void {

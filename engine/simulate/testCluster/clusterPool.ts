@@ -54,6 +54,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     info: PoolInfo,
     private readonly runtime: Runtime,
     security: PacketSecurity,
+    private readonly hidesAccusers: boolean,
   ) {
     super();
     this.observer = new Observer(info);
@@ -212,11 +213,12 @@ export class ClusterPool extends FedPool implements PoolSource {
     }
     if (event.kind === "memberRefuted" || event.kind === "memberReaped") return this.readSoon(member);
     if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
+    this.readSoon(member);
+    if (this.hidesAccusers) return;
     const { name: node, from } = event;
     const incarnation = member.node.swim.member(node)?.incarnation ?? 0;
     const by = member.node.name;
     this.observer.handleGossip(this.runtime.wallMs, by, { kind: "suspect", node, from, incarnation });
-    this.readSoon(member);
   }
 
   private isFirst(member: RunningNode): boolean {

@@ -71,6 +71,7 @@ export class Editor {
       secrets,
       subscriptions,
       extensionUri,
+      globalStorageUri: Uri.file(path.resolve("out/state/editor")),
     };
     this.api = this.extension.activate(withRest(context));
   }

@@ -322,7 +322,7 @@ describe("the bare commands", () => {
   ];
   const set: LeaveSet = {
     on: "a",
-    kind: "consul",
+    kind: "serf",
     sideName: "dc1",
     ownCount: 2,
     otherCount: 3,
@@ -347,6 +347,12 @@ describe("the bare commands", () => {
     ["consul", "wan", "consul force-leave -wan web-1"],
     ["nomad", "wan", "nomad server force-leave web-1"],
   ] as const)("are those of %s", (kind, poolType, line) => {
-    expect(bareForceLeave({ ...plan, kind, poolType }, set).split("\n")).toContain(line);
+    expect(bareForceLeave({ ...plan, kind, poolType }, { ...set, kind }).split("\n")).toContain(line);
+  });
+
+  it("are Serf's on a Serf cluster that has merged with Consul", () => {
+    expect(bareForceLeave({ ...plan, kind: "consul", poolType: "lan" }, set)).toContain(
+      "serf force-leave web-1",
+    );
   });
 });

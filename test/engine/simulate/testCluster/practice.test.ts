@@ -1,13 +1,14 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
-import { USUAL_TURNS } from "../../../../engine/view/cluster.ts";
+import { USUAL_TURNS, type ClusterSpec } from "../../../../engine/view/cluster.ts";
+import { stateOf } from "../../../../engine/view/view.ts";
 import { specOf } from "./clusters.ts";
 
-function start() {
+function start(more: Partial<ClusterSpec> = {}) {
   const cache = { name: "cache", servers: 0, clients: 3, product: "serf" } as const;
   const started = simulateCluster(
-    specOf({ datacenters: [{ name: "dc1", servers: 3, clients: 3 }, cache] }),
+    specOf({ datacenters: [{ name: "dc1", servers: 3, clients: 3 }, cache], ...more }),
     1e12,
   );
   if (!started.ok) throw new Error(started.error);
@@ -21,7 +22,7 @@ function start() {
     }
     return pool?.snapshot().findings.map(({ kind }) => kind) ?? [];
   };
-  return { cluster, findingsAfter };
+  return { cluster, runtime, findingsAfter };
 }
 
 it("merges its Serf cluster with a Consul datacenter, and both report merged pools", () => {
@@ -38,4 +39,16 @@ it("ends the finding of a flapping member within 40 s after the fault is undone"
   expect(findingsAfter(110)).not.toEqual([]);
   cluster.faults.undoAll();
   expect(findingsAfter(40)).toEqual([]);
+});
+
+it.each([
+  [{}, true],
+  [{ hidesAccusers: true } as const, false],
+])("shows a suspicion, and with %o its accusers: %s", (more, hasAccusers) => {
+  const { cluster, runtime } = start(more);
+  const view = () => cluster.pools.get("lan/dc1")?.snapshot();
+  const isSuspected = () => view()?.columns.state.some((code) => stateOf(code) === "suspect") === true;
+  cluster.inject({ fault: { kind: "pause", targets: ["dc1-client-2"] } });
+  for (let turn = 0; turn < 100 && !isSuspected(); turn++) runtime.run(runtime.now + 200, () => false);
+  expect([isSuspected(), view()?.accusations.length !== 0]).toEqual([true, hasAccusers]);
 });
