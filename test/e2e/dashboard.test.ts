@@ -162,7 +162,7 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await dashboard.locator(".past", { hasText: /Showing \d\d:\d\d:\d\d/ }).waitFor();
     await dashboard.getByRole("tab", { name: "Timeline" }).click();
     await dashboard
-      .locator(".event-table tr", { hasText: "fault: kill" })
+      .locator(".event-table tr", { hasText: /fault: .*client-1 is stopped/ })
       .getByRole("button")
       .first()
       .click();
@@ -195,7 +195,7 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
   it("marks the end of the fault, and that the member is back", async () => {
     await workbench.run("Lanekeeper: Clear Faults");
     const rows = dashboard.locator(".event-table tbody tr");
-    await rows.filter({ hasText: "undone: kill" }).waitFor();
+    await rows.filter({ hasText: /undone: .*client-1 is stopped/ }).waitFor();
     await rows.filter({ hasText: "joined" }).first().waitFor();
     await workbench.screenshot("timeline-back");
     await dashboard.getByText("Show as Table").click();

@@ -243,7 +243,8 @@ export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly M
   if (groups.has(pool.beganAs)) return pool.beganAs;
   const reporter = pool.members.find(({ name }) => name === pool.reporter)?.agent.datacenter ?? "";
   if (groups.has(reporter)) return reporter;
-  return largestFirst(groups)[0]?.[0] ?? "";
+  const consul = hasSerfCluster(pool) && pool.members.find(({ agent }) => agent.product === "consul");
+  return consul ? consul.agent.datacenter : (largestFirst(groups)[0]?.[0] ?? "");
 }
 
 /** Groups of one size are sorted by name. */

@@ -128,6 +128,7 @@ const member = v.object({
   partition: v.exactOptional(v.string()),
   nodeId: v.exactOptional(v.string()),
   release: v.exactOptional(v.string()),
+  isSerf: v.exactOptional(v.literal(true)),
   side: v.picklist(["a", "b", "apart"]),
   alsoAt: v.exactOptional(v.array(v.object({ ip: v.string(), port: whole }))),
 });

@@ -17,6 +17,7 @@ import {
   type WithPublicFields,
 } from "../../view/publicNames.ts";
 import { memoize } from "../../base/collections.ts";
+import { kindOfSide } from "../../diagnose/evidence/member.ts";
 
 export const JOURNAL_VERSION = 1;
 
@@ -276,14 +277,17 @@ export function lastChangeMs({ offered, said }: Journal): number {
 export type StoredJournal = Omit<Journal, "case"> & {
   readonly case: WithPublicFields<Omit<RunbookCase, "kind" | "members">> & {
     readonly kind: KindLetter;
-    readonly members: readonly (StoredMember & Pick<CaseMember, "side" | "alsoAt">)[];
+    /** `isSerf` marks a plain Serf agent in the pool of another product. */
+    readonly members: readonly (StoredMember & Pick<CaseMember, "side" | "alsoAt"> & { isSerf?: true })[];
   };
 };
 
 export function toStoredJournal(journal: Journal): StoredJournal {
   const kind = KIND_LETTERS[journal.case.kind];
+  const { poolKind } = journal.case;
   const members = journal.case.members.map(({ side, alsoAt, ...member }) => ({
     ...toStoredMember(member),
+    ...(kindOfSide(poolKind, [member]) !== poolKind && { isSerf: true as const }),
     side,
     ...(alsoAt && { alsoAt }),
   }));
@@ -292,8 +296,8 @@ export function toStoredJournal(journal: Journal): StoredJournal {
 
 export function fromStoredJournal(stored: StoredJournal): Journal {
   const kind = fromPublicKind(stored.case.kind);
-  const members = stored.case.members.map(({ side, alsoAt, ...member }) => ({
-    ...fromStoredMember(member, stored.case.poolKind),
+  const members = stored.case.members.map(({ side, alsoAt, isSerf, ...member }) => ({
+    ...fromStoredMember(member, isSerf ? "serf" : stored.case.poolKind),
     side,
     ...(alsoAt && { alsoAt }),
   }));

@@ -1,6 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseJournal } from "../../../../engine/io/files/runbookFolder.ts";
+import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
+import { sideKinds } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, toStoredJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { mergedMembers, ShellFolder } from "../../../support/shell.ts";
 import { caseOf, NOW } from "../../remediate/runbook/shortCure/outputs.ts";
@@ -38,6 +40,15 @@ it("refuses a short cure whose decision is missing, or would stop a server of th
     error: expect.stringContaining("isn't on the side that leaves"),
   });
   expect(read(opened)).toMatchObject({ error: expect.stringContaining("decision: it is missing") });
+});
+
+it("remembers that a side in a Consul pool runs plain Serf", () => {
+  const shared = caseOf();
+  const agent = { ...NO_FACTS, datacenter: "cache" };
+  const members = shared.members.map((member) => (member.side === "b" ? { ...member, agent } : member));
+  const stored = toStoredJournal(openJournal({ ...shared, kind: "pools", members }, NOW));
+  const read = parseJournal(JSON.stringify(stored));
+  expect(read.ok && sideKinds(read.value.case)).toEqual({ a: "consul", b: "serf" });
 });
 
 const PLAN = "lanekeeper unmix plan --a dc1 --b dc2 --from members.txt -o rb >/dev/null 2>&1";
