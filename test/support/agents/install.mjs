@@ -54,8 +54,9 @@ function installFromDebian() {
     curl: "curl",
     unzip: "unzip",
     "dbus-daemon": "dbus",
+    ssh: "openssh-client",
     // ufw stays off until it is enabled, which the tests do only in network namespaces.
-    ...(full ? { ssh: "openssh-client", ufw: "ufw", "ansible-playbook": "ansible-core" } : {}),
+    ...(full ? { ufw: "ufw", "ansible-playbook": "ansible-core" } : {}),
     ...(full ? { zsh: "zsh", fish: "fish", buildah: "buildah", "systemd-analyze": "systemd" } : {}),
   };
   const missing = Object.entries(wanted)
@@ -82,7 +83,7 @@ function installFromDebian() {
     // Only unpacked: installing it would start it and change this machine's own firewall.
     unpacked(suiteHere(), ".vscode-test/agents/firewalld", ...FIREWALLD) &&
     // Only unpacked too: no SSH server starts on this machine.
-    (!full || unpacked(suiteHere(), ".vscode-test/agents/sshd", "openssh-server", "libwrap0")) &&
+    unpacked(suiteHere(), ".vscode-test/agents/sshd", "openssh-server", "libwrap0") &&
     (!full || installPlatforms())
   );
 }
