@@ -3,7 +3,6 @@ import { isMerge } from "../../engine/view/findingKinds.ts";
 import {
   compareNames,
   countStates,
-  durationText,
   foreignDatacenters,
   isForeign,
   hasReason,
@@ -322,7 +321,8 @@ function memberItem(facts: PoolFacts, view: PoolView, id: MemberId, location: st
   const { state, stateSinceMs, address } = memberRow(view, id);
   const word = STATE_WORDS[state];
   const isTimed = state !== "alive" && stateSinceMs !== 0;
-  const now = isTimed ? `${word} ${durationText(view.atMs - stateSinceMs)}` : word;
+  // Not its age: VS Code drops a click, and closes a tooltip, whenever a row is refreshed.
+  const now = isTimed ? t`${word} since ${momentText(stateSinceMs, view.atMs)}` : word;
   const isOther = isForeign(view, id);
   const isAbout = location === "attention" && state === "alive";
   return {

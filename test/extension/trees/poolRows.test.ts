@@ -63,6 +63,16 @@ it("keeps each member that needs attention in its place when its state changes",
   expect(rowsBelow(facts, "attention").map(({ id }) => id)).toEqual(before.map(({ id }) => id));
 });
 
+it("leaves the rows of members alone while only time passes", () => {
+  const view = samplePool(500);
+  const rowsAt = (atMs: number) =>
+    rowsBelow({ pool, view: { ...view, atMs }, problem: undefined }, "attention");
+  expect(rowsAt(view.atMs).map(({ description }) => description)).toContainEqual(
+    expect.stringMatching(/^failed since [\d :-]+ ·/),
+  );
+  expect(rowsAt(view.atMs + 5_000)).toEqual(rowsAt(view.atMs));
+});
+
 it("shows no member as alive once the pool has stopped answering", () => {
   const facts = factsOf(5);
   expect(rowsBelow(facts, "dc").map(({ icon }) => icon)).toContain("alive");
