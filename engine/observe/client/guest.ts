@@ -457,7 +457,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   private handleGossip(now: Instant, from: string, message: PacketMessage, out: Outbox<GuestEvent>): void {
     switch (message.kind) {
       case "alive":
-        this.rounds.addNewcomer(message.node, message);
+        this.rounds.addNewcomer(message);
         this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "suspect":

@@ -29,7 +29,7 @@ class Asked {
   hasFailedExtra = false;
   isGivenUp = false;
 
-  /** `isNew`: it appeared while the pool was observed, and hasn't had a turn yet. */
+  /** `isNew`: it appeared or came back while the pool was observed, and hasn't had a turn yet. */
   constructor(
     readonly endpoint: Endpoint,
     public isNew: boolean,
@@ -160,7 +160,9 @@ export class ReadSchedule {
     for (const [text, one] of this.asked) {
       one.listed = listed.get(text) ?? (one.listed === "left" ? "left" : "failed");
       const isBehindPartition = one.hasAnswered && one.failures < SILENCES_MAX;
-      if (!one.isPresent && text !== this.seed && !isBehindPartition) this.asked.delete(text);
+      // One with another key fails again before its turn, and only its answer shows why.
+      const isAwaited = one.isNew && listed.get(text) === "failed";
+      if (!one.isPresent && text !== this.seed && !isBehindPartition && !isAwaited) this.asked.delete(text);
     }
     if (this.newcomers > 0) this.turnSoon();
   }

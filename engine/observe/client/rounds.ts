@@ -39,9 +39,9 @@ export class Rounds {
     if (admitted instanceof Endpoint) this.reads.setSeed(admitted);
   }
 
-  /** Gossip has named a member. If it is new, it is read next. */
-  addNewcomer(name: string, address: Address): void {
-    if (this.addresses.size === 0 || this.addresses.has(name)) return;
+  /** Gossip says that a member is alive. If it is new or had failed, it is read next. */
+  addNewcomer(address: Address): void {
+    if (this.addresses.size === 0) return;
     const endpoint = this.transport.admit(address);
     if (endpoint instanceof Endpoint && this.reads.newcomers < NEWCOMERS_MAX) this.reads.add(endpoint, true);
   }
@@ -137,13 +137,13 @@ export class Rounds {
       if (state === "suspect") this.reads.hint(now);
       const endpoint = this.transport.admit(address);
       if (!(endpoint instanceof Endpoint)) continue;
-      const isNew = this.addresses.size > 0 && !this.addresses.has(name) && newcomers < NEWCOMERS_MAX;
+      const isBack = this.addresses.size > 0 && !before.has(name);
+      const isNew = isBack && newcomers < NEWCOMERS_MAX;
       if (this.reads.add(endpoint, isNew) && isNew) newcomers += 1;
       const target = { name, endpoint, incarnation: rows.incarnations[row] ?? 0 };
       targets.push(target);
       if (target.incarnation > (before.get(name) ?? Infinity))
         this.followUps.recordIncarnation(target, target.incarnation);
-      const isBack = this.addresses.size > 0 && !before.has(name);
       if (state === "suspect" || isBack) this.followUps.add(target, "doubted");
     }
     // Members forget dead peers within a minute. Keep the addresses of those that we still ask.

@@ -66,3 +66,21 @@ it("a member that left in order is not asked again while others answer", () => {
   reads.failed(0, { endpoint: other, ...IN_TURN }, false);
   expect(asked(reads, 20).sort()).toEqual(["10.1.0.1:7946", "10.2.0.1:7946"]);
 });
+
+it.each(["gossip", "a list"])(
+  "a member that %s shows to be back is asked once, though it fails again",
+  (by) => {
+    const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
+    const reads = new ReadSchedule(guestBudget(5_000));
+    const rounds = new Rounds(transport, reads, SEED, new SeededRandom(1));
+    const next = (minute: number) => reads.next(minute * 60_000, () => true)?.endpoint.text;
+    const failed = answer({ a: "alive", b: "dead" });
+    rounds.learn(0, failed);
+    if (by === "gossip") rounds.addNewcomer(OTHER);
+    else rounds.learn(0, answer({ a: "alive", b: "alive" }));
+    rounds.learn(0, failed);
+    expect(next(1)).toBe("10.2.0.1:7946");
+    rounds.learn(0, failed);
+    expect(asked(reads, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
+  },
+);
