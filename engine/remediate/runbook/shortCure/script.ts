@@ -205,6 +205,8 @@ function leaveTasks(
 # they take turns. The leader goes last, so that there is one election.
 leave() {
   only_on "$1"
+  # An election may be running.
+  for _ in 1 2 3 4 5; do either ${raft.listPeers} >/dev/null 2>&1 && break; sleep 3; done
   peers=$(either ${raft.listPeers})
   case $peers in *" $rpc "*) ;; *" leader "*) return ;; *) fail "Raft has no leader. Nothing was changed." ;; esac
   next=$(echo "$peers" | awk -v own="$(servers_of "$side")" 'index(own, " " $3 " ") {

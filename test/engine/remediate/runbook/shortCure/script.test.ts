@@ -64,6 +64,14 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
     expect(run("b2", "leave b").asked).toMatch(/^leave$/m);
   });
 
+  it("waits for an election before a server leaves", () => {
+    withRaft({ peers: SERVERS, leader: "b1" });
+    const electing = '[ "$(wc -l <asked)" -gt 2 ] || { echo "No cluster leader" >&2; exit 1; }\ncase';
+    writeFileSync(at("consul"), readFileSync(at("consul"), "utf8").replace("case", electing));
+    writeFileSync(at("sleep"), "#!/bin/sh\n", { mode: 0o755 });
+    expect(run("b2", "leave b").asked).toMatch(/^leave$/m);
+  });
+
   it("asks no agent of another host", () => {
     const { status, asked } = run("b1", "leave b", { CONSUL_HTTP_ADDR: "https://consul.example:8501" });
     expect([status, asked]).toEqual([1, ""]);
