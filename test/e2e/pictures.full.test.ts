@@ -1,5 +1,5 @@
 /**
- * Takes the README's pictures in the real editor and saves them in .vscode-test/screenshots as `readme-*.png`. Look at them,
+ * Takes the manual's pictures in the real editor and saves them in .vscode-test/screenshots as `readme-*.png`. Look at them,
  * then put them into extension/media with `pngquant --quality 80-95`.
  */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";

@@ -77,7 +77,7 @@ function linesOf(reason: Reason<FindingRow>, pool: DividedPool, { whole, links }
   }
   const line = (text: string): Headline => ({
     kind,
-    text: pool.view === whole.own ? text : `${name}: ${text}`,
+    text: pool.view === whole.own ? text : `${name} · ${text}`,
   });
   if (reason.kind === "failed" || reason.kind === "suspect")
     return [...shown, ...aboutOthers(pool, reason.kind, whole).map(line)];
