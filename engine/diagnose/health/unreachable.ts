@@ -77,6 +77,8 @@ function isRunningUnreached(tally: Tally, member: string): boolean {
     const isDialingOut = reachedOverTcpBy(tally, member).length >= 2;
     return (failures > 0 && isDialingOut) || (failures >= 3 && isTimingOutAlive(tally, member));
   }
+  // Pings with the wrong key get no answer either.
+  if (!signals.some((each) => each.kind === "probe" && each.over === "tcp")) return false;
   // A member that loses packets has answered some of them.
   const signsNeeded = signals.length < all.length ? 2 : 1;
   const missedSigns = signals.filter((sign, at) => {

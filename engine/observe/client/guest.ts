@@ -261,8 +261,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (isExtra) return;
     if (this.reach.unanswered(endpoint.text, this.rounds.targetCount)) this.poolProblems.notify(out);
     const target = this.rounds.targetAt(endpoint);
-    // A refusal is news about a failed member too: its host is up, and its agent isn't.
-    const name = target?.name ?? (outcome === "refused" ? this.rounds.failedAt(endpoint) : undefined);
+    // This is news about a failed member too: whether its host can be reached.
+    const name = target?.name ?? this.rounds.failedAt(endpoint);
     if (name === undefined || !this.reach.mayBlameMembers) return;
     if (target !== undefined) this.rounds.followUps.add(target, "missed");
     out.event({ kind: "missed", name, over: "tcp", outcome });

@@ -39,6 +39,11 @@ class Asked {
     return this.listed === "alive" || this.listed === "suspect";
   }
 
+  /** Its first read comes next, or is running. */
+  get isFirstReadDue(): boolean {
+    return this.isNew || (this.turnAt > -Infinity && !this.hasAnswered && this.failures === 0);
+  }
+
   get isHealthy(): boolean {
     return this.listed === "alive" && this.failures + this.missedPings === 0 && !this.hasFailedExtra;
   }
@@ -161,7 +166,7 @@ export class ReadSchedule {
       one.listed = listed.get(text) ?? (one.listed === "left" ? "left" : "failed");
       const isBehindPartition = one.hasAnswered && one.failures < SILENCES_MAX;
       // One with another key fails again before its turn, and only its answer shows why.
-      const isAwaited = one.isNew && listed.get(text) === "failed";
+      const isAwaited = one.isFirstReadDue && listed.get(text) === "failed";
       if (!one.isPresent && text !== this.seed && !isBehindPartition && !isAwaited) this.asked.delete(text);
     }
     if (this.newcomers > 0) this.turnSoon();

@@ -81,7 +81,9 @@ describe("the table of causes", () => {
       ...probes("c", "u- u- u-"),
       { kind: "failed", member: "c" },
     ] as const;
-    expect(causes([...unreached])).toEqual(["unreachableAddress:c"]);
+    expect(causes([...unreached]), "before TCP was tried").toEqual([]);
+    expect(causes([...unreached], probes("c", "t-"))).toEqual(["unreachableAddress:c"]);
+    expect(causes([...unreached], probes("c", "t-"), refused)).toEqual(["missingKey:c"]);
     expect(causes([...unreached], refused)).toEqual(["missingKey:c"]);
     expect(causes(refused)).toEqual([]);
   });
@@ -148,7 +150,7 @@ describe("the table of causes", () => {
       { kind: "returned", member: "c" },
       { kind: "failed", member: "c" },
     ] as const;
-    expect(causes(returned, probes("c", "u- u- u-"), failed)).toEqual(["unreachableAddress:c"]);
-    expect(causes(returned, probes("c", "u+ u- u-"), failed)).toEqual([]);
+    expect(causes(returned, probes("c", "u- u- t-"), failed)).toEqual(["unreachableAddress:c"]);
+    expect(causes(returned, probes("c", "u+ u- u- t-"), failed)).toEqual([]);
   });
 });

@@ -73,13 +73,16 @@ it.each(["gossip", "a list"])(
     const transport = new GuestTransport({ label: "" }, [SEED], [{ base: "10.0.0.0", prefixBits: 8 }]);
     const reads = new ReadSchedule(guestBudget(5_000));
     const rounds = new Rounds(transport, reads, SEED, new SeededRandom(1));
-    const next = (minute: number) => reads.next(minute * 60_000, () => true)?.endpoint.text;
     const failed = answer({ a: "alive", b: "dead" });
     rounds.learn(0, failed);
     if (by === "gossip") rounds.addNewcomer(OTHER);
     else rounds.learn(0, answer({ a: "alive", b: "alive" }));
     rounds.learn(0, failed);
-    expect(next(1)).toBe("10.2.0.1:7946");
+    const read = reads.next(60_000, () => true);
+    if (read === undefined) throw new Error("nobody is asked");
+    rounds.learn(0, failed);
+    expect(rounds.failedAt(read.endpoint)).toBe("b");
+    reads.failed(60_000, read, false);
     rounds.learn(0, failed);
     expect(asked(reads, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
   },
