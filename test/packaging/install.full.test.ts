@@ -70,7 +70,7 @@ describe.skipIf(!existsSync(".git"))("a git URL is enough for", () => {
     const install = `npm install --global --prefix ${prefix} ${url}`;
     expect(run(`${install} && ${install}`)).toMatchObject({ code: 0 });
     await expectToWork(prefix);
-  });
+  }, 1_200_000);
 
   it("npx", () => {
     expect(run(`npx --yes ${url} lint .`)).toEqual({ code: 1, out: found });

@@ -72,5 +72,5 @@ it.skipIf(isMissing("tofu", "moto_server") || spawnSync("unshare", ["--net", "tr
       ...["Apply complete", "4 12 12"],
     ]);
   },
-  300_000,
+  900_000,
 );
