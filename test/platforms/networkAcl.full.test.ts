@@ -46,7 +46,7 @@ acl() { ec2 "CreateNetworkAcl&VpcId=$vpc" | grep -o 'acl-[0-9a-f]\\{8,\\}' | hea
 one=$(acl) two=$(acl) three=$(acl)
 apply() {
   "$TOFU" apply -no-color -auto-approve -input=false -var "network_acl_id_a=$one" "$@" 2>&1 |
-    grep -o -m 1 -E 'Apply complete|use the same network ACL|has no room'
+    grep -o -E 'Apply complete|use the same network ACL|has no room' | sed -n 1p
   for id in $one $two $three; do
     ec2 "DescribeNetworkAcls&NetworkAclId.1=$id" | grep -o -E '<ruleNumber>[0-9]{2}<' | wc -l
   done | xargs
