@@ -128,8 +128,8 @@ export class Observer {
       if (!isFromOtherSide || answer.state(id) !== "alive") continue;
       if (this.viewBuilder.heldMs(id, nowMs) < SPREAD_MS) continue;
       const incarnation = this.viewBuilder.incarnation(id);
-      // With a new incarnation, the member has really refuted or come back, which its row will show.
-      if (answer.incarnation(id) > incarnation) continue;
+      // It has really refuted or come back, which its row will show. A restart may bring no new incarnation.
+      if (answer.incarnation(id) > incarnation || isGone(this.reporters.stateOf(reporter, id))) continue;
       this.setState(nowMs, id, "alive", incarnation);
       const detail = msg`only the other side of a partition reported it as ${term(held)}`;
       this.notify(nowMs, "memberCorrected", id, reporter, detail, held);

@@ -86,6 +86,13 @@ it("invents no join or refutation when it takes that back", () => {
   expect(events.map(({ kind }) => kind)).toEqual(["memberCorrected"]);
 });
 
+it("takes a restarted member that answers before the others list it for no other side", () => {
+  const pool = new Pool().answers("a1", []).answers("a1", ["b2"]).answers("a2", ["b2"]);
+  pool.observer.viewBuilder.takeEvents();
+  const events = pool.answers("b2", []).answers("a1", []).observer.viewBuilder.takeEvents();
+  expect(events.map(({ kind, member }) => [kind, member])).toEqual([["memberJoined", "b2"]]);
+});
+
 it("reports a split once both sides have answered, and blames no member", () => {
   const pool = new Pool().answers("a1", []).answers("b1", ["a1", "a2"]);
   pool.answers("a1", ["b1", "b2"]).answers("b1", ["a1", "a2"]).answers("a1", ["b1", "b2"]);
