@@ -237,7 +237,8 @@ export const CAUSES: readonly Cause[] = [
   },
   {
     id: "no-such-host",
-    words: /no such host|server misbehaving/,
+    // Go prints an empty or malformed address as `<nil>` or `?1f`, and memberlist then looks that up.
+    words: /(?:no such host|server misbehaving)(?<!lookup [<?].*)/,
     example: "lookup consul.example.net: no such host",
     isPassing: true,
     means: "The name doesn't resolve on this host.",

@@ -36,8 +36,6 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   if (!isTls && error !== "noName" && !OF_CONNECTION.includes(error)) return attempt;
   const [, from = "", fromPort, ...dialed] = SOCKET.exec(line) ?? [];
   const [to = "", port = "0"] = dialed.length > 0 ? dialed : (TARGET.exec(line)?.slice(1) ?? []);
-  // Go prints an empty address like this, and memberlist then looks that up.
-  if (line.includes("lookup <nil>")) return undefined;
   const name = LOOKUP.exec(line)?.[1] ?? "";
   if (name !== "" || error === "noName" || Number(port) === DNS_PORT)
     return purpose && { ...attempt, error: error === "noName" ? error : "noResolver", to: name };

@@ -2,7 +2,7 @@
  * Log lines of memberlist's probes, and of the suspicions that follow. Source: SWIM §3.1, §4.2; memberlist
  * state.go.
  */
-import { family } from "../entry.ts";
+import { family, FIND_SENDER } from "../entry.ts";
 import { ringMember } from "../facts.ts";
 
 export const PROBES = family("memberlist", [
@@ -101,6 +101,18 @@ export const PROBES = family("memberlist", [
     todoInRing:
       "Usually {member} was a pod whose address another pod got. The line then ends when {from} has removed it from its list. If {from} belongs to another system, the two rings have merged. Compare their pages /memberlist.",
     source: "memberlist net.go, handlePing",
+  },
+  {
+    id: "ping-request-empty",
+    line: /^memberlist: Failed to send indirect ping: lookup [<?].+ from=(?<from>\S+)$/,
+    example: "memberlist: Failed to send indirect ping: lookup <nil>: no such host from=10.2.0.3:8301",
+    weight: "act",
+    means:
+      "{from} sent something that reads as a request to ping no address. If {from} has a gossip key and this agent has none, a few encrypted packets look like this.",
+    todo: "Compare the fingerprints of both gossip keys. If they match, a program that isn't an agent sends to this port.",
+    todoInRing: FIND_SENDER,
+    source: "memberlist net.go, handleIndirectPing",
+    fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },
   {
     id: "ping-send-failed",

@@ -113,6 +113,18 @@ it("says what is wrong, why, and what to do in three lines, and the rest only wh
   expect(diagnosisText(diagnosis, [], undefined, true)).toContain(`${text}\nIn the log`);
 });
 
+it.each(["<nil>", "?1f"])(
+  "takes a request to ping %s for unreadable gossip, and blames no resolver",
+  (to) => {
+    const line = at(
+      1,
+      `${MEMBERLIST} Failed to send indirect ping: lookup ${to}: no such host from=10.1.0.2:8301`,
+    );
+    const text = diagnosisText(diagnosed([line]));
+    expect([text.includes("gossip keys"), text.includes("resolve")]).toEqual([true, false]);
+  },
+);
+
 it("quotes no secret that stands beside an error", () => {
   const line = at(1, '[ERROR] agent: Request error: url=/v1/kv?token=Zq7MadeUp9x error="No cluster leader"');
   const text = diagnosisText(diagnosed([line]));
