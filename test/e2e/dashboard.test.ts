@@ -182,6 +182,8 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
     await workbench.page.getByText("was recorded to").first().waitFor();
     const last = readFileSync(file, "utf8").trimEnd().split("\n").at(-1) ?? "";
     expect(last).toContain('"kind":"end"');
+    // The rows below move up, and a click at that moment would be lost.
+    await workbench.row("kill.lkrec ·").waitFor({ state: "detached" });
   });
 
   it("copies the address of a member that needs attention by key after a click on its row, which also shows it here", async () => {
