@@ -87,7 +87,7 @@ it("invents no join or refutation when it takes that back", () => {
 });
 
 it("takes a restarted member that answers before the others list it for no other side", () => {
-  const pool = new Pool().answers("a1", []).answers("a1", ["b2"]).answers("a2", ["b2"]);
+  const pool = new Pool().answers("a1", []).answers("b2", []).answers("a1", ["b2"]).answers("a2", ["b2"]);
   pool.observer.viewBuilder.takeEvents();
   const events = pool.answers("b2", []).answers("a1", []).observer.viewBuilder.takeEvents();
   expect(events.map(({ kind, member }) => [kind, member])).toEqual([["memberJoined", "b2"]]);
