@@ -3,7 +3,14 @@ import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { judge, type Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
 import type { Finding } from "./finding.ts";
-import { incompleteLists, unexplainedDifferences, unreadLines, type Case, type Gap } from "./gaps.ts";
+import {
+  incompleteLists,
+  serversOutsideWan,
+  unexplainedDifferences,
+  unreadLines,
+  type Case,
+  type Gap,
+} from "./gaps.ts";
 import { emptyLanes, openQuestions, unexplainedServers } from "./groupGaps.ts";
 import { gapsInLogs, shownByExcerpt, unexplainedWarnings, unfinishedStarts } from "./logGaps.ts";
 import { unusedPods } from "./podGaps.ts";
@@ -19,6 +26,7 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   // The lists agree with each other, with Raft, the lanes and the pods.
   unexplainedDifferences,
   unexplainedServers,
+  serversOutsideWan,
   emptyLanes,
   unusedPods,
   // The logs account for every member that they name, and have no warning that is left unexplained.

@@ -1,5 +1,6 @@
 /** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
 import { listed, msg, type Message } from "../../base/message.ts";
+import { wanName } from "../../protocol/products/wanNames.ts";
 import { environmentOf } from "../census/names.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
@@ -8,7 +9,7 @@ import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { PoolCensus } from "./poolCensus.ts";
-import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
+import { grouped, isComplete, isLanSelf, mainProgram, type Pool, type Pools } from "./pools.ts";
 import { isClient, isServer } from "../evidence/member.ts";
 import { ASK, askFor, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
@@ -198,4 +199,23 @@ function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
   return environments.size === 2 && !environments.has("")
     ? msg`${pool.reporter} and ${other.reporter} are named for two environments, but list the same members.`
     : undefined;
+}
+
+/** A server of Consul belongs in the WAN pool too. Since 0.8, it joins the others of its datacenter by itself. */
+export function* serversOutsideWan({ pools }: Case): Generator<Gap> {
+  const wans = pools.filter((pool) => pool.poolType === "wan" && isComplete(pool));
+  for (const lan of pools.filter(({ poolType }) => poolType === "lan")) {
+    const servers = lan.present.filter(isLanSelf);
+    for (const wan of wans) {
+      const outside = servers.filter(
+        ({ name, agent }) => !membersByName(wan).has(wanName(name, agent.datacenter)),
+      );
+      if (outside.length === 0 || outside.length === servers.length) continue;
+      yield {
+        what: msg`${lan.from} lists ${namesOf(outside)} among the servers, but the WAN pool (${wan.from}) doesn't. Such a server has just started, or can't reach the others' WAN port.`,
+        ask: { command: "consul members -wan", where: msg`on every server` },
+      };
+      return;
+    }
+  }
 }

@@ -96,6 +96,19 @@ it("the order of two lists changes nothing", () => {
   );
 });
 
+it.each([
+  [["s1.dc1", "s2.dc1", "s3.dc1"], "apart"],
+  [["s1.dc1", "s3.dc1"], "unknown"],
+])("of three servers, with %j in the WAN pool, the answer is %s", (inWan, answer) => {
+  const list = (command: string, port: number, names: readonly string[]): string[] => [
+    `$ ${command}`,
+    "Node  Address  Status  Type  Build  Protocol  DC",
+    ...names.map((name) => `${name}  10.1.0.${name.charAt(1)}:${port}  alive  server  1.9.5  2  dc1`),
+  ];
+  const lan = list("consul members", 8301, ["s1", "s2", "s3"]);
+  expect(answerTo([...lan, ...list("consul members -wan", 8302, inWan)].join("\n"))).toBe(answer);
+});
+
 describe("the headline of an all-clear", () => {
   const headline = (...texts: string[]): string =>
     textOf(diagnose(texts.map((text) => ({ name: "paste", text }))).verdict.established ?? "none");
