@@ -232,6 +232,8 @@ const SCENES: Readonly<Record<string, Scene>> = {
         ),
       ),
     finds: "wanUnreachable:b1.west,b2.west,b3.west",
+    // The pool suspects the servers one by one.
+    onTheWay: /^wanUnreachable:b\d\.west(,b\d\.west)?$/,
     checked: /west/,
   },
 };
