@@ -1,6 +1,6 @@
 /** Two Serf pools of one subnet meet under the eyes of a user: terminal, JSON and metrics say the same, and the printed command works. */
 import { afterAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { eventually, findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { User } from "../promises/user.ts";
 import { everySees } from "./watching.ts";
@@ -14,12 +14,26 @@ afterAll(async () => {
 
 const METRICS = `${LOOPBACK}.9.1:9461`;
 
+function clocksOf(agents: readonly RunningAgent[]): Promise<number[]> {
+  return Promise.all(
+    agents.map(async (agent) => Number(/member_time = (\d+)/.exec(await agent.command("info"))?.[1])),
+  );
+}
+
 describe.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not installed"))(
   "seventeen Serf agents",
   () => {
     it("are told to be two merged pools in each output, with a command that takes them apart", async () => {
       const [own, others] = await Promise.all([lab.serfPool("1.0", "a", 9), lab.serfPool("1.1", "b", 8)]);
       await Promise.all([everySees(own, 9), everySees(others, 8)]);
+      // Joins in quick succession share ticks. Only a clock that is ahead places every member of the other pool.
+      await eventually("our clock to be ahead", async () => {
+        const ours = await clocksOf(own);
+        if (new Set(ours).size > 1) return false;
+        if (Math.max(...ours) > Math.max(...(await clocksOf(others)))) return true;
+        await own[1]?.command("join", `${own[0]?.ip}:7946`);
+        return false;
+      });
       const observing = (options: string): { text: string } => {
         const told = { text: "" };
         const command = `lanekeeper observe ${LOOPBACK}.1.1:7946 --cidr ${LOOPBACK}.1.0/24 ${options}`;
