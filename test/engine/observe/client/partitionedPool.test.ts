@@ -86,7 +86,7 @@ it("invents no join or refutation when it takes that back", () => {
   expect(events.map(({ kind }) => kind)).toEqual(["memberCorrected"]);
 });
 
-it("takes a restarted member that answers before the others list it for no other side", () => {
+it("shows a restarted member as joined, even if it answers before the others list it", () => {
   const pool = new Pool().answers("a1", []).answers("b2", []).answers("a1", ["b2"]).answers("a2", ["b2"]);
   pool.observer.viewBuilder.takeEvents();
   const events = pool.answers("b2", []).answers("a1", []).observer.viewBuilder.takeEvents();
