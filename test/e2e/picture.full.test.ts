@@ -99,6 +99,8 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await agents.get("east-s1")?.command("join", "-wan", await startCluster("west", "west", 2, 1, 0));
     const page = await observe(`${east}:8301`);
     await headline(page, "7 members are alive in the federation of east and west");
+    // Nothing is sent to another subnet, and so no time is known, until the user allows it.
+    await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
     await page.locator(".link-label.kind-well", { hasText: /\d ms/ }).waitFor();
     await look(page, "federation");
 

@@ -42,7 +42,7 @@ describe.skipIf(isSkipped)("two Consul clusters named dc1", () => {
     const page = await workbench.webview(".foot");
     await operator.click(page.getByRole("tab", { name: "Separate" }));
     await operator.click(page.getByText("Separate Pools…"));
-    const sides = workbench.choice("10.77.1.0/24 | 10.77.2.0/24");
+    const sides = workbench.choice("a* | b*");
     expect(await sides.innerText()).toContain("a1, a2, a3, a9 | b1, b2, b3, b9");
     await operator.click(sides);
     await workbench.webview(".now");

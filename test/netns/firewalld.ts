@@ -47,13 +47,18 @@ export async function startFirewalld(lab: Lab, host: string): Promise<void> {
     "--nopid",
     `--system-config=${path.join(folder, "firewalld")}`,
     `--default-config=${path.join(PLACE, "lib/firewalld")}`,
-    `--log-file=${path.join(folder, "firewalld.log")}`,
+    "--log-target=console",
   ]);
   const command = `#!/bin/sh\nexec env ${words.join(" ")} /usr/bin/python3 ${PLACE}/bin/firewall-cmd "$@"\n`;
   writeFileSync(path.join(folder, "bin/firewall-cmd"), command, { mode: 0o755 });
+  let state = "";
   await eventually(
-    () => `firewalld of ${host}: ${lab.log(`${host} firewalld`)}`,
-    async () => (await lab.exec(host, "firewall-cmd", ["--state"], FIREWALLD_ENV)).code === 0,
+    () => `firewalld of ${host}: ${state} ${lab.log(`${host} firewalld`)}`,
+    async () => {
+      const { code, stdout, stderr } = await lab.exec(host, "firewall-cmd", ["--state"], FIREWALLD_ENV);
+      state = stdout + stderr;
+      return code === 0;
+    },
   );
 }
 

@@ -70,7 +70,8 @@ export function describeSerfCut(cut: SerfCut): void {
 
       beforeAll(async () => {
         await pools.startPools(HOSTS);
-        if (prepare !== undefined) await Promise.all(ruled.map((host) => prepare(lab, host)));
+        // One by one: the hosts share /run, and two firewalld that create their folder there can collide.
+        for (const host of ruled) await prepare?.(lab, host);
         await pools.mix(HOSTS);
         await writeRules(pools, ruled, firewallFormat, [], ["a1"]);
       }, 180_000);

@@ -269,6 +269,11 @@ export class Workbench {
         if ((await locator.count().catch(() => 0)) > 0) return frame;
       }
       return undefined;
+    }).catch(async (cause: unknown) => {
+      const shown = await this.page.locator(".monaco-workbench").innerText();
+      throw new Error(`no webview has ${selector}. The window shows: ${shown.replaceAll("\n", " | ")}`, {
+        cause,
+      });
     });
   }
 
