@@ -110,7 +110,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await look(page, "unreachable");
     agents.get("west-s1")?.signal("SIGCONT");
 
-    const flapping = page.locator(".dot.is-warned", { hasText: "east-c2" });
+    const flapping = page.locator(".headline h2", { hasText: /east-c2.* is (flapping|slow)/ });
     for (let round = 0; round < 6 && (await flapping.count()) === 0; round += 1) {
       agents.get("east-c2")?.signal("SIGSTOP");
       await page.getByRole("button", { name: /^east-c2: (suspect|failed)/ }).waitFor();
@@ -120,7 +120,8 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
       await page.getByRole("button", { name: /^east-c2: alive/ }).waitFor();
       await pause(5_000);
     }
-    await headline(page, /east-c2.* is (flapping|slow)/);
+    await flapping.waitFor();
+    await page.locator(".dot.is-warned", { hasText: "east-c2" }).waitFor();
     await look(page, "flapping");
 
     await page.getByRole("button", { name: /^east-s1: / }).focus();
