@@ -2,9 +2,9 @@
 import { msg } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
-import type { Member } from "../evidence/member.ts";
+import { isWanSelf, type Member } from "../evidence/member.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { byCluster, isWanSelf, ownDatacenter } from "../verdict/pools.ts";
+import { byCluster, ownDatacenter } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
 
 export const federation: Detector = {

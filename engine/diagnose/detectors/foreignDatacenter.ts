@@ -1,19 +1,12 @@
 /** Members of two datacenters in one LAN pool, by their tags or by a log. */
 import { listed, msg } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
-import { isPresent, type Member } from "../evidence/member.ts";
+import { isPresent, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
-import {
-  byDatacenter,
-  hasSerfCluster,
-  isWanSelf,
-  mayBeBridgeList,
-  ownDatacenter,
-  type Pool,
-} from "../verdict/pools.ts";
+import { byDatacenter, hasSerfCluster, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 export const foreignDatacenter: Detector = {

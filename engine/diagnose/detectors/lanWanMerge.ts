@@ -2,11 +2,11 @@
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { isClient, isServer, type Member } from "../evidence/member.ts";
+import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { byDatacenter, grouped, isLanSelf, isWanSelf, ownDatacenter, type Pool } from "../verdict/pools.ts";
+import { byDatacenter, grouped, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll, namesOf, POOL_TYPES } from "../verdict/words.ts";
 
 export const lanWanMerge: Detector = {

@@ -2,10 +2,10 @@
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
 import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
-import { isServer, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
+import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { byCluster, isWanSelf, type Pool, type Pools } from "../verdict/pools.ts";
+import { byCluster, type Pool, type Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/checks.ts";
 import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 

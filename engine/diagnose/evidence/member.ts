@@ -1,6 +1,7 @@
 /** A member of a pool, in the one form that it has from a list to a firewall rule. */
 import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Origin } from "../../view/columns.ts";
 import { systemOfName } from "../../view/ring.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
@@ -97,6 +98,17 @@ export function isServer({ agent }: Pick<Member, "agent">): boolean {
 
 export function isClient({ agent }: Pick<Member, "agent">): boolean {
   return agent.role === "client";
+}
+
+/** Whether this is a server under its WAN name, `node.dc`. Only its LAN entry has a tag with the WAN port. */
+export function isWanSelf({ name, agent }: Pick<Member, "name" | "agent">): boolean {
+  const isConsulServer = agent.product === "consul" && agent.role === "server";
+  return isConsulServer && agent.wanJoinPort === 0 && nodeOfWanName(name, agent.datacenter) !== undefined;
+}
+
+/** Whether this is a server under its LAN name. */
+export function isLanSelf(member: Member): boolean {
+  return member.agent.product === "consul" && member.agent.role === "server" && !isWanSelf(member);
 }
 
 /** Whether the member takes part in the pool, according to the list. */

@@ -2,7 +2,7 @@
 import { either, joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
-import { clusterName, isPresent } from "../evidence/member.ts";
+import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { missingServers, type Servers } from "./servers.ts";
@@ -84,7 +84,8 @@ export function cutOff(tally: Tally, member: string, evidence: Message): Found {
 export function quorumLost(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
   return trustedStates(tally, earlier).flatMap((states) =>
     missingServers(tally.pool.kind, states)
-      .filter((servers) => servers.tolerance < 0 && (servers.down.length > 0 || isLasting(servers)))
+      .filter((servers) => servers.tolerance < 0 && !areOutsideWan(servers))
+      .filter((servers) => servers.down.length > 0 || isLasting(servers))
       .map((servers): Found => {
         const found = aboutServers(tally, servers);
         const network = failedNetworks(states).find((each) => holdsAny(each, servers));
@@ -144,18 +145,41 @@ export function serversDown(tally: Tally, earlier: readonly HealthFinding[]): Fo
   };
   return trustedStates(tally, earlier)
     .flatMap((states) => missingServers(tally.pool.kind, states))
-    .filter((servers) => isOpen(servers) && isLasting(servers))
-    .map((servers) => ({
-      ...aboutServers(tally, servers),
-      kind: "serversDown",
-      sentence: joinMessages([
-        whoIsDown(tally, servers),
-        mayBeNew(servers)
-          ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`
-          : whatIsLeft(servers),
-      ]),
-      firstStep: msg`${bringBack(tally, servers)} Until then, don't restart or stop another server.`,
-    }));
+    .filter((servers) => (isOpen(servers) || areOutsideWan(servers)) && isLasting(servers))
+    .map((servers) => (areOutsideWan(servers) ? outsideWan : tooFew)(tally, servers));
+}
+
+function tooFew(tally: Tally, servers: Servers): Found {
+  return {
+    ...aboutServers(tally, servers),
+    kind: "serversDown",
+    sentence: joinMessages([
+      whoIsDown(tally, servers),
+      mayBeNew(servers)
+        ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`
+        : whatIsLeft(servers),
+    ]),
+    firstStep: msg`${bringBack(tally, servers)} Until then, don't restart or stop another server.`,
+  };
+}
+
+/** A server that the WAN pool has never listed may run, and vote, behind a closed port. */
+function areOutsideWan(servers: Servers): boolean {
+  return servers.running.some(isWanSelf) && mayBeNew(servers);
+}
+
+function outsideWan(tally: Tally, servers: Servers): Found {
+  const { running, size } = servers;
+  const { members } = raftProductOf(tally.pool.kind).commands;
+  return {
+    ...aboutServers(tally, servers),
+    kind: "serversDown",
+    certainty: "likely",
+    sentence: msg`The WAN pool lists only ${running.length} of the ${size} servers of ${placeOf(servers)}.
+      ${size - running.length}{The other is|The others are} down, or out of reach over the WAN.`,
+    firstStep: msg`Run \`${term(members)}\` in ${placeOf(servers)}. If it lists all servers as alive, open
+      ${tally.port()} between them, for TCP and UDP. Otherwise start the missing ones first.`,
+  };
 }
 
 /** Enough servers run, as far as is known, but Raft's peers have no leader. */

@@ -9,8 +9,8 @@ import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { PoolCensus } from "./poolCensus.ts";
-import { grouped, isComplete, isLanSelf, mainProgram, type Pool, type Pools } from "./pools.ts";
-import { isClient, isServer } from "../evidence/member.ts";
+import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
+import { isClient, isLanSelf, isServer } from "../evidence/member.ts";
 import { ASK, askFor, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
 

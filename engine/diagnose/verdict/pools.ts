@@ -1,13 +1,12 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { hasRaft, PRODUCTS, type Product } from "../../base/products.ts";
-import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Facts, Program } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
-import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
+import { isClient, isPresent, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
@@ -182,17 +181,6 @@ export function mayBeBridgeList(pool: Pool): boolean {
 export function mayHide({ product, members }: Pick<Pool, "product" | "members">): boolean {
   const servers = members.filter(isServer);
   return product === "consul" && !(servers.length > 0 && servers.every(({ agent }) => agent.hasNoAcls));
-}
-
-/** Whether this is a server under its WAN name, `node.dc`. Only its LAN entry has a tag with the WAN port. */
-export function isWanSelf({ name, agent }: Member): boolean {
-  const isConsulServer = agent.product === "consul" && agent.role === "server";
-  return isConsulServer && agent.wanJoinPort === 0 && nodeOfWanName(name, agent.datacenter) !== undefined;
-}
-
-/** Whether this is a server under its LAN name. */
-export function isLanSelf(member: Member): boolean {
-  return member.agent.product === "consul" && member.agent.role === "server" && !isWanSelf(member);
 }
 
 /** A WAN pool has no clients, and a LAN pool never has only WAN names. Otherwise the command decides. */

@@ -4,10 +4,10 @@ import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
-import { isServer, type Member } from "../evidence/member.ts";
+import { isLanSelf, isServer, type Member } from "../evidence/member.ts";
 import { distinctRafts, ipOf, isPeer, mayShareRaft, stateBetween } from "../evidence/raft.ts";
 import { isInLane } from "../census/sides.ts";
-import { byCluster, grouped, isLanSelf, type Pool, type Pools } from "./pools.ts";
+import { byCluster, grouped, type Pool, type Pools } from "./pools.ts";
 import { isRaftAtRisk } from "./finding.ts";
 import { copyFirst } from "./steps.ts";
 

@@ -4,9 +4,9 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { isPresent, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
+import { isPresent, isWanSelf, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
 import { isInLane, laneAmong, parseLane } from "../../diagnose/census/sides.ts";
-import { byCluster, grouped, isWanSelf, ownDatacenter, type Pool } from "../../diagnose/verdict/pools.ts";
+import { byCluster, grouped, ownDatacenter, type Pool } from "../../diagnose/verdict/pools.ts";
 import type { CensusView } from "../../view/census.ts";
 import type { EdgeRow, PoolType } from "../../view/view.ts";
 

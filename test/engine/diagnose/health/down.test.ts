@@ -69,6 +69,14 @@ describe("servers", () => {
     expect(told(evidence([[...servers(script, expected), ...clients("aa")]]))).toEqual([]);
   });
 
+  it.each(["aa", "a"])("that the WAN pool never listed beside %s may run, and keep the quorum", (script) => {
+    const inWan = servers(script).map(({ name, ip }) => server(`${name}.dc1`, ip, "dc1"));
+    const given = evidence([inWan]);
+    expect(told(given)).toEqual(["serversDown:dc1 likely"]);
+    expect(sentenceOf(given)).toContain(`The WAN pool lists only ${script.length} of the 3 servers of dc1.`);
+    expect(textOf(findMerges(given)[0]?.firstStep ?? "")).toContain("open port 8302");
+  });
+
   it("may lack one, or have one too many, if an even number runs", () => {
     expect(told(evidence([servers("aaaal")]))).toEqual(["serversDown:s5 possible"]);
   });
