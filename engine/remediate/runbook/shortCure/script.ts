@@ -205,14 +205,23 @@ function leaveTasks(
 # they take turns. The leader goes last, so that there is one election.
 leave() {
   only_on "$1"
-  # An election may be running.
-  for _ in 1 2 3 4 5; do either ${raft.listPeers} >/dev/null 2>&1 && break; sleep 3; done
+  # An election may be running, or Raft may still list the server that left before this one.
+  for _ in 1 2 3 4 5 6 7 8; do
+    if peers=$(either ${raft.listPeers} 2>/dev/null); then
+      case $peers in *" $rpc "*) [ "$(whose_turn)" != "$rpc" ] || break ;; *" leader "*) break ;; esac
+    fi
+    sleep 3
+  done
   peers=$(either ${raft.listPeers})
   case $peers in *" $rpc "*) ;; *" leader "*) return ;; *) fail "Raft has no leader. Nothing was changed." ;; esac
-  next=$(echo "$peers" | awk -v own="$(servers_of "$side")" 'index(own, " " $3 " ") {
-    if ($4 == "leader") last = $3; else if (!first) first = $3 } END { print first ? first : last }')
-  [ "$next" = "$rpc" ] || fail "it is the turn of the server at $next. Nothing was changed here."
+  [ "$(whose_turn)" = "$rpc" ] || fail "it is the turn of the server at $(whose_turn). Nothing was changed here.
+If that server is already stopped, run 'sh cure.sh drop $side' on a server that stays, and try again."
   ${leave.slice(1).join("\n  ")}
+}
+
+whose_turn() {
+  echo "$peers" | awk -v own="$(servers_of "$side")" 'index(own, " " $3 " ") {
+    if ($4 == "leader") last = $3; else if (!first) first = $3 } END { print first ? first : last }'
 }
 
 # drop SIDE: force-leaves the failed members of that side, and prints its members that haven't left.

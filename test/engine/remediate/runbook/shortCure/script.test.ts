@@ -21,6 +21,7 @@ beforeEach(() => {
   writeFileSync(at("data/serf/local.keyring"), JSON.stringify([OLD_KEY]));
   const consul = `#!/bin/sh\necho "$*" >>asked\ncase $* in *list-peers*) tail -n +2 peers ;; esac\n`;
   writeFileSync(at("consul"), consul, { mode: 0o755 });
+  writeFileSync(at("sleep"), "#!/bin/sh\n", { mode: 0o755 });
   writeFileSync(at("asked"), "");
 });
 afterEach(() => rmSync(folder, { recursive: true }));
@@ -68,8 +69,15 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
     withRaft({ peers: SERVERS, leader: "b1" });
     const electing = '[ "$(wc -l <asked)" -gt 2 ] || { echo "No cluster leader" >&2; exit 1; }\ncase';
     writeFileSync(at("consul"), readFileSync(at("consul"), "utf8").replace("case", electing));
-    writeFileSync(at("sleep"), "#!/bin/sh\n", { mode: 0o755 });
     expect(run("b2", "leave b").asked).toMatch(/^leave$/m);
+  });
+
+  it("waits until Raft has dropped the server before, and says what to do if it doesn't", () => {
+    withRaft({ peers: SERVERS, leader: "b1" });
+    expect(run("b3", "leave b").said).toContain("already stopped, run 'sh cure.sh drop b'");
+    writeFileSync(at("later"), peersTable({ peers: SERVERS.filter((name) => name !== "b2"), leader: "b1" }));
+    writeFileSync(at("sleep"), "#!/bin/sh\ncp later peers\n");
+    expect(run("b3", "leave b").asked).toMatch(/^leave$/m);
   });
 
   it("asks no agent of another host", () => {
