@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { BEGINNING_MS } from "../../engine/diagnose/evidence/arrivals.ts";
 import { findAgent, skip, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { expectMerge, expectQuiet, MeetingLab } from "./meetings.ts";
@@ -81,7 +82,8 @@ describe.skipIf(lacksNomad)("in a Nomad region", () => {
       lab.nomadCluster("10.0", "eu", ["e1", "e2"]),
       lab.nomadCluster("10.1", "us", ["u1", "u2"]),
     ]);
-    const watch = await lab.watchFor(16_000, `${LOOPBACK}.10`, 4648);
+    // Before that, a region counts as there from the start, unless the pool's clock happens to show otherwise.
+    const watch = await lab.watchFor(BEGINNING_MS + 2_000, `${LOOPBACK}.10`, 4648);
     await others[1]?.command("server", "join", `${own[0]?.ip}`);
     expect(await watch.finding("federation")).toMatchObject({ certainty: "possible" });
     expect(watch.view.findings).toHaveLength(1);

@@ -270,7 +270,16 @@ describe.skipIf(isSkipped).concurrent("an outage", { timeout: 600_000 }, () => {
     const { lab, consul } = pool;
     await lab.stop("a3");
     await consul.everywhere(["a1"], { a3: "failed" });
-    for (const step of ["install", "use"]) await consul.consul("a1", "keyring", `-${step}=${NEW_KEY}`);
+    // On a busy machine, a member that runs can miss the query too.
+    const all = AGENTS.length - 1;
+    await eventually("the new key on all others", async () => {
+      await consul.consul("a1", "keyring", `-install=${NEW_KEY}`);
+      return (await consul.consul("a1", "keyring", "-list")).stdout.includes(`${NEW_KEY} [${all}/${all}]`);
+    });
+    await eventually(
+      "all others to use it",
+      async () => (await consul.consul("a1", "keyring", `-use=${NEW_KEY}`)).code === 0,
+    );
     await pool.start("a3");
     lab.write(OBSERVER, "keys", NEW_KEY);
     const found = await observe(pool);
