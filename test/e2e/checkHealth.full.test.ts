@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -12,8 +11,7 @@ const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 
 it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { timeout: 400_000 }, async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "lk-check-"));
-  const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
-  const workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
+  const workbench = await Workbench.open({ folder, extension: path.resolve(".") });
   onTestFinished(async () => {
     await workbench.close();
     rmSync(folder, { recursive: true });

@@ -14,11 +14,13 @@ it.skipIf(skip("vscode", canBoot(), "chromium is not installed"))(
     commit(folder, TERRAFORM);
     const workbench = await Workbench.open({ folder, extension: path.resolve(".") });
     onTestFinished(async () => {
+      await workbench.screenshot("lint-copied-value-end");
       await workbench.close();
       rmSync(folder, { recursive: true });
     });
     const { page } = workbench;
-    await workbench.run("Lanekeeper: Lint Workspace");
+    // Its key binding is loaded a moment after the window.
+    await workbench.until(page.locator(".markers-panel"), () => workbench.run("Lanekeeper: Lint Workspace"));
     await workbench.openFile(STAGING);
     await page.locator(".view-line", { hasText: "shop-staging" }).click();
     for (const key of ["Control+Home", "End", "ArrowLeft", "Control+Backspace"])

@@ -5,7 +5,6 @@ import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -13,11 +12,8 @@ const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-dashboard-"));
 const file = path.join(folder, "kill.lkrec");
 const copy = path.join(folder, "copy.lkrec");
-/** Not the default range, where a developer's own cluster may run. Not redacted, so that the test can look for a name. */
-const SETTINGS = {
-  "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16`,
-  "lanekeeper.recording.redactByDefault": false,
-};
+/** Not redacted, so that the test can look for a name. */
+const SETTINGS = { "lanekeeper.recording.redactByDefault": false };
 let workbench: Workbench;
 let dashboard: Frame;
 

@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -20,8 +19,7 @@ it.skipIf(isSkipped)(
   { timeout: 400_000 },
   async () => {
     const folder = mkdtempSync(path.join(tmpdir(), "lk-findings-"));
-    const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
-    const workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
+    const workbench = await Workbench.open({ folder, extension: path.resolve(".") });
     onTestFinished(async () => {
       await workbench.close();
       rmSync(folder, { recursive: true });
@@ -33,7 +31,7 @@ it.skipIf(isSkipped)(
     const wrong: string[] = [];
     const look = async (name: string): Promise<void> => {
       for (const [kind, theme] of Object.entries(THEMES)) {
-        workbench.setForMachine({ ...settings, "workbench.colorTheme": theme });
+        workbench.setForMachine({ "workbench.colorTheme": theme });
         await page.locator(`body.vscode-${kind}`).waitFor();
         await workbench.page.setViewportSize({ width: kind === "light" ? 820 : 1400, height: 900 });
         wrong.push(...(await seriousFindings(page)).map((each) => `${name}, ${kind}: ${each}`));

@@ -8,7 +8,6 @@ import path from "node:path";
 import type { Frame } from "playwright-core";
 import { afterAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { ADVANCED_PAGES, PAGES, type Page } from "../../webview/protocol.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import type { Stage } from "../support/vscode/stage/inPage.ts";
@@ -51,10 +50,7 @@ async function turnTo(frame: Frame, page: Page): Promise<void> {
 
 describe.skipIf(isSkipped).each(Object.entries(THEMES))("in the %s theme", (name, theme) => {
   it("shows every page with any pool, at any width, and has nothing serious against it", async () => {
-    const settings = {
-      "workbench.colorTheme": theme,
-      "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16`,
-    };
+    const settings = { "workbench.colorTheme": theme };
     const workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
     try {
       const frame = await openStage(workbench, "test/support/vscode/stage/inPage.ts");

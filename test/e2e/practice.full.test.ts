@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
@@ -15,8 +14,7 @@ let workbench: Workbench;
 beforeAll(async () => {
   if (isSkipped) return;
   // Not the default range, where a developer's own cluster may run.
-  const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
-  workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
+  workbench = await Workbench.open({ folder, extension: path.resolve(".") });
 });
 
 afterAll(async () => {

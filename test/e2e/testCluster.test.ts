@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 
@@ -14,10 +13,7 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  const settings = {
-    "workbench.colorTheme": "Default Light Modern",
-    "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16`,
-  };
+  const settings = { "workbench.colorTheme": "Default Light Modern" };
   workbench = await Workbench.open({ folder, extension: path.resolve("."), settings });
 });
 

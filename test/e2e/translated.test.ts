@@ -4,7 +4,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { LOOPBACK } from "../support/agents/loopback.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
 import { allPatterns } from "../wording/words.ts";
 
@@ -30,13 +29,12 @@ function translate(): void {
 beforeAll(async () => {
   if (isSkipped) return;
   translate();
-  const settings = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
   mkdirSync(workspace);
   writeFileSync(
     path.join(workspace, "members.txt"),
     "$ serf members\na  10.1.0.1:7946  alive  dc=east\nb  10.2.0.1:7946  alive  dc=west\n",
   );
-  workbench = await Workbench.open({ folder: workspace, extension, settings, language: "de" });
+  workbench = await Workbench.open({ folder: workspace, extension, language: "de" });
 });
 
 afterAll(async () => {

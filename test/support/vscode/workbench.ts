@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import path from "node:path";
 import { chromium, type Browser, type Frame, type Locator, type Page } from "playwright-core";
 import { eventually } from "../agents/agents.ts";
+import { LOOPBACK } from "../agents/loopback.ts";
 import { bootServer, installServer } from "./server.mjs";
 
 /** Chromium as root without background traffic. */
@@ -58,6 +59,9 @@ const STILL = {
 
 /** Each of these would start a thread of its own, which no test needs. */
 const LEAN = { "extensions.webWorker": false, "workbench.editor.languageDetection": false };
+
+/** Other tests, and a developer, may have test clusters too. VS Code ignores this among a user's settings. */
+const OWN_RANGE = { "lanekeeper.testCluster.addressRange": `${LOOPBACK}.0.0/16` };
 
 /** Our commands that the palette doesn't list, by title. */
 const UNLISTED = unlistedCommands();
@@ -152,6 +156,7 @@ export class Workbench {
       page.setDefaultTimeout(PATIENCE_MS);
       await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
       const workbench = new Workbench(page, browser, server);
+      workbench.setForMachine({});
       if (language !== undefined)
         await page.addInitScript(
           (name) => Object.assign(globalThis, { _VSCODE_NLS_LANGUAGE: name }),
@@ -294,7 +299,7 @@ export class Workbench {
   setForMachine(settings: Readonly<Record<string, unknown>>): void {
     const folder = path.join(this.server.dataFolder, "data/Machine");
     mkdirSync(folder, { recursive: true });
-    writeFileSync(path.join(folder, "settings.json"), JSON.stringify(settings));
+    writeFileSync(path.join(folder, "settings.json"), JSON.stringify({ ...OWN_RANGE, ...settings }));
   }
 
   /** Resident memory of the server and its extension host, not of the browser. */
