@@ -1,4 +1,5 @@
 /** Generates rules and commands from what agents print, puts them on the hosts of a lab and runs them unchanged. */
+import { setTimeout as pause } from "node:timers/promises";
 import { textOf } from "../../engine/base/message.ts";
 import { firewallFormatOf } from "../../engine/remediate/firewall/formats/index.ts";
 import type { FirewallFormatId } from "../../engine/remediate/firewall/format.ts";
@@ -95,4 +96,12 @@ export function runLeave(
 /** Error output of the commands that failed; empty if none did. */
 export function complaints(outcomes: readonly Outcome[]): string[] {
   return outcomes.filter(({ code }) => code !== 0).map(({ code, stderr }) => stderr || `exit code ${code}`);
+}
+
+/** Raft may delete a snapshot while it is copied. The runbook then asks for another copy, which a new second names. */
+export async function withSecondCopy(run: () => Promise<Outcome>): Promise<Outcome> {
+  const first = await run();
+  if (!/^cp: .*raft\/snapshots\/.*No such file/.test(first.stderr)) return first;
+  await pause(1_000);
+  return run();
 }

@@ -5,7 +5,7 @@
 import { appendFileSync, cpSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { blocksOf, type Driven } from "./drive.ts";
-import { complaints } from "./generated.ts";
+import { complaints, withSecondCopy } from "./generated.ts";
 import type { Outcome } from "./lab.ts";
 
 export interface Typed extends Outcome {
@@ -104,7 +104,7 @@ export class Operator {
         hosts.map((host) => {
           for (const file of files)
             cpSync(path.join(this.folder, file), path.join(lab.folder, host, path.basename(file)));
-          return lab.exec(host, "sh", ["-e", "-c", lines.join("\n")], env(host));
+          return withSecondCopy(() => lab.exec(host, "sh", ["-e", "-c", lines.join("\n")], env(host)));
         }),
       );
       const failures = complaints(outcomes);

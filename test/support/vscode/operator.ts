@@ -9,7 +9,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { Frame, Locator } from "playwright-core";
 import { commandBlocks } from "../../../engine/view/remediation.ts";
 import { blocksOf, type Driven } from "../../netns/drive.ts";
-import { complaints } from "../../netns/generated.ts";
+import { complaints, withSecondCopy } from "../../netns/generated.ts";
 import { eventually } from "../agents/agents.ts";
 import { enterAddress } from "./observing.ts";
 import { Workbench } from "./workbench.ts";
@@ -196,7 +196,7 @@ export class Operator {
       const outcomes = await Promise.all(
         hosts.map((host) => {
           for (const [name, text] of files) lab.write(host, name, text);
-          return lab.exec(host, "sh", ["-e", "-c", lines.join("\n")], env(host));
+          return withSecondCopy(() => lab.exec(host, "sh", ["-e", "-c", lines.join("\n")], env(host)));
         }),
       );
       if (complaints(outcomes).length > 0)

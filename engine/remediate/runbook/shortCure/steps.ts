@@ -83,7 +83,7 @@ const copy: Step = {
   ...confirmed("copy", msg`Confirm that every server has its copy.`),
   ...running("copy"),
   title: msg`Copy Raft, now`,
-  instruction: msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir.`,
+  instruction: msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, keep that copy and make another.`,
   why: msg`The leader replaces the other side's data with its own. Raft keeps two snapshots, and takes a new one every few minutes.`,
   doneWhen: msg`every server has a folder raft.copy-TIME, also those that are down.`,
   otherwise: msg`The copy takes as much space as \`raft\`. If the disk is too full for that, copy it to another disk, and link it there under that name.`,
