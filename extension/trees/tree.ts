@@ -28,7 +28,7 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   private readonly emitter = new vscode.EventEmitter<Shown | undefined>();
   readonly onDidChangeTreeData = this.emitter.event;
   readonly view: vscode.TreeView<Shown>;
-  /** The view's own is empty while its rows are refreshed, which for a failed member is each second. */
+  /** The view's own is empty while its rows are refreshed. */
   selection: readonly Shown[] = [];
   /** What VS Code last got as the rows below each expanded row, by its id; `""` is the top. */
   private readonly sentRows = new Map<

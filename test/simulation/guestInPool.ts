@@ -31,6 +31,7 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
   onEvent: (event: PoolEvent) => void = () => undefined;
   private readonly transport: GuestTransport;
   private readonly machine: Apart<Command, Event>;
+  private answered = 0;
 
   /** Asks `seed` first, and then every member of the pool. */
   constructor(
@@ -50,9 +51,10 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
     pool.world.add({ name: "guest", address: ADDRESS }, this.machine);
   }
 
-  /** How many lists it has asked for, and the bytes of the answers. */
-  get reads(): { readonly count: number; readonly bytes: number } {
-    return { count: this.transport.traffic.streamsOut, bytes: this.machine.streamBytes };
+  /** How many lists it has asked for, how many it got, and the bytes of the answers. */
+  get reads(): { readonly asked: number; readonly answered: number; readonly bytes: number } {
+    const asked = this.transport.traffic.streamsOut;
+    return { asked, answered: this.answered, bytes: this.machine.streamBytes };
   }
 
   /** Lets the pool run on until a mix is shown with that certainty; ms since `fromMs`, Infinity after a minute. */
@@ -74,6 +76,7 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
   }
 
   private hear(event: GuestEvent): void {
+    if (event.kind === "stateRead") this.answered += 1;
     handleGuestEvent(this.observer, this.nowMs, event);
     for (const told of this.observer.viewBuilder.takeEvents()) this.onEvent(told);
   }

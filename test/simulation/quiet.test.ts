@@ -172,15 +172,17 @@ it("goes on asking the others at the same pace while one member is frozen", () =
   const watched = new Watched(datacenter("dc1", "10.1", 2), 1, 5_000);
   watched.run(30_000);
   watched.network.frozen.add("dc1-s2");
+  const frozenIp = watched.members.find(({ name }) => name === "dc1-s2")?.address.ip;
   watched.run(180_000);
   const { events, uttered } = watched.network;
   // Its first missed ping adds reads for a few seconds.
   const askedAt = uttered
-    .filter(({ at, message }) => message.kind === "pushPull" && at > 45_000)
+    .filter(({ at, to, message }) => message.kind === "pushPull" && at > 45_000 && to.ip !== frozenIp)
     .map(({ at }) => at);
   const pauses = askedAt.slice(1).map((at, index) => at - (askedAt[index] ?? 0));
-  expect(Math.min(...pauses)).toBeGreaterThan(4_900);
-  expect(Math.max(...pauses)).toBeLessThan(5_100);
+  // When it is the frozen member's turn, another is asked half a second later.
+  expect(Math.min(...pauses)).toBeGreaterThan(4_400);
+  expect(Math.max(...pauses)).toBeLessThan(5_600);
   expect(events.some(({ kind }) => kind === "unanswered")).toBe(true);
 });
 

@@ -35,16 +35,18 @@ it("shows the failure of the member that it asked first as soon as any other", (
 
 it("reads one list in five seconds at rest, also while a member stays dead", () => {
   const { pool, guest } = watch(8);
-  const readsInFiveMinutes = (): number => {
-    const { count } = guest.reads;
+  const readsInFiveMinutes = (): { asked: number; answered: number } => {
+    const { asked, answered } = guest.reads;
     pool.run(300_000);
-    return guest.reads.count - count;
+    return { asked: guest.reads.asked - asked, answered: guest.reads.answered - answered };
   };
   pool.run(1_000);
-  expect(readsInFiveMinutes()).toBe(60);
+  expect(readsInFiveMinutes()).toEqual({ asked: 60, answered: 60 });
   pool.members[3]?.stop();
   pool.run(20_000);
-  expect(readsInFiveMinutes()).toBe(60);
+  // It may be behind a partition, so it keeps its turn four more times.
+  expect(readsInFiveMinutes()).toEqual({ asked: 64, answered: 60 });
+  expect(readsInFiveMinutes()).toEqual({ asked: 60, answered: 60 });
 });
 
 it("adds no reads to an interval that the user made longer", () => {
@@ -52,7 +54,7 @@ it("adds no reads to an interval that the user made longer", () => {
   pool.run(1_000);
   pool.members[3]?.stop();
   pool.run(60_000);
-  expect(guest.reads.count).toBe(7);
+  expect(guest.reads.asked).toBe(7);
 });
 
 it("takes a third of the pool that freezes for no silent pool, and blames no other member", () => {

@@ -1,7 +1,7 @@
 /**
  * Decides when the guest reads a member list, and whose. Members take turns, so that each is asked rarely.
  * A suspicion can begin and end between two turns, so a hint of one adds extra reads of healthy members.
- * These never move a turn.
+ * A turn that is lost on a member that is down adds one too. Extra reads never move a turn.
  */
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
 import { bulkScale, ExtraReadAllowance, readScale, type GuestBudget } from "./budget.ts";
@@ -70,6 +70,8 @@ export class ReadSchedule {
   private wasLastTurnEarly = false;
   private lastReadAt: Instant = 0;
   private hintedUntil: Instant = -Infinity;
+  /** The last turn went to a member that may be down, and no list has come since. */
+  private needsStandIn = false;
   private isStopped = false;
   /** Failed turns since the last answer, and the member that last responded. */
   private misses = 0;
@@ -81,7 +83,7 @@ export class ReadSchedule {
   get deadline(): Instant {
     if (this.isStopped) return NEVER;
     const extraAt = this.allowance.nextAt(this.lastReadAt, this.listBytes);
-    const isWanted = this.budget.hasExtraReads && extraAt < this.hintedUntil;
+    const isWanted = this.budget.hasExtraReads && (this.needsStandIn || extraAt < this.hintedUntil);
     return isWanted ? earliest(this.nextTurnAt, extraAt) : this.nextTurnAt;
   }
 
@@ -93,6 +95,7 @@ export class ReadSchedule {
     const healthy = free.filter((one) => one.isHealthy);
     const chosen = isExtra ? least(healthy, (one) => one.readAt) : this.takeTurn(now, free);
     if (isExtra || chosen !== undefined) this.lastReadAt = now;
+    this.needsStandIn = !isExtra && chosen?.isHealthy === false;
     if (chosen === undefined) return undefined;
     chosen.readAt = now;
     if (isExtra) this.allowance.spend(now, this.listBytes);
@@ -198,6 +201,7 @@ export class ReadSchedule {
     const one = this.asked.get(text);
     if (one !== undefined) Object.assign(one, { hasAnswered: true, failures: 0, hasFailedExtra: false });
     [this.misses, this.lastResponder, this.listBytes] = [0, one, bytes];
+    this.needsStandIn = false;
   }
 
   failed(now: Instant, { endpoint, isExtra }: Read, isGivenUp: boolean): void {

@@ -1,6 +1,6 @@
 /** When a guest reads which member, at rest and in trouble, and what that costs. */
 import { describe, expect, it } from "vitest";
-import { guestBudget } from "../../../../engine/observe/client/budget.ts";
+import { guestBudget, type GuestBudget } from "../../../../engine/observe/client/budget.ts";
 import { Endpoint, GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { ReadSchedule, type Listed } from "../../../../engine/observe/client/readSchedule.ts";
 
@@ -8,11 +8,13 @@ const DAY_MS = 86_400_000;
 const OWNER = new GuestTransport({ label: "" }, [], []);
 const endpoint = (n: number): Endpoint => new Endpoint({ ip: `10.1.0.${n}`, port: 8301 }, OWNER);
 
-/** A pool of which five members may be asked. Each answers at once. */
+/** A pool of which five members may be asked. Each answers or fails at once. */
 class Pool {
   readonly reads: { at: number; text: string; isExtra: boolean }[] = [];
   readonly listed = new Map<string, Listed>();
   readonly schedule: ReadSchedule;
+  /** Reads of these members fail. */
+  readonly down = new Set<string>();
   /** Every list shows a suspicion. */
   isFlapping = false;
   now = 0;
@@ -36,6 +38,11 @@ class Pool {
       const read = schedule.next(this.now, () => true);
       if (read === undefined) continue;
       this.reads.push({ at: this.now, text: read.endpoint.text, isExtra: read.isExtra });
+      if (this.down.has(read.endpoint.text)) {
+        schedule.ended(this.now, read, 0);
+        schedule.failed(this.now, read, false);
+        continue;
+      }
       schedule.ended(this.now, read, this.listBytes);
       schedule.answered(read.endpoint, this.listBytes);
       schedule.learn(this.members, this.listed);
@@ -87,6 +94,30 @@ describe("a missed ping", () => {
     ["reads go through a tunnel", guestBudget(5_000, true)],
   ])("adds no reads if %s", (_, budget) => {
     expect(new Pool(budget).run(20_700).missPing(2).run(60_000).extras).toEqual([]);
+  });
+});
+
+describe("a turn of a member that has failed", () => {
+  function afterFailure(isDown: boolean, budget?: GuestBudget): Pool {
+    const pool = new Pool(budget).run(21_000);
+    pool.listed.set(endpoint(2).text, "failed");
+    if (isDown) pool.down.add(endpoint(2).text);
+    return pool.run(600_000);
+  }
+
+  it("is followed by one read of a healthy member, until the member is dropped", () => {
+    const { reads, extras } = afterFailure(true);
+    const lost = reads.filter(({ at, text }) => at > 21_000 && text === endpoint(2).text);
+    expect(lost).toHaveLength(4);
+    expect(extras.map(({ at }) => at)).toEqual(lost.map(({ at }) => at + 500));
+  });
+
+  it("adds no read if it answers, as it does behind a partition", () => {
+    expect(afterFailure(false).extras).toEqual([]);
+  });
+
+  it("adds no read if the user chose a longer interval", () => {
+    expect(afterFailure(true, guestBudget(5_001)).extras).toEqual([]);
   });
 });
 
