@@ -12,7 +12,7 @@ import { readdirSync, statSync } from "node:fs";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { compile, compileModule } from "svelte/compiler";
-import { checkNotices } from "./test/packaging/notices.mjs";
+import { checkNotices } from "./test/buildScripts/notices.mjs";
 
 const dev = process.argv.includes("--dev");
 const SOURCES = ["engine", "extension", "webview", "esbuild.mjs", "package.json"];

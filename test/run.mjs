@@ -27,7 +27,7 @@ const PARTS = {
   vscode: () => process.platform !== "linux" || run("vscode", "node test/support/vscode/install.mjs"),
   build: () => run("build", "node esbuild.mjs --notices"),
   // No check waits for a timer, so the tests get the processor first.
-  check: () => run("check", "node test/check.mjs", { priority: constants.priority.PRIORITY_BELOW_NORMAL }),
+  check: () => run("check", "node test/buildScripts/check.mjs", { priority: constants.priority.PRIORITY_BELOW_NORMAL }),
   unit: runProject,
   netns: runProject,
   interop: runProject,

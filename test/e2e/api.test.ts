@@ -5,7 +5,7 @@ import path from "node:path";
 import { chromium } from "playwright-core";
 import { expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { bootServer, installServer } from "../support/vscode/server.mjs";
+import { bootServer, installServer } from "../buildScripts/vscodeServer.mjs";
 import { BUILT_INS, canBoot, CHROMIUM, CHROMIUM_FLAGS } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");

@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { canBoot, Workbench } from "../support/vscode/workbench.ts";
-import { allPatterns } from "../wording/words.ts";
+import { allPatterns } from "../buildScripts/words.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const folder = mkdtempSync(path.join(tmpdir(), "lk-translated-"));

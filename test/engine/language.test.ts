@@ -16,7 +16,7 @@ import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer } from "../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
 import type { Action } from "../../engine/remediate/runbook/step.ts";
-import { allPatterns } from "../wording/words.ts";
+import { allPatterns } from "../buildScripts/words.ts";
 import { mergedRoster } from "./remediate/firewall/rosters.ts";
 import { Play } from "./remediate/runbook/model/play.ts";
 

@@ -10,7 +10,7 @@ import { parse } from "yaml";
 import { terminalsObstacle } from "../netns/terminals.ts";
 import { skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { packCli } from "./packCli.mjs";
+import { packCli } from "../buildScripts/packCli.mjs";
 import { expectReadmeToRun } from "./readme.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-install-"));

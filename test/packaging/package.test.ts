@@ -16,7 +16,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { CI_SNIPPETS } from "../../extension/ciSnippets.ts";
 import { expectCompleteManual } from "./manual.ts";
-import { packCli } from "./packCli.mjs";
+import { packCli } from "../buildScripts/packCli.mjs";
 
 const isBuilt = existsSync("dist/lanekeeper.mjs");
 if (!isBuilt) console.warn("skipped: there is no dist/; `npm run build` makes it");

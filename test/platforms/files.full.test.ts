@@ -40,7 +40,7 @@ it.skipIf(isMissing("pre-commit"))(
     writeFileSync(path.join(cwd, ".pre-commit-config.yaml"), hook);
     writeFileSync(path.join(cwd, "user-data.sh"), "#!/bin/sh\nconsul agent -retry-join=10.1.0.1:8302\n");
     const lines = [
-      `git init --quiet && git add . && mv "${ask("node", ["test/packaging/packCli.mjs", `${cwd}/tools`]).stdout.trim()}" tools/lanekeeper.tgz`,
+      `git init --quiet && git add . && mv "${ask("node", ["test/buildScripts/packCli.mjs", `${cwd}/tools`]).stdout.trim()}" tools/lanekeeper.tgz`,
       `"${findProgram("pre-commit")}" run --files user-data.sh`,
     ];
     const env = { ...process.env, PRE_COMMIT_HOME: path.join(folder, "hooks") };

@@ -1,6 +1,6 @@
 /** All texts that users read in VS Code or the dashboard can be translated. */
 import { expect, it } from "vitest";
-import { shownSources } from "./words.ts";
+import { shownSources } from "../buildScripts/words.ts";
 
 const sources = shownSources();
 

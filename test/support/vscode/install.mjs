@@ -1,4 +1,4 @@
 /** Installs the VS Code that the end-to-end tests run in. */
-import { installServer } from "./server.mjs";
+import { installServer } from "../../buildScripts/vscodeServer.mjs";
 
 await installServer(console.log);

@@ -5,7 +5,7 @@ import path from "node:path";
 import { chromium, type Browser, type Frame, type Locator, type Page } from "playwright-core";
 import { eventually } from "../agents/agents.ts";
 import { LOOPBACK } from "../agents/loopback.ts";
-import { bootServer, installServer } from "./server.mjs";
+import { bootServer, installServer } from "../../buildScripts/vscodeServer.mjs";
 
 /** Chromium as root without background traffic. */
 export const CHROMIUM_FLAGS = [

@@ -67,7 +67,7 @@ function openDesktop(folder) {
 async function openServer(folder) {
   if (process.platform !== "linux")
     throw new Error("Install VS Code so that `code` is on PATH, then run npm start again.");
-  const { bootServer, installServer } = await import("./server.mjs");
+  const { bootServer, installServer } = await import("./vscodeServer.mjs");
   const server = await installServer(say, flags.vscode);
   const booted = await bootServer(server, {
     folder,

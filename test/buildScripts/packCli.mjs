@@ -2,7 +2,7 @@
  * Packs the npm package of the command line: `files` of package.json without those that only VS Code needs,
  * and a manifest without the extension. Needs a fresh `dist/`.
  *
- *   node test/packaging/packCli.mjs [FOLDER]     writes FOLDER/lanekeeper-VERSION.tgz, by default to dist/
+ *   node test/buildScripts/packCli.mjs [FOLDER]     writes FOLDER/lanekeeper-VERSION.tgz, by default to dist/
  */
 import { execSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
