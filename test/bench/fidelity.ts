@@ -1,5 +1,5 @@
 /**
- * Does our engine behave like memberlist? Reads recorded samples of the real one, plays the scenario of each cell (setting)
+ * Does our engine behave like memberlist? Reads recorded samples of the real one, plays each cell (setting)
  * in our simulator, and compares.
  *
  *     npm run fidelity DIR                                 all cells of DIR/*.jsonl

@@ -108,7 +108,7 @@ it.each(FIREWALL_FORMAT_IDS)(
 );
 
 it("lints the same, and says all of it in that language", () => {
-  const folders = ["test/fixtures/pools", "test/fixtures/scenarios"].flatMap((parent) =>
+  const folders = ["test/fixtures/pools", "test/fixtures/fleets"].flatMap((parent) =>
     readdirSync(parent, { withFileTypes: true }).flatMap((entry) =>
       entry.isDirectory() ? [textsIn(path.join(parent, entry.name))] : [],
     ),

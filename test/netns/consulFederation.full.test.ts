@@ -1,4 +1,4 @@
-/** Two federated datacenters are taken apart by the runbook of kind W: runbook scenario W1. */
+/** Two federated datacenters are taken apart by the runbook of kind W: runbook scene W1. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";

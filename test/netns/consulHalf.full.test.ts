@@ -1,4 +1,4 @@
-/** Only one side has allowed ranges: it does not list the other side, but the other lists it. Runbook scenario H1. */
+/** Only one side has allowed ranges: it does not list the other side, but the other lists it. Runbook scene H1. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";

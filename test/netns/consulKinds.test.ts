@@ -1,4 +1,4 @@
-/** A bridge between Consul pools on real agents: runbook scenario B1. */
+/** A bridge between Consul pools on real agents: runbook scene B1. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parseCidr } from "../../engine/base/address.ts";
 import { textOf } from "../../engine/base/message.ts";

@@ -1,4 +1,4 @@
-/** LAN and WAN mingled, to the end of the two minutes in which nobody may come back: runbook scenario M1. */
+/** LAN and WAN mingled, to the end of the two minutes in which nobody may come back: runbook scene M1. */
 import { vi } from "vitest";
 import { describeLanWanMerge } from "./consulLanWan.ts";
 

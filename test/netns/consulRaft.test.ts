@@ -1,4 +1,4 @@
-/** The cut that loses both quorums is refused. Made by hand, it is recognised and taken back: runbook scenario R3. */
+/** The cut that loses both quorums is refused. Made by hand, it is recognised and taken back: runbook scene R3. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { eventually, skip } from "../support/agents/agents.ts";

@@ -1,4 +1,4 @@
-/** Two Nomad clusters of one region whose Rafts became one are taken apart by the runbook of kind R: scenario R4. */
+/** Two Nomad clusters of one region whose Rafts became one are taken apart by the runbook of kind R: scene R4. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import { eventually, skip } from "../support/agents/agents.ts";

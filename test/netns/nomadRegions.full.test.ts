@@ -1,4 +1,4 @@
-/** Two regions of Nomad that should not be federated are taken apart by the runbook of kind W: scenario W2. */
+/** Two regions of Nomad that should not be federated are taken apart by the runbook of kind W: scene W2. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { eventually, skip } from "../support/agents/agents.ts";

@@ -1,6 +1,6 @@
 /**
  * Two Serf pools are taken apart as a person does it at a terminal: `lanekeeper unmix` reads live agents as a guest, and
- * the files that it writes are run on the hosts. Runbook scenario P1, but so slowly that the pools forget each other's
+ * the files that it writes are run on the hosts. Runbook scene P1, but so slowly that the pools forget each other's
  * addresses.
  */
 import { cpSync } from "node:fs";

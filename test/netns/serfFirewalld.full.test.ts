@@ -1,4 +1,4 @@
-/** Runbook scenario P1 with a real firewalld on every host, whose own zones let gossip in. */
+/** Runbook scene P1 with a real firewalld on every host, whose own zones let gossip in. */
 import { mkdirSync } from "node:fs";
 import { vi } from "vitest";
 import { firewalldObstacle, FIREWALLD_ENV, startFirewalld } from "./firewalld.ts";

@@ -1,5 +1,5 @@
 /**
- * Cuts that look right but do not hold, on real Serf agents: runbook scenario P4. Checks what a verification says about
+ * Cuts that look right but do not hold, on real Serf agents: runbook scene P4. Checks what a verification says about
  * each, what the members' lists show half a minute later, and which of the printed checks finds the rest.
  */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";

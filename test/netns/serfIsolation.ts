@@ -1,6 +1,6 @@
 /**
  * Two Serf clusters that one join mixed are taken apart by rules and commands exactly as Lanekeeper generates them:
- * runbook scenario P1. Each format has a test file of its own, so that they run in parallel.
+ * runbook scene P1. Each format has a test file of its own, so that they run in parallel.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";

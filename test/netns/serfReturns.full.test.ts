@@ -1,6 +1,6 @@
 /**
  * How plain pools mix again after they were taken apart, on real Serf agents driven by the runbook of kind P:
- * runbook scenarios P6, P7, P8 and P9.
+ * runbook scenes P6, P7, P8 and P9.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";

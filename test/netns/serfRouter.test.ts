@@ -1,4 +1,4 @@
-/** Runbook scenario P1 on the router between the two sides. It translates addresses too, but drops packets before. */
+/** Runbook scene P1 on the router between the two sides. It translates addresses too, but drops packets before. */
 import { describeSerfCut } from "./serfIsolation.ts";
 import type { Lab } from "./lab.ts";
 

@@ -1,5 +1,5 @@
 /**
- * Cuts that look right but do not hold, and commands that come too early, on real Serf agents: runbook scenarios P2, P3
+ * Cuts that look right but do not hold, and commands that come too early, on real Serf agents: runbook scenes P2, P3
  * and P5. Where one failed, the generated rules or commands then succeed.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

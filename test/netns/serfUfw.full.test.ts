@@ -1,4 +1,4 @@
-/** Runbook scenario P1 with ufw, active and with its stateful accept in front of everything but our block. */
+/** Runbook scene P1 with ufw, active and with its stateful accept in front of everything but our block. */
 import { describeSerfCut } from "./serfIsolation.ts";
 
 describeSerfCut({

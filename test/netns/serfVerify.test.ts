@@ -1,4 +1,4 @@
-/** A verification from the members' own vantage points finds one forgotten member: runbook scenario P4, first hole. */
+/** A verification from the members' own vantage points finds one forgotten member: runbook scene P4, first hole. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { complaints, rules, writeRules } from "./generated.ts";

@@ -2,7 +2,7 @@
 import { expect } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
-import { SerfPool } from "./scenarios/serfPool.ts";
+import { SerfPool } from "./stories/serfPool.ts";
 import { GuestInPool } from "./guestInPool.ts";
 import { sidesOf, Watched, type Way } from "./watched.ts";
 

@@ -4,7 +4,7 @@ import { plainLink } from "../../engine/simulate/world/network.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
 import { isAboutHealth, type HealthKind } from "../../engine/view/findingKinds.ts";
 import { GuestInPool } from "./guestInPool.ts";
-import { SerfPool } from "./scenarios/serfPool.ts";
+import { SerfPool } from "./stories/serfPool.ts";
 
 const LATENCY = { kind: "lognormal", medianMs: 1, sigma: 0.3 } as const;
 

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { GuestInPool } from "./guestInPool.ts";
 import { Killings, killInNewPools } from "./killings.ts";
-import type { SerfPool } from "./scenarios/serfPool.ts";
+import type { SerfPool } from "./stories/serfPool.ts";
 import { healthIds, startPool } from "./sickPool.ts";
 
 function watch(size: number, intervalMs?: number): { pool: SerfPool; guest: GuestInPool } {

@@ -6,7 +6,7 @@ import { ownTable } from "../../engine/io/network/poolFeed.ts";
 import { isMerge } from "../../engine/view/findingKinds.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfProcess } from "../../engine/simulate/world/serfWorld.ts";
-import { SerfPool } from "./scenarios/serfPool.ts";
+import { SerfPool } from "./stories/serfPool.ts";
 import { ORIGINS } from "../../engine/view/columns.ts";
 import { memberRow, type PoolInfo, type PoolView } from "../../engine/view/view.ts";
 

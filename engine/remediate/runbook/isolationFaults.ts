@@ -1,7 +1,7 @@
 /**
  * Nine kinds of firewall rules that look right but don't isolate, and what a verification shows for each. A
  * ping is UDP and needs both directions, so it can neither show nor exclude some of them. For those, the text
- * names a check that can. Source: test/netns on real agents: serfTraps (scenarios P2, P3), serfVerify and
+ * names a check that can. Source: test/netns on real agents: serfTraps (scenes P2, P3), serfVerify and
  * serfHoles (P4).
  */
 import { msg, t, textOf, type Sentence, type Message } from "../../base/message.ts";

@@ -104,7 +104,7 @@ describe("after any sequence of edits", () => {
       .map(({ name }) => readWorkspace(path.join(root, name, inside)))
       .filter((files) => files.length > 0);
   const workspaces = [
-    ...workspacesIn("test/fixtures/scenarios", "ws"),
+    ...workspacesIn("test/fixtures/fleets", "ws"),
     ...workspacesIn("test/fixtures/pools", ""),
   ];
   const edit = fc.record({

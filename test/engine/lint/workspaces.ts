@@ -45,6 +45,6 @@ export function expectedMarks(expected: readonly ExpectedFinding[]): string[] {
   return expected.map(({ rule, file, line }) => `${rule} ${file}:${line}`).sort();
 }
 
-export function readExpected(scenario: string): Expected {
-  return JSON.parse(readFileSync(path.join(scenario, "expected.json"), "utf8")) as Expected;
+export function readExpected(fleet: string): Expected {
+  return JSON.parse(readFileSync(path.join(fleet, "expected.json"), "utf8")) as Expected;
 }

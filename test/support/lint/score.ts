@@ -1,5 +1,5 @@
-/** `npm run lint:score DIR`: precision and recall over a folder of scenarios; ends with 1 unless both are 1. */
-import { ratio, scenariosIn, scoreScenario, type Score } from "./scenario.ts";
+/** `npm run lint:score DIR`: precision and recall over a folder of fleets; ends with 1 unless both are 1. */
+import { ratio, fleetsIn, scoreFleet, type Score } from "./scoreFleet.ts";
 
 const [folder] = process.argv.slice(2);
 if (folder === undefined) {
@@ -8,7 +8,7 @@ if (folder === undefined) {
 }
 
 const scores: Score[] = [];
-for (const scenario of scenariosIn(folder)) scores.push(scoreScenario(scenario));
+for (const fleet of fleetsIn(folder)) scores.push(scoreFleet(fleet));
 
 for (const { name, expected, found, misses, falseAlarms } of scores) {
   console.log(
@@ -28,5 +28,5 @@ const precision = ratio(
   sum(({ wanted }) => wanted),
   sum(({ reported }) => reported),
 );
-console.log(`\n${scores.length} scenarios · recall ${recall.toFixed(4)} · precision ${precision.toFixed(4)}`);
+console.log(`\n${scores.length} fleets · recall ${recall.toFixed(4)} · precision ${precision.toFixed(4)}`);
 process.exitCode = scores.length > 0 && recall === 1 && precision === 1 ? 0 : 1;

@@ -32,7 +32,7 @@ const MEETING = new Set([
   "GM1004",
   "GM1005",
 ]);
-const FOLDERS = ["test/fixtures/scenarios", "test/fixtures/scenarios-own"].filter((folder) =>
+const FOLDERS = ["test/fixtures/fleets", "test/fixtures/fleets-own"].filter((folder) =>
   existsSync(folder),
 );
 
@@ -59,8 +59,8 @@ function meets({ code, path: file, line, related }: LintFinding, lines: Readonly
 
 describe.each(FOLDERS)("%s", (folder) => {
   it.each(readdirSync(folder).sort())("%s: linter and rehearsal agree", (name) => {
-    const scenario = path.join(folder, name);
-    const session = createSession(readWorkspace(path.join(scenario, "ws")), { rules: RULES });
+    const place = path.join(folder, name);
+    const session = createSession(readWorkspace(path.join(place, "ws")), { rules: RULES });
     const found = session.findings().filter(isAboutMeeting);
     const crossings = rehearse(session).crossings.flatMap((join) => [
       join,
@@ -84,6 +84,6 @@ describe.each(FOLDERS)("%s", (folder) => {
         .filter(({ outcome, unguarded }) => outcome === "held" && unguarded?.firstMs === undefined)
         .map(({ place }) => place),
     }).toEqual({ missedByRehearsal: [], missedByLinter: [], neverMerges: [] });
-    if (readExpected(scenario).clean) expect(noted).toEqual([]);
+    if (readExpected(place).clean) expect(noted).toEqual([]);
   });
 });

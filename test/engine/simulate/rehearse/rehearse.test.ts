@@ -195,13 +195,13 @@ it("gives exit code 1 and the place in JSON where lanes would meet, 0 where none
     const code = await runRehearse([place], { output: "json" }, { stdout, stderr });
     return { code, out: String(stdout.read() ?? "") };
   };
-  const mixed = await run("test/fixtures/scenarios/s02-seed-story/ws");
+  const mixed = await run("test/fixtures/fleets/s02-seed-story/ws");
   expect(mixed.code).toBe(1);
   expect(JSON.parse(mixed.out)).toMatchObject({ version: 1, merges: [], fixed: { crossings: [] } });
   expect(
     (JSON.parse(mixed.out) as { crossings: { place: string }[] }).crossings.map(({ place }) => place),
   ).toContain("dc2/node2.hcl:9");
-  expect((await run("test/fixtures/scenarios/s01-two-dc-clean/ws")).code).toBe(0);
+  expect((await run("test/fixtures/fleets/s01-two-dc-clean/ws")).code).toBe(0);
   expect((await run("test/fixtures/no-such-folder")).code).toBe(2);
 });
 

@@ -8,7 +8,7 @@ import path from "node:path";
 
 describe.each(SCENARIOS)("$id", (scenario) => {
   it("gives the same transcript each time with the same seed", () => {
-    const file = path.join("test/scenarios/cluster", `${scenario.id}.txt`);
+    const file = path.join("test/fixtures/transcripts", `${scenario.id}.txt`);
     const { transcript } = runScenario(scenario, 7);
     if (process.env["UPDATE"] === "1") writeFileSync(file, transcript);
     expect(existsSync(file) ? readFileSync(file, "utf8") : "").toBe(transcript);

@@ -7,7 +7,7 @@ import type { SeededRandom } from "../../../../../engine/base/random.ts";
 import type { SideKey } from "../../../../../engine/diagnose/census/sides.ts";
 import type { MemberState } from "../../../../../engine/view/view.ts";
 
-/** What may happen in the model, and the scenario in test/netns that shows it on real agents. */
+/** What may happen in the model, and the scene in test/netns that shows it on real agents. */
 export const TRANSITIONS = {
   "a member that is cut off, or stopped, becomes failed on each agent in its own time": "P1",
   "failed agents are tried again; the attempt retries for 10 s, and wins when the way is open": "P6",

@@ -1,4 +1,4 @@
-/** Takes the lines of scenarios apart, and has the commands that every kind of scenario knows. */
+/** Takes the lines of stories apart, and has the commands that every kind of story knows. */
 import type { Network } from "../../../engine/simulate/world/network.ts";
 import type { World } from "../../../engine/simulate/world/world.ts";
 import type { WorldNode } from "../../../engine/simulate/world/worldNode.ts";
@@ -30,7 +30,7 @@ function millis(text: string): number {
 }
 
 /** A pool of either kind, as the common commands see it. */
-export interface ScenarioPool {
+export interface StoryPool {
   readonly world: Pick<World<never, never>, "network" | "runFor">;
   add(name: string): void;
   nodeOf(name: string): Pick<WorldNode<never, never>, "kill" | "block" | "unblock"> | undefined;
@@ -41,7 +41,7 @@ export interface ScenarioPool {
 }
 
 /** Carries out one command; returns the reason if it cannot be done. */
-export function handleCommand(pool: ScenarioPool, command: string, words: Words): string | undefined {
+export function handleCommand(pool: StoryPool, command: string, words: Words): string | undefined {
   const { network } = pool.world;
   const [name = "", ...others] = words.plain;
   const node = pool.nodeOf(name);
@@ -56,7 +56,7 @@ export function handleCommand(pool: ScenarioPool, command: string, words: Words)
 
 const RUN_MAX = "200000s";
 
-function run(pool: ScenarioPool, { plain, options }: Words): string | undefined {
+function run(pool: StoryPool, { plain, options }: Words): string | undefined {
   const until = options.get("until");
   if (until === undefined) {
     pool.world.runFor(millis(plain[0] ?? ""));

@@ -1,4 +1,4 @@
-/** Writes the transcript of a scenario line by line, as far as `show` asks for it. */
+/** Writes the transcript of a story line by line, as far as `show` asks for it. */
 import type { Delivery } from "../../../engine/simulate/world/network.ts";
 import { wordsOfPacket } from "./transcript.ts";
 

@@ -7,7 +7,7 @@ import { RULES } from "../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../support/lint/lintFleet.ts";
 import { expectedMarks, lintFolder, marks, readExpected, readWorkspace } from "./workspaces.ts";
 
-const FOLDERS = ["test/fixtures/scenarios", "test/fixtures/scenarios-own"].filter((folder) =>
+const FOLDERS = ["test/fixtures/fleets", "test/fixtures/fleets-own"].filter((folder) =>
   existsSync(folder),
 );
 
@@ -28,9 +28,9 @@ function foundIn(files: readonly [string, string][]): { place: string; message: 
 
 describe.each(FOLDERS)("%s", (folder) => {
   it.each(readdirSync(folder).sort())("%s: reports what is expected and nothing else", (name) => {
-    const scenario = path.join(folder, name);
-    const expected = readExpected(scenario);
-    const found = lintFolder(path.join(scenario, "ws"));
+    const fleet = path.join(folder, name);
+    const expected = readExpected(fleet);
+    const found = lintFolder(path.join(fleet, "ws"));
 
     const wanted = expectedMarks(expected.findings);
     const allowed = new Set([...wanted, ...expectedMarks(expected.optional)]);

@@ -1,5 +1,5 @@
 /**
- * The commands of scenarios:
+ * The commands of stories:
  *
  *     nodes n1 n2 … [seed=7] [config=lan|wan|local] [option=number …]   a pool that has come together; time begins at 0
  *     show packets events quiet …        what the transcript tells from now on; `calm` adds probes that went well
@@ -23,7 +23,7 @@ import { encodePushPull, NODE_STATES } from "../../../engine/protocol/wire/pushP
 import { isComplete, type SwimWorldNode } from "../checkers/checker.ts";
 import { Narrator } from "./narrator.ts";
 import { plainLink } from "../../../engine/simulate/world/network.ts";
-import { commandOf, handleCommand, type ScenarioPool, type Words } from "./scenarioWords.ts";
+import { commandOf, handleCommand, type StoryPool, type Words } from "./storyWords.ts";
 import { SwimPool, type PoolMember } from "../../../engine/simulate/world/swimPool.ts";
 import { wordsOfEvent } from "./transcript.ts";
 
@@ -36,7 +36,7 @@ const SETTLE_MS = 8_000;
 /** One way between two members. */
 const LATENCY_MS = 1;
 
-export class ScenarioRun {
+export class StoryRun {
   private pool: SwimPool | undefined = undefined;
   private readonly narrator = new Narrator(new Set(["events"]));
   /** Pairs `who whom`: the layer above `who` does not admit `whom`. */
@@ -51,8 +51,8 @@ export class ScenarioRun {
       return undefined;
     }
     const { pool } = this;
-    if (pool === undefined) return "a scenario begins with `nodes`";
-    const common: ScenarioPool = {
+    if (pool === undefined) return "a story begins with `nodes`";
+    const common: StoryPool = {
       world: pool.world,
       add: (name) => void pool.add(name),
       nodeOf: (name) => memberOf(pool, name)?.node,

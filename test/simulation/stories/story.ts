@@ -11,10 +11,10 @@
  *     1.000  n1 → n2  ping 1  lost: cut
  */
 import { fail, ok, type Result } from "../../../engine/base/result.ts";
-import { ScenarioRun } from "./scenarioRun.ts";
-import { SerfScenarioRun } from "./serfScenarioRun.ts";
+import { StoryRun } from "./storyRun.ts";
+import { SerfStoryRun } from "./serfStoryRun.ts";
 
-interface ScenarioPart {
+interface StoryPart {
   /** Comments and commands, line by line. */
   readonly script: readonly string[];
   readonly expected: readonly string[];
@@ -23,7 +23,7 @@ interface ScenarioPart {
 const DASHES = "----";
 
 /** Splits a file into its parts, each a script with its transcript. */
-function parseScenario(text: string): ScenarioPart[] {
+function parseStory(text: string): StoryPart[] {
   const parts: { script: string[]; expected: string[] }[] = [];
   for (const block of text.trim().split(/\n\s*\n/)) {
     const lines = block.split("\n").map((line) => line.trimEnd());
@@ -34,11 +34,11 @@ function parseScenario(text: string): ScenarioPart[] {
   return parts;
 }
 
-/** Plays a scenario. Returns its text with the real transcript: the same text if everything went as written. */
-export function runScenario(text: string): Result<string, string> {
-  const run = /^serf /m.test(text) ? new SerfScenarioRun() : new ScenarioRun();
+/** Plays a story. Returns its text with the real transcript: the same text if everything went as written. */
+export function runStory(text: string): Result<string, string> {
+  const run = /^serf /m.test(text) ? new SerfStoryRun() : new StoryRun();
   const played: string[] = [];
-  for (const { script } of parseScenario(text)) {
+  for (const { script } of parseStory(text)) {
     for (const line of script) {
       if (line.startsWith("#") || line.trim() === "") continue;
       const problem = run.handle(line);

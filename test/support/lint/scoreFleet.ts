@@ -27,8 +27,8 @@ export interface Score {
   readonly falseAlarms: readonly string[];
 }
 
-/** Names of the scenarios of a folder; the folder may be a scenario itself. */
-export function scenariosIn(folder: string): readonly string[] {
+/** Names of the fleets of a folder; the folder may be a fleet itself. */
+export function fleetsIn(folder: string): readonly string[] {
   if (existsSync(path.join(folder, "expected.json"))) return [folder];
   return readdirSync(folder)
     .sort()
@@ -36,7 +36,7 @@ export function scenariosIn(folder: string): readonly string[] {
     .filter((place) => existsSync(path.join(place, "expected.json")));
 }
 
-export function scoreScenario(folder: string): Score {
+export function scoreFleet(folder: string): Score {
   const text = readFileSync(path.join(folder, "expected.json"), "utf8");
   const expected = JSON.parse(text) as Partial<Record<"findings" | "optional", Expectation[]>> & {
     root?: string;

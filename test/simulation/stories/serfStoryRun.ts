@@ -1,5 +1,5 @@
 /**
- * The commands of scenarios about Serf:
+ * The commands of stories about Serf:
  *
  *     serf n1 n2 … [seed=7] [option=number …] [swim.option=number …]    a pool that has come together; time begins at 0
  *     show members events packets swim …        what the transcript tells from now on, perhaps of some members only
@@ -21,7 +21,7 @@ import { encodeMessage } from "../../../engine/protocol/wire/messageCodec.ts";
 import { queryOf } from "../../engine/protocol/serf/smallPool.ts";
 import { Narrator } from "./narrator.ts";
 import { plainLink } from "../../../engine/simulate/world/network.ts";
-import { commandOf, handleCommand, type ScenarioPool, type Words } from "./scenarioWords.ts";
+import { commandOf, handleCommand, type StoryPool, type Words } from "./storyWords.ts";
 import type { SerfProcess } from "../../../engine/simulate/world/serfWorld.ts";
 import { SerfPool } from "./serfPool.ts";
 import { wordsOfSerfEvent } from "./serfTranscript.ts";
@@ -32,7 +32,7 @@ const SETTLE_MS = 12_000;
 /** One way between two members. */
 const LATENCY_MS = 1;
 
-export class SerfScenarioRun {
+export class SerfStoryRun {
   private pool: SerfPool | undefined = undefined;
   private readonly narrator = new Narrator(new Set(["members", "events"]));
 
@@ -45,8 +45,8 @@ export class SerfScenarioRun {
       return undefined;
     }
     const { pool } = this;
-    if (pool === undefined) return "a scenario about Serf begins with `serf`";
-    const common: ScenarioPool = {
+    if (pool === undefined) return "a story about Serf begins with `serf`";
+    const common: StoryPool = {
       world: pool.world,
       add: (name) => void pool.add(name),
       nodeOf: (name) => pool.member(name)?.worldNode,
