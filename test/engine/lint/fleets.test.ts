@@ -7,9 +7,7 @@ import { RULES } from "../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../support/lint/lintFleet.ts";
 import { expectedMarks, lintFolder, marks, readExpected, readWorkspace } from "./workspaces.ts";
 
-const FOLDERS = ["test/fixtures/fleets", "test/fixtures/fleets-own"].filter((folder) =>
-  existsSync(folder),
-);
+const FOLDERS = ["test/fixtures/fleets", "test/fixtures/fleets-own"].filter((folder) => existsSync(folder));
 
 const savedWith =
   (lineEnd: string) =>

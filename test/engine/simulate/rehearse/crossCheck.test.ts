@@ -32,9 +32,7 @@ const MEETING = new Set([
   "GM1004",
   "GM1005",
 ]);
-const FOLDERS = ["test/fixtures/fleets", "test/fixtures/fleets-own"].filter((folder) =>
-  existsSync(folder),
-);
+const FOLDERS = ["test/fixtures/fleets", "test/fixtures/fleets-own"].filter((folder) => existsSync(folder));
 
 /** Leaves out what the rehearsal does not play: Nomad's RPC lists, ports used twice, and joins that depend on the place. */
 function isAboutMeeting({ code, severity, message, fix }: LintFinding): boolean {
