@@ -42,15 +42,36 @@ const COMMANDS: Readonly<Record<string, readonly [summary: string, load: Load]>>
   manual: ["print the help of all commands as a manual page", () => import("./commands/manual.ts")],
 };
 
+/** The whole life of the process. Node exits with 0 if a promise never settles, and with 1, "found", after a bug. */
 export async function lanekeeper(): Promise<void> {
   watchOutputStreams();
+  process.on("uncaughtException", (error) => {
+    process.stderr.write(`${error.stack ?? String(error)}\n`);
+    exitUnfinished();
+  });
+  process.once("beforeExit", exitUnfinished);
+  process.exitCode = await runCommand(process.argv.slice(2));
+  process.off("beforeExit", exitUnfinished);
+}
+
+function exitUnfinished(): never {
+  process.exit(exitWith(2, "the command didn't finish, so don't rely on its output. Please report this bug."));
+}
+
+/** Runs one command line and returns its exit code. It can be called again once it has returned. */
+export async function runCommand(words: readonly string[]): Promise<number> {
   // `help lint` is about `lint`.
-  const called = process.argv.slice(2).find((word) => word !== "help" && word !== "--") ?? "";
+  const called = words.find((word) => word !== "help" && word !== "--") ?? "";
   const program = await programFor(called);
   program.hook("preAction", () => startProgress(called));
-  await program.parseAsync().catch((error: unknown) => {
-    process.exitCode = exitCodeForError(error);
-  });
+  try {
+    await program.parseAsync(words, { from: "user" });
+    return Number(process.exitCode ?? 0);
+  } catch (error) {
+    return exitCodeForError(error);
+  } finally {
+    process.exitCode = undefined;
+  }
 }
 
 /** The parser for a command line that begins with this word. */

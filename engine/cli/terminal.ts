@@ -44,18 +44,24 @@ export async function untilStopped(
   { ignoresClosedOutput = false } = {},
 ): Promise<number> {
   let stoppedWith: number | undefined;
-  const stopped = new Promise<void>((resolve) => {
-    const stopWith = (code: number) => (): void => {
-      stoppedWith ??= code;
-      if (code === INTERRUPTED) void import("../io/privateSocket.ts").then((io) => io.endPrivateSockets());
-      resolve();
-    };
-    process.once("SIGINT", stopWith(INTERRUPTED)).once("SIGTERM", stopWith(INTERRUPTED));
-    if (!ignoresClosedOutput) process.stdout.once("error", stopWith(OUTPUT_CLOSED));
-  });
+  let stop = (): void => undefined;
+  const stopped = new Promise<void>((resolve) => (stop = resolve));
+  const onSignal = (): void => {
+    stoppedWith ??= INTERRUPTED;
+    void import("../io/privateSocket.ts").then((io) => io.endPrivateSockets());
+    stop();
+  };
+  const onClosedOutput = (): void => {
+    stoppedWith ??= OUTPUT_CLOSED;
+    stop();
+  };
+  process.once("SIGINT", onSignal).once("SIGTERM", onSignal);
+  if (!ignoresClosedOutput) process.stdout.once("error", onClosedOutput);
   const code = await run(stopped);
-  // A leftover signal listener must not keep the process alive.
-  process.removeAllListeners("SIGINT").removeAllListeners("SIGTERM");
+  process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
+  process.stdout.off("error", onClosedOutput);
+  // Ctrl-C is how a recording ends, so it must not cover up that the file couldn't be written.
+  if (code === 2 && !ignoresClosedOutput) return code;
   return stoppedWith === OUTPUT_CLOSED && code !== 0 ? code : (stoppedWith ?? code);
 }
 

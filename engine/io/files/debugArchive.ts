@@ -81,13 +81,14 @@ function joined(pastes: readonly Paste[]): Paste | undefined {
 
 /** Streams the archive: the caller reads each file's text before it asks for the next file. */
 async function* readWantedFiles(bytes: AsyncIterable<Uint8Array>) {
-  const { ReadableStream } = await import("node:stream/web");
+  const { ReadableStream, WritableStream } = await import("node:stream/web");
   const { createTarDecoder } = await import("modern-tar");
   const entries = ReadableStream.from(bytes).pipeThrough(createTarDecoder({ strict: true }));
   for await (const { header, body } of explainDamage(entries)) {
     if (header.type === "file" && WANTED.test(header.name))
       yield { file: header.name, parts: explainDamage(body.pipeThrough(new TextDecoderStream())) };
-    else await body.cancel().catch(() => undefined); // The next entry reports the same error.
+    // In modern-tar 0.8.7, `body.cancel()` can cut off a later file, whose reader then waits forever.
+    else await body.pipeTo(new WritableStream()).catch(() => undefined); // The next entry reports the error.
   }
 }
 

@@ -13,6 +13,7 @@ export type WriteBytes = (file: number, bytes: Buffer, at: number) => number;
 export class LineFile {
   private buffered: string[] = [];
   private length = 0;
+  private hasLines = false;
   private file: number | undefined;
 
   private constructor(
@@ -54,11 +55,11 @@ export class LineFile {
       this.writeAll(this.file, Buffer.from(text));
     } catch (error) {
       this.close();
-      this.onProblem(
-        t`Writing ${this.path} failed: ${reasonOf(error)}. What was written before stays readable.`,
-      );
+      const kept = this.hasLines ? t`What was written before stays readable.` : "";
+      this.onProblem(t`Writing ${this.path} failed: ${reasonOf(error)}. ${kept}`.trimEnd());
       return;
     }
+    this.hasLines = true;
     if (isStillAt(this.path, this.file)) return;
     this.close();
     this.onProblem(t`${this.path} is gone: it or its folder was moved or removed while it was written.`);

@@ -26,6 +26,7 @@ export interface RunningRecording {
   readonly sink: UpdateSink;
   /** Characters written so far. */
   readonly length: () => number;
+  readonly hasFailed: () => boolean;
   /** Ends the file properly. */
   stop(reason?: string): void;
 }
@@ -66,7 +67,9 @@ export function startRecording(
     writer.end(reason);
     file.end();
   };
+  let hasFailed = false;
   const onProblem = (message: string): void => {
+    hasFailed = true;
     stop();
     onEnd(message);
   };
@@ -91,7 +94,7 @@ export function startRecording(
     file.flush();
   }, FLUSH_EVERY_MS);
   timer.unref();
-  return ok({ path, redacted: isRedacted, sink: writer, length: () => writer.length, stop });
+  return ok({ path, redacted: isRedacted, sink: writer, length: () => writer.length, hasFailed: () => hasFailed, stop });
 }
 
 /** An open recording, which is read lazily. */

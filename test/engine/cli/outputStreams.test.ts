@@ -35,3 +35,14 @@ describe.skipIf(process.platform === "win32")("standard output", () => {
     });
   });
 });
+
+it.skipIf(process.platform === "win32").each([
+  ["waits for what never comes", "process.stdin[Symbol.asyncIterator] = () => ({ next: () => new Promise(() => {}) })"],
+  ["throws", "process.stdout.write = () => null.bug"],
+])("a command that %s says so and exits with 2", (_, fault) => {
+  const folder = new ShellFolder({ ...INPUTS, "fault.cjs": fault });
+  expect(folder.run("NODE_OPTIONS='-r ./fault.cjs' lanekeeper diagnose - < members.txt")).toMatchObject({
+    code: 2,
+    err: expect.stringContaining("the command didn't finish"),
+  });
+});

@@ -127,6 +127,7 @@ export async function observeOnePool(
     await pool.detach();
     return exitWith(2, recording.error);
   }
+  let code = 0;
   try {
     const view = pool.snapshot();
     for (const problem of view.problems) warn(problemText(problem));
@@ -134,14 +135,18 @@ export async function observeOnePool(
     print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
     watch.onShown?.(view, request.value);
     const compared = compare(view, options, { ...watch, words });
-    if (options.once === true) return exitCodeOf(view, compared, options);
-    await follow(pool, options, stopped, { ...watch, words });
-    return 0;
+    if (options.once === true) code = exitCodeOf(view, compared, options);
+    else await follow(pool, options, stopped, { ...watch, words });
   } finally {
     watch.alarm?.end();
     recording.value?.stop();
     await pool.detach();
   }
+  return recording.value?.hasFailed() === true ? worstCode([code, 2]) : code;
+}
+
+function worstCode(codes: readonly number[]): number {
+  return WORST_FIRST.find((code) => codes.includes(code)) ?? 0;
 }
 
 /** `compared` are the findings about this pool and another one. */
@@ -365,8 +370,7 @@ export async function runObserve(
       };
       return [await observeOnePool(address, own, stopped, { ...watchOf(name), onShown }), await wanCode];
     });
-    const returned = (await Promise.all(codes)).flat();
-    return WORST_FIRST.find((code) => returned.includes(code)) ?? 0;
+    return worstCode((await Promise.all(codes)).flat());
   } finally {
     await metrics?.end();
   }

@@ -43,3 +43,12 @@ it("refuses an archive that ends early, wherever it ends", async () => {
 it("refuses an archive with a damaged header", async () => {
   await expect(read(pack("ustar").fill("x", 512, 520))).rejects.toThrow("damaged or incomplete");
 });
+
+it.each([
+  ["agent.json", "consul.log", "heap.prof"],
+  ["heap.prof", "agent.json", "consul.log"],
+  ["consul.log", "agent.json", "heap.prof"],
+])("reads a long log among files that it skips: %s, %s, %s", async (...files) => {
+  const archive = execFileSync("tar", ["-czf", "-", ...files], { cwd: capture });
+  expect(await read(archive)).toMatchObject({ lines: LINES });
+});
