@@ -304,6 +304,18 @@ export function secretsIn(source: string): string[] {
     .filter((value) => value.length >= START_CHARS);
 }
 
+/** Hides these exact values, also as a URL or JSON spells them. A short one counts only as a whole word. */
+export function hideValues(text: string, values: readonly string[]): string {
+  const patterns = values
+    .flatMap((value) => [value, encodeURIComponent(value), JSON.stringify(value).slice(1, -1)])
+    .filter((value) => value !== "" && text.includes(value))
+    .sort((a, b) => b.length - a.length)
+    .map((value) =>
+      value.length < START_CHARS ? `(?<!\\w)${escapeRegExp(value)}(?!\\w)` : escapeRegExp(value),
+    );
+  return patterns.length === 0 ? text : text.replace(new RegExp(patterns.join("|"), "g"), HIDDEN);
+}
+
 function escapeRegExp(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\/-]/g, "\\$&");
 }

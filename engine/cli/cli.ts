@@ -7,6 +7,7 @@ import { startProgress } from "./progress.ts";
 import { addExamples } from "./examples.ts";
 import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
+import { guardSecrets } from "./secretGuard.ts";
 
 type Load = () => Promise<{ addCommand(program: Command): void }>;
 
@@ -55,11 +56,17 @@ export async function lanekeeper(): Promise<void> {
 }
 
 function exitUnfinished(): never {
-  process.exit(exitWith(2, "the command didn't finish, so don't rely on its output. Please report this bug."));
+  process.exit(
+    exitWith(2, "the command didn't finish, so don't rely on its output. Please report this bug."),
+  );
 }
 
 /** Runs one command line and returns its exit code. It can be called again once it has returned. */
-export async function runCommand(words: readonly string[]): Promise<number> {
+export function runCommand(words: readonly string[]): Promise<number> {
+  return guardSecrets(words, () => parseAndRun(words));
+}
+
+async function parseAndRun(words: readonly string[]): Promise<number> {
   // `help lint` is about `lint`.
   const called = words.find((word) => word !== "help" && word !== "--") ?? "";
   const program = await programFor(called);

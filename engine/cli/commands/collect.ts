@@ -7,6 +7,7 @@ import type { Command } from "commander";
 import { generatedFile } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { exitWith } from "../terminal.ts";
+import { verbatim } from "../secretGuard.ts";
 
 /**
  * POSIX `sh`, tested with busybox too. GNU, busybox and the BSDs all have `timeout` and `sed -E` with `I`.
@@ -180,7 +181,7 @@ export function addCommand(program: Command): void {
     )
     .option("-o, --output <file>", "write it to this file; PowerShell's > would break the script")
     .action(({ output }: { output?: string }) => {
-      if (output === undefined) return void process.stdout.write(COLLECT_SCRIPT);
+      if (output === undefined) return void process.stdout.write(verbatim(COLLECT_SCRIPT));
       const written = writeFiles([generatedFile(output, COLLECT_SCRIPT)]);
       if (!written.ok) process.exitCode = exitWith(2, written.error.message);
     });

@@ -1,6 +1,7 @@
 /** `lanekeeper completion SHELL`: prints a script made from the commands that exist. */
 import type { Command } from "commander";
 import { exitWith } from "../terminal.ts";
+import { verbatim } from "../secretGuard.ts";
 
 /** One command, and the words that can follow it. */
 export interface Completion {
@@ -23,7 +24,7 @@ function printCompletion(program: Command, shell: string): number {
   const write = SHELLS[shell];
   if (write === undefined)
     return exitWith(2, `there is no completion for ${shell}; choose bash, zsh or fish`);
-  process.stdout.write(write(completions(program)));
+  process.stdout.write(verbatim(write(completions(program))));
   return 0;
 }
 

@@ -8,10 +8,11 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { NodeAead } from "../../io/network/aead.ts";
 import { decodeToJson, type DescribedMessage, type Description } from "../../protocol/wire/describe.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
-import { Keyring, parseKeyFile } from "../../protocol/wire/encryption.ts";
-import { decodeText, readStream } from "../../io/files/decodeText.ts";
+import { Keyring } from "../../protocol/wire/encryption.ts";
+import { readStream } from "../../io/files/decodeText.ts";
 import type { Command } from "commander";
 import { formatOption, keyFileOption, labelOption } from "../options.ts";
+import { readKeyFile } from "../../io/files/secretFiles.ts";
 
 export interface DecodeArguments {
   /** A path, or `-` for standard input. */
@@ -71,12 +72,8 @@ function misuse(stderr: Writable, message: string): 2 {
 
 async function readKeyring(keyFile: string | undefined): Promise<Result<Keyring | undefined, string>> {
   if (keyFile === undefined) return ok(undefined);
-  const text = await readFile(keyFile)
-    .then(decodeText)
-    .catch((cause: unknown) => cause);
-  if (typeof text !== "string") return fail(`cannot read the key file ${keyFile}: ${reasonOf(text)}`);
-  const keys = parseKeyFile(text);
-  return keys.ok ? ok(new Keyring(new NodeAead(), keys.value)) : fail(`${keyFile}: ${keys.error}`);
+  const keys = await readKeyFile(keyFile);
+  return keys.ok ? ok(new Keyring(new NodeAead(), keys.value)) : keys;
 }
 
 async function readInput(file: string, stdin: Readable): Promise<Result<Uint8Array, string>> {

@@ -26,6 +26,7 @@ import { VERSION } from "../../base/version.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import { RenamedOption, apiOptions, kubeOptions, rosterOptions } from "../options.ts";
+import { verbatim } from "../secretGuard.ts";
 
 export interface FirewallOptions extends RosterOptions, SideOptions {
   /** Product whose agents count, if `from` is a folder of agent configs. */
@@ -103,7 +104,7 @@ export async function firewall(options: FirewallOptions): Promise<number> {
   if (!policy.ok) return exitWith(policy.error.code, policy.error.text);
   for (const warning of policy.value.warnings) warn(`note: ${warning}`);
   const files = format.render(policy.value);
-  if (options.output === undefined) process.stdout.write(files[0]?.text ?? "");
+  if (options.output === undefined) process.stdout.write(verbatim(files[0]?.text ?? ""));
   else {
     const readme = { name: "README.md", text: setReadme(policy.value, format) };
     const outputs = generatedFilesIn(options.output, [...files, readme]);

@@ -31,6 +31,7 @@ import {
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import { apiOptions, bothSidesOptions } from "../options.ts";
+import { verbatim } from "../secretGuard.ts";
 
 export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
   /** One source, or one of each side. Not needed if an API is asked. */
@@ -107,7 +108,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   const files = sets.map((set) => forceLeaveFiles(plan, set, style));
   if (options.output === undefined) {
     for (const [{ name, text }] of files)
-      process.stdout.write(`${files.length > 1 ? `# ---- ${name}\n` : ""}${text}`);
+      process.stdout.write(verbatim(`${files.length > 1 ? `# ---- ${name}\n` : ""}${text}`));
   } else {
     const outputs = generatedFilesIn(options.output, files.flat());
     const written = writeFiles(outputs, { createFolders: true });

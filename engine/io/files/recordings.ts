@@ -94,7 +94,14 @@ export function startRecording(
     file.flush();
   }, FLUSH_EVERY_MS);
   timer.unref();
-  return ok({ path, redacted: isRedacted, sink: writer, length: () => writer.length, hasFailed: () => hasFailed, stop });
+  return ok({
+    path,
+    redacted: isRedacted,
+    sink: writer,
+    length: () => writer.length,
+    hasFailed: () => hasFailed,
+    stop,
+  });
 }
 
 /** An open recording, which is read lazily. */

@@ -1,7 +1,8 @@
 /** Turns `--kube` and its companions into what is needed to attach. */
 import { ok, fail, type Result } from "../../base/result.ts";
 import { parseKubeTarget } from "../../observe/client/kubeTarget.ts";
-import { login, tokenIn, type ApiFlags, type ApiTarget } from "../network/apiAccess.ts";
+import { login, type ApiFlags, type ApiTarget } from "../network/apiAccess.ts";
+import { readTokenFile } from "../files/secretFiles.ts";
 
 /** `CONSUL_HTTP_TOKEN` is meant for one address, so only a token file counts. */
 export async function kubeTarget(
@@ -12,7 +13,7 @@ export async function kubeTarget(
     return fail("--kube goes through kubectl; leave out --http, --rpc and --via");
   const parsed = parseKubeTarget(target);
   if (!parsed.ok) return fail(`--kube: ${parsed.error}`);
-  const token = tokenFile === undefined ? ok("") : await tokenIn(tokenFile);
+  const token = tokenFile === undefined ? ok("") : await readTokenFile(tokenFile);
   const secret = token.ok ? login(token.value) : token;
   if (!secret.ok) return secret;
   return ok({

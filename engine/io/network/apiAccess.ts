@@ -11,6 +11,7 @@ import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from ".
 import { fail, ok, type Result } from "../../base/result.ts";
 import { parseApiUrl, splitLogin } from "../../protocol/products/apiUrl.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
+import { readTokenFile } from "../files/secretFiles.ts";
 
 export interface ApiFlags {
   /** The address; `true` takes it from the environment. */
@@ -188,7 +189,7 @@ async function readLogin(
   environment: Environment,
   owner: RaftKind | undefined,
 ): Promise<Result<HttpLogin & Pick<Extract<ApiAccess, { kind: "consulHttp" }>, "logins">, string>> {
-  const given = tokenFile === undefined ? undefined : await tokenIn(tokenFile);
+  const given = tokenFile === undefined ? undefined : await readTokenFile(tokenFile);
   const basicAuthOf = (product: RaftKind): string =>
     environment[raftProductOf(product).api.loginVariable] ?? "";
   const hasBasicAuth = RAFT_KINDS.some((product) => basicAuthOf(product) !== "");
@@ -196,7 +197,7 @@ async function readLogin(
     return given.ok ? login(given.value, owner === undefined ? undefined : basicAuthOf(owner)) : given;
   const consulToken = async (): Promise<Result<string, string>> => {
     const file = environment["CONSUL_HTTP_TOKEN_FILE"] ?? "";
-    const text = file === "" ? ok("") : await tokenIn(file);
+    const text = file === "" ? ok("") : await readTokenFile(file);
     return text.ok && text.value === "" ? ok(environment[CONSUL.api.tokenVariable] ?? "") : text;
   };
   const of = async (product: RaftKind): Promise<Result<HttpLogin, string>> => {
@@ -211,11 +212,6 @@ async function readLogin(
   if (!consul.ok) return consul;
   const nomad = await of("nomad");
   return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
-}
-
-export async function tokenIn(file: string): Promise<Result<string, string>> {
-  const text = await read(file, "token");
-  return text.ok ? ok(text.value.trim()) : text;
 }
 
 export function login(token: string, basicAuth = ""): Result<HttpLogin, string> {
@@ -249,7 +245,7 @@ async function tlsIdentity(
     serverName === "" ? {} : { serverName: serverName.replace(/^([^:]+):\d+$/, "$1") };
   for (const [name, file] of Object.entries(files)) {
     if (file === undefined || file === "") continue;
-    const text = await read(file, "PEM");
+    const text = await readPem(file);
     if (!text.ok) return text;
     identity[name] = text.value;
   }
@@ -280,7 +276,8 @@ async function serfTarget(
   const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1" : given;
   const seed = parseHostPort(text, SERF.rpcPort);
   if (!seed.ok) return seed;
-  const file = authFile === undefined ? ok(environment["SERF_RPC_AUTH"] ?? "") : await read(authFile, "auth");
+  const file =
+    authFile === undefined ? ok(environment["SERF_RPC_AUTH"] ?? "") : await readTokenFile(authFile, "auth");
   if (!file.ok) return file;
   const key = file.value.trim();
   const secret = key === "" ? {} : { authKey: bytesOf(key) };
@@ -294,10 +291,10 @@ async function serfTarget(
 }
 
 /** The error names the file, but never its content. */
-async function read(file: string, what: string): Promise<Result<string, string>> {
+async function readPem(file: string): Promise<Result<string, string>> {
   try {
     return ok(await readFile(file, "utf8"));
   } catch (error) {
-    return fail(`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
+    return fail(`cannot read the PEM file ${file}: ${reasonOf(error)}`);
   }
 }

@@ -1,5 +1,4 @@
 /** Turns the options for a live pool into a request to attach to it. */
-import { readFile } from "node:fs/promises";
 import { parseHostPort } from "../../base/address.ts";
 import { gossipPortOf } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -7,12 +6,10 @@ import { READ_INTERVAL_MS_DEFAULT } from "../../observe/client/budget.ts";
 import { splitMember } from "../../observe/client/tunnels.ts";
 import { parseVia } from "../../base/via.ts";
 import { kubeTarget } from "../kubernetes/kubeFlags.ts";
-import { reasonOf } from "../files/fileReason.ts";
+import { readKeyFile } from "../files/secretFiles.ts";
 import type { PoolType, PoolInfo } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
-import { parseKeyFile } from "../../protocol/wire/encryption.ts";
 import { resolveApiTarget, type ApiFlags, type Environment } from "./apiAccess.ts";
-import { decodeText, readStream } from "../files/decodeText.ts";
 
 /** The value of `--via` that makes a runbook forget the one it remembers. */
 export const NO_VIA = "none";
@@ -66,10 +63,15 @@ async function gossipRequest(
   const usualPort = gossipPortOf(options.ring === true ? "ring" : "consul", options.poolType);
   const seed = parseHostPort(place, usualPort);
   if (!seed.ok) return seed;
-  const keys = options.keyFile === undefined ? ok([]) : await readKeys(options.keyFile);
+  const keys = options.keyFile === undefined ? ok([]) : await readKeyFile(options.keyFile);
   if (!keys.ok) return keys;
   const named = member === undefined ? {} : { seedMember: member };
-  return ok({ ...sharedRequest(address, options), ...named, seed: seed.value, keys: keys.value });
+  return ok({
+    ...sharedRequest(address, options),
+    ...named,
+    seed: seed.value,
+    keys: keys.value.map((key) => key.reveal()),
+  });
 }
 
 function sharedRequest(address: string, options: PoolAccess): Omit<AttachRequest, "seed"> {
@@ -85,22 +87,4 @@ function sharedRequest(address: string, options: PoolAccess): Omit<AttachRequest
     updatesPerSecondMax: 4,
     intervalMs: READ_INTERVAL_MS_DEFAULT,
   };
-}
-
-/** Read once: a command may need the keys for several pools. */
-let input: Promise<Buffer> | undefined;
-
-function standardInput(): Promise<Buffer> {
-  return (input ??= readStream(process.stdin, KEY_BYTES_MAX));
-}
-
-const KEY_BYTES_MAX = 65_536;
-
-async function readKeys(file: string): Promise<Result<Uint8Array[], string>> {
-  const text = await (file === "-" ? standardInput() : readFile(file))
-    .then(decodeText)
-    .catch((error: unknown) => error);
-  if (typeof text !== "string") return fail(`cannot read the key file ${file}: ${reasonOf(text)}`);
-  const keys = parseKeyFile(text);
-  return keys.ok ? ok(keys.value.map((key) => key.reveal())) : fail(`${file}: ${keys.error}`);
 }

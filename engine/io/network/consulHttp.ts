@@ -3,7 +3,7 @@
  * metrics. Nomad's API has the same paths for members, Raft and leader. A body with the same bytes as before
  * is not parsed again.
  */
-import { hideSecrets } from "../../base/hideSecrets.ts";
+import { hideSecrets, hideValues } from "../../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { msg, textOf } from "../../base/message.ts";
@@ -212,7 +212,9 @@ export class ConsulHttp {
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers } = answer.value;
     if (status === 200) return answer;
-    const text = body.toString("utf8", 0, 400);
+    // Before the text is shortened, and because it also goes into views and recordings.
+    const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
+    const text = hideValues(body.toString("utf8", 0, 20_000), sent);
     return fail(this.client.withProxy(httpRefusal(this.url, path, status, text, headers.location)));
   }
 

@@ -37,7 +37,10 @@ describe.skipIf(process.platform === "win32")("standard output", () => {
 });
 
 it.skipIf(process.platform === "win32").each([
-  ["waits for what never comes", "process.stdin[Symbol.asyncIterator] = () => ({ next: () => new Promise(() => {}) })"],
+  [
+    "waits for what never comes",
+    "process.stdin[Symbol.asyncIterator] = () => ({ next: () => new Promise(() => {}) })",
+  ],
   ["throws", "process.stdout.write = () => null.bug"],
 ])("a command that %s says so and exits with 2", (_, fault) => {
   const folder = new ShellFolder({ ...INPUTS, "fault.cjs": fault });

@@ -12,6 +12,7 @@ import type { ClusterCommand, FaultKind } from "../../../view/cluster.ts";
 import { sendToCluster } from "./control.ts";
 import { parseSeed, parseClusterSpec, startCluster, type StartOptions } from "./start.ts";
 import { FAULT_KINDS, type FaultFlags, parseFault } from "./faultFlags.ts";
+import { verbatim } from "../../secretGuard.ts";
 
 export function addCommand(program: Command): void {
   const cluster = program
@@ -194,7 +195,7 @@ function addExport(cluster: Command): void {
       if (!spec.ok) return void (process.exitCode = exitWith(2, spec.error));
       const exported = exportCluster(spec.value, options.format);
       if (!exported.ok) return void (process.exitCode = exitWith(2, exported.error));
-      if (options.output === undefined) return void process.stdout.write(exported.value);
+      if (options.output === undefined) return void process.stdout.write(verbatim(exported.value));
       const written = writeFiles([generatedFile(options.output, exported.value)]);
       if (!written.ok) process.exitCode = exitWith(2, written.error.message);
     });

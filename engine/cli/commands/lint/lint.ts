@@ -30,6 +30,7 @@ import type { FixedWorkspace } from "./fixes.ts";
 import { render, pathFormatter } from "./render.ts";
 import { writeFixes } from "./writeFixes.ts";
 import { ALL_RULES } from "../../../io/files/rulePages.ts";
+import { verbatim } from "../../secretGuard.ts";
 
 export interface LintStreams {
   readonly stdin: Readable;
@@ -106,7 +107,7 @@ async function applyFixes(
   const fixes = fixAll(run);
   if (dryRun === true) {
     // A machine-readable report must be alone on standard output.
-    (format === "stylish" ? stdout : stderr).write(fixDiff(fixes, workspace.texts));
+    (format === "stylish" ? stdout : stderr).write(verbatim(fixDiff(fixes, workspace.texts)));
     return { run, hasFailed: false };
   }
   const { texts, lines, hasFailed } = await writeFixes(fixes, workspace.root, workspace.texts);
@@ -175,7 +176,8 @@ async function report(
   const fixes =
     offered.length > 0 ? (await import("./fixes.ts")).provenFixes(run, session, offered) : new Set<never>();
   const found = { findings: shown, fixes, fingerprints, rules: ALL_RULES, shownPath, ...counts };
-  stdout.write(render(found, args.format, stdout));
+  const text = render(found, args.format, stdout);
+  stdout.write(found.fixes.size > 0 && ["json", "sarif"].includes(args.format) ? verbatim(text) : text);
   return exitCode(shown, workspace, args);
 }
 

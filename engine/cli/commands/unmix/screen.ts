@@ -10,6 +10,7 @@ import type { ActionCommands } from "../../../remediate/runbook/step.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
 import { terminalOf, warn } from "../../terminal.ts";
 import { nextCommandText } from "./nextCommand.ts";
+import { verbatim } from "../../secretGuard.ts";
 
 export interface Screen extends RunbookState, RunbookContent {
   readonly commands: readonly ActionCommands[];
@@ -47,5 +48,5 @@ export function printScreen(folder: string, screen: Screen, { why = false, live 
   const terminal = terminalOf(process.stdout);
   const pathOf = (name: string): string => quoteIfNeeded(path.join(folder, name));
   const next = nextCommandText(folder, screen, { live, why, terminal });
-  process.stdout.write(stepText(screen, status, { commands, pathOf, why, terminal }) + next);
+  process.stdout.write(verbatim(stepText(screen, status, { commands, pathOf, why, terminal }) + next));
 }

@@ -1,0 +1,49 @@
+/** Reads the files that hold gossip keys and tokens. No error quotes their content. */
+import { EventEmitter } from "node:events";
+import { readFile } from "node:fs/promises";
+import path from "node:path";
+import { fail, ok, type Result } from "../../base/result.ts";
+import type { Secret } from "../../base/secret.ts";
+import { keysIn, parseKeyFile } from "../../protocol/wire/encryption.ts";
+import { decodeText, readStream } from "./decodeText.ts";
+import { reasonOf } from "./fileReason.ts";
+
+/** Announces each secret to the guard of the output, which can't read a pipe a second time. */
+export const secretFiles = new EventEmitter<{ read: [secret: string] }>();
+
+const KEY_BYTES_MAX = 65_536;
+/** Standard input is read once: a command may need the keys for several pools. */
+const inputs = new WeakMap<object, Promise<Buffer>>();
+
+/** `-` is standard input. */
+export async function readKeyFile(file: string): Promise<Result<Secret[], string>> {
+  const text = await readText(file, "key", file === "-" ? standardInput() : readFile(file));
+  if (!text.ok) return text;
+  for (const key of keysIn(text.value)) secretFiles.emit("read", key);
+  const keys = parseKeyFile(text.value);
+  return keys.ok ? keys : fail(`${file}: ${keys.error}`);
+}
+
+export async function readTokenFile(file: string, what = "token"): Promise<Result<string, string>> {
+  const text = await readText(file, what, readFile(file));
+  if (!text.ok) return text;
+  const token = text.value.trim();
+  secretFiles.emit("read", token);
+  return ok(token);
+}
+
+function standardInput(): Promise<Buffer> {
+  const input = inputs.get(process.stdin) ?? readStream(process.stdin, KEY_BYTES_MAX);
+  inputs.set(process.stdin, input);
+  return input;
+}
+
+async function readText(file: string, what: string, bytes: Promise<Buffer>): Promise<Result<string, string>> {
+  try {
+    return ok(decodeText(await bytes));
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "ENOENT" && !path.isAbsolute(file)
+      ? fail(`cannot read the ${what} file: there is no such file. Give its path, not the secret itself`)
+      : fail(`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
+  }
+}
