@@ -1,5 +1,6 @@
 /** What commands share for the terminal: messages on standard error, colors, and stopping on Ctrl-C. */
-import type { Writable } from "node:stream";
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Readable, Writable } from "node:stream";
 import { hideSecrets } from "../base/hideSecrets.ts";
 import { msg, t, textOf, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
@@ -7,9 +8,22 @@ import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags } from "../observe/client/problems.ts";
 import type { PoolProblem } from "../view/view.ts";
 
+export interface Streams {
+  readonly stdin: Readable;
+  readonly stdout: Writable & { readonly isTTY?: boolean };
+  readonly stderr: Writable & { readonly isTTY?: boolean };
+}
+
+/** MCP runs several commands at once, each with streams of its own. */
+export const redirectedStreams = new AsyncLocalStorage<Streams>();
+
+export function streams(): Streams {
+  return redirectedStreams.getStore() ?? process;
+}
+
 /** Prints to stderr, with secrets hidden and control characters escaped. */
 export function warn(message: Message): void {
-  process.stderr.write(`lanekeeper: ${escapeControlChars(hideSecrets(textOf(message)))}\n`);
+  streams().stderr.write(`lanekeeper: ${escapeControlChars(hideSecrets(textOf(message)))}\n`);
 }
 
 /** Prints the message and returns the exit code, for a command to return. */

@@ -12,7 +12,7 @@ import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
 import { readJoinSide, withoutCredentials, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, poolTypeOption, ringOption, viaOption } from "../options.ts";
-import { exitWith } from "../terminal.ts";
+import { exitWith, streams } from "../terminal.ts";
 
 interface CheckJoinOptions {
   readonly keyFile?: string;
@@ -22,7 +22,7 @@ interface CheckJoinOptions {
   readonly tokenFile?: string;
   readonly toTokenFile?: string;
   readonly caFile?: string;
-  readonly via?: string;
+  readonly via?: string | undefined;
   readonly poolType: "lan" | "wan";
   readonly ring?: boolean;
   readonly format: "text" | "json";
@@ -63,7 +63,7 @@ export function addCommand(program: Command): void {
     });
 }
 
-async function runCheckJoin(from: string, to: string, options: CheckJoinOptions): Promise<number> {
+export async function runCheckJoin(from: string, to: string, options: CheckJoinOptions): Promise<number> {
   const { keyFile, toKeyFile = keyFile, label, toLabel = label, tokenFile, toTokenFile } = options;
   const [own, other] = await Promise.all([
     readJoinSide(from, joinAccess(options, { keyFile, label, tokenFile }), process.env),
@@ -81,7 +81,7 @@ async function runCheckJoin(from: string, to: string, options: CheckJoinOptions)
       ? unreadSide(to, other.error)
       : checkJoin(own.value, other.value);
   const sides = [own, other].flatMap((side) => (side.ok ? [side.value] : []));
-  process.stdout.write(
+  streams().stdout.write(
     `${options.format === "json" ? jsonText(answerJson(answer, sides)) : answerText(answer)}\n`,
   );
   return EXIT_CODES[answer.verdict];

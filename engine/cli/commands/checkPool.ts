@@ -20,7 +20,8 @@ import {
   ringOption,
   viaOption,
 } from "../options.ts";
-import { exitWith, problemText, terminalOf, untilStopped, warn } from "../terminal.ts";
+import { exitWith, problemText, terminalOf, untilStopped, warn, streams } from "../terminal.ts";
+import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
 
 interface CheckPoolOptions extends PoolAccess {
   readonly output: "text" | "json";
@@ -54,20 +55,20 @@ export function addCommand(program: Command): void {
     });
 }
 
-async function runCheckPool(
+export async function runCheckPool(
   addresses: readonly string[],
   options: CheckPoolOptions,
   stopped: Promise<void>,
 ): Promise<number> {
   const { checkReportText } = await import("../../observe/check/reportText.ts");
-  const report = await (options.kube === undefined
-    ? byGossip(addresses, options, stopped)
-    : byKube(addresses, options));
+  const report = await (hasApi(options) || addresses.some((address) => apiOf(address) !== undefined)
+    ? byApi(addresses, options)
+    : byGossip(addresses, options, stopped));
   if (!report.ok) return exitWith(2, report.error);
-  process.stdout.write(
+  streams().stdout.write(
     options.output === "json"
       ? `${jsonText({ version: 1, ...report.value })}\n`
-      : hideSecrets(checkReportText(report.value, terminalOf(process.stdout))),
+      : hideSecrets(checkReportText(report.value, terminalOf(streams().stdout))),
   );
   return EXIT_CODES[report.value.verdict];
 }
@@ -93,20 +94,21 @@ async function byGossip(
   const refusal = refusalToCheck(request);
   if (refusal !== undefined) return fail(problemText(refusal));
   // On a terminal, the answer takes the place of this line.
-  const { stderr } = process;
+  const { stderr } = streams();
   if (stderr.isTTY) stderr.write(t`Checking, for up to two minutes…`);
   const report = await checkPool(request, stopped);
   if (stderr.isTTY) stderr.write(CLEAR_LINE);
   return report.ok ? report : fail(problemText(report.error));
 }
 
-async function byKube(
-  [address]: readonly string[],
+async function byApi(
+  [address, ...others]: readonly string[],
   options: CheckPoolOptions,
 ): Promise<Result<CheckReport, string>> {
   const { attachRequest } = await import("../../io/network/attachRequest.ts");
   const { attachPool } = await import("../../io/network/attach.ts");
   const { kubeReport } = await import("../../observe/check/kubeReport.ts");
+  if (others.length > 0) return fail(t`give one URL, or only gossip addresses`);
   const request = await attachRequest(address, options);
   if (!request.ok) return request;
   const startedAtMs = Date.now();

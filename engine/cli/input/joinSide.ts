@@ -29,13 +29,7 @@ export async function readJoinSide(
   access: JoinAccess,
   environment: Environment,
 ): Promise<Result<JoinSide, SideProblem>> {
-  const isHttp = /^(?:https?|unix):\/\//i.test(place);
-  const rpc = /^rpc:\/\/(.+)$/i.exec(place)?.[1];
-  const request = await attachRequest(
-    isHttp || rpc !== undefined ? undefined : place,
-    { ...access, ...(isHttp ? { http: place } : {}), ...(rpc === undefined ? {} : { rpc }) },
-    environment,
-  );
+  const request = await attachRequest(place, access, environment);
   if (!request.ok) return fail({ isMisuse: true, message: request.error, advice: "" });
   const attached = await attachWithFallback(request.value);
   if (!attached.ok) return fail({ isMisuse: false, ...describeProblem(attached.error) });

@@ -41,6 +41,17 @@ export function apiFlagsOf({ http = [], rpc = [] }: RepeatedApis): Pick<ApiFlags
   return [...urls.map((url) => ({ http: url })), ...ports.map((port) => ({ rpc: port }))];
 }
 
+/** A pool is named by a URL, by `rpc://HOST:PORT`, or by a gossip address, for which this is undefined. */
+export function apiOf(pool = ""): { readonly http?: string; readonly rpc?: string } | undefined {
+  const [scheme] = /^[a-z]+:\/\//i.exec(pool) ?? [];
+  if (scheme === undefined) return undefined;
+  return scheme.toLowerCase() === "rpc://" ? { rpc: pool.slice(scheme.length) } : { http: pool };
+}
+
+export function hasApi({ http, rpc, kube }: Partial<Record<"http" | "rpc" | "kube", unknown>>): boolean {
+  return (http ?? rpc ?? kube) !== undefined;
+}
+
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The part of an attach request that is about the API. */

@@ -9,7 +9,7 @@ import { kubeTarget } from "../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../files/secretFiles.ts";
 import type { PoolType, PoolInfo } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
-import { resolveApiTarget, type ApiFlags, type Environment } from "./apiAccess.ts";
+import { apiOf, hasApi, resolveApiTarget, type ApiFlags, type Environment } from "./apiAccess.ts";
 
 /** The value of `--via` that makes a runbook forget the one it remembers. */
 export const NO_VIA = "none";
@@ -25,7 +25,7 @@ export interface PoolAccess extends ApiFlags {
   readonly environment?: PoolInfo["environment"];
 }
 
-/** `address` is HOST:PORT, or undefined if an API is asked. The error says what to write instead. */
+/** `address` is HOST:PORT, a URL or `rpc://`; undefined if an option names the pool. The error says what to write instead. */
 export async function attachRequest(
   address: string | undefined,
   options: PoolAccess,
@@ -44,12 +44,13 @@ async function directRequest(
   options: PoolAccess,
   environment: Environment,
 ): Promise<Result<AttachRequest, string>> {
+  if (address !== undefined && hasApi(options))
+    return fail("give an address, or --http, --rpc or --kube: one pool at a time");
   const { kube } = options;
-  const api = await (kube === undefined ? resolveApiTarget(options, environment) : kubeTarget(kube, options));
+  const flags = { ...options, ...apiOf(address) };
+  const api = await (kube === undefined ? resolveApiTarget(flags, environment) : kubeTarget(kube, options));
   if (!api.ok) return api;
   if (api.value === undefined) return gossipRequest(address, options);
-  if (address !== undefined)
-    return fail("give a gossip address, or --http, --rpc or --kube: one pool at a time");
   const { address: poolId, ...access } = api.value;
   return ok({ ...sharedRequest(poolId, options), ...access });
 }

@@ -3,8 +3,8 @@
  * names. Exit codes: 0 the client has ended it, 2 wrong use.
  */
 import type { Command } from "commander";
-import type { PoolAccess } from "../../../io/network/attachRequest.ts";
-import { keyFileOption, poolTypeOption, viaOption } from "../../options.ts";
+import type { McpAccess } from "./tools.ts";
+import { cidrOption, keyFileOption, poolTypeOption, viaOption } from "../../options.ts";
 
 export function addCommand(program: Command): void {
   program
@@ -13,17 +13,18 @@ export function addCommand(program: Command): void {
     .description(
       "answer questions of an assistant over standard input and output (MCP); every tool only reads",
     )
+    .addOption(cidrOption("IP ranges of members that may be contacted too, to find sick ones"))
     .addOption(viaOption())
     .addOption(keyFileOption())
     .option("--label <label>", "memberlist label of the pools")
     .option(
       "--token-file <file>",
-      "file with the ACL token for HTTP APIs (default: as `consul` and `nomad` read it)",
+      "file with the ACL token for all these HTTP APIs, except as the target of a join (default: as `consul` and `nomad` read it)",
     )
     .option("--ca-file <file>", "CA certificate for https addresses, PEM")
     .addOption(poolTypeOption("which gossip pool uses these addresses"))
-    .action(async (addresses: string[], options: Omit<PoolAccess, "cidr">) => {
+    .action(async (addresses: string[], options: McpAccess) => {
       const { serveMcp } = await import("./server.ts");
-      await serveMcp(addresses, { ...options, cidr: [] });
+      await serveMcp(addresses, options);
     });
 }

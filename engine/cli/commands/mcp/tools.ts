@@ -1,38 +1,31 @@
 /**
- * The questions that an assistant may ask, as tools of the Model Context Protocol. Each only reads. Tools that ask a live pool
- * reach the pools that the user named when the server was started, and no others.
+ * The tools of the Model Context Protocol. Each calls a command's function and answers with what that prints. They
+ * only read, and reach only the pools that the user named when the server was started.
  */
+import { PassThrough, Readable } from "node:stream";
+import { text as readAll } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { HealthSummary } from "../observe/healthSummary.ts";
-import type { PoolSource } from "../../../observe/client/poolSource.ts";
-import { isAboutHealth } from "../../../view/findingKinds.ts";
-import { Readable, Writable } from "node:stream";
 import * as v from "valibot";
+import { escapeLines } from "../../../base/controlChars.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
-import { joinMessages, textOf } from "../../../base/message.ts";
-import { escapeControlChars } from "../../../base/controlChars.ts";
-import { toTerminal } from "../../../base/terminal.ts";
-import { explain } from "../../../diagnose/explain/explain.ts";
-import { explainText } from "../../../diagnose/explain/explainText.ts";
-import { checkJoin, unreadSide } from "../../../diagnose/verdict/joinCheck.ts";
-import { diagnose } from "../../../diagnose/verdict/diagnosis.ts";
-import { diagnosisText, firstAnswer } from "../../../diagnose/verdict/diagnosisText.ts";
-import { runbookStatus } from "../../../remediate/runbook/runbook.ts";
-import { stepText } from "../../../remediate/runbook/stepText.ts";
-import { attachPool } from "../../../io/network/attach.ts";
-import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
-import { isPiped } from "../lint/pipedInput.ts";
+import type { PoolAccess } from "../../../io/network/attachRequest.ts";
+import { withoutLogin } from "../../input/accessArguments.ts";
+import { exitWith, redirectedStreams, streams } from "../../terminal.ts";
+import { runCheckJoin } from "../checkJoin.ts";
+import { runCheckPool } from "../checkPool.ts";
+import { runDiagnose } from "../diagnose.ts";
+import { runExplain } from "../explain.ts";
 import { runLint } from "../lint/lint.ts";
-import { censusPart, findingParts, membersPart, verdictPart } from "../../poolOutput.ts";
-import { recallReadings } from "../../../remediate/runbook/readings.ts";
-import { readJoinSide, withoutCredentials } from "../../input/joinSide.ts";
-import { problemText } from "../../terminal.ts";
-import { readJournal } from "../../../io/files/runbookFolder.ts";
+import { isPiped } from "../lint/pipedInput.ts";
+import { runObserve } from "../observe/observe.ts";
+import { storedStatus } from "../unmix/runbook.ts";
+
+export type McpAccess = Omit<PoolAccess, "http" | "rpc" | "kube">;
 
 /** The pools that the user named, and how to reach them. */
 export interface AllowedPools {
   readonly addresses: readonly string[];
-  readonly access: PoolAccess;
+  readonly access: McpAccess;
 }
 
 export interface ToolAnswer {
@@ -48,7 +41,8 @@ export interface Tool {
   readonly parameters: Readonly<
     Record<string, { readonly is: "text" | "texts" | "pool"; readonly what: string }>
   >;
-  readonly run: (given: ToolArguments, pools: AllowedPools) => Promise<ToolAnswer>;
+  /** Returns the exit code. The parameter `text` is its standard input. */
+  readonly run: (given: ToolArguments, access: McpAccess) => Promise<number> | number;
 }
 
 type ToolArguments = Readonly<Record<string, string | readonly string[]>>;
@@ -57,6 +51,11 @@ const POOL = {
   is: "pool",
   what: "a pool that the user named for this server, written as it is there",
 } as const;
+
+/** Assistants give up on a tool after a minute. */
+const RUN_MS_MAX = 50_000;
+/** More than an assistant can use. */
+const ROWS_MAX = 500;
 
 export const TOOLS: readonly Tool[] = [
   {
@@ -73,15 +72,16 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Show who is in a live gossip pool, and whether it has merged with another one. Joins nothing.",
     parameters: { pool: POOL },
-    run: (given, pools) => withPool(given, pools, membersText),
+    run: ({ pool }, access) =>
+      runObserve([String(pool)], { ...access, once: true, output: "text", rowsMax: ROWS_MAX }, timeLimit()),
   },
   {
     name: "find_sick_members",
     title: "Find sick members of a pool",
     description:
-      "Observe a live gossip pool for up to 45 seconds, and name members with blocked ports, packet loss, pauses or an unreachable address. Joins nothing.",
+      "Check a live gossip pool for up to 50 seconds, and name members with blocked ports, packet loss, pauses or an unreachable address. Pings only members in the ranges that the user gave this server with --cidr. Joins nothing.",
     parameters: { pool: POOL },
-    run: (given, pools) => withPool(given, pools, sickMembersText),
+    run: ({ pool }, access) => runCheckPool([String(pool)], { ...access, output: "text" }, timeLimit()),
   },
   {
     name: "diagnose_output",
@@ -89,10 +89,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Find out from output of `consul members`, `serf members`, `raft list-peers` or from logs whether pools have merged, and what to do first.",
     parameters: { text: { is: "text", what: "the output, with the command lines if possible" } },
-    run: ({ text }) =>
-      Promise.resolve(
-        answer(diagnosisText(diagnose([{ name: "the text", text: String(text) }]), [], undefined, true)),
-      ),
+    run: () => runDiagnose(["-"], { lane: [], output: "text", verbose: true }, streams()),
   },
   {
     name: "explain_log",
@@ -100,7 +97,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Explain log lines or errors of Consul, Serf, Nomad or memberlist, and what to do about them.",
     parameters: { text: { is: "text", what: "one or more log lines" } },
-    run: explainLog,
+    run: () => runExplain(["-"], { output: "text" }, streams()),
   },
   {
     name: "check_join",
@@ -108,7 +105,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Before one agent joins another: would the join merge two clusters? Asks both sides, joins nothing.",
     parameters: { from: POOL, to: POOL },
-    run: runCheckJoin,
+    run: ({ from, to }, access) => runCheckJoin(String(from), String(to), { ...access, format: "text" }),
   },
   {
     name: "runbook_step",
@@ -116,7 +113,7 @@ export const TOOLS: readonly Tool[] = [
     description:
       "Show the open step of a runbook that `lanekeeper unmix plan` made: why, who, and when it is done. Changes nothing.",
     parameters: { folder: { is: "text", what: "the runbook's folder on this machine" } },
-    run: runbookStep,
+    run: ({ folder }) => storedStatus(String(folder)),
   },
 ];
 
@@ -131,105 +128,41 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
     ]),
   );
   const read = v.safeParse(v.strictObject(wanted), given ?? {});
-  return read.success
-    ? tool.run(read.output, pools)
-    : refusal(`${name} takes ${Object.keys(tool.parameters).join(", ")}: ${v.summarize(read.issues)}`);
+  if (!read.success)
+    return refusal(`${name} takes ${Object.keys(tool.parameters).join(", ")}: ${v.summarize(read.issues)}`);
+  const values = read.output;
+  for (const [key, { is }] of Object.entries(tool.parameters)) {
+    if (is !== "pool") continue;
+    const address = pools.addresses.find(
+      (each) => values[key] === each || values[key] === withoutLogin(each),
+    );
+    if (address === undefined) return notNamed(String(values[key]), pools.addresses.map(withoutLogin));
+    values[key] = address;
+  }
+  return printedBy(() => tool.run(values, pools.access), String(values["text"] ?? ""));
 }
 
-function explainLog({ text = "" }: ToolArguments): Promise<ToolAnswer> {
-  const first = firstAnswer(diagnose([{ name: "the text", text: String(text) }]));
-  return Promise.resolve(answer(explainText(explain(String(text)), { answer: first })));
+async function printedBy(command: () => Promise<number> | number, input: string): Promise<ToolAnswer> {
+  const stdin = Readable.from([Buffer.from(input)]);
+  const stdout = new PassThrough();
+  const stderr = new PassThrough();
+  const code = await redirectedStreams.run({ stdin, stdout, stderr }, command);
+  const data = await readAll(stdout.end());
+  return { isError: code !== 0 && data === "", text: sanitize(data + (await readAll(stderr.end()))) };
 }
 
-async function lintConfigs({ paths = [] }: ToolArguments): Promise<ToolAnswer> {
-  const out = new TextCollector();
-  const errors = new TextCollector();
-  const quiet = {
-    failOn: "error",
-    show: "information",
-    fix: false,
-    resolve: false,
-  } as const;
-  // Standard input carries the protocol, and a pipe may never end.
+function lintConfigs({ paths = [] }: ToolArguments): Promise<number> | number {
   const places = [paths].flat().filter((path) => path !== "-");
-  if (places.some(isPiped)) return refusal("Name files or folders, not pipes.");
-  if (places.length === 0) return refusal("Name at least one file or folder.");
-  const streams = { stdin: Readable.from([]), stdout: out, stderr: errors };
-  const code = await runLint({ places, format: "json", ...quiet }, streams);
-  return { ...answer(`${out.text}${errors.text}`), isError: code === 2 };
+  // /dev/stdin carries the protocol, and a pipe may never end.
+  if (places.length === 0 || places.some(isPiped)) return exitWith(2, "Name files or folders, not pipes.");
+  return runLint(
+    { places, format: "json", failOn: "warning", show: "information", fix: false, resolve: false },
+    streams(),
+  );
 }
 
-/** Observes one of the allowed pools for as long as `read` takes. */
-async function withPool(
-  { pool = "" }: ToolArguments,
-  { addresses, access }: AllowedPools,
-  read: (source: PoolSource) => string | Promise<string>,
-): Promise<ToolAnswer> {
-  const address = String(pool);
-  if (!addresses.includes(address)) return notNamed(address, addresses);
-  const isApi = /^https?:\/\//.test(address);
-  const request = await attachRequest(isApi ? undefined : address, {
-    ...access,
-    ...(isApi ? { http: address } : {}),
-  });
-  if (!request.ok) return refusal(request.error);
-  const attached = await attachPool(request.value);
-  if (!attached.ok) return refusal(problemText(attached.error));
-  try {
-    return answer(await read(attached.value));
-  } finally {
-    await attached.value.detach();
-  }
-}
-
-function membersText(source: PoolSource): string {
-  const view = source.snapshot();
-  return toTerminal([
-    membersPart(view, ROWS_MAX),
-    censusPart(view),
-    verdictPart(view),
-    ...findingParts(view.findings),
-  ]).trimEnd();
-}
-
-/** Assistants give up on a tool after a minute. */
-const OBSERVED_SECONDS_MAX = 45;
-
-async function sickMembersText(source: PoolSource): Promise<string> {
-  let view = source.snapshot();
-  const summary = new HealthSummary(view);
-  for (let second = 0; second < OBSERVED_SECONDS_MAX && !view.findings.some(isAboutHealth); second += 1) {
-    await sleep(1_000);
-    view = source.snapshot();
-  }
-  return toTerminal(summary.document(view, "")).trimEnd();
-}
-
-/** More than an assistant can use. */
-const ROWS_MAX = 500;
-
-async function runCheckJoin(
-  { from = "", to = "" }: ToolArguments,
-  { addresses, access }: AllowedPools,
-): Promise<ToolAnswer> {
-  const [here, there] = [String(from), String(to)];
-  const unnamed = [here, there].find((address) => !addresses.includes(address));
-  if (unnamed !== undefined) return notNamed(unnamed, addresses);
-  const own = await readJoinSide(here, access, process.env);
-  if (!own.ok) return answer(textOf(unreadSide(here, own.error).sentence));
-  const other = await readJoinSide(there, access, withoutCredentials(process.env));
-  if (!other.ok) return answer(textOf(unreadSide(there, other.error).sentence));
-  const { sentence, advice } = checkJoin(own.value, other.value);
-  return answer(textOf(joinMessages([sentence, advice], "\n")));
-}
-
-function runbookStep({ folder = "" }: ToolArguments): Promise<ToolAnswer> {
-  const stored = readJournal(String(folder));
-  if (!stored.ok) return Promise.resolve(refusal(stored.error));
-  const [journal, nowMs] = [stored.value, Date.now()];
-  const seen = recallReadings(journal, nowMs);
-  const status = runbookStatus(journal, seen, nowMs);
-  return Promise.resolve(answer(stepText({ journal, seen, nowMs }, status, { why: true })));
+function timeLimit(): Promise<void> {
+  return sleep(RUN_MS_MAX, undefined, { ref: false });
 }
 
 function notNamed(address: string, addresses: readonly string[]): ToolAnswer {
@@ -239,27 +172,10 @@ function notNamed(address: string, addresses: readonly string[]): ToolAnswer {
   );
 }
 
-function answer(text: string): ToolAnswer {
-  return { isError: false, text: sanitize(text) };
-}
-
 function refusal(text: string): ToolAnswer {
   return { isError: true, text: sanitize(text) };
 }
 
 function sanitize(text: string): string {
-  return hideSecrets(text)
-    .split("\n")
-    .map((line) => escapeControlChars(line))
-    .join("\n")
-    .trim();
-}
-
-class TextCollector extends Writable {
-  text = "";
-
-  override _write(chunk: Buffer | string, _encoding: string, done: () => void): void {
-    this.text += chunk.toString();
-    done();
-  }
+  return escapeLines(hideSecrets(text)).trim();
 }

@@ -9,7 +9,7 @@ import { parseHostPort } from "../../../base/address.ts";
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import { apiFlagsOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
+import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { alarmReceiver, sendTestAlarm, type WebhookOptions } from "./alarmReceiver.ts";
@@ -44,7 +44,7 @@ import {
   membersPart,
   verdictPart,
 } from "../../poolOutput.ts";
-import { problemText, exitWith, warn, terminalOf } from "../../terminal.ts";
+import { problemText, exitWith, warn, terminalOf, streams } from "../../terminal.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
@@ -73,6 +73,8 @@ export interface ObserveOptions extends PoolAccess, WebhookOptions {
   /** Whether to serve series for each member too. */
   readonly metricsMembers?: boolean;
   readonly output: "json" | "text";
+  /** The table ends after this many members. */
+  readonly rowsMax?: number;
 }
 
 /** The options as they are typed, for all pools. */
@@ -132,7 +134,9 @@ export async function observeOnePool(
     const view = pool.snapshot();
     for (const problem of view.problems) warn(problemText(problem));
     const words = new PoolWords(address, options);
-    print(options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }));
+    print(
+      options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }, options),
+    );
     watch.onShown?.(view, request.value);
     const compared = compare(view, options, { ...watch, words });
     if (options.once === true) code = exitCodeOf(view, compared, options);
@@ -299,24 +303,24 @@ function compare(
 }
 
 /** The verdict comes after the table, because a terminal shows the end of a long text. */
-function firstText(view: PoolView, watch: Watch): string {
+function firstText(view: PoolView, watch: Watch, { rowsMax }: ObserveOptions): string {
   const plan = planCommand(view, watch);
   const pool = [
-    [paragraph(watch.title), ...membersPart(view)],
+    [paragraph(watch.title), ...membersPart(view, rowsMax)],
     censusPart(view),
     // A pool that looks fine by itself may still be the same as the next one.
     watch.comparison === undefined ? verdictPart(view) : [],
     ...findingParts(view.findings),
   ];
-  return `${toTerminal(pool, terminalOf(process.stdout))}${plan}`.trimEnd();
+  return `${toTerminal(pool, terminalOf(streams().stdout))}${plan}`.trimEnd();
 }
 
 function printBelow(document: Document): void {
-  process.stdout.write(`\n${toTerminal(document, terminalOf(process.stdout))}`);
+  streams().stdout.write(`\n${toTerminal(document, terminalOf(streams().stdout))}`);
 }
 
 function print(line: string): void {
-  process.stdout.write(`${line}\n`);
+  streams().stdout.write(`${line}\n`);
 }
 
 /** Returns the worst exit code of all pools. */
@@ -331,9 +335,9 @@ export async function runObserve(
   const found = kube === undefined ? ok(named) : await kubeFlagsOf(kube, options);
   if (!found.ok) return exitWith(found.error.code, found.error.text);
   const apis: readonly ApiFlags[] = found.value;
-  const given: readonly { readonly name: string; readonly address?: string; readonly api?: ApiFlags }[] =
+  const given: readonly NamedPool[] =
     addresses.length > 0
-      ? addresses.map((address) => ({ name: address, address }))
+      ? addresses.map(namedPool)
       : (apis.length > 0 ? apis : [{}]).map((api) => ({ name: apiName(api), api }));
   const misuse = wrongUse(
     given.map(({ name }) => name),
@@ -403,6 +407,17 @@ async function serve(metrics: PoolMetrics | undefined, text = ""): Promise<strin
   if (address.value.isOpen)
     warn("anyone who can reach that address can read the names of pools and datacenters, without a login");
   return undefined;
+}
+
+interface NamedPool {
+  readonly name: string;
+  readonly address?: string;
+  readonly api?: ApiFlags;
+}
+
+function namedPool(address: string): NamedPool {
+  const api = apiOf(address);
+  return api === undefined ? { name: address, address } : { name: apiName(api), api };
 }
 
 /** The API's address, if the command line has one; else `http` or `rpc`. */

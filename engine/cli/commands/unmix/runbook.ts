@@ -114,6 +114,15 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
   return exitCodeOf(screen);
 }
 
+/** `unmix status --why` by the journal alone: it contacts nothing and writes nothing. */
+export function storedStatus(folder: string): number {
+  const stored = readJournal(folder);
+  if (!stored.ok) return exitWith(2, stored.error);
+  const screen = screenOf(new RunbookDriver(stored.value, Date.now()));
+  printScreen(folder, screen, { why: true });
+  return exitCodeOf(screen);
+}
+
 /** Records a statement about the open step. Contacts nothing. */
 export async function unmixSay(
   folder: string,

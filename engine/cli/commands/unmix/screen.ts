@@ -8,7 +8,7 @@ import { isOptional } from "../../../remediate/runbook/runbook.ts";
 import { runbookMarkdown } from "../../../remediate/runbook/runbookText.ts";
 import type { ActionCommands } from "../../../remediate/runbook/step.ts";
 import { stepText } from "../../../remediate/runbook/stepText.ts";
-import { terminalOf, warn } from "../../terminal.ts";
+import { terminalOf, warn, streams } from "../../terminal.ts";
 import { nextCommandText } from "./nextCommand.ts";
 import { verbatim } from "../../secretGuard.ts";
 
@@ -45,8 +45,8 @@ export interface PrintOptions {
 
 export function printScreen(folder: string, screen: Screen, { why = false, live }: PrintOptions = {}): void {
   const { status, commands } = screen;
-  const terminal = terminalOf(process.stdout);
+  const terminal = terminalOf(streams().stdout);
   const pathOf = (name: string): string => quoteIfNeeded(path.join(folder, name));
   const next = nextCommandText(folder, screen, { live, why, terminal });
-  process.stdout.write(verbatim(stepText(screen, status, { commands, pathOf, why, terminal }) + next));
+  streams().stdout.write(verbatim(stepText(screen, status, { commands, pathOf, why, terminal }) + next));
 }
