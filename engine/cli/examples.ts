@@ -45,6 +45,8 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   rules: ["lanekeeper rules", "lanekeeper rules lan-join-other-datacenter"],
   firewall: ["lanekeeper firewall --a dc1 --b dc2 --from 10.1.0.4:8301 --format nftables --output rules"],
   "force-leave": [
+    "lanekeeper force-leave web-3",
+    "lanekeeper force-leave web-3 --from members.txt",
     "lanekeeper force-leave --a dc1 --b dc2 --from 10.1.0.4:8301",
     "lanekeeper force-leave --filter 'state:failed dc:dc2' --from 10.1.0.4:8301 --format http",
   ],

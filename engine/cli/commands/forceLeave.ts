@@ -1,7 +1,9 @@
 /**
- * `lanekeeper force-leave`: writes a script for each side. Exit codes: 0 written, 1 no member may be removed,
- * 2 wrong use.
+ * `lanekeeper force-leave`: prints the command for one member, or a script for each side.
+ * Exit codes: 0 written, 1 no member may be removed, 2 wrong use.
  */
+import { existsSync } from "node:fs";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, textOf } from "../../base/message.ts";
 import { placed, type Roster } from "../../remediate/firewall/roster.ts";
@@ -25,6 +27,7 @@ import {
   forgottenText,
   readRoster,
   readSides,
+  withSources,
   type RosterOptions,
   type RosterSource,
 } from "../input/rosterSource.ts";
@@ -32,6 +35,7 @@ import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
 import { apiOptions, bothSidesOptions } from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
+import { forceLeaveMember } from "./forceLeaveMember.ts";
 
 export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
   /** One source, or one of each side. Not needed if an API is asked. */
@@ -48,7 +52,11 @@ export interface ForceLeaveOptions extends Omit<RosterOptions, "from"> {
 
 export function addCommand(program: Command): void {
   apiOptions(bothSidesOptions(program.command("force-leave")))
-    .description("write force-leave commands that remove each side's members from the other side; runs none")
+    .description(
+      "print the command that removes a failed member, or a script for each of two sides; runs none",
+    )
+    .argument("[name]", "the failed member; leave it out with --a and --b, or --filter")
+    .argument("[source...]", "the same as --from")
     .option("--a <side>", "side A: a datacenter, IP ranges, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .option(
@@ -63,10 +71,30 @@ export function addCommand(program: Command): void {
     .option("-o, --output <folder>", "folder for one script per side (default: print them)")
     .option("--batch-size <number>", "members to force-leave before each pause", "5")
     .option("--pause <seconds>", "length of each pause, in seconds", "10")
-    .action(async (options: ForceLeaveOptions) => {
-      process.exitCode = await forceLeave(options);
+    .action(async (name: string | undefined, sources: string[], options: ForceLeaveOptions) => {
+      process.exitCode = await runForceLeave(name === undefined ? [] : [name, ...sources], options);
     });
 }
+
+async function runForceLeave(words: readonly string[], given: ForceLeaveOptions): Promise<number> {
+  const isScript = (given.a ?? given.b ?? given.filter) !== undefined;
+  const [name, ...sources] = words;
+  if (isScript) return forceLeave(withSources(words, given));
+  // After `force-leave n1 n2`, n2 must not be looked up as a host.
+  if (name === undefined || !sources.every((source) => /:|^-$/.test(source) || existsSync(source)))
+    return exitWith(
+      2,
+      `name one member, and then a URL, HOST:PORT or an existing file: ${FOR_ONE}. For more members, use --filter state:failed, or --a and --b`,
+    );
+  if ((given.output ?? given.style) !== undefined)
+    return exitWith(
+      2,
+      `--output and --format are for scripts. Leave them out, or use --filter ${quoteIfNeeded(name)}`,
+    );
+  return forceLeaveMember(name, withSources(sources, given));
+}
+
+const FOR_ONE = "`lanekeeper force-leave NAME [SOURCE]`";
 
 export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   const style = options.style as LeaveStyle | undefined;
@@ -105,6 +133,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
   if (obstacle !== "") return exitWith(1, obstacle);
+  if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
   const files = sets.map((set) => forceLeaveFiles(plan, set, style));
   if (options.output === undefined) {
     for (const [{ name, text }] of files)
@@ -154,7 +183,7 @@ function sidesRule(
   }
   if (view === undefined)
     return wrong(
-      "--filter needs a live pool (--from HOST:PORT); with a file name the sides with --a and --b",
+      `--filter needs a live pool. With a file, name one member (${FOR_ONE}), or the sides with --a and --b`,
     );
   const filter = parseFilter(text);
   const [problem] = filter.problems;

@@ -68,6 +68,14 @@ export function sourcesOf({ from = [] }: Pick<RosterOptions, "from">): readonly 
   return [from].flat();
 }
 
+/** Adds a command's arguments to `--from`. */
+export function withSources<Options extends RosterOptions>(
+  words: readonly string[],
+  options: Options,
+): Options {
+  return { ...options, from: [...words, ...sourcesOf(options)] };
+}
+
 /** Several files are read together, as `diagnose` reads them: one may have the members, and another the Raft peers. */
 export async function readRoster(options: RosterOptions): Promise<Result<RosterSource, string>> {
   const sources = sourcesOf(options);

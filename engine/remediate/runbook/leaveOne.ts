@@ -1,4 +1,4 @@
-/** The force-leave command for one member of a live pool: where to run it and what it costs, or why not. */
+/** The force-leave command for one member: where to run it and what it costs, or why not. */
 import { t } from "../../base/message.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -6,11 +6,11 @@ import { membersAgainstRest } from "../../diagnose/census/sides.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { withListsSince } from "../../view/remediation.ts";
-import type { MemberId, PoolView } from "../../view/view.ts";
+import type { FindingRow, MemberId, PoolView } from "../../view/view.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { knowsWanFlag, LEAVE_DEFAULTS } from "./forceLeave.ts";
-import { requestForceLeave } from "./leaveRequest.ts";
+import { requestForceLeave, type LeaveSource } from "./leaveRequest.ts";
 import { forceLeaveLine } from "./leaveStyles.ts";
 
 export interface OneLeave {
@@ -26,20 +26,49 @@ export interface LeaveRefusal {
 }
 
 export function leaveOne(view: PoolView, id: MemberId): Result<OneLeave, LeaveRefusal> {
-  const refuse = (text: string, needsRunbook = false) => fail({ text, needsRunbook });
-  const roster = rosterOfView(view);
+  const hasNamesake = view.findings.some(
+    ({ kind, members }) => kind === "nameConflict" && members.includes(id),
+  );
+  return leaveMember({ roster: rosterOfView(view), view: withListsSince(view, id) }, id, hasNamesake);
+}
+
+/** The same for pasted lists, with the findings about them. */
+export function leavePasted(
+  source: LeaveSource,
+  member: RosterMember,
+  findings: readonly PastedFinding[],
+): Result<OneLeave, LeaveRefusal> {
+  if (isServer(member) && findings.some(({ kind }) => kind === "raft"))
+    return refuse(t`Force-leaving a server now can cost the quorum: two clusters may share Raft.`, true);
+  const hasNamesake = findings.some(
+    ({ kind, members }) => kind === "nameConflict" && members.some(({ name }) => name === member.name),
+  );
+  return leaveMember(source, member.id, hasNamesake);
+}
+
+interface PastedFinding {
+  readonly kind: FindingRow["kind"];
+  readonly members: readonly { readonly name: string }[];
+}
+
+function refuse(text: string, needsRunbook = false): Result<never, LeaveRefusal> {
+  return fail({ text, needsRunbook });
+}
+
+function leaveMember(
+  source: LeaveSource,
+  id: MemberId,
+  hasNamesake: boolean,
+): Result<OneLeave, LeaveRefusal> {
+  const { roster } = source;
   const member = roster.members.find((each) => each.id === id);
   if (member === undefined) return refuse(t`This member is no longer listed.`);
   const name = lineText(member.name, 128);
-  if (view.findings.some(({ kind, members }) => kind === "nameConflict" && members.includes(id)))
+  if (hasNamesake)
     return refuse(
       t`Two agents use the name ${name}, and a force-leave would hit both. Rename one of them first.`,
     );
-  const { plan, sets, obstacle } = requestForceLeave(
-    { roster, view: withListsSince(view, id) },
-    membersAgainstRest(name, [id]),
-    LEAVE_DEFAULTS,
-  );
+  const { plan, sets, obstacle } = requestForceLeave(source, membersAgainstRest(name, [id]), LEAVE_DEFAULTS);
   if (obstacle !== "") return refuse(obstacle, true);
   const isWan = isWanPool(roster.kind, roster.poolType);
   if (isWan && roster.members.some((each) => each.ip !== "" && !knowsWanFlag(each)))

@@ -1,0 +1,51 @@
+/** `lanekeeper force-leave NAME`: prints the one command that removes a failed member. */
+import { t } from "../../base/message.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
+import { findMerges } from "../../diagnose/verdict/findMerges.ts";
+import { RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { namesText } from "../../remediate/firewall/refusal.ts";
+import type { Roster } from "../../remediate/firewall/roster.ts";
+import { leaveOne, leavePasted } from "../../remediate/runbook/leaveOne.ts";
+import { PoolWords } from "../input/accessArguments.ts";
+import { readRoster, sourcesOf, type RosterOptions } from "../input/rosterSource.ts";
+import { verbatim } from "../secretGuard.ts";
+import { exitWith, warn } from "../terminal.ts";
+
+export async function forceLeaveMember(name: string, options: RosterOptions): Promise<number> {
+  const source = await readRoster(options);
+  if (!source.ok) return exitWith(2, source.error);
+  const { roster, view, evidence } = source.value;
+  if (roster.kind === "ring") return exitWith(1, RING_WAY);
+  const member = roster.members.find((each) => each.name === name);
+  if (member === undefined)
+    return exitWith(1, t`${roster.name} lists no member named ${name}. ${failedText(roster)}`);
+  if (member.state === "left") return exitWith(1, t`${name} has already left, so there is nothing to do.`);
+  if (member.state !== "failed")
+    return exitWith(
+      1,
+      t`${name} is ${member.state}, not failed, and a member that runs comes back at once. Stop its agent, and run
+        this again when it is listed as failed. ${failedText(roster)}`,
+    );
+  const leave =
+    view === undefined
+      ? leavePasted(source.value, member, findMerges(evidence, []))
+      : leaveOne(view, member.id);
+  if (!leave.ok) {
+    const from = sourcesOf(options);
+    const check =
+      view === undefined
+        ? `diagnose ${from.map((file) => quoteIfNeeded(file)).join(" ")}`
+        : `check-pool ${new PoolWords(from[0], { poolType: "lan", ...options, cidr: [] }).checking(view)}`;
+    return exitWith(1, t`${leave.error.text} To see what is wrong, run \`lanekeeper ${check}\`.`);
+  }
+  warn(leave.value.advice);
+  process.stdout.write(verbatim(`${leave.value.line}\n`));
+  return 0;
+}
+
+function failedText({ members, isPartial }: Roster): string {
+  const failed = members.filter(({ state }) => state === "failed");
+  const listed =
+    failed.length === 0 ? t`No member is listed as failed.` : t`Listed as failed: ${namesText(failed)}.`;
+  return isPartial === true ? t`${listed} ACLs may hide others: see --token-file.` : listed;
+}
