@@ -8,39 +8,56 @@ import { addExamples } from "./examples.ts";
 import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
 import { guardSecrets } from "./secretGuard.ts";
+import { hintAtOptions, withMeantCommand } from "./guesses.ts";
 
 type Load = () => Promise<{ addCommand(program: Command): void }>;
+type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
 
-/** The commands, in the order and the words of `--help`. A command's code is loaded only when it is needed. */
-const COMMANDS: Readonly<Record<string, readonly [summary: string, load: Load]>> = {
-  observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
-  dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
-  "check-pool": [
-    "find servers that are down, blocked ports and splits",
-    () => import("./commands/checkPool.ts"),
-  ],
-  "check-join": ["find out whether a join would merge two clusters", () => import("./commands/checkJoin.ts")],
-  decode: ["decode a captured gossip payload", () => import("./commands/decode.ts")],
-  diagnose: ["find out from pasted output what is wrong", () => import("./commands/diagnose.ts")],
-  collect: ["print a script that gathers what diagnose can use", () => import("./commands/collect.ts")],
-  explain: ["explain log lines", () => import("./commands/explain.ts")],
-  replay: ["play a recording", () => import("./commands/replay.ts")],
-  redact: ["copy a recording with pseudonyms", () => import("./commands/redact.ts")],
-  lint: ["check agent configs for mistakes that merge pools", () => import("./commands/lint/index.ts")],
-  rehearse: ["simulate a deployment of agent configs", () => import("./commands/rehearse.ts")],
-  rules: ["list the lint rules, or explain one", () => import("./commands/rules.ts")],
-  unmix: ["separate two merged pools, step by step", () => import("./commands/unmix/index.ts")],
-  firewall: ["write firewall rules that separate two sides", () => import("./commands/firewall.ts")],
-  "force-leave": [
-    "write commands that remove the other side's members",
-    () => import("./commands/forceLeave.ts"),
-  ],
-  cluster: ["run a test cluster on this machine", () => import("./commands/cluster/index.ts")],
-  sim: ["run experiments in simulated time", () => import("./commands/sim.ts")],
-  mcp: ["answer questions of an assistant (MCP)", () => import("./commands/mcp/index.ts")],
-  schema: ["print the JSON Schema of all JSON output", () => import("./commands/schema.ts")],
-  completion: ["print a shell completion script", () => import("./commands/completion.ts")],
-  manual: ["print the help of all commands as a manual page", () => import("./commands/manual.ts")],
+/** The commands, in the groups and the words of `--help`. A command's code is loaded only when it is needed. */
+const COMMANDS: Readonly<Record<string, Group>> = {
+  "see a pool": {
+    "check-pool": [
+      "is the pool all right? finds merges, outages, blocked ports",
+      () => import("./commands/checkPool.ts"),
+    ],
+    observe: ["show the members of a pool without joining it", () => import("./commands/observe/index.ts")],
+    dashboard: ["show a pool in a browser", () => import("./commands/dashboard/index.ts")],
+  },
+  "keep pools from merging": {
+    lint: ["check agent configs for mistakes that merge pools", () => import("./commands/lint/index.ts")],
+    rules: ["list the lint rules, or explain one", () => import("./commands/rules.ts")],
+    rehearse: ["simulate a deployment of agent configs", () => import("./commands/rehearse.ts")],
+    "check-join": [
+      "find out whether a join would merge two clusters",
+      () => import("./commands/checkJoin.ts"),
+    ],
+  },
+  "remove members and separate pools": {
+    "force-leave": [
+      "print the command that removes a failed member",
+      () => import("./commands/forceLeave.ts"),
+    ],
+    firewall: ["write firewall rules that separate two sides", () => import("./commands/firewall.ts")],
+    unmix: ["separate two merged pools, step by step", () => import("./commands/unmix/index.ts")],
+  },
+  practice: {
+    cluster: ["run a test cluster on this machine", () => import("./commands/cluster/index.ts")],
+    sim: ["run experiments in simulated time", () => import("./commands/sim.ts")],
+  },
+  "read logs and recordings": {
+    diagnose: ["find out from pasted output what is wrong", () => import("./commands/diagnose.ts")],
+    explain: ["explain log lines", () => import("./commands/explain.ts")],
+    collect: ["print a script that gathers what diagnose can use", () => import("./commands/collect.ts")],
+    replay: ["play a recording", () => import("./commands/replay.ts")],
+    redact: ["copy a recording with pseudonyms", () => import("./commands/redact.ts")],
+    decode: ["decode a captured gossip payload", () => import("./commands/decode.ts")],
+  },
+  other: {
+    mcp: ["answer questions of an assistant (MCP)", () => import("./commands/mcp/index.ts")],
+    schema: ["print the JSON Schema of all JSON output", () => import("./commands/schema.ts")],
+    completion: ["print a shell completion script", () => import("./commands/completion.ts")],
+    manual: ["print the help of all commands as a manual page", () => import("./commands/manual.ts")],
+  },
 };
 
 /** The whole life of the process. Node exits with 0 if a promise never settles, and with 1, "found", after a bug. */
@@ -63,7 +80,7 @@ function exitUnfinished(): never {
 
 /** Runs one command line and returns its exit code. It can be called again once it has returned. */
 export function runCommand(words: readonly string[]): Promise<number> {
-  return guardSecrets(words, () => parseAndRun(words));
+  return guardSecrets(words, () => parseAndRun(withMeantCommand(words)));
 }
 
 async function parseAndRun(words: readonly string[]): Promise<number> {
@@ -89,15 +106,16 @@ export async function programFor(called: string): Promise<Command> {
     )
     .version(VERSION, "-V, --version", "print the version")
     .exitOverride()
-    // The value of a mistyped option may be a secret.
-    .configureOutput({
-      outputError: (text, write) => write(text.replace(/(unknown option '[^=\s]*)=.*'/s, "$1'")),
-    })
     .showHelpAfterError("(--help lists all options)")
     .configureHelp({ optionTerm, optionDescription });
-  for (const [name, [summary, load]] of Object.entries(COMMANDS))
-    if (name === called || ABOUT_ALL.includes(called)) (await load()).addCommand(program);
-    else program.command(name).summary(summary);
+  for (const [use, commands] of Object.entries(COMMANDS)) {
+    program.commandsGroup(`Commands: ${use}`);
+    for (const [name, [summary, load]] of Object.entries(commands))
+      if (name === called || ABOUT_ALL.includes(called)) (await load()).addCommand(program);
+      else program.command(name).summary(summary);
+  }
+  program.helpCommand(true);
+  hintAtOptions(program);
   addExamples(program);
   refuseLostValues(program);
   return program;

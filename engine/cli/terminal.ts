@@ -82,6 +82,7 @@ export async function untilStopped(
 /** The option that solves each kind of problem. */
 const OPTIONS: Readonly<Partial<Record<PoolProblem["kind"], string>>> = {
   keyNeeded: "--key-file",
+  labelMismatch: "--label",
 };
 
 export function problemText(problem: PoolProblem): string {
