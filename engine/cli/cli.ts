@@ -1,7 +1,7 @@
 /** The command line: reads argv and picks a command. Data goes to stdout, messages for people to stderr. */
 import { Command, Help, Option } from "commander";
 import { reasonOf } from "../io/files/fileReason.ts";
-import { exitWith } from "./terminal.ts";
+import { exitWith, warn } from "./terminal.ts";
 import { watchOutputStreams } from "./outputStreams.ts";
 import { startProgress } from "./progress.ts";
 import { addExamples } from "./examples.ts";
@@ -9,6 +9,7 @@ import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
 import { guardSecrets } from "./secretGuard.ts";
 import { hintAtOptions, withMeantCommand } from "./guesses.ts";
+import { secretFiles } from "../io/files/secretFiles.ts";
 
 type Load = () => Promise<{ addCommand(program: Command): void }>;
 type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
@@ -88,6 +89,8 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
   const called = words.find((word) => word !== "help" && word !== "--") ?? "";
   const program = await programFor(called);
   program.hook("preAction", () => startProgress(called));
+  const noteEmpty = (file: string): void => warn(`note: ${file} is empty, so no token from it is sent`);
+  secretFiles.once("empty", noteEmpty);
   try {
     await program.parseAsync(words, { from: "user" });
     return Number(process.exitCode ?? 0);
@@ -95,6 +98,7 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
     return exitCodeForError(error);
   } finally {
     process.exitCode = undefined;
+    secretFiles.off("empty", noteEmpty);
   }
 }
 

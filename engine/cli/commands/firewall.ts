@@ -106,6 +106,8 @@ export async function firewall(options: FirewallOptions): Promise<number> {
   const files = format.render(policy.value);
   if (options.output === undefined) process.stdout.write(verbatim(files[0]?.text ?? ""));
   else {
+    if (["json", "yaml"].includes(options.output) || firewallFormatOf(options.output) !== undefined)
+      warn(`note: -o names a folder. These rules are for ${format.id}; --format chooses another kind`);
     const readme = { name: "README.md", text: setReadme(policy.value, format) };
     const outputs = generatedFilesIn(options.output, [...files, readme]);
     const written = writeFiles(outputs, { createFolders: true });

@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
-import { openText, UnreadableText, type Bytes } from "../../io/files/readText.ts";
+import { isPipe, openText, UnreadableText, type Bytes } from "../../io/files/readText.ts";
 import { START_FILES } from "../../protocol/products/dataFolder.ts";
 import { showProgress } from "../progress.ts";
 
@@ -25,7 +25,9 @@ export function expandLogFolders(places: readonly string[]): string[] {
 function listFolder(place: string): string[] {
   try {
     const entries = place === "-" ? [] : readdirSync(place, { withFileTypes: true });
-    return entries.filter((entry) => !entry.isDirectory()).map(({ name }) => name);
+    return entries
+      .filter((entry) => !entry.isDirectory() && !isPipe(path.join(place, entry.name)))
+      .map(({ name }) => name);
   } catch {
     return [];
   }

@@ -9,7 +9,7 @@ import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
 import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
 import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
-import { openText, plainBytes, readText, UnreadableText, type Bytes } from "./readText.ts";
+import { isPipe, openText, plainBytes, readText, UnreadableText, type Bytes } from "./readText.ts";
 
 const WANTED =
   /(?:^|\/)(?:(?:consul-agent-)?members\.json|cluster\.json|operator-raft\.json|listpeers\.json|[\w.-]+\.log)$/;
@@ -60,7 +60,8 @@ async function readFolder(folder: string): Promise<Paste | undefined> {
   // Both commands write one, and no data folder of an agent has it.
   if (!names.some((file) => /(?:^|\/)index\.json$/.test(file))) return undefined;
   const files = new Map<string, string>();
-  for (const file of names) if (WANTED.test(file)) files.set(file.replace(INTERVAL, "/"), file);
+  for (const file of names)
+    if (WANTED.test(file) && !isPipe(path.join(folder, file))) files.set(file.replace(INTERVAL, "/"), file);
   const pastes: Paste[] = [];
   for (const file of files.values())
     pastes.push(await readText(`${folder}: ${file}`, openText(path.join(folder, file))));

@@ -1,5 +1,5 @@
 /** Reads texts of any size piece by piece, in whatever encoding, also compressed with gzip. */
-import { createReadStream, readFileSync, statSync } from "node:fs";
+import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { pipeline } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { createGunzip } from "node:zlib";
@@ -28,6 +28,11 @@ export function openText(file: string): Bytes {
   return found.isFile() && size < FIRST_PART_BYTES
     ? [readFileSync(file)]
     : createReadStream(file, { highWaterMark: READ_BYTES });
+}
+
+/** A pipe may never end, so it is read only if the user names it, and not because it lies in a folder. */
+export function isPipe(file: string): boolean {
+  return existsSync(file) && statSync(file).isFIFO();
 }
 
 export async function* textParts(bytes: Bytes): AsyncGenerator<string> {

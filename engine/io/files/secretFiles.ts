@@ -9,7 +9,7 @@ import { decodeText, readStream } from "./decodeText.ts";
 import { reasonOf } from "./fileReason.ts";
 
 /** Announces each secret to the guard of the output, which can't read a pipe a second time. */
-export const secretFiles = new EventEmitter<{ read: [secret: string] }>();
+export const secretFiles = new EventEmitter<{ read: [secret: string]; empty: [file: string] }>();
 
 const KEY_BYTES_MAX = 65_536;
 /** Standard input is read once: a command may need the keys for several pools. */
@@ -28,7 +28,8 @@ export async function readTokenFile(file: string, what = "token"): Promise<Resul
   const text = await readText(file, what, readFile(file));
   if (!text.ok) return text;
   const token = text.value.trim();
-  secretFiles.emit("read", token);
+  if (token === "") secretFiles.emit("empty", file);
+  else secretFiles.emit("read", token);
   return ok(token);
 }
 

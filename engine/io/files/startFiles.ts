@@ -11,6 +11,7 @@ import {
 } from "../../protocol/products/dataFolder.ts";
 import { reasonOf } from "./fileReason.ts";
 import { decodeText } from "./decodeText.ts";
+import { isPipe } from "./readText.ts";
 
 /** Serf compacts a snapshot at 256 bytes per member, so a larger file is something else. */
 const FILE_BYTES_MAX = 64 * 1_048_576;
@@ -29,7 +30,7 @@ export function readStartFiles(paths: readonly string[]): Result<StartFiles, str
     if (found?.isDirectory() === true) {
       const inside = Object.keys(START_FILES)
         .map((name) => path.join(file, name))
-        .filter((name) => existsSync(name));
+        .filter((name) => existsSync(name) && !isPipe(name));
       if (inside.length === 0)
         return fail(
           `${file} has no Serf snapshot and no *.log files. Name the agent's data folder (data_dir) or its logs, and run this as a user who may read it`,

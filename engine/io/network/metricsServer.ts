@@ -1,5 +1,6 @@
 /** Serves one text at `/metrics` for Prometheus and similar tools. Any other request is refused. */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { addressRange } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { CONTENT_TYPES, formatFor, type MetricsFormat } from "../../observe/metrics/exposition.ts";
 
@@ -7,6 +8,8 @@ import { CONTENT_TYPES, formatFor, type MetricsFormat } from "../../observe/metr
 const REQUEST_MS_MAX = 10_000;
 const CONNECTIONS_MAX = 32;
 const HEADER_BYTES_MAX = 8_192;
+/** Addresses, and names that no web site can own and point at loopback to read the metrics through a browser. */
+const LOCAL_HOST = /^(?:[\d.]+|\[.+\]|[\w-]*|.+\.(?:localhost|internal))(?::\d+)?$/i;
 
 export interface MetricsServer {
   /** `http://ip:port/metrics`; if port 0 was asked for, with the port that the system chose. */
@@ -24,7 +27,7 @@ export function serveMetrics(
 ): Promise<Result<MetricsServer, string>> {
   const server = createServer(
     { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX, maxHeaderSize: HEADER_BYTES_MAX },
-    (request, response) => answer(request, response, page),
+    (request, response) => answer(request, response, page, addressRange(host) === "loopback"),
   );
   server.maxConnections = CONNECTIONS_MAX;
   return new Promise((resolve) => {
@@ -35,11 +38,19 @@ export function serveMetrics(
   });
 }
 
-function answer(request: IncomingMessage, response: ServerResponse, page: MetricsPage): void {
+function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  page: MetricsPage,
+  isLocal: boolean,
+): void {
   const path = (request.url ?? "").split("?")[0];
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cache-control", "no-store");
-  if (path !== "/metrics") {
+  if (isLocal && !LOCAL_HOST.test(request.headers.host ?? "")) {
+    response.writeHead(403, { "content-type": "text/plain; charset=utf-8" });
+    response.end("Ask for these metrics by IP address, or as localhost.\n");
+  } else if (path !== "/metrics") {
     response.writeHead(404, { "content-type": "text/plain; charset=utf-8" });
     response.end("Metrics are at /metrics.\n");
   } else if (request.method !== "GET" && request.method !== "HEAD") {

@@ -13,6 +13,7 @@ import type { ClusterAnswer, ClusterCommand } from "../../../view/cluster.ts";
 
 /** The format version of answers. An answer without one has version 1. */
 const VERSION = 1;
+const ANSWER_MS_MAX = 15_000;
 
 /** Where the cluster with this name listens; on Windows a named pipe. */
 export function controlSocketPath(name: string): string {
@@ -49,6 +50,12 @@ export function sendToCluster(name: string, command: ClusterCommand): Promise<Re
     const socket = createConnection(controlSocketPath(name));
     const none = `no cluster named ${name} is running on this machine; start one with: lanekeeper cluster start`;
     socket.once("error", () => resolve(fail(none)));
+    socket.setTimeout(ANSWER_MS_MAX, () => {
+      // An answer and no error: the cluster still has its name.
+      const text = `the cluster ${name} doesn't answer. If you suspended it with Ctrl-Z, run \`fg\` there`;
+      resolve(ok({ isDone: false, text }));
+      socket.destroy();
+    });
     socket.once("close", () => resolve(fail(none)));
     readLines(socket).once("line", (line) => {
       socket.end();

@@ -235,6 +235,7 @@ async function follow(
   stopped: Promise<void>,
   watch: Watch,
 ): Promise<void> {
+  if (streams().stderr.isTTY === true) warn("watching for changes until you press Ctrl-C; --once exits here");
   pool.takeEvents();
   const first = pool.snapshot();
   const summary = new HealthSummary(first);
