@@ -25,6 +25,9 @@ export class RenamedOption extends Option {
   }
 }
 
+export const POOL_FORMS =
+  "HOST:PORT of a member's gossip port, the URL of an HTTP API, or rpc://HOST:PORT of a Serf agent (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)";
+
 export const LINT_FORMATS = ["stylish", "json", "sarif", "github", "junit"] as const;
 
 export function keyFileOption(): Option {
@@ -78,11 +81,11 @@ export function apiOptions(command: Command): Command {
   return command
     .option(
       "--http [url]",
-      "read the pool from the HTTP API of a Consul or Nomad agent (default: CONSUL_HTTP_ADDR or NOMAD_ADDR), of Alertmanager or, with --ring, from the page /memberlist",
+      "read the pool from the HTTP API of a Consul or Nomad agent (default: CONSUL_HTTP_ADDR or NOMAD_ADDR), or of Alertmanager, Loki, Tempo or Mimir",
     )
     .option(
       "--token-file <file>",
-      "file with the ACL token for --http (default: CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN or NOMAD_TOKEN)",
+      "file with the ACL token for an HTTP API (default: CONSUL_HTTP_TOKEN_FILE, CONSUL_HTTP_TOKEN or NOMAD_TOKEN)",
     )
     .option(
       "--ca-file <file>",
@@ -135,7 +138,8 @@ export function refuseLostValues(command: Command): void {
 }
 
 const FROM = "--from <source...>";
-const SOURCES = "files with pasted member lists, - for standard input, or HOST:PORT of a live member";
+const SOURCES =
+  "files with pasted member lists, - for standard input, or a live pool as HOST:PORT, URL or rpc://HOST:PORT";
 
 export function ringOption(): Option {
   return new Option("--ring", "the pool belongs to Loki, Tempo or Mimir, which gossip over TCP only");

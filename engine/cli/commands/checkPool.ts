@@ -11,17 +11,20 @@ import type { PoolAccess } from "../../io/network/attachRequest.ts";
 import type { CheckReport } from "../../observe/check/report.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import {
+  apiOptions,
   cidrOption,
   formatOption,
   keyFileOption,
   kubeOptions,
   labelOption,
+  POOL_FORMS,
   poolTypeOption,
   ringOption,
   viaOption,
 } from "../options.ts";
 import { exitWith, problemText, terminalOf, untilStopped, warn, streams } from "../terminal.ts";
 import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
+import { withDefaultPool } from "../input/poolArguments.ts";
 
 interface CheckPoolOptions extends PoolAccess {
   readonly output: "text" | "json";
@@ -31,8 +34,8 @@ const CLEAR_LINE = "\r\u001B[K";
 const EXIT_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
 
 export function addCommand(program: Command): void {
-  kubeOptions(program.command("check-pool"))
-    .argument("[host:port...]", "gossip addresses of one or more members of one pool")
+  kubeOptions(apiOptions(program.command("check-pool")))
+    .argument("[pool...]", `${POOL_FORMS}; or several gossip addresses of one pool`)
     .description("find servers that are down, blocked ports and splits, by pings to and between the members")
     .addOption(
       cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
@@ -42,16 +45,18 @@ export function addCommand(program: Command): void {
     .addOption(labelOption())
     .addOption(poolTypeOption())
     .addOption(ringOption())
-    .option("--token-file <file>", "with --kube: file with Consul's ACL token")
     .addOption(formatOption())
     .addHelpText(
       "after",
       "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nWith --kube it compares what the pods say and reads their rings, but can ping no member.",
     )
     .action(async (addresses: string[], options: CheckPoolOptions) => {
-      process.exitCode = await untilStopped((stopped) => runCheckPool(addresses, options, stopped), {
-        ignoresClosedOutput: true,
-      });
+      process.exitCode = await untilStopped(
+        (stopped) => runCheckPool(addresses, withDefaultPool(addresses, options), stopped),
+        {
+          ignoresClosedOutput: true,
+        },
+      );
     });
 }
 
@@ -78,7 +83,7 @@ async function byGossip(
   options: CheckPoolOptions,
   stopped: Promise<void>,
 ): Promise<Result<CheckReport, string>> {
-  const { attachRequest } = await import("../../io/network/attachRequest.ts");
+  const { attachRequest, NAME_A_POOL } = await import("../../io/network/attachRequest.ts");
   const { checkPool, refusalToCheck } = await import("../../io/network/checkPool.ts");
   const { CHECKED_MAX } = await import("../../observe/check/plan.ts");
   const requests: AttachRequest[] = [];
@@ -88,7 +93,8 @@ async function byGossip(
     requests.push(request.value);
   }
   const [first] = requests;
-  if (first === undefined || requests.length > CHECKED_MAX)
+  if (first === undefined) return fail(NAME_A_POOL);
+  if (requests.length > CHECKED_MAX)
     return fail(t`give the addresses of 1 to ${CHECKED_MAX} members, or --kube`);
   const request = { ...first, seeds: requests.map(({ seed }) => seed) };
   const refusal = refusalToCheck(request);

@@ -18,6 +18,8 @@ import {
   readRoster,
   readSides,
   sourcesOf,
+  suggestionText,
+  withSources,
   type RosterOptions,
   type SideOptions,
 } from "../input/rosterSource.ts";
@@ -45,11 +47,9 @@ export interface FirewallOptions extends RosterOptions, SideOptions {
 export function addCommand(program: Command): void {
   kubeOptions(apiOptions(rosterOptions(program.command("firewall"), "a folder of agent configs")))
     .description("write firewall rules that separate two sides of a pool; applies none")
-    .requiredOption(
-      "--a <side>",
-      "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'",
-    )
-    .requiredOption("--b <side>", "side B, in the same way")
+    .argument("[source...]", "the same as --from (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)")
+    .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
+    .option("--b <side>", "side B, in the same way")
     .addOption(
       new RenamedOption("firewallFormat", "--format, --dialect <format>", "format of the rules")
         .choices(FIREWALL_FORMATS.map(({ id }) => id))
@@ -88,9 +88,21 @@ export function addCommand(program: Command): void {
       "seconds until applied rules are rolled back unless you confirm them on the host; 0 turns this off",
       "60",
     )
-    .action(async (options: FirewallOptions) => {
-      process.exitCode = await firewall(options);
+    .action(async (sources: string[], given: Omit<FirewallOptions, "a" | "b"> & Partial<SideOptions>) => {
+      const { a, b, ...options } = withSources(sources, given);
+      process.exitCode = await (a === undefined || b === undefined
+        ? askForSides(options)
+        : firewall({ ...options, a, b }));
     });
+}
+
+async function askForSides(options: RosterOptions): Promise<number> {
+  const source = await readRoster(options);
+  const found = source.ok ? suggestionText(source.value.roster) : "";
+  return exitWith(
+    2,
+    `name the two sides with --a and --b: a datacenter, IP ranges, or names such as 'dev-*'. ${found}`.trimEnd(),
+  );
 }
 
 export async function firewall(options: FirewallOptions): Promise<number> {

@@ -56,7 +56,7 @@ export function addCommand(program: Command): void {
       "print the command that removes a failed member, or a script for each of two sides; runs none",
     )
     .argument("[name]", "the failed member; leave it out with --a and --b, or --filter")
-    .argument("[source...]", "the same as --from")
+    .argument("[source...]", "the same as --from (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)")
     .option("--a <side>", "side A: a datacenter, IP ranges, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .option(

@@ -6,7 +6,7 @@ import { splitLogin } from "../../protocol/products/apiUrl.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
 import type { PoolView } from "../../view/view.ts";
-import type { ApiFlags } from "../../io/network/apiAccess.ts";
+import { apiOf, type ApiFlags } from "../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 
@@ -34,11 +34,15 @@ const API = {
 
 /** The options with which other commands reach a pool that is watched. */
 export class PoolWords {
-  /** `place`: HOST:PORT, or undefined if an API is asked. */
-  constructor(
-    private readonly place: string | undefined,
-    private readonly access: PoolAccess,
-  ) {}
+  /** HOST:PORT, or undefined if an API is asked. */
+  private readonly place: string | undefined;
+  private readonly access: PoolAccess;
+
+  constructor(pool: string | undefined, access: PoolAccess) {
+    const api = apiOf(pool);
+    this.place = api === undefined ? pool : undefined;
+    this.access = { ...access, ...api };
+  }
 
   /** For commands that read the pool. */
   reading(view: PoolView): string {

@@ -5,9 +5,9 @@ import { cidrContains, formatCidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, listed, msg, series, t, textOf } from "../../base/message.ts";
 import { ownAddresses } from "../../io/network/addresses.ts";
-import type { ApiFlags } from "../../io/network/apiAccess.ts";
+import { apiOf, hasApi, type ApiFlags } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachRequest } from "../../io/network/attachRequest.ts";
+import { attachRequest, NAME_A_POOL } from "../../io/network/attachRequest.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
@@ -32,6 +32,7 @@ import { networkOf, PREFIXES } from "../../diagnose/census/traits.ts";
 import { openCase, kindRefusal, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
 import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
+import { withDefaultPool } from "./poolArguments.ts";
 
 export interface RosterOptions extends ApiFlags {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
@@ -68,23 +69,25 @@ export function sourcesOf({ from = [] }: Pick<RosterOptions, "from">): readonly 
   return [from].flat();
 }
 
-/** Adds a command's arguments to `--from`. */
+/** Adds a command's arguments to `--from`. Without any source, the agents' variables name the pool. */
 export function withSources<Options extends RosterOptions>(
   words: readonly string[],
   options: Options,
 ): Options {
-  return { ...options, from: [...words, ...sourcesOf(options)] };
+  const from = [...words, ...sourcesOf(options)];
+  return withDefaultPool(from, { ...options, from });
 }
 
 /** Several files are read together, as `diagnose` reads them: one may have the members, and another the Raft peers. */
 export async function readRoster(options: RosterOptions): Promise<Result<RosterSource, string>> {
   const sources = sourcesOf(options);
-  const isApiAsked = [options.http, options.rpc, options.kube].some((api) => api !== undefined);
-  if (isApiAsked === sources.length > 0)
-    return fail("name one source: --from, or --http or --rpc to ask an agent's API");
+  if (hasApi(options) === sources.length > 0)
+    return fail(`name one source: a file with a member list; or ${NAME_A_POOL}`);
   const places = sources.filter((from) => from !== "-" && !existsSync(from));
   // Else a mistyped name of a file would be looked up as a host's.
-  const mistyped = places.find((from) => /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from));
+  const mistyped = places.find(
+    (from) => apiOf(from) === undefined && /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from),
+  );
   if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
   if (places.length === sources.length)
     return places.length > 1 ? readLongest(places, options) : readLive(places[0], options);
@@ -176,10 +179,7 @@ async function readLive(
     poolType: options.poolType ?? "lan",
     cidr: [],
   });
-  if (!request.ok)
-    return fail(
-      from === undefined ? request.error : `${from} is neither a file nor an address: ${request.error}`,
-    );
+  if (!request.ok) return request;
   const attached = await attachPool(request.value);
   if (!attached.ok) return fail(problemText(attached.error));
   const view = attached.value.snapshot();
@@ -242,7 +242,7 @@ export function forgottenText(members: readonly RosterMember[]): string {
 }
 
 /** The first pairs of sides that the census suggests, as options to copy. */
-function suggestionText(roster: Roster): string {
+export function suggestionText(roster: Roster): string {
   const pairs = sideChoices(roster).slice(0, 3).map(sideArguments);
   const places = [
     ...roster.members.map(clusterName),

@@ -31,7 +31,9 @@ export interface ApiFlags {
 }
 
 /** For commands that take several `--http` or `--rpc`. */
-export type RepeatedApis = Partial<Record<"http" | "rpc", true | string | readonly string[] | undefined>>;
+export type RepeatedApis = Partial<
+  Record<"http" | "rpc", true | string | readonly (string | true)[] | undefined>
+>;
 
 /** One set of flags for each address. Both kinds at once stay in one set, which `resolveApiTarget` refuses. */
 export function apiFlagsOf({ http = [], rpc = [] }: RepeatedApis): Pick<ApiFlags, "http" | "rpc">[] {
@@ -64,6 +66,7 @@ export interface ApiTarget {
 
 const WHICH_ADDRESS =
   'both CONSUL_HTTP_ADDR and NOMAD_ADDR are set; write --http "$CONSUL_HTTP_ADDR" or --http "$NOMAD_ADDR"';
+const RING_PAGE = /(?<!\/)\/(?:memberlist|api\/v2\/status)\/?$/;
 /** Both products use the web's default ports for an address in the environment that has none. */
 const WEB_PORTS = { http: 80, https: 443 };
 
@@ -74,7 +77,8 @@ export async function resolveApiTarget(
 ): Promise<Result<ApiTarget | undefined, string>> {
   if (flags.http !== undefined && flags.rpc !== undefined)
     return fail("--http and --rpc are two ways to ask; give one of them");
-  if (flags.http !== undefined && flags.ring === true) return ringTarget(flags, flags.http);
+  if (flags.http !== undefined && (flags.ring === true || RING_PAGE.test(String(flags.http))))
+    return ringTarget(flags, flags.http);
   if (flags.http !== undefined) return consulTarget(flags, flags.http, environment);
   if (flags.rpc !== undefined) return serfTarget(flags, flags.rpc, environment);
   return ok(undefined);
@@ -135,7 +139,7 @@ async function ringTarget(flags: ApiFlags, given: string | true): Promise<Result
   const bare = splitLogin(given);
   if (!bare.ok) return bare;
   const { text, login: basicAuth } = bare.value;
-  const parsed = parseApiUrl(text.replace(/\/(?:memberlist|api\/v2\/status)\/?$/, ""), false, WEB_PORTS);
+  const parsed = parseApiUrl(text.replace(RING_PAGE, ""), false, WEB_PORTS);
   if (!parsed.ok) return parsed;
   const tls = await tlsIdentity(flags, {}, "consul");
   if (!tls.ok) return tls;

@@ -86,24 +86,13 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
     case "consulHttp": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
       if (wrong !== undefined) return fail(wrong);
-      const login = await loginFor(api, tunnel);
-      if (!login.ok) return login;
-      const { token, basicAuth, product } = login.value;
-      const open = (): ConsulHttp =>
-        new ConsulHttp(new URL(api.url), secretOf(token), api.tls, {
-          basicAuth: secretOf(basicAuth),
-          tokenOf: product,
-          partition: api.partition,
-          tunnel,
-        });
-      const http = open();
-      const consul = await sourceOrProblem(startPolling(request, new ConsulAgent(http, request.poolType)));
-      if (!http.isNomad) return consul;
-      // The agent turned out to be Nomad. Attach again as that, so that the view has Nomad's commands and
-      // timings.
-      return sourceOrProblem(
-        startPolling({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())),
+      const agent = await attachAgent(request, api, tunnel);
+      if (agent.ok || agent.error.kind !== "notAgent") return agent;
+      // It may be Alertmanager, Loki, Tempo or Mimir.
+      const ring = await sourceOrProblem(
+        startPolling({ ...request, kind: "ring" }, RingAgent.at({ ...api, kind: "ringPage" }, tunnel)),
       );
+      return ring.ok ? ring : agent;
     }
     case "ringPage": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
@@ -125,6 +114,31 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
     default:
       return unreachable(api);
   }
+}
+
+async function attachAgent(
+  request: AttachRequest,
+  api: Extract<ApiAccess, { kind: "consulHttp" }>,
+  tunnel: Tunnel | undefined,
+): Promise<Result<PoolSource, PoolProblem>> {
+  const login = await loginFor(api, tunnel);
+  if (!login.ok) return login;
+  const { token, basicAuth, product } = login.value;
+  const open = (): ConsulHttp =>
+    new ConsulHttp(new URL(api.url), secretOf(token), api.tls, {
+      basicAuth: secretOf(basicAuth),
+      tokenOf: product,
+      partition: api.partition,
+      tunnel,
+    });
+  const http = open();
+  const consul = await sourceOrProblem(startPolling(request, new ConsulAgent(http, request.poolType)));
+  if (!http.isNomad) return consul;
+  // The agent turned out to be Nomad. Attach again as that, so that the view has Nomad's commands and
+  // timings.
+  return sourceOrProblem(
+    startPolling({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())),
+  );
 }
 
 /**

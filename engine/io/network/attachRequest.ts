@@ -14,6 +14,9 @@ import { apiOf, hasApi, resolveApiTarget, type ApiFlags, type Environment } from
 /** The value of `--via` that makes a runbook forget the one it remembers. */
 export const NO_VIA = "none";
 
+export const NAME_A_POOL =
+  "give the gossip address of one member (HOST:8301), the URL of an API (http://127.0.0.1:8500), or rpc://HOST:PORT; or set CONSUL_HTTP_ADDR or NOMAD_ADDR";
+
 export interface PoolAccess extends ApiFlags {
   readonly via?: string | undefined;
   readonly keyFile?: string;
@@ -59,7 +62,7 @@ async function gossipRequest(
   address: string | undefined,
   options: PoolAccess,
 ): Promise<Result<AttachRequest, string>> {
-  if (address === undefined) return fail("give the gossip address of one member, or --http, or --rpc");
+  if (address === undefined) return fail(NAME_A_POOL);
   const { member, place } = splitMember(address);
   const usualPort = gossipPortOf(options.ring === true ? "ring" : "consul", options.poolType);
   const seed = parseHostPort(place, usualPort);

@@ -100,7 +100,7 @@ export class ConsulHttp {
   /**
    * Detects whose API this is; undefined if that is unclear. Consul gives anybody a member list, possibly an
    * empty one. Nomad may refuse its list, but never its regions. An error means that the API can't be asked
-   * now.
+   * now, or is another product's.
    */
   async product(): Promise<Result<RaftKind | undefined, PoolProblem>> {
     const list = await this.members(false);
@@ -108,7 +108,8 @@ export class ConsulHttp {
     if (this.isNomad) return ok("nomad");
     if (list.error.kind !== "forbidden" && list.error.kind !== "notAgent") return list;
     const regions = await this.read("/v1/regions", readRegions, ASIDE_TIMEOUT_MS);
-    return ok(regions.ok ? "nomad" : undefined);
+    if (regions.ok) return ok("nomad");
+    return list.error.kind === "notAgent" ? list : ok(undefined);
   }
 
   async members(isWan: boolean): Promise<Result<ConsulMemberList, PoolProblem>> {

@@ -9,7 +9,8 @@ import { attachRequest, type PoolAccess } from "../../../io/network/attachReques
 import { PoolWords } from "../../input/accessArguments.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
-import { poolOptions } from "../../options.ts";
+import { POOL_FORMS, poolOptions } from "../../options.ts";
+import { withDefaultPool } from "../../input/poolArguments.ts";
 
 export interface DashboardOptions extends PoolAccess {
   readonly port: string;
@@ -19,7 +20,7 @@ export interface DashboardOptions extends PoolAccess {
 
 export function addCommand(program: Command): void {
   poolOptions(program.command("dashboard"))
-    .argument("[host:port]", "gossip address of one member")
+    .argument("[pool]", POOL_FORMS)
     .description("show a pool in a browser, on the same dashboard as in VS Code, without joining it")
     .option("--cluster [name]", "show the running test cluster of this name instead")
     .option("--port <number>", "port on 127.0.0.1; 0 takes a free one", "0")
@@ -44,12 +45,13 @@ export async function runDashboard(
   const address = found.value;
   // In a test cluster of ours, all members may be asked.
   const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
-  const request = await attachRequest(address, { ...options, cidr });
+  const access = address === undefined ? withDefaultPool([], options) : options;
+  const request = await attachRequest(address, { ...access, cidr });
   if (!request.ok) return exitWith(2, request.error);
   const attached = await attachPool(request.value);
   if (!attached.ok) return exitWith(1, problemText(attached.error));
   const pool = attached.value;
-  const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(address, options));
+  const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(address, access));
   try {
     const url = await pages.serve(port);
     if (!url.ok) return exitWith(2, url.error);

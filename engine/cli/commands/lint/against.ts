@@ -7,6 +7,7 @@ import { createSession, type SessionOptions } from "../../../lint/session.ts";
 import { attachGuest } from "../../../io/network/attach.ts";
 import { attachRequest } from "../../../io/network/attachRequest.ts";
 import { problemText } from "../../terminal.ts";
+import { refusalOfApi } from "../../input/poolArguments.ts";
 
 export interface AgainstOptions {
   /** For each pool, the gossip address of one member. */
@@ -23,6 +24,8 @@ export async function findAgainst(
   texts: ReadonlyMap<string, string>,
   options: SessionOptions,
 ): Promise<Result<LintFinding[], string>> {
+  const refusal = refusalOfApi(addresses);
+  if (refusal !== undefined) return fail(refusal);
   const pools: LivePool[] = [];
   let atMs = 0;
   for (const address of new Set(addresses)) {

@@ -3,11 +3,11 @@ import { Option, type Command } from "commander";
 import { untilStopped } from "../../terminal.ts";
 import { ALARM_FORMATS } from "./alarmFormats.ts";
 import type { GivenOptions } from "./observe.ts";
-import { formatOption, poolOptions, repeatable } from "../../options.ts";
+import { formatOption, POOL_FORMS, poolOptions, repeatable } from "../../options.ts";
 
 export function addCommand(program: Command): void {
   repeatable(poolOptions(program.command("observe")), "--http", "--rpc", "--kube")
-    .argument("[host:port...]", "gossip address of one member; for several pools, one address per pool")
+    .argument("[pool...]", `one address for each pool: ${POOL_FORMS}`)
     .description("show the members of one or more pools without joining them")
     .addOption(
       new Option("--attach <how>", "observe as a guest (shadow), or join as a member that the pool lists")

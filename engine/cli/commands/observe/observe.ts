@@ -45,6 +45,7 @@ import {
   verdictPart,
 } from "../../poolOutput.ts";
 import { problemText, exitWith, warn, terminalOf, streams } from "../../terminal.ts";
+import { withDefaultPool } from "../../input/poolArguments.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
@@ -210,7 +211,10 @@ async function joinPool(
 ): Promise<Result<PoolSource, PoolProblem>> {
   if (request.api !== undefined)
     return fail(
-      notJoining("Joining as a member needs a gossip port, not an API.", "Leave out --http and --rpc."),
+      notJoining(
+        "Joining as a member needs a gossip port, not an API.",
+        "Give a member's HOST:PORT: without --attach, this command lists them.",
+      ),
     );
   const name = yesJoin ?? `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`;
   const address = bind === undefined ? ok(undefined) : parseHostPort(bind, 0);
@@ -327,12 +331,14 @@ function print(line: string): void {
 /** Returns the worst exit code of all pools. */
 export async function runObserve(
   addresses: readonly string[],
-  { http, rpc, kube, ...options }: GivenOptions,
+  typed: GivenOptions,
   stopped: Promise<void>,
 ): Promise<number> {
+  const { http, rpc, kube, ...options } =
+    typed.webhookTest === true ? typed : withDefaultPool(addresses, typed);
   const named = apiFlagsOf({ http, rpc });
   if ([named.length > 0, addresses.length > 0, kube !== undefined].filter(Boolean).length > 1)
-    return exitWith(2, "give gossip addresses, or --http, or --rpc, or --kube: one way at a time");
+    return exitWith(2, "give addresses, or --http, or --rpc, or --kube: one way at a time");
   const found = kube === undefined ? ok(named) : await kubeFlagsOf(kube, options);
   if (!found.ok) return exitWith(found.error.code, found.error.text);
   const apis: readonly ApiFlags[] = found.value;

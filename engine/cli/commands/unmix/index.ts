@@ -43,9 +43,11 @@ function addRunbook(unmix: Command): void {
     .requiredOption("-o, --output <folder>", "folder of the runbook")
     .addOption(firewallFormatOption())
     .addOption(kindOption())
-    .action(async (options: PlanOptions) => {
+    .argument("[source...]", "the same as --from (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)")
+    .action(async (sources: string[], options: PlanOptions) => {
+      const { withSources } = await import("../../input/rosterSource.ts");
       const { unmixPlan } = await import("./plan.ts");
-      process.exitCode = await unmixPlan(options);
+      process.exitCode = await unmixPlan(withSources(sources, options));
     });
   readOptions(unmix.command("next"))
     .description("read the pool again and show the current step with its commands")
@@ -155,7 +157,7 @@ function readOptions(command: Command): Command {
     .argument("<folder>", "folder of the runbook")
     .option(
       "--from <source...>",
-      "what to read: HOST:PORT of a live member or AGENT=HOST:PORT of a tunnel to it (remembered), a folder with one AGENT.txt per agent, AGENT=FILE, or AGENT=- for standard input",
+      "what to read: a URL, HOST:PORT of a live member or AGENT=HOST:PORT of a tunnel to it (remembered), a folder with one AGENT.txt per agent, AGENT=FILE, or AGENT=- for standard input",
       [],
     )
     .option(

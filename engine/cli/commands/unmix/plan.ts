@@ -18,6 +18,7 @@ import { exitWith, terminalOf, warn } from "../../terminal.ts";
 import { rememberAccess, typedAccess, withKubeContext } from "./access.ts";
 import { isPasted } from "./pastedOutput.ts";
 import { offerCommands, printScreen } from "./screen.ts";
+import { withApiFlags } from "../../input/poolArguments.ts";
 
 export interface PlanOptions extends CaseSourceOptions {
   readonly output: string;
@@ -44,10 +45,11 @@ export async function unmixPlan(options: PlanOptions, nowMs = Date.now()): Promi
   // Where Raft may be shared, the rules are written by their step, after Raft was read.
   const rules = hasSharedRaft(runbookCase) ? undefined : made;
 
-  const gossip = sourcesOf(options).filter((from) => !isPasted(from));
+  const access = withApiFlags(sourcesOf(options), options);
+  const gossip = access.from.filter((from) => !isPasted(from));
   let journal = rememberAccess(
     openJournal(runbookCase, nowMs),
-    await typedAccess(gossip, await withKubeContext(options)),
+    await typedAccess(gossip, await withKubeContext(access)),
   );
   if (rules !== undefined) journal = recordRules(journal, rules.value, nowMs);
   const screen = offerCommands(new RunbookDriver(journal, nowMs));

@@ -11,6 +11,7 @@ import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { problemText, warn } from "../../terminal.ts";
 import { poolRequests, typedAccess, withKubeContext, type AccessOptions } from "./access.ts";
 import { isPasted, readPastedOutput, type PastedOutput } from "./pastedOutput.ts";
+import { withApiFlags } from "../../input/poolArguments.ts";
 
 export interface SourceOptions extends AccessOptions {
   /** Files, folders, `AGENT=FILE`, `-`, or HOST:PORT of a live member. */
@@ -29,7 +30,7 @@ export interface Sources {
 
 /** Reads the files, and prepares the requests. Nothing is contacted yet. */
 export async function openSources(journal: Journal, given: SourceOptions): Promise<Result<Sources, string>> {
-  const options = await withKubeContext(given, journal);
+  const options = await withKubeContext(withApiFlags(given.from, given), journal);
   if (!/^\d{1,4}$/.test(options.readFor)) return fail("--read-for needs a number of seconds");
   const gossip = options.from.filter((from) => !isPasted(from));
   const pasted = await readPastedOutput(journal.case, options.from.filter(isPasted));

@@ -36,6 +36,7 @@ import { isLabelRunbook } from "../../../remediate/runbook/case.ts";
 import { readSides } from "../../input/rosterSource.ts";
 import { confirmedAccess } from "./access.ts";
 import { screenOf } from "./screen.ts";
+import { refusalOfApi } from "../../input/poolArguments.ts";
 
 /**
  * Explains an empty side: half a minute after the rules were applied, a pool has forgotten the other side's
@@ -86,6 +87,8 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
     ...remembered
   } = journal === undefined ? {} : confirmedAccess(journal.value);
   const from = options.from.length > 0 ? options.from : gossip;
+  const refusal = refusalOfApi(from);
+  if (refusal !== undefined) return exitWith(2, refusal);
   if (journal === undefined && from.length > 1)
     return exitWith(2, "several --from need a runbook, whose members are known: --record FOLDER");
   const poolType = journal?.value.case.poolType ?? options.poolType;
