@@ -5,7 +5,7 @@ import type { Command } from "commander";
 export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   observe: [
     "lanekeeper observe 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
-    "lanekeeper observe --http https://10.1.0.4:8501 --token-file token.txt --once --format json",
+    "lanekeeper observe https://10.1.0.4:8501 --token-file token.txt --once --format json",
     "lanekeeper observe 10.1.0.4:8301 --cidr 10.1.0.0/16 --via ssh://bastion",
     "lanekeeper observe 10.1.0.4:8301 --key-file key.txt --cidr 10.0.0.0/8 --federation",
     "lanekeeper observe --kube prod/loki",
@@ -14,10 +14,11 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
   ],
   dashboard: [
     "lanekeeper dashboard 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
-    "lanekeeper dashboard --http",
+    "lanekeeper dashboard http://127.0.0.1:8500",
     "lanekeeper dashboard --cluster",
   ],
   "check-pool": [
+    "lanekeeper check-pool http://127.0.0.1:8500",
     "lanekeeper check-pool 10.1.0.4:8301 --key-file key.txt --cidr 10.1.0.0/16",
     "lanekeeper check-pool 10.1.0.4:7946 10.1.7.2:7946 --cidr 10.1.0.0/16 --format json",
   ],
@@ -92,7 +93,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
 };
 
 const BY_GOSSIP = "for a gossip address, the pool's gossip key if it has one";
-const BY_API = `${BY_GOSSIP}; for --http, a token with read access to agent_prefix "", node_prefix "" and operator (Nomad: agent and node; to see Raft, a management token); for --rpc, the agent's rpc_auth`;
+const BY_API = `${BY_GOSSIP}; for a URL, a token with read access to agent_prefix "", node_prefix "" and operator (Nomad: agent and node; to see Raft, a management token); for rpc://, the agent's rpc_auth`;
 
 /** The credentials that each command needs in a cluster with encryption and ACLs. */
 const RIGHTS: Readonly<Record<string, string>> = {
@@ -100,7 +101,7 @@ const RIGHTS: Readonly<Record<string, string>> = {
   dashboard: BY_API,
   diagnose:
     'none. Make the lists with a token that can read node_prefix "" and operator: without it, members are missing',
-  "check-pool": "the pool's gossip key if it has one; after a key rotation, the old key too",
+  "check-pool": `${BY_API}. After a key rotation, give the old key too`,
   firewall: BY_API,
   "force-leave": `${BY_API}. The scripts need operator write, and read access to node_prefix "" and agent_prefix "" (Nomad: agent write, node read)`,
   "unmix plan": BY_API,

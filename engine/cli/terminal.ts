@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Readable, Writable } from "node:stream";
 import { hideSecrets } from "../base/hideSecrets.ts";
-import { msg, t, textOf, type Message } from "../base/message.ts";
+import { joinMessages, msg, t, textOf, type Message } from "../base/message.ts";
 import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags } from "../observe/client/problems.ts";
@@ -79,10 +79,13 @@ export async function untilStopped(
   return stoppedWith === OUTPUT_CLOSED && code !== 0 ? code : (stoppedWith ?? code);
 }
 
-/** The option that solves each kind of problem. */
-const OPTIONS: Readonly<Partial<Record<PoolProblem["kind"], string>>> = {
-  keyNeeded: "--key-file",
-  labelMismatch: "--label",
+/** What to type to solve each kind of problem. */
+const HINTS: Readonly<Partial<Record<PoolProblem["kind"], Message>>> = {
+  keyNeeded: msg`The option is --key-file.`,
+  labelMismatch: msg`The option is --label.`,
+  forbidden: msg`The option for a token is --token-file, and for Serf's key --auth-file.`,
+  notGossip: msg`For an API, write http://HOST:PORT, or rpc://HOST:PORT for Serf.`,
+  tls: msg`The options for TLS are --ca-file, --tls-server-name, --client-cert-file and --client-key-file.`,
 };
 
 export function problemText(problem: PoolProblem): string {
@@ -94,6 +97,5 @@ export function problemText(problem: PoolProblem): string {
 export function describeProblem(problem: PoolProblem): Pick<PoolProblem, "message" | "advice"> {
   const { kind, message } = problem;
   const advice = adviceWithFlags(problem);
-  const option = OPTIONS[kind];
-  return { message, advice: option === undefined ? advice : msg`${advice} The option is ${option}.` };
+  return { message, advice: joinMessages([advice, HINTS[kind] ?? ""]) };
 }

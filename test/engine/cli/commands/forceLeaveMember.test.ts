@@ -1,0 +1,35 @@
+import { expect, it } from "vitest";
+import { runBuilt } from "../../../support/standInApi.ts";
+
+const LIST = `Node  Address        Status  Type    Build  Protocol  DC
+s1    10.1.0.1:8301  alive   server  1.8.7  2         dc1
+s2    10.1.0.2:8301  alive   server  1.8.7  2         dc1
+s3    10.1.0.3:8301  failed  server  1.8.7  2         dc1
+c1    10.1.0.4:8301  failed  client  1.8.7  2         dc1
+c2    10.1.0.5:8301  left    client  1.8.7  2         dc1
+`;
+const forceLeave = (name: string, input = LIST) => runBuilt(["force-leave", name, "--from", "-"], { input });
+
+it.each([
+  ["c1", "If c1 is gone for good, run this on s1 (10.1.0.1)"],
+  ["s3", "takes a server out of Raft"],
+])("prints one line for the failed %s of a pasted list", async (name, advice) => {
+  expect(await forceLeave(name)).toEqual({
+    code: 0,
+    out: `consul force-leave ${name}\n`,
+    err: expect.stringContaining(advice),
+  });
+});
+
+it.each([
+  ["s1", "s1 is alive, not failed"],
+  ["c2", "has already left"],
+  ["c3", "Listed as failed: s3, c1"],
+])("prints no command for %s", async (name, reason) => {
+  expect(await forceLeave(name)).toEqual({ code: 1, out: "", err: expect.stringContaining(reason) });
+});
+
+it("refuses a name that a running agent has too", async () => {
+  const input = `${LIST}\n${LIST.replace("10.1.0.4:8301  failed", "10.1.0.9:8301  alive ")}`;
+  expect(await forceLeave("c1", input)).toMatchObject({ code: 1, out: "" });
+});
