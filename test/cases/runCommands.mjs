@@ -5,8 +5,7 @@
 import process from "node:process";
 import { pathToFileURL } from "node:url";
 
-const { lanekeeper } = await import(pathToFileURL("dist/cli.mjs").href);
-for (const stream of [process.stdout, process.stderr]) stream.setMaxListeners(0);
+const { runCommand } = await import(pathToFileURL("dist/cli.mjs").href);
 // A command that crashes has an exit code that no case expects.
 process.on("uncaughtException", (error) =>
   process.send({ exit: -1, out: String(error), errors: String(error) }),
@@ -24,9 +23,6 @@ process.on("message", async ({ folder, words }) => {
     };
   }
   process.chdir(folder);
-  process.argv = [process.execPath, "lanekeeper", ...words];
-  process.exitCode = 0;
-  await lanekeeper();
-  process.send({ exit: Number(process.exitCode ?? 0), out, errors });
-  process.exitCode = 0;
+  const exit = await runCommand(words);
+  process.send({ exit, out, errors });
 });
