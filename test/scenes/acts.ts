@@ -1,0 +1,120 @@
+/** What each act does to the agents that it names. */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import type { Agent, Cluster } from "./cluster.ts";
+import type { ActKind } from "./scene.ts";
+import { awaitGossip, settle } from "./truth.ts";
+
+type Perform = (cluster: Cluster, agents: readonly Agent[]) => Promise<void> | void;
+
+export const ACTS: Record<ActKind, Perform> = {
+  crash: (cluster, agents) => cluster.stop(agents),
+  start: (cluster, agents) => cluster.start(agents),
+  freeze: (cluster, agents) => signal(cluster, agents, "SIGSTOP"),
+  thaw: (cluster, agents) => signal(cluster, agents, "SIGCONT"),
+  blockUdp: (cluster, agents) => blockGossip(cluster, agents, "udp"),
+  blockTcp: (cluster, agents) => blockGossip(cluster, agents, "tcp"),
+
+  async blockRpc({ lab, product }, agents) {
+    const port = `tcp dport ${product.raft?.port ?? 0}`;
+    for (const agent of agents) {
+      await lab.drop(agent.host, `iifname eth0 ${port}`, `oifname eth0 ${port}`);
+      agent.blocked.add("rpc");
+    }
+  },
+
+  async cutOff({ lab }, agents) {
+    for (const agent of agents) {
+      await lab.drop(agent.host, "iifname eth0", "oifname eth0");
+      agent.isUp = false;
+    }
+  },
+
+  async unblock(cluster, agents) {
+    for (const agent of agents) {
+      await cluster.shell(agent, "nft delete table inet trouble");
+      agent.blocked.clear();
+      agent.isUp = true;
+    }
+  },
+
+  async restart(cluster, agents) {
+    for (const agent of agents) {
+      await cluster.stop([agent], "SIGTERM");
+      await cluster.start([agent]);
+      await settle(cluster);
+    }
+  },
+
+  /** A rebuilt machine: the same name and address, but a new node ID. */
+  async wipe(cluster, agents) {
+    await cluster.stop(agents);
+    await settle(cluster);
+    for (const { name } of agents) rmSync(cluster.file(name), { recursive: true });
+    await cluster.start(agents);
+  },
+
+  async wipeRaft(cluster, agents) {
+    await cluster.stop(agents);
+    for (const agent of agents) rmSync(serverFile(cluster, agent, "raft"), { recursive: true });
+    await cluster.start(agents);
+  },
+
+  /** The same name and data at a new address. */
+  async move(cluster, agents) {
+    await cluster.stop(agents);
+    await awaitGossip(cluster);
+    for (const agent of agents) agent.host = cluster.newHost(agent.site);
+    await cluster.lab.addHosts(agents.map(({ host }) => host));
+    await cluster.start(agents);
+  },
+
+  /** The survivors restart with `peers.json`, and the lost servers come back empty. */
+  async recover(cluster, lost) {
+    const survivors = cluster.runningServers;
+    const peers = survivors.map((server) => ({
+      id: readFileSync(serverFile(cluster, server, "node-id"), "utf8"),
+      address: `${cluster.ip(server)}:${cluster.product.raft?.port ?? 0}`,
+    }));
+    await cluster.stop([...lost, ...survivors]);
+    for (const server of survivors)
+      writeFileSync(serverFile(cluster, server, "raft/peers.json"), JSON.stringify(peers));
+    await cluster.start(survivors);
+    await settle(cluster);
+    await ACTS.wipeRaft(cluster, lost);
+  },
+
+  async wrongJoin(cluster, foreign) {
+    const { join } = cluster.product;
+    const joiner = foreign[0] as Agent;
+    cluster.isMerged = true;
+    if (join === undefined) await ACTS.restart(cluster, [joiner]);
+    else await cluster.shell(joiner, `${join} ${cluster.gossipAddress(cluster.witness)}`);
+  },
+
+  /** The foreign agents stop for good. Alertmanager forgets them by itself. */
+  async expel(cluster, foreign) {
+    await cluster.stop(foreign, "SIGTERM");
+    cluster.isMerged = false;
+    await awaitGossip(cluster);
+    if (cluster.scene.product !== "serf") return;
+    for (const { name } of foreign) await cluster.shell(cluster.witness, `serf force-leave -prune ${name}`);
+  },
+};
+
+function signal({ lab }: Cluster, agents: readonly Agent[], name: "SIGSTOP" | "SIGCONT"): void {
+  for (const agent of agents) {
+    lab.signal(agent.name, name);
+    agent.isUp = name === "SIGCONT";
+  }
+}
+
+async function blockGossip(cluster: Cluster, agents: readonly Agent[], over: "udp" | "tcp"): Promise<void> {
+  for (const agent of agents) {
+    await cluster.lab.drop(agent.host, `iifname eth0 ${over} dport ${cluster.product.gossipPort}`);
+    agent.blocked.add(over);
+  }
+}
+
+function serverFile(cluster: Cluster, { name }: Agent, file: string): string {
+  return cluster.file(name, cluster.product.raft?.folder ?? "", file);
+}

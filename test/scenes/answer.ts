@@ -1,0 +1,53 @@
+/** What a command answered, read from its JSON fields and never from its wording. */
+import type { Source } from "./rules.ts";
+
+export type Unchecked = "raft" | "clients" | "probes" | "members" | "logs" | "otherDatacenters";
+
+export interface Assessment {
+  readonly state: "merged" | "trouble" | "unknown" | "well";
+  readonly reasons: readonly string[];
+  readonly unchecked: readonly Unchecked[];
+}
+
+export interface Answer {
+  readonly sources: readonly Source[];
+  /** Absent in the replay of a live source. */
+  readonly code?: number;
+  /** Empty if the command gave no answer. */
+  readonly json: string;
+}
+
+/** The verdicts of `check-pool` and `diagnose`. */
+const STATES = {
+  mix: "merged",
+  problem: "trouble",
+  unknown: "unknown",
+  healthy: "well",
+  apart: "well",
+} as const;
+
+type Kinds = readonly { readonly kind: string }[];
+
+interface Fields {
+  readonly assessment?: Assessment;
+  readonly verdict: keyof typeof STATES | { readonly outcome: Assessment["state"]; readonly reasons: Kinds };
+  readonly findings: Kinds;
+}
+
+/** Release 0.1.0 has no `assessment`, and no field for what it didn't check. */
+export function assess({ json }: Answer): Assessment {
+  if (json === "") return { state: "unknown", reasons: ["noOutput"], unchecked: [] };
+  const { assessment, verdict, findings } = JSON.parse(json) as Fields;
+  if (assessment !== undefined) return assessment;
+  const { outcome, reasons } =
+    typeof verdict === "string" ? { outcome: STATES[verdict], reasons: [] } : verdict;
+  return { state: outcome, reasons: [...findings, ...reasons].map(({ kind }) => kind), unchecked: [] };
+}
+
+export function describeAnswer(answer: Answer): string {
+  const { state, reasons, unchecked } = assess(answer);
+  const parts = [`${answer.sources.join("+")}: ${state}`];
+  if (reasons.length > 0) parts.push(`(${reasons.join(", ")})`);
+  if (unchecked.length > 0) parts.push(`without ${unchecked.join(", ")}`);
+  return parts.join(" ");
+}

@@ -1,0 +1,46 @@
+/** A capture is a folder with a scene's truth and evidence. README.md lists its files. */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import type { Gathered } from "./replay.ts";
+import type { Source, Trouble } from "./rules.ts";
+import type { Scene } from "./scene.ts";
+
+export interface HttpAnswer {
+  /** 0 if there was no answer in time. */
+  readonly status: number;
+  readonly body: string;
+}
+
+export interface Capture {
+  readonly scene: Scene;
+  readonly troubles: readonly Trouble[];
+  /** The names of the files that `diagnose` gets. */
+  readonly pastes: Partial<Record<Source, string>>;
+  /** By IP address and route. */
+  readonly http: Record<string, Record<string, HttpAnswer>>;
+  readonly gathered: Gathered;
+}
+
+export const CAPTURE_FILE = "capture.json";
+export const ANSWERS_FILE = "answers.json";
+
+export function readCapture(folder: string): Capture {
+  return JSON.parse(readFileSync(path.join(folder, CAPTURE_FILE), "utf8")) as Capture;
+}
+
+/** The folder itself if it is a capture, or else the captures in it. */
+export function findCaptures(folder: string): string[] {
+  const names = readdirSync(folder).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  const folders = [folder, ...names.map((name) => path.join(folder, name))];
+  return folders.filter((each) => existsSync(path.join(each, CAPTURE_FILE)));
+}
+
+/** What `diagnose` is asked: each output alone, the lists, a list with a log, and everything. */
+export function pasteQuestions({ pastes }: Capture): { sources: Source[]; files: string[] }[] {
+  const all = Object.keys(pastes) as Source[];
+  const sets = all.map((source) => [source]);
+  if (all.includes("peers")) sets.push(["detailed", "peers"]);
+  sets.push(["members", "log"]);
+  if (all.length > 2) sets.push(all);
+  return sets.map((sources) => ({ sources, files: sources.flatMap((source) => pastes[source] ?? []) }));
+}

@@ -1,0 +1,190 @@
+/** Plays one scene with real agents, asks the command about it, and writes the capture. */
+import { appendFileSync, mkdirSync, rmSync } from "node:fs";
+import path from "node:path";
+import { monitorEventLoopDelay } from "node:perf_hooks";
+import { setTimeout as pause } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import type { Outcome } from "../netns/lab.ts";
+import { ACTS } from "./acts.ts";
+import type { Answer } from "./answer.ts";
+import { ANSWERS_FILE, CAPTURE_FILE, pasteQuestions, type Capture } from "./capture.ts";
+import { Cluster, OPERATOR } from "./cluster.ts";
+import { GOSSIP_KEY, TLS_NAME } from "./products.ts";
+import type { Gathered, Target } from "./replay.ts";
+import type { Source } from "./rules.ts";
+import type { Scene } from "./scene.ts";
+import { assertNotStarved, awaitGossip, awaitStart, findTroubles, settle, Unstable } from "./truth.ts";
+
+/** Long enough for Autopilot to give a new server its vote, and for a blocked port to show in logs. */
+const BETWEEN_ACTS_MS = 20_000;
+/** By the manual, a server that is down is a finding after 20 s, and gossip forgets its address after 30 s. */
+const BEFORE_ASKING_MS = 40_000;
+/** A process that waits this long for a core would take a ping for lost. */
+const STALL_MS_MAX = 1_500;
+const CIDR = "10.77.0.0/16";
+/** These are captured of every server that runs. */
+const STATUS_ROUTES = ["/v1/status/leader?stale", "/v1/status/peers?stale"];
+
+export class Play {
+  readonly cluster: Cluster;
+
+  constructor(
+    scene: Scene,
+    private readonly command: string,
+    private readonly folder: string,
+  ) {
+    this.cluster = new Cluster(scene);
+  }
+
+  /** If it throws, the folder has the agents' logs, but is no capture. */
+  async run(): Promise<void> {
+    const { cluster } = this;
+    rmSync(this.folder, { recursive: true, force: true });
+    mkdirSync(this.folder, { recursive: true });
+    try {
+      await this.perform();
+      const { capture, answers } = await this.examine();
+      await cluster.stop(cluster.agents);
+      for (const { sources, files } of pasteQuestions(capture))
+        answers.push(await this.ask(sources, ["diagnose", ...files]));
+      this.save(ANSWERS_FILE, JSON.stringify(answers));
+      this.save(CAPTURE_FILE, JSON.stringify(capture));
+    } catch (error) {
+      for (const { name } of cluster.agents) this.save(`${name}.unjudged.log`, cluster.lab.log(name));
+      throw error;
+    } finally {
+      await cluster.lab.remove();
+    }
+  }
+
+  private async perform(): Promise<void> {
+    const { cluster } = this;
+    await cluster.build();
+    await awaitStart(cluster);
+    for (const { kind, names } of cluster.scene.acts) {
+      await pause(BETWEEN_ACTS_MS);
+      const agents = cluster.agents.filter(({ name }) => names.includes(name));
+      await ACTS[kind](cluster, agents);
+      await settle(cluster);
+    }
+    await pause(BEFORE_ASKING_MS);
+  }
+
+  /** The truth must be the same before and after asking. */
+  private async examine(): Promise<{ capture: Capture; answers: Answer[] }> {
+    const { cluster } = this;
+    // Logs are taken first, so that they don't show the questions.
+    const logs = this.saveLogs();
+    await awaitGossip(cluster, 0);
+    const troubles = await findTroubles(cluster);
+    const stalls = monitorEventLoopDelay();
+    stalls.enable();
+    const [outputs, http] = await Promise.all([this.saveOutputs(), this.readApis()]);
+    const [gathered, answers] = await Promise.all([this.gather(), this.askLive()]);
+    stalls.disable();
+    if (stalls.max / 1e6 > STALL_MS_MAX)
+      throw new Unstable("starved: the machine stalled during the questions");
+    assertNotStarved(cluster);
+    await awaitGossip(cluster, 0);
+    const later = await findTroubles(cluster);
+    if (later.join() !== troubles.join()) throw new Unstable(`[${troubles.join()}] became [${later.join()}]`);
+    const pastes = { ...outputs, ...logs };
+    return { capture: { scene: cluster.scene, troubles, pastes, http, gathered }, answers };
+  }
+
+  private async askLive(): Promise<Answer[]> {
+    const { cluster } = this;
+    const url = cluster.url(cluster.witness);
+    const gossip = [cluster.gossipAddress(cluster.witness), "--cidr", CIDR];
+    if (cluster.has("key")) gossip.push("--key-file", cluster.file("key.txt"));
+    const api = cluster.scene.product === "serf" ? ["--rpc", new URL(url).host] : ["--http", url];
+    if (cluster.has("acls")) api.push("--token-file", cluster.file("token.txt"));
+    if (cluster.has("tls")) api.push("--ca-file", cluster.file("ca.pem"), "--tls-server-name", TLS_NAME);
+    const observe = ["observe", "--once", "--alarm-on", "trouble"];
+    return [
+      await this.ask(["gossip"], [...observe, ...gossip]),
+      await this.ask(["api"], [...observe, ...api]),
+      await this.ask(["check"], ["check-pool", ...gossip]),
+    ];
+  }
+
+  /** Asks twice: for the JSON that is judged, and for the text that a person reads. */
+  private async ask(sources: Source[], words: string[]): Promise<Answer> {
+    const [json, text] = await Promise.all([
+      this.node(this.command, ...words, "--format", "json"),
+      this.node(this.command, ...words),
+    ]);
+    const printed = `${text.stderr}${text.stdout}[exit code ${text.code}]`;
+    this.save("answers.txt", `$ lanekeeper ${words.join(" ")}\n${printed}\n\n`);
+    return { sources, code: json.code, json: json.stdout };
+  }
+
+  private async gather(): Promise<Gathered> {
+    const { cluster } = this;
+    const ip = cluster.ip(cluster.witness);
+    const target: Target = {
+      seed: { ip, port: cluster.product.gossipPort },
+      cidr: CIDR,
+      keys: cluster.has("key") ? [GOSSIP_KEY] : [],
+      ...(cluster.scene.product === "serf" && { serfRpc: { ip, port: cluster.product.apiPort } }),
+    };
+    const bundle = fileURLToPath(import.meta.url);
+    const { code, stdout, stderr } = await this.node(bundle, "--gather", JSON.stringify(target));
+    if (code !== 0) throw new Error(stderr);
+    return JSON.parse(stdout) as Gathered;
+  }
+
+  private async readApis(): Promise<Capture["http"]> {
+    const { cluster } = this;
+    const requests = [
+      ...cluster.product.routes.map((route) => ({ agent: cluster.witness, route })),
+      ...cluster.pool
+        .filter(({ isServer, isUp }) => isServer && isUp)
+        .flatMap((agent) => STATUS_ROUTES.map((route) => ({ agent, route }))),
+    ];
+    const http: Capture["http"] = {};
+    for (const { agent, route } of requests) {
+      const ip = cluster.ip(agent);
+      http[ip] = { ...http[ip], [route]: await cluster.http(agent, route) };
+    }
+    return http;
+  }
+
+  private async saveOutputs(): Promise<Capture["pastes"]> {
+    const { product, witness } = this.cluster;
+    const pastes: Capture["pastes"] = {};
+    for (const [source, command] of Object.entries(product.outputs)) {
+      const output = await this.cluster.shell(witness, command);
+      this.save(`${source}.txt`, `ops@${witness.name}:~$ ${command}\n${output}`);
+      pastes[source as Source] = `${source}.txt`;
+    }
+    return pastes;
+  }
+
+  /** Saves all, and chooses three: the witness's, that of an agent in the last act, and a client's. */
+  private saveLogs(): Capture["pastes"] {
+    const { agents, lab, pool, scene, witness } = this.cluster;
+    for (const { name } of agents) this.save(`${name}.log`, lab.log(name));
+    const others = pool.filter((agent) => agent.isUp && agent !== witness);
+    const target = others.find(({ name }) => scene.acts.at(-1)?.names.includes(name));
+    const client = others.find((agent) => witness.isServer && !agent.isServer && agent !== target);
+    return {
+      log: `${witness.name}.log`,
+      ...(target && { targetLog: `${target.name}.log` }),
+      ...(client && { clientLog: `${client.name}.log` }),
+    };
+  }
+
+  /** Runs Node on the operator's host, in the capture's folder. */
+  private node(...words: string[]): Promise<Outcome> {
+    const command = [`--chdir=${this.folder}`, "timeout", "150", process.execPath, ...words];
+    const { lab } = this.cluster;
+    return lab.exec(OPERATOR, "env", command, { XDG_STATE_HOME: lab.folder, NODE_EXTRA_CA_CERTS: "" });
+  }
+
+  /** Appends to a file of the capture, without this machine's paths. */
+  private save(name: string, text: string): void {
+    const portable = text.replaceAll(this.cluster.lab.folder, "/srv").replaceAll(process.cwd(), "/opt");
+    appendFileSync(path.join(this.folder, name), portable);
+  }
+}

@@ -1,0 +1,177 @@
+/** How each product is started and asked. All timings and log levels are the product's defaults. */
+import { findAgent, withTemplates, type AgentProgram } from "../support/agents/agents.ts";
+import type { Agent, Cluster } from "./cluster.ts";
+import type { ProductName } from "./scene.ts";
+
+export const GOSSIP_KEY = Buffer.alloc(32, 7).toString("base64");
+export const TOKEN = "11111111-2222-4333-8444-555555555555";
+/** The name in the certificate of `makeCertificates`. */
+export const TLS_NAME = "server.dc1.consul";
+/** Consul accepts it without asking a server. */
+const AGENT_TOKEN = "66666666-2222-4333-8444-555555555555";
+
+export interface Product {
+  readonly program: AgentProgram;
+  readonly gossipPort: number;
+  readonly apiPort: number;
+  /** The content of `agent.json`, and the command that starts an agent with it. */
+  config(cluster: Cluster, agent: Agent): object;
+  command(cluster: Cluster, agent: Agent): string[];
+  /** The addresses of the members that this agent lists as alive. */
+  aliveIps(cluster: Cluster, agent: Agent): Promise<string[]>;
+  /** The command that joins an address; absent if only a restart does. */
+  readonly join?: string;
+  /** The commands whose output a person would paste. */
+  readonly outputs: { readonly members: string; readonly detailed?: string; readonly peers?: string };
+  /** The routes of the witness that are captured. */
+  readonly routes: readonly string[];
+  readonly raft?: {
+    readonly port: number;
+    /** The folder with `raft` and `node-id`, in the data folder. */
+    readonly folder: string;
+    readonly writeRoute: string;
+  };
+}
+
+const RAFT_ROUTES = [
+  "/v1/agent/members",
+  "/v1/agent/self",
+  "/v1/status/leader",
+  "/v1/status/peers",
+  "/v1/operator/raft/configuration?stale",
+  "/v1/operator/autopilot/health",
+];
+
+const consul: Product = {
+  program: "consul",
+  gossipPort: 8301,
+  apiPort: 8500,
+  config: (cluster, agent) => ({
+    node_name: agent.name,
+    datacenter: agent.site === "remote" ? "dc2" : "dc1",
+    primary_datacenter: "dc1",
+    data_dir: cluster.file(agent.name),
+    bind_addr: cluster.ip(agent),
+    client_addr: "0.0.0.0",
+    disable_update_check: true,
+    retry_join: cluster.joinAddresses(agent),
+    ...(agent.isServer && { server: true, bootstrap_expect: cluster.bootstrapExpect(agent) }),
+    ...(agent.site === "remote" && { retry_join_wan: [cluster.ip(cluster.witness)] }),
+    ...(cluster.has("key") && { encrypt: GOSSIP_KEY }),
+    ...(cluster.has("acls") && {
+      acl: {
+        enabled: true,
+        default_policy: "deny",
+        tokens: { master: TOKEN, agent: TOKEN, replication: TOKEN, agent_master: AGENT_TOKEN },
+      },
+    }),
+    ...(cluster.has("tls") && {
+      ...certificates(cluster),
+      verify_incoming_rpc: true,
+      verify_outgoing: true,
+      ports: { http: -1, https: 8500 },
+    }),
+  }),
+  command: () => ["consul", "agent", "-config-file=agent.json"],
+  async aliveIps(cluster, agent) {
+    type Members = { Addr: string; Status: number }[];
+    const members = await cluster.json<Members>(agent, `/v1/agent/members?token=${AGENT_TOKEN}`);
+    return members?.filter(({ Status }) => Status === 1).map(({ Addr }) => Addr) ?? [];
+  },
+  join: "consul join",
+  outputs: {
+    members: "consul members",
+    detailed: "consul members -detailed",
+    peers: "consul operator raft list-peers -stale",
+  },
+  routes: [...RAFT_ROUTES, "/v1/agent/members?wan=1"],
+  raft: { port: 8300, folder: ".", writeRoute: "/v1/kv" },
+};
+
+const nomad: Product = {
+  program: "nomad",
+  gossipPort: 4648,
+  apiPort: 4646,
+  config: (cluster, agent) => ({
+    name: agent.name,
+    region: agent.site === "remote" ? "west" : "global",
+    data_dir: cluster.file(agent.name),
+    bind_addr: cluster.ip(agent),
+    disable_update_check: true,
+    consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
+    server: {
+      enabled: true,
+      bootstrap_expect: cluster.bootstrapExpect(agent),
+      authoritative_region: "global",
+      server_join: { retry_join: cluster.joinAddresses(agent.site === "remote" ? cluster.witness : agent) },
+      ...(cluster.has("key") && { encrypt: GOSSIP_KEY }),
+    },
+    ...(cluster.has("acls") && { acl: { enabled: true, replication_token: TOKEN } }),
+    ...(cluster.has("tls") && { tls: { http: true, rpc: true, ...certificates(cluster) } }),
+  }),
+  command: () => ["nomad", "agent", "-config=agent.json"],
+  async aliveIps(cluster, agent) {
+    type List = { Members: { Addr: string; Status: string }[] };
+    const list = await cluster.json<List>(agent, "/v1/agent/members");
+    return list?.Members.filter(({ Status }) => Status === "alive").map(({ Addr }) => Addr) ?? [];
+  },
+  join: "nomad server join",
+  outputs: {
+    members: "nomad server members",
+    detailed: "nomad server members -verbose",
+    peers: "nomad operator raft list-peers -stale",
+  },
+  routes: [...RAFT_ROUTES, "/v1/regions", "/v1/nodes?stale"],
+  raft: { port: 4647, folder: "server", writeRoute: "/v1/var" },
+};
+
+const serf: Product = {
+  program: "serf-0.10",
+  gossipPort: 7946,
+  apiPort: 7373,
+  config: (cluster, agent) => ({
+    node_name: agent.name,
+    bind: cluster.ip(agent),
+    rpc_addr: "0.0.0.0:7373",
+    tags: { dc: agent.site === "own" ? "dc1" : "dc2" },
+    retry_join: cluster.joinAddresses(agent),
+    ...(cluster.has("key") && { encrypt_key: GOSSIP_KEY }),
+  }),
+  command: () => ["serf", "agent", "-config-file=agent.json"],
+  aliveIps: async (cluster, agent) => ipsIn(await cluster.shell(agent, "serf members -status=alive")),
+  join: "serf join",
+  outputs: { members: "serf members", detailed: "serf members -detailed" },
+  routes: [],
+};
+
+const alertmanager: Product = {
+  program: "alertmanager",
+  gossipPort: 9094,
+  apiPort: 9093,
+  config: () => ({ route: { receiver: "none" }, receivers: [{ name: "none" }] }),
+  command: (cluster, agent) => [
+    "unshare",
+    ...withTemplates(findAgent("alertmanager") ?? ""),
+    "--config.file=agent.json",
+    `--storage.path=${cluster.file(agent.name)}`,
+    `--cluster.listen-address=${cluster.gossipAddress(agent)}`,
+    ...cluster.joinAddresses(agent).map((address) => `--cluster.peer=${address}`),
+  ],
+  aliveIps: async (cluster, agent) => ipsIn((await cluster.http(agent, "/api/v2/status")).body),
+  outputs: { members: "curl -s localhost:9093/api/v2/status" },
+  routes: ["/api/v2/status"],
+};
+
+export const PRODUCTS: Record<ProductName, Product> = { consul, nomad, serf, alertmanager };
+
+function certificates(cluster: Cluster): object {
+  return {
+    ca_file: cluster.file("ca.pem"),
+    cert_file: cluster.file("server.pem"),
+    key_file: cluster.file("server.key"),
+  };
+}
+
+function ipsIn(text: string): string[] {
+  return text.match(/10\.77\.\d+\.\d+/g) ?? [];
+}

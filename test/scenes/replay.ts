@@ -1,0 +1,229 @@
+/**
+ * Gathers what a guest and a check receive, and runs a capture through today's code. Only this file knows the
+ * inside of the engine. It stores what agents sent, and nothing that the engine concluded.
+ */
+import assert from "node:assert";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import path from "node:path";
+import { PassThrough } from "node:stream";
+import { text } from "node:stream/consumers";
+import { formatAddress, type Address } from "../../engine/base/address.ts";
+import { jsonText } from "../../engine/base/json.ts";
+import type { StreamId } from "../../engine/base/machine.ts";
+import { runDiagnose } from "../../engine/cli/commands/diagnose.ts";
+import { poolJson } from "../../engine/cli/poolOutput.ts";
+import { systemRandom } from "../../engine/io/clock.ts";
+import { attachPool, guestSecurity } from "../../engine/io/network/attach.ts";
+import { attachRequest } from "../../engine/io/network/attachRequest.ts";
+import { Driver } from "../../engine/io/network/driver.ts";
+import { parseCidrs } from "../../engine/io/network/guestPool.ts";
+import { SerfAgent } from "../../engine/io/network/serfAgent.ts";
+import { readMemberList } from "../../engine/observe/check/memberList.ts";
+import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolCheck.ts";
+import { buildReport } from "../../engine/observe/check/report.ts";
+import type { Exchange, Peer, Request } from "../../engine/observe/check/requests.ts";
+import { Results } from "../../engine/observe/check/results.ts";
+import { Reading, type AgentReading } from "../../engine/observe/client/answer.ts";
+import { Endpoint, GuestTransport } from "../../engine/observe/client/guestTransport.ts";
+import { Observer } from "../../engine/observe/client/observer.ts";
+import { summarizeRings } from "../../engine/observe/client/ringSummary.ts";
+import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
+import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
+import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
+import type { Answer } from "./answer.ts";
+import { pasteQuestions, readCapture, type Capture } from "./capture.ts";
+
+export interface Target {
+  readonly seed: Address;
+  readonly cidr: string;
+  /** Base64. */
+  readonly keys: readonly string[];
+  readonly serfRpc?: Address;
+}
+
+/** `name@ip`. All members of a scene gossip on one port. */
+type StoredPeer = string;
+
+interface StoredExchange extends Omit<Exchange, "request" | "list"> {
+  readonly kind: Request["kind"];
+  readonly to: StoredPeer;
+  readonly target?: StoredPeer;
+}
+
+export interface Gathered extends Target {
+  readonly atMs: number;
+  /** Each member's answer to a push/pull, in base64, by its IP address. */
+  readonly lists: Record<string, string>;
+  readonly checked: readonly StoredPeer[];
+  readonly exchanges: readonly StoredExchange[];
+  readonly isComplete: boolean;
+  readonly serfReading?: AgentReading;
+}
+
+/** A check that keeps the bytes of its first stream to each member, which has that member's list. */
+class RecordedCheck extends PoolCheck {
+  readonly firstStreams = new Map<string, { id: StreamId; chunks: Uint8Array[] }>();
+
+  override step(...[now, input, out]: Parameters<PoolCheck["step"]>): void {
+    if (input.kind === "streamOpened" && !this.firstStreams.has(input.peer.ip))
+      this.firstStreams.set(input.peer.ip, { id: input.stream, chunks: [] });
+    for (const { id, chunks } of this.firstStreams.values())
+      if (input.kind === "streamData" && input.stream === id) chunks.push(Buffer.from(input.bytes));
+    super.step(now, input, out);
+  }
+}
+
+export async function gather(target: Target): Promise<Gathered> {
+  const atMs = Date.now();
+  const check = new RecordedCheck(checkOptions(target), systemRandom);
+  await new Promise<void>((resolve) => {
+    const driver = new Driver(check, () => {
+      driver.end();
+      resolve();
+    });
+    void driver.start(target.seed);
+  });
+  const lists: Gathered["lists"] = {};
+  for (const [ip, { chunks }] of check.firstStreams) lists[ip] = Buffer.concat(chunks).toString("base64");
+  return {
+    ...target,
+    atMs,
+    lists,
+    checked: check["checked"].map(storePeer),
+    exchanges: check["requests"].exchanges.map(storeExchange),
+    isComplete: Date.now() - atMs < check["limitMs"],
+    ...(target.serfRpc && { serfReading: await readSerf(target.serfRpc) }),
+  };
+}
+
+function storePeer({ name, endpoint }: Peer): StoredPeer {
+  return `${name}@${endpoint.address.ip}`;
+}
+
+function storeExchange({ request, sentAt, result, rttMs, key, problem }: Exchange): StoredExchange {
+  return {
+    kind: request.kind,
+    to: storePeer(request.to),
+    ...(request.kind === "indirect" && { target: storePeer(request.target) }),
+    sentAt: Math.round(sentAt),
+    result,
+    ...(rttMs !== undefined && { rttMs: Math.ceil(rttMs) }),
+    ...(key !== undefined && { key }),
+    ...(problem && { problem }),
+  };
+}
+
+async function readSerf(address: Address): Promise<AgentReading> {
+  const agent = new SerfAgent(address, undefined);
+  const reading = await agent.read();
+  agent.end();
+  assert(reading.ok, "Serf's RPC gave no answer");
+  return { ...reading.value, coordinates: [] };
+}
+
+export async function replay(folder: string): Promise<Answer[]> {
+  const capture = readCapture(folder);
+  const answers: Answer[] = [
+    { sources: ["gossip"], json: replayGuest(capture.gathered) },
+    { sources: ["api"], json: await replayApi(capture) },
+    { sources: ["check"], json: replayCheck(capture.gathered) },
+  ];
+  for (const { sources, files } of pasteQuestions(capture)) {
+    const stdout = new PassThrough();
+    const streams = { stdin: new PassThrough(), stdout, stderr: process.stderr };
+    const paths = files.map((file) => path.join(folder, file));
+    const code = await runDiagnose(paths, { lane: [], output: "json" }, streams);
+    answers.push({ sources, code, json: await text(stdout.end()) });
+  }
+  return answers;
+}
+
+function replayGuest(gathered: Gathered): string {
+  const { atMs, seed } = gathered;
+  const rows = listOf(gathered, seed);
+  const serf = decodeSerfState(rows.userState);
+  const store = decodeRingStore(rows.userState);
+  const rings = store && summarizeRings(store, rows);
+  const observer = newObserver(gathered, "shadow");
+  observer.handleState(atMs, formatAddress(seed), rows, serf.ok ? serf.value : undefined, rings);
+  return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
+}
+
+async function replayApi({ gathered, http }: Capture): Promise<string> {
+  const { atMs, seed, serfReading } = gathered;
+  if (serfReading !== undefined) {
+    const observer = newObserver(gathered, "api");
+    observer.handleReading(atMs, serfReading);
+    return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
+  }
+  const server = createServer(({ url = "" }, response) => {
+    const { status, body } = http[seed.ip]?.[url] ?? { status: 404, body: "" };
+    if (status === 0) response.destroy();
+    else response.writeHead(status, { connection: "close" }).end(body);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  return observeHttp(`http://127.0.0.1:${port}`).finally(() => server.close());
+}
+
+async function observeHttp(url: string): Promise<string> {
+  const request = await attachRequest(undefined, { http: url, poolType: "lan", cidr: [] }, {});
+  assert(request.ok);
+  const pool = await attachPool(request.value);
+  if (!pool.ok) return "";
+  const view = pool.value.snapshot();
+  await pool.value.detach();
+  return jsonText(poolJson(view));
+}
+
+function replayCheck(gathered: Gathered): string {
+  const options = checkOptions(gathered);
+  const transport = new GuestTransport(options.security, options.seeds, options.confirmed);
+  const peerOf = (stored: StoredPeer): Peer => {
+    const [name = "", ip = ""] = stored.split("@");
+    return { name, endpoint: new Endpoint({ ip, port: gathered.seed.port }, transport) };
+  };
+  const exchanges = gathered.exchanges.map(({ kind, to: stored, target = "", ...outcome }): Exchange => {
+    const to = peerOf(stored);
+    const request = kind === "indirect" ? { kind, to, target: peerOf(target) } : { kind, to };
+    if (kind !== "list" || outcome.problem !== undefined) return { ...outcome, request };
+    const list = readMemberList(listOf(gathered, to.endpoint.address), to.endpoint.text);
+    return { ...outcome, request, list };
+  });
+  const results = new Results(options, transport, exchanges);
+  const cost = { requests: exchanges.length, bytes: 0, durationMs: 0 };
+  return jsonText(buildReport(results, gathered.checked.map(peerOf), gathered.isComplete, cost));
+}
+
+function listOf(gathered: Gathered, address: Address): PushPullColumns {
+  const { security } = checkOptions(gathered);
+  const endpoint = new Endpoint(address, new GuestTransport(security, [], []));
+  const bytes = Buffer.from(gathered.lists[address.ip] ?? "", "base64");
+  const plain = new Reading(0, endpoint, security, 0).push(bytes);
+  assert(plain?.ok === true, `the capture has no list of ${address.ip}`);
+  const rows = decodePushPullColumns(plain.value);
+  assert(rows.ok);
+  return rows.value;
+}
+
+function checkOptions({ seed, cidr, keys }: Target): CheckOptions {
+  const security = guestSecurity({ keys: keys.map((key) => Buffer.from(key, "base64")), label: "" });
+  return { seeds: [seed], poolType: "lan", security, confirmed: parseCidrs([cidr]).cidrs, isRing: false };
+}
+
+/** As the command line makes it, which doesn't know the product yet. */
+function newObserver({ seed, keys }: Target, attach: "shadow" | "api"): Observer {
+  const name = formatAddress(seed);
+  const encrypted = keys.length > 0;
+  return new Observer({
+    id: name,
+    name,
+    kind: "serf",
+    poolType: "lan",
+    environment: "unknown",
+    attach,
+    encrypted,
+  });
+}

@@ -1,0 +1,110 @@
+/** Which source can show which truth, and the rules that every answer is held to. */
+import { assess, type Answer, type Assessment, type Unchecked } from "./answer.ts";
+
+/** The first three are live, the others pasted. `log` is the witness's. */
+export type Source =
+  | "gossip"
+  | "api"
+  | "check"
+  | "members"
+  | "detailed"
+  | "peers"
+  | "log"
+  | "clientLog"
+  | "targetLog";
+
+interface Row {
+  readonly shownBy: readonly Source[];
+  /** The kinds of finding, and other reasons, that name it. */
+  readonly names: readonly string[];
+  /** Another source may give an all-clear if it says that it didn't check one of these. */
+  readonly excuses: readonly Unchecked[];
+}
+
+const WITH_TAGS = ["gossip", "api", "check", "detailed"] as const;
+const LISTS = [...WITH_TAGS, "members"] as const;
+
+const MERGE = ["merge", "pools", "raft", "P", "R"];
+const NO_WRITES = ["quorumLost", "noLeader"];
+const DOWN = ["failed", "vanished", "cutOff", "networkDown", "noAnswer", "nothingListens"];
+
+const TROUBLES = {
+  merged: { shownBy: WITH_TAGS, names: MERGE, excuses: ["members", "raft"] },
+  /** No write succeeds, and most servers are down. */
+  quorumLost: { shownBy: [...LISTS, "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
+  /** No write succeeds, although most servers run. */
+  noLeader: { shownBy: ["api", "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
+  /** A write succeeds, but a running server doesn't get it. */
+  notFollowing: { shownBy: ["api"], names: ["notFollowing", "splitRaft"], excuses: ["raft", "logs"] },
+  serverDown: { shownBy: LISTS, names: ["serversDown", ...DOWN], excuses: ["members"] },
+  memberDown: { shownBy: LISTS, names: DOWN, excuses: ["members"] },
+  udpBlocked: { shownBy: ["check"], names: ["udpBlocked"], excuses: ["probes"] },
+  tcpBlocked: { shownBy: ["check"], names: ["tcpBlocked"], excuses: ["probes"] },
+  // Alertmanager has no tags, and forgets a failed peer. One that is alone may be meant to be.
+  peersMerged: { shownBy: [], names: MERGE, excuses: ["logs", "probes"] },
+  peerGone: { shownBy: [], names: DOWN, excuses: ["logs", "probes"] },
+  alone: { shownBy: [], names: DOWN, excuses: ["members"] },
+} satisfies Record<string, Row>;
+
+export type Trouble = keyof typeof TROUBLES;
+
+export interface Failure {
+  readonly rule: "notNamed" | "silentAllClear" | "falseAlarm" | "worseWithMore" | "exitCode";
+  readonly answer: Answer;
+}
+
+/** At most one failure for each answer. `troubles` has the worst first. */
+export function findFailures(troubles: readonly Trouble[], answers: readonly Answer[]): Failure[] {
+  return answers.flatMap((answer) => {
+    const rule = isWorseWithMore(troubles, answer, answers) ? "worseWithMore" : brokenRule(troubles, answer);
+    return rule === undefined ? [] : [{ rule, answer }];
+  });
+}
+
+function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule"] | undefined {
+  const said = assess(answer);
+  const isAmong = (sources: readonly Source[]): boolean => overlap(answer.sources, sources);
+  if (isFalseAlarm(troubles, said)) return "falseAlarm";
+  if (troubles.length === 0 && isAmong(LISTS) && said.state !== "well") return "notNamed";
+  for (const trouble of troubles) {
+    // A trouble that is named may hide the lesser ones.
+    if (names(said, trouble)) break;
+    const { shownBy, excuses } = TROUBLES[trouble];
+    if (isAmong(shownBy)) return "notNamed";
+    if (said.state === "well" && !overlap(said.unchecked, excuses)) return "silentAllClear";
+  }
+  return fitsExitCode(answer, said) ? undefined : "exitCode";
+}
+
+/** Any alarm over a cluster that is well, and the alarms with drastic steps over one with another trouble. */
+function isFalseAlarm(troubles: readonly Trouble[], said: Assessment): boolean {
+  if (troubles.length === 0) return isAlarm(said);
+  if (overlap(troubles, ["merged", "peersMerged"])) return false;
+  return said.state === "merged" || (said.reasons.includes("quorumLost") && !overlap(troubles, NO_WRITES));
+}
+
+function isWorseWithMore(troubles: readonly Trouble[], whole: Answer, answers: readonly Answer[]): boolean {
+  const isRight = (answer: Answer): boolean =>
+    names(assess(answer), troubles[0]) && !isFalseAlarm(troubles, assess(answer));
+  const parts = answers.filter(({ sources }) => sources.every((source) => whole.sources.includes(source)));
+  return !isRight(whole) && parts.some(isRight);
+}
+
+/** Without a trouble, whether it says "well". */
+function names(said: Assessment, trouble: Trouble | undefined): boolean {
+  if (trouble === undefined) return said.state === "well";
+  return isAlarm(said) && overlap(said.reasons, TROUBLES[trouble].names);
+}
+
+function isAlarm({ state }: Assessment): boolean {
+  return state === "merged" || state === "trouble";
+}
+
+/** 0 means well. As released, `diagnose` also exits with 0 if members have merely failed. */
+function fitsExitCode({ code }: Answer, { state, reasons }: Assessment): boolean {
+  return code === undefined || reasons.join() === "failed" || (code === 0) === (state === "well");
+}
+
+function overlap(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((item) => others.includes(item));
+}

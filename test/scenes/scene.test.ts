@@ -1,0 +1,16 @@
+import { describe, expect, it } from "vitest";
+import { ACTS } from "./acts.ts";
+import { drawScene } from "./scene.ts";
+
+describe("the scenes of 500 seeds", () => {
+  const scenes = Array.from({ length: 500 }, (_, seed) => drawScene(seed));
+
+  it("have at most twelve agents and three acts", () => {
+    expect(scenes.filter(({ agents, acts }) => agents.length > 12 || acts.length > 3)).toEqual([]);
+  });
+
+  it("use every act", () => {
+    const kinds = scenes.flatMap(({ acts }) => acts.map(({ kind }) => kind));
+    expect(new Set(kinds)).toEqual(new Set(Object.keys(ACTS)));
+  });
+});

@@ -1,0 +1,133 @@
+/** A seed becomes a scene: a product, its agents and settings, and up to three acts. */
+import { SeededRandom } from "../../engine/base/random.ts";
+
+export type ProductName = "consul" | "nomad" | "serf" | "alertmanager";
+
+/** `own` is the cluster that is asked about, `remote` its second datacenter, and `foreign` an unrelated cluster. */
+export type Site = "own" | "remote" | "foreign";
+
+export interface PlannedAgent {
+  readonly name: string;
+  readonly site: Site;
+  readonly isServer: boolean;
+}
+
+type Fault = "crash" | "freeze" | "cutOff" | "blockUdp" | "blockTcp" | "blockRpc" | "wrongJoin";
+type Cure = "start" | "thaw" | "unblock" | "recover" | "expel";
+type Maintenance = "restart" | "wipe" | "wipeRaft" | "move";
+export type ActKind = Fault | Cure | Maintenance;
+
+export interface Act<Kind = ActKind> {
+  readonly kind: Kind;
+  readonly names: readonly string[];
+}
+
+export interface Scene {
+  readonly seed: number;
+  readonly product: ProductName;
+  readonly settings: readonly ("acls" | "key" | "tls" | "federation")[];
+  readonly bootstrapExpect: number;
+  /** The first is the witness: the agent that is asked. No act leaves it down. */
+  readonly agents: readonly PlannedAgent[];
+  readonly acts: readonly Act[];
+}
+
+const SETTINGS: Record<ProductName, Scene["settings"]> = {
+  consul: ["acls", "key", "tls", "federation"],
+  nomad: ["acls", "key", "tls", "federation"],
+  serf: ["key"],
+  alertmanager: [],
+};
+
+const CURES: Record<Fault, Cure> = {
+  crash: "start",
+  freeze: "thaw",
+  cutOff: "unblock",
+  blockUdp: "unblock",
+  blockTcp: "unblock",
+  blockRpc: "unblock",
+  wrongJoin: "expel",
+};
+
+const PREFIXES: Record<Site, string> = { own: "prod", remote: "west", foreign: "stage" };
+
+class Dice extends SeededRandom {
+  pick<const Item>(items: readonly Item[]): Item {
+    return items[this.below(items.length)] as Item;
+  }
+}
+
+export function drawScene(seed: number): Scene {
+  const dice = new Dice(seed);
+  const product = dice.pick(["consul", "consul", "consul", "nomad", "nomad", "serf", "alertmanager"]);
+  const settings = SETTINGS[product].filter(() => dice.below(3) === 0);
+  const role = product === "consul" || product === "nomad" ? "server" : "node";
+  const size = dice.pick([3, 3, 5]);
+  const core = planAgents("own", role, size);
+  const clients = planAgents("own", "client", product === "consul" ? dice.pick([1, 2, 3]) : 0);
+  const remote = planAgents("remote", role, settings.includes("federation") ? 1 : 0);
+  const foreign = planAgents("foreign", role, 3);
+  const cast = { core: namesOf(core), clients: namesOf(clients), foreign: namesOf(foreign) };
+  const acts = drawActs(dice, { ...cast, hasRaft: role === "server" }, seed % 3 === 0);
+  const agents = [...core, ...clients, ...remote];
+  if (acts.some(({ kind }) => kind === "wrongJoin")) agents.push(...foreign);
+  return { seed, product, settings, bootstrapExpect: dice.pick([3, size]), agents, acts };
+}
+
+interface Cast {
+  /** The servers, or all members of a product without Raft. */
+  readonly core: readonly string[];
+  readonly clients: readonly string[];
+  readonly foreign: readonly string[];
+  readonly hasRaft: boolean;
+}
+
+function drawActs(dice: Dice, { core, clients, foreign, hasRaft }: Cast, endsWell: boolean): Act[] {
+  const majority = core.slice(Math.floor(core.length / 2));
+  const oneOfCore = (): string[] => [dice.pick(core.slice(1))];
+  const anyOne = (): string[] => [dice.pick([...core.slice(1), ...clients])];
+  const withRaft = <const Item>(...items: Item[]): Item[] => (hasRaft ? items : []);
+
+  const wrongJoin = { kind: "wrongJoin", names: foreign } as const;
+  const outages = (): Act<Fault>[] => [
+    { kind: dice.pick(["crash", "freeze", "cutOff"]), names: anyOne() },
+    { kind: dice.pick(["crash", "freeze"]), names: majority },
+    { kind: dice.pick(["blockUdp", "blockTcp"]), names: anyOne() },
+    ...withRaft({ kind: "blockRpc", names: dice.pick([core, oneOfCore()]) }),
+  ];
+  const maintenance = dice.pick<Act>([
+    { kind: "restart", names: dice.pick([anyOne(), [...core, ...clients]]) },
+    { kind: "move", names: dice.pick([oneOfCore(), core]) },
+    ...withRaft({ kind: "wipe", names: oneOfCore() }, { kind: "wipeRaft", names: majority }),
+  ]);
+
+  // Separating a merged Raft takes a whole runbook.
+  const fault = dice.pick(hasRaft ? outages() : [...outages(), wrongJoin]);
+  const mayRecover = hasRaft && fault.names === majority;
+  const cure = dice.pick<Cure>(mayRecover ? [CURES[fault.kind], "recover"] : [CURES[fault.kind]]);
+  const cured = [fault, { kind: cure, names: fault.names }];
+  if (endsWell) return [...dice.pick([[], cured, cured]), ...dice.pick([[], [maintenance]])];
+
+  const before = dice.pick<Act[]>([[], [], [maintenance], cured, [{ kind: "blockUdp", names: anyOne() }]]);
+  const last = dice.pick([...outages(), wrongJoin]);
+  // With both protocols blocked, members flap, and there is no lasting truth.
+  return before.at(-1)?.kind === "blockUdp" && last.kind === "blockTcp" ? [last] : [...before, last];
+}
+
+function planAgents(site: Site, role: string, count: number): PlannedAgent[] {
+  return Array.from({ length: count }, (_, index) => ({
+    name: `${PREFIXES[site]}-${role}-${index + 1}`,
+    site,
+    isServer: role === "server",
+  }));
+}
+
+function namesOf(agents: readonly PlannedAgent[]): string[] {
+  return agents.map(({ name }) => name);
+}
+
+export function describeScene({ seed, product, settings, agents, acts }: Scene): string {
+  const setup = [product, `${agents.length} agents`, ...settings].join(", ");
+  const story = acts.map(({ kind, names }) => `${kind} ${names.join(" ")}`).join("; ");
+  return `seed ${seed} (${setup}): ${story || "nothing happens"}`;
+}
