@@ -3,11 +3,20 @@ import { either, joinMessages, msg, term, type Message } from "../../base/messag
 import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
+import { isSameServer } from "../evidence/raft.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { missingServers, type Servers } from "./servers.ts";
 import type { HealthFinding, HealthMember, States } from "./signals.ts";
 import type { Tally } from "./tally.ts";
+
+/** Old servers form a quorum of their own, and then rejoin without what was written since. */
+export const NEVER_RETURN = msg`After a recovery with peers.json, the missing servers must never return with their old \`raft\` folder.`;
+
+/** For servers of which it is unknown whether Raft still counts on them. */
+export function startUnlessRecovered(who: Message, count: number): Message {
+  return msg`If the cluster was recovered with peers.json, ${who} must never return with ${count}{its|their} old \`raft\` folder. Otherwise start ${count}{it|them} again with ${count}{its|their} data, or check ${count}{its|their} network.`;
+}
 
 /** In a pool that is known to be split, the failed members run. */
 function trustedStates(tally: Tally, earlier: readonly HealthFinding[]): readonly States[] {
@@ -111,6 +120,7 @@ export function quorumLost(tally: Tally, earlier: readonly HealthFinding[]): Fou
             network === undefined ? bringBack(tally, servers) : checkNetwork(network),
             msg`Don't force-leave a server or delete its data. Only if they are gone for good, copy Raft's
               folder on each server that is left, and then recover with peers.json.`,
+            NEVER_RETURN,
           ]),
         };
       }),
@@ -213,8 +223,8 @@ function isOneTooMany({ running, expected, down }: Servers): boolean {
   return running.length >= Math.max(3, expected) && expected > 0 && down.every(isOld);
 }
 
-function mayBeNew({ down, untagged }: Servers): boolean {
-  return down.length + untagged.length === 0;
+function mayBeNew({ down, untagged, peers = [] }: Servers): boolean {
+  return peers.length === 0 && down.length + untagged.length === 0;
 }
 
 function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
@@ -284,14 +294,19 @@ function whoIsDown(tally: Tally, { down, untagged, running, size }: Servers): Me
     : msg`${missing}, perhaps ${either(namesOf(untagged))}.`;
 }
 
-function bringBack(tally: Tally, { down, untagged }: Servers): Message {
-  const { members } = raftProductOf(tally.pool.kind).commands;
-  if (down.length > 0)
-    return msg`Start ${tally.names(namesOf(down))} again, with ${down.length}{its|their} data. If
-      ${down.length}{it runs, check its|they run, check their} network.`;
-  return untagged.length > 0
-    ? msg`Start the missing servers again, with their data. \`${term(members)}\` shows which they are.`
-    : msg`Start the missing servers, and check that their \`retry_join\` leads to the others.`;
+function bringBack(tally: Tally, servers: Servers): Message {
+  const { down, running, size, peers, tolerance } = servers;
+  const who = down.length > 0 ? tally.names(namesOf(down)) : msg`the missing servers`;
+  const count = down.length;
+  const { listPeers } = raftProductOf(tally.pool.kind).raft;
+  if (peers === undefined && tolerance < 0 && running.length > 0)
+    return msg`Run \`${term(listPeers)} -stale\` on ${running[0]?.name ?? ""}. Only if there is no leader, start ${who} again with ${count}{its|their} data, or check ${count}{its|their} network. If there is one, add empty servers instead.`;
+  if (peers === undefined) return startUnlessRecovered(who, count);
+  if (peers.length >= size && down.every((server) => peers.some((peer) => isSameServer(peer, server))))
+    return msg`Raft still counts on ${who}: start ${count}{it|them} again with ${count}{its|their} data, or check ${count}{its|their} network.`;
+  return tolerance >= 0 && 2 * running.length <= size
+    ? msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`. ${NEVER_RETURN}`
+    : startUnlessRecovered(who, count);
 }
 
 function allGone(tally: Tally, { range, members }: FailedNetwork): Message {

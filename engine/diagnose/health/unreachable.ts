@@ -3,6 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { clusterName } from "../evidence/member.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
+import { startUnlessRecovered } from "./down.ts";
 import type { HealthMember, Signal } from "./signals.ts";
 import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
 import { PRODUCTS } from "../../base/products.ts";
@@ -208,7 +209,7 @@ export function datacenterUnreachable(tally: Tally): Found[] {
           ? ""
           : msg`Its servers may also be down. List the members on one of them.`,
       firstStep: isStopped
-        ? msg`Start ${tally.names(members)} again, with ${members.length}{its|their} data.`
+        ? startUnlessRecovered(tally.names(members), members.length)
         : msg`Check the route to ${place}, and that ${tally.port(members[0])} is open for TCP and UDP between
           all servers, in both directions.`,
     };

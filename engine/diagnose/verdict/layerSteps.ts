@@ -4,6 +4,7 @@ import { hasRaft, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { Program } from "../../view/findingKinds.ts";
 import { roleOfPort } from "../evidence/failure.ts";
+import { NEVER_RETURN } from "../health/down.ts";
 import { askFor, listPeers } from "./checks.ts";
 import type { Situation } from "./finding.ts";
 import { poolKindOf } from "./pools.ts";
@@ -109,9 +110,9 @@ export const LAYER_STEPS = {
   checkJoinList: ({ program }) =>
     msg`Check that ${setting(program, "join")} names a running member. The lines about the join after the agent's start have the reason.`,
   reopenRpc: ({ program, port = 0 }) =>
-    msg`Start those servers again, or open port ${port} to them. Don't force-leave or delete any data. ${readPeers(program)} If the peers run at other addresses now, copy their data directories, and recover with peers.json.`,
+    msg`${readPeers(program)} If none has a leader, start those servers again, or open port ${port} to them. Don't force-leave or delete any data. If the peers run at other addresses now, copy their data directories, and recover with peers.json. ${NEVER_RETURN}`,
   readPeers: ({ program }) =>
-    msg`${readPeers(program)} Start the peers that are down. If it lists none, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`,
+    msg`${readPeers(program)} If none has a leader, start the peers that are down. If there are no peers, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`,
   readRing: msg`Open the page /ring. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
   readMembers: msg`Open its page /memberlist. If that lists no ingester, the join fails: check that \`join_members\` leads to them, and that no firewall or service mesh is in the way of port 7946.`,
   checkPort: ({ program, port = 0 }) =>

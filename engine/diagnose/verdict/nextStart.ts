@@ -80,7 +80,10 @@ const MEMBERS_MAX = 50;
 
 function describe({ path, pool, members, afterLeave }: StartFile): string[] {
   if (pool === "Raft peers")
-    return [t`${path}: replaces the Raft peers at the next start, and is then deleted`, ...rows(members)];
+    return [
+      t`${path}: replaces the Raft peers at the next start, and is then deleted. Servers that it leaves out must never return with their old raft folder.`,
+      ...rows(members),
+    ];
   if (members.length > 0)
     return [t`${path}: ${pool}, ${members.length}{one member|# members}`, ...rows(members)];
   if (afterLeave.length === 0) return [t`${path}: ${pool}, no members to rejoin`];

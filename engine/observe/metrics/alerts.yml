@@ -34,8 +34,8 @@ groups:
         annotations:
           summary: "The servers of {{ $labels.pool }} probably have no leader."
           description: >-
-            Start the missing servers again, with their data. Don't force-leave a server or delete its data. `lanekeeper observe`
-            names them.
+            Run `lanekeeper check-pool`: it names the missing servers, and says when they may start with their data. Don't
+            force-leave a server or delete its data.
       - alert: GossipServerDown
         expr: max by (pool) (lanekeeper_findings{kind="serversDown", certainty=~"certain|likely"}) > 0
         for: 2m

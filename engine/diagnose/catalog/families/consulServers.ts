@@ -322,7 +322,7 @@ export const CONSUL_SERVERS = family("Consul", [
     weight: "act",
     means:
       "The server found a peers.json next to its Raft data. It takes its peers from that file once, and then deletes it.",
-    todo: "Check that every server gets the same file. Then compare list-peers on each.",
+    todo: "Check that every server gets the same file. Then compare list-peers on each. Servers that the file leaves out must never return with their old `raft` folder.",
     source: "consul agent/consul/server.go, setupRaft",
   },
   {

@@ -135,8 +135,21 @@ describe("Raft's peers", () => {
   it("lead to a recovery only after the servers, and after a copy", () => {
     const [finding] = findMerges(withRaft("aff", 3, false));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
-      /^Start s2 and s3 again.*copy Raft's folder.*peers\.json/,
+      /^Raft still counts on s2 and s3: start them.*copy Raft's folder.*peers\.json.*must never return/,
     );
+  });
+
+  it("are read before a majority starts with its data, because the others may have been recovered", () => {
+    const [finding] = findMerges(evidence([servers("aff")]));
+    expect(textOf(finding?.firstStep ?? "")).toMatch(
+      /^Run `.*list-peers -stale` on s1\. Only if there is no leader, start/,
+    );
+  });
+
+  it.each(["a", "aff", "all"])("keep the old servers of %s away once one has been recovered", (script) => {
+    const [finding] = findMerges(withRaft(script, 1, true));
+    expect(textOf(finding?.sentence ?? "")).not.toContain("no leader");
+    expect(textOf(finding?.firstStep ?? "")).toMatch(/^Raft has gone on.*empty data.*must never return/);
   });
 });
 
