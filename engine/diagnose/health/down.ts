@@ -1,5 +1,5 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
-import { either, joinMessages, msg, term, type Message } from "../../base/message.ts";
+import { either, joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
@@ -252,7 +252,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
       expected > 1 ? msg`The servers expect ${expected} (\`bootstrap_expect\`).` : "",
       down.some((server) => untagged.includes(server))
         ? msg`Gossip no longer says whether ${tally.names(namesOf(down))} ${down.length}{was a server|were
-          servers}, but no other member is gone.`
+          servers}: that is inferred from names and numbers.`
         : "",
       peers === undefined
         ? ""
@@ -272,7 +272,10 @@ function headCount({ running, size }: Servers): Message {
 }
 
 function whatIsLeft(servers: Servers): Message {
-  const { tolerance, peers } = servers;
+  const { tolerance, peers, untagged, down } = servers;
+  const unplaced = untagged.filter((member) => member.state === "failed" && !down.includes(member));
+  if (peers === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
+    return msg`In ${placeOf(servers)}, ${headCount(servers)}. The quorum may be lost, if ${listed(namesOf(unplaced))} ${unplaced.length}{was a server|were servers}.`;
   if (tolerance !== 0) return msg`In ${placeOf(servers)}, ${headCount(servers)}.`;
   return peers === undefined
     ? msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would probably cost the quorum.`

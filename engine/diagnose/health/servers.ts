@@ -30,8 +30,18 @@ export function missingServers(kind: PoolKind, states: States): Servers[] {
   const untagged = (clusters.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
   return [...clusters]
     .filter(([, members]) => members.some(isPresent))
-    .map(([cluster, members]) => count(cluster, members.filter(isServer), untagged, states))
+    .map(([cluster, members]) => count(cluster, likelyVoters(members, untagged), untagged, states))
     .filter(({ size, running }) => running.length < size);
+}
+
+/** Every server may vote unless its tag denies it, and so may a member without tags that is named like the servers. */
+function likelyVoters(members: readonly HealthMember[], untagged: readonly HealthMember[]): HealthMember[] {
+  const servers = members.filter((member) => isServer(member) && member.agent.isNonVoter !== true);
+  if (untagged.length === 0) return servers;
+  const stemOf = ({ name }: HealthMember): string => name.replace(/\d+/g, "#");
+  const stems = new Set(servers.map(stemOf));
+  for (const other of members) if (!servers.includes(other)) stems.delete(stemOf(other));
+  return [...servers, ...untagged.filter((member) => stems.has(stemOf(member)))];
 }
 
 function count(
@@ -58,10 +68,10 @@ function count(
     running.length >= Math.max(3, expected) &&
     newestMs < Infinity &&
     gone.every(({ forMs = Infinity }) => forMs > newestMs);
-  const left = removed.length + (running.length < 3 ? untagged.length : 0);
+  const left = new Set([...removed, ...(running.length < 3 ? untagged : [])]).size;
   const isChanging = isReplacing || isTakenOver(running, gone, expected);
   const usual = isComplete && !isChanging ? usualSize(running.length, voting.length, left, expected) : 0;
-  const size = peers === undefined && isComplete ? usual : Math.max(usual, running.length + voting.length);
+  const size = Math.max(usual, running.length + voting.length);
   const missing = size - running.length;
   const named = voting.length < missing ? gone : voting;
   const silentVotes =
@@ -100,11 +110,11 @@ function isTakenOver(
   );
 }
 
-/** A cluster has an odd number of servers, at least as many as they expect. Those beyond that were replaced. */
+/** A cluster has an odd number of servers, at least as many as they expect. Those that left beyond that were replaced. */
 function usualSize(running: number, failed: number, left: number, expected: number): number {
-  const isWhole = running >= 3 && running % 2 === 1;
-  if (expected > 1 && (isWhole || running === expected)) return Math.max(running, expected);
+  const isOdd = running >= 3 && running % 2 === 1;
+  if (isOdd || (expected > 1 && running === expected)) return Math.max(running, expected);
   const listed = running + failed;
-  if (listed % 2 === 0) return Math.max(expected, isWhole ? listed - 1 : listed + Math.min(1, left));
+  if (listed % 2 === 0) return Math.max(expected, listed + Math.min(1, left));
   return Math.max(expected, listed === 1 && left >= 2 && expected === 0 ? 3 : listed);
 }

@@ -32,6 +32,8 @@ export interface AgentFacts {
   readonly expect: number;
   /** The server is configured to elect itself as leader. */
   readonly isBootstrap: boolean;
+  /** A server that follows Raft, but never votes: a read replica. */
+  readonly isNonVoter?: true;
   readonly rpcPort: number;
   /**
    * The server's port in the WAN pool. Only its LAN tags have this: without it, the tags are those of the WAN
@@ -100,6 +102,7 @@ function sharedFacts(tags: TagRecord): AgentFacts {
     raftVersion: numberTag(tags, "raft_vsn"),
     expect: numberTag(tags, "expect"),
     isBootstrap: tags["bootstrap"] !== undefined,
+    ...((tags["nonvoter"] ?? tags["read_replica"]) === undefined ? {} : { isNonVoter: true }),
     rpcPort: numberTag(tags, "port"),
   };
 }

@@ -45,6 +45,11 @@ describe("servers", () => {
     ["aaall", 5, "serversDown:s4,s5", "3 of 5 servers run."],
     ["all", 0, "serversDown:s2,s3", "1 of 3 servers runs"],
     ["aa", 3, "serversDown:dc1", "A server is missing"],
+    ["aaaf", 3, "serversDown:s4", "3 of 4 servers run, so one more"],
+    ["aaaf", 0, "serversDown:s4", "3 of 4 servers run"],
+    ["aaaff", 3, "serversDown:s4,s5", "3 of 5 servers run"],
+    ["aaafff", 3, "quorumLost:s4,s5,s6", "probably lost: 3 of 6"],
+    ["aaaffff", 3, "quorumLost:s4,s5,s6,s7", "probably lost: 3 of 7"],
     ["aff", 3, "quorumLost:s2,s3", "probably lost: 1 of 3"],
     ["aff", 1, "quorumLost:s2,s3", "probably lost: 1 of 3"],
     ["afl", 3, "quorumLost:s2,s3", "probably lost: 1 of 3"],
@@ -59,10 +64,7 @@ describe("servers", () => {
   it.each([
     ["aaa", 3],
     ["aaal", 3],
-    ["aaaf", 3],
-    ["aaaf", 0],
     ["aaalll", 3],
-    ["aaaff", 3],
     ["al", 1],
     ["aa", 2],
   ])("%s that expect %i are complete, or were replaced", (script, expected) => {
@@ -75,6 +77,22 @@ describe("servers", () => {
     expect(told(given)).toEqual(["serversDown:dc1 likely"]);
     expect(sentenceOf(given)).toContain(`The WAN pool lists only ${script.length} of the 3 servers of dc1.`);
     expect(textOf(findMerges(given)[0]?.firstStep ?? "")).toContain("open port 8302");
+  });
+
+  it.each(["nonvoter", "read_replica"])("with the tag %s don't count for the quorum", (tag) => {
+    const replicas = [4, 5].map((at) => server(`s${at}`, `10.1.0.${at}`, "dc1", { tags: { [tag]: "1" } }));
+    expect(sentenceOf(evidence([[...servers("aff"), ...replicas]]))).toContain("probably lost: 1 of 3");
+  });
+
+  it("count by their names once gossip has forgotten their tags", () => {
+    const forgotten = (...names: string[]): Member[] =>
+      names.map((name) => ({ ...member(name, "", { state: "failed" }), known: "nothing" }));
+    const running = [...servers("aaa"), ...clients("aa")];
+    expect(told(evidence([[...running, ...forgotten("s4", "s5", "s6")]]))).toEqual([
+      "quorumLost:s4,s5,s6 likely",
+    ]);
+    expect(told(evidence([[...running, ...forgotten("c0-4", "c0-5", "c0-6")]]))).toEqual([]);
+    expect(sentenceOf(evidence([[...servers("aa"), ...forgotten("x", "y", "z")]]))).toContain("may be lost");
   });
 
   it("may lack one, or have one too many, if an even number runs", () => {
