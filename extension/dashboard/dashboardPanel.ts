@@ -23,6 +23,7 @@ import { readSettings } from "../settings.ts";
 import { FederationFeed, relatedPools } from "./federationFeed.ts";
 import { dashboardHandlers, readOnlyHandlers } from "./handlers.ts";
 import { pageHtml } from "./html.ts";
+import { inOneBuffer } from "./oneBuffer.ts";
 
 /** What to show when a panel is opened: a page, or a selected member. */
 export interface DashboardTarget extends Omit<PageTarget, "page"> {
@@ -306,6 +307,6 @@ export class DashboardPanel {
   }
 
   private async post(message: FromExtension): Promise<void> {
-    if (this.state !== "closed") await this.panel.webview.postMessage(message);
+    if (this.state !== "closed") await this.panel.webview.postMessage(inOneBuffer(message));
   }
 }
