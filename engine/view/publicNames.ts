@@ -70,10 +70,10 @@ export function toDiagnoseVerdict({ outcome, reasons, established }: Verdict): D
   return established === undefined ? "unknown" : "apart";
 }
 
-/** The verdict as `check-pool` has it in JSON and its exit code. Only likely findings count as a problem there. */
+/** The verdict as `check-pool` has it in JSON and its exit code. Only merges and likely findings count as a problem there. */
 export function toCheckVerdict(verdict: Verdict): "healthy" | "problem" | "unknown" {
   if (verdict.outcome === "well") return "healthy";
-  return hasReason(verdict, "problem") ? "problem" : "unknown";
+  return hasReason(verdict, "merge", "pastMerge", "problem") ? "problem" : "unknown";
 }
 
 export function censusJson({ by, groups, question }: CensusView): object {

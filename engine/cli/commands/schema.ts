@@ -4,7 +4,8 @@
  */
 import type { Command } from "commander";
 import { FIRST } from "../../diagnose/verdict/steps.ts";
-import { HEALTH_KINDS } from "../../view/findingKinds.ts";
+import { FINDING_KINDS } from "../../view/findingKinds.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
 import { OUTCOMES } from "../../view/verdict.ts";
 
 export interface Schema {
@@ -217,7 +218,7 @@ export const OUTPUT_SCHEMA = {
           record({
             id: text,
             ...findingFields,
-            kind: { enum: HEALTH_KINDS },
+            kind: { enum: FINDING_KINDS.map(toPublicKind) },
             toBeCertain: text,
             members: texts,
           }),

@@ -4,7 +4,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { poolVerdict } from "../../view/poolVerdict.ts";
 import { toCheckVerdict, toPublicKind } from "../../view/publicNames.ts";
 import { ALERTMANAGER, systemOf } from "../../view/ring.ts";
-import { judge, mergesOf } from "../../view/verdict.ts";
+import { judge } from "../../view/verdict.ts";
 import { countStates, memberName, type PoolView } from "../../view/view.ts";
 import type { CheckReport } from "./report.ts";
 
@@ -23,7 +23,7 @@ export function kubeReport(view: PoolView, durationMs: number): CheckReport {
   const [first] = verdict.reasons;
   const { packetsOut: requests, bytesOut: bytes } = view.traffic;
   return {
-    verdict: mergesOf(verdict).length > 0 ? "problem" : toCheckVerdict(verdict),
+    verdict: toCheckVerdict(verdict),
     summary:
       first === undefined
         ? shown

@@ -7,8 +7,11 @@ import { decodeTags } from "../../protocol/serf/tags.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 import { agentFacts, NO_FACTS } from "../../protocol/products/agentFacts.ts";
+import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
+import { ringRoles, systemOfRings } from "../../view/ring.ts";
 import type { PoolKind } from "../../view/view.ts";
 import { stateOfRow } from "../client/answer.ts";
+import { summarizeRings, type RingSummary } from "../client/ringSummary.ts";
 
 /** Most failed members have no address: after half a minute, gossip has only their names. */
 export interface KnownMember extends Member {
@@ -16,15 +19,20 @@ export interface KnownMember extends Member {
 }
 
 export interface MemberList {
+  /** The address that was asked. */
+  readonly from: string;
   /** The member that advertises the address that was asked; "" if none does. */
   readonly reporter: string;
   readonly kind: PoolKind;
   readonly members: ReadonlyMap<string, KnownMember>;
+  readonly rings: RingSummary | undefined;
 }
 
 export function readMemberList(rows: PushPullColumns, askedAt: string): MemberList {
   const decoded = decodeSerfState(rows.userState);
   const serf = decoded.ok ? decoded.value : undefined;
+  const store = decodeRingStore(rows.userState);
+  const rings = store && summarizeRings(store, rows);
   const members = new Map<string, KnownMember>();
   let kind: PoolKind = serf === undefined ? "memberlist" : "serf";
   let reporter = "";
@@ -38,13 +46,20 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
     const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
     const state = stateOfRow(rows, row, name, serf);
     const incarnation = rows.incarnations[row] ?? 0;
-    members.set(name, { name, ...address, state, agent, known: "tags", incarnation });
+    const inRings = ringFacts(rings?.members.get(name)?.rings ?? 0, name);
+    members.set(name, { name, ...address, ...inRings, state, agent, known: "tags", incarnation });
     if (hasRaft(agent.product)) kind = agent.product;
     if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
   }
   // The table of causes keeps the empty name for this machine.
   members.delete("");
-  return { reporter, kind, members };
+  return { from: askedAt, reporter, kind, members, rings };
+}
+
+function ringFacts(rings: number, name: string): Pick<Member, "system" | "roles"> {
+  const system = systemOfRings(rings, name);
+  const roles = ringRoles(rings);
+  return { ...(system === "" ? {} : { system }), ...(roles === "" ? {} : { roles }) };
 }
 
 /** Whether the list's reporter still gossips with the member at this address. */

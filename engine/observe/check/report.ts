@@ -3,6 +3,9 @@ import { joinMessages, msg, term, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { findCauses } from "../../diagnose/health/findCauses.ts";
 import type { HealthFinding } from "../../diagnose/health/signals.ts";
+import { checksText } from "../../diagnose/verdict/checks.ts";
+import { findMerges } from "../../diagnose/verdict/findMerges.ts";
+import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { toCheckVerdict } from "../../view/publicNames.ts";
 import { findingsOf, judge, type Verdict } from "../../view/verdict.ts";
@@ -10,7 +13,7 @@ import type { MemberState } from "../../view/view.ts";
 import { notChecked, unexplained } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
-import { signalsOf } from "./signals.ts";
+import { evidenceOf, signalsOf } from "./evidence.ts";
 
 export interface PingCount {
   readonly sent: number;
@@ -69,16 +72,31 @@ export function buildReport(
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
   const judged = judge({
-    findings: found,
+    findings: [...findMerges(evidenceOf(results)).map(toCheckFinding), ...found],
     failed: results.members.flatMap(({ name, state }) => (state === "failed" ? [name] : [])),
     reasons: gaps.map((sentence) => ({ kind: "gap", sentence })),
     shown: joinMessages([shownBy(results, members.length), raftUnseen(results)]),
   });
-  const findings = findingsOf(judged, "problem", "doubt");
+  const findings = findingsOf(judged, "merge", "problem", "doubt");
   const verdict = toCheckVerdict(judged);
   const summary = summaryOf(judged, symptoms);
   const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
   return { verdict, summary, findings, gaps, scope, poolSize, members, pairs, pairsTried, cost };
+}
+
+function toCheckFinding(finding: Finding): CheckFinding {
+  const { id, kind, certainty, sentence, evidence, firstStep, checks, program } = finding;
+  const members = finding.members.map(({ name }) => name);
+  return {
+    id,
+    kind,
+    certainty,
+    sentence,
+    evidence,
+    toBeCertain: checksText(checks, program),
+    firstStep,
+    members,
+  };
 }
 
 function shownBy({ kind, members }: Results, checked: number): Message {

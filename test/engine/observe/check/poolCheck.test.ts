@@ -304,6 +304,14 @@ it.each([
   expect(checkReportText(report).split("\n")[0]).toContain(servers[0]);
 });
 
+it("reports merged pools, although every member reaches all others", () => {
+  const scene = new Scene(0, {
+    datacenters: ["dc1", "dc2"].map((name) => ({ name, servers: 0, clients: 3 })),
+  });
+  const joined = scene.after({ kind: "join", from: n(1), to: "dc2-client-1" });
+  expect(joined.check()).toMatchObject({ verdict: "problem", findings: [{ id: "mix/P/dc1/dc2" }] });
+});
+
 it("waits for the slower answers of a WAN pool", () => {
   const datacenters = ["dc1", "dc2"].map((name) => ({ name, servers: 3, clients: 0 }));
   const scene = new Scene(0, { product: "consul", datacenters });

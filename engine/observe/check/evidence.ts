@@ -1,9 +1,39 @@
-/** Turns the results of a check into signals for the table of causes. */
+/** Turns the results of a check into evidence. */
+import { groupBy } from "../../base/collections.ts";
+import { ALL_READ, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/health/signals.ts";
 import { isActive, type MemberList } from "./memberList.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
+
+export function evidenceOf(results: Results): Evidence {
+  const { kind, target } = results;
+  // In a healthy pool all lists agree, and one stands for them.
+  const distinct = [...groupBy(results.lists, contentOf).values()].flatMap((alike) => alike.slice(0, 1));
+  return {
+    ...NO_EVIDENCE,
+    lists: distinct.map(({ from, reporter, members, rings }) => ({
+      from,
+      reporter: distinct.length > 1 ? reporter : "",
+      poolType: target.poolType,
+      isPartial: false,
+      isLoose: false,
+      ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
+      beganAs: "",
+      members: [...members.values()].map((member) => ({ ...member, firstSeenMs: 0 })),
+      coverage: ALL_READ,
+    })),
+    stores: distinct.flatMap(({ from, rings }) =>
+      rings === undefined ? [] : [{ from, system: "", keys: rings.keys, strays: rings.strays }],
+    ),
+  };
+}
+
+function contentOf({ members }: MemberList): string {
+  const present = [...members.values()].filter(isPresent);
+  return String(present.map(({ name, ip }) => `${name} ${ip}`).sort());
+}
 
 export function signalsOf(results: Results): PoolSignals {
   const { kind, target, lists, exchanges } = results;
