@@ -39,8 +39,11 @@ export function barSummary(
     .flatMap((pool) => pool.reasons.filter(isShown).map((reason) => ({ pool, reason })))
     .sort((a, b) => compareReasons(a.reason, b.reason));
   const [worst] = troubled;
-  if (worst === undefined)
-    return { text: aliveText(pools), outcome: "well", poolId: pools.length === 1 ? pools[0]?.id : undefined };
+  if (worst === undefined) {
+    // A merge whose notices are off is still no all-clear.
+    const outcome = pools.every((pool) => pool.outcome === "well") ? "well" : "unknown";
+    return { text: aliveText(pools), outcome, poolId: pools.length === 1 ? pools[0]?.id : undefined };
+  }
   const { reason } = worst;
   const alike = troubled.filter((each) => compareReasons(each.reason, reason) === 0);
   const names = named(alike.map(({ pool }) => pool.name));

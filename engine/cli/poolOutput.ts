@@ -34,7 +34,7 @@ import {
   type PoolView,
 } from "../view/view.ts";
 import { preflightReport } from "../io/network/attach.ts";
-import { censusJson, toPublicKind, toPublicFields } from "../view/publicNames.ts";
+import { censusJson, toAssessment, toPublicFields, toPublicKind } from "../view/publicNames.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
@@ -72,7 +72,7 @@ export function poolJson(view: PoolView): unknown {
       attach: view.info.attach,
       isWhole: isSeenWhole(view),
     },
-    verdict: verdictJson(poolVerdict(view)),
+    ...verdictJson(poolVerdict(view)),
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
@@ -87,8 +87,9 @@ export function poolJson(view: PoolView): unknown {
   };
 }
 
-export function verdictJson({ outcome, reasons }: Verdict): object {
-  return { outcome, reasons: reasons.map(({ kind, sentence }) => ({ kind, sentence })) };
+export function verdictJson(verdict: Verdict): object {
+  const reasons = verdict.reasons.map(({ kind, sentence }) => ({ kind, sentence }));
+  return { verdict: { outcome: verdict.outcome, reasons }, assessment: toAssessment(verdict) };
 }
 
 export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding {
@@ -129,16 +130,8 @@ function stepsOf(finding: PrintedFinding): Row[] {
       ["Do first", firstStep],
       ["Confirm", toBeCertain],
     ];
-  // `observe` has no `--lane`, and only their owners know whether such members belong together.
-  if (mayBeOnePool(finding))
-    return [
-      [
-        "Do first",
-        t`Find out whether these members are meant to share one pool. If they are, change nothing.`,
-      ],
-      ["If not", firstStep],
-    ];
-  const check = textOf(toBeCertain);
+  // `observe` has no `--lane`.
+  const check = mayBeOnePool(finding) ? "" : textOf(toBeCertain);
   return [
     ["Do first", firstStep],
     ["Confirm", check === "" ? "" : `${capital(check)}.`],
@@ -162,6 +155,7 @@ export function verdictPart(view: PoolView): Block[] {
   return [
     title(t`${verdictText(verdict)} Members: ${counts.join(", ")}.`),
     detail(caution ?? ""),
+    detail(view.findings.length === 0 ? verdict.unchecked.sentence : ""),
     detail(sampleText(view)),
     detail(
       view.info.attach === "api"

@@ -39,6 +39,16 @@ export interface Facts {
     | undefined;
   /** `diagnose/health` found it. Some kinds also show in a log, which names no member to start. */
   readonly isOfMembers?: true;
+  /** Where the trouble is, unless it is at the members that the finding names. */
+  readonly scope?: "host" | "paths" | "network" | "datacenter";
+  /** What is known of the servers that are missing. */
+  readonly missing?:
+    | "peers" //     Raft was read, and counts on them
+    | "removed" //   Raft was read, and a minority leads without them
+    | "majority" //  not read: the quorum is lost, or the others were recovered
+    | "neverSeen"
+    | "stopped"
+    | undefined;
   /** A ring's page was held against the pods, which show whether an instance may be forgotten. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. */
@@ -48,6 +58,7 @@ export interface Facts {
     | "oneAgent"
     | "otherKey"
     | "scraper"
+    | "thisMachine"
     | "wrongJoin"
     | "wrongPort"
     | "notJoined"
@@ -61,7 +72,9 @@ export interface KindRow<Kind extends string = string, Step extends string = str
   readonly severityIfPossible?: Severity;
   /** Only for merges: the title of the runbook, and what helps a user to choose it. */
   readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
-  /** `diagnose/health` finds it, and its advice names the members and ports of the case. */
+  /** Firewall rules or a force-leave make this merge worse. */
+  readonly forbidsCut?: true;
+  /** `diagnose/health` finds it. */
   readonly isAboutHealth?: true;
   /** If it is `atLeast` that certain, it hides findings of these kinds that are `atMost` that certain. */
   readonly supersedes?: readonly {
@@ -101,11 +114,20 @@ const RAFT_AT_RISK = [
   { raft: "split", step: "saveRaft" },
 ] as const;
 
-const HEALTH = { severity: "trouble", isAboutHealth: true, step: "checkHealth" } as const;
+const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
+/** In a pool that is split, the failed members run. */
+const SPLIT = { kinds: ["quorumLost", "serversDown", "networkDown"], atLeast: "likely" } as const;
+/** A server's old data is safe only while Raft counts on it. */
+const MISSING_SERVERS = [
+  { missing: "peers", step: "startPeers" },
+  { missing: "removed", step: "addEmptyServers" },
+  { missing: "majority", step: "startIfLeaderless" },
+  { missing: "neverSeen", step: "joinServers" },
+  { missing: "stopped", step: "startUnlessRecovered" },
+] as const;
 
 const LAYER = { severity: "trouble", isLayer: true } as const;
 const VAGUE_LAYER = { ...LAYER, isLastResort: true } as const;
-const IN_MEMBERS = { isOfMembers: true, step: "checkHealth" } as const;
 const FIND_PODS = { platform: "kubernetes", step: "findPods" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
 const PUBLISH_PORT = { platform: "docker", step: "publishPort" } as const;
@@ -137,6 +159,7 @@ export const KINDS = {
   raft: {
     title: msg`Merged pools, with Raft merged or at risk`,
     severity: "merge",
+    forbidsCut: true,
     runbook: {
       title: msg`merged pools and Raft`,
       detail: msg`Servers of both sides use one datacenter name and share one Raft cluster.`,
@@ -159,13 +182,17 @@ export const KINDS = {
       title: msg`unwanted federation`,
       detail: msg`Datacenters that should be separate have joined over the WAN pool.`,
     },
-    supersedes: [SYMPTOMS, SEPARATION],
+    supersedes: [
+      { ...SYMPTOMS, atLeast: "likely" },
+      { ...SEPARATION, atLeast: "likely" },
+    ],
     when: [{ program: "nomad", step: "removeNomadJoins" }],
     step: "removeWanJoins",
   },
   "lan-wan": {
     title: msg`LAN and WAN pools merged`,
     severity: "merge",
+    forbidsCut: true,
     runbook: {
       title: msg`LAN and WAN pools of one datacenter merged`,
       detail: msg`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
@@ -267,39 +294,82 @@ export const KINDS = {
     ...HEALTH,
     title: msg`Quorum lost`,
     supersedes: [{ kinds: ["noLeader"] }],
-    when: [IN_MEMBERS],
+    when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
-  noLeader: { ...HEALTH, ...LAYER, title: msg`No leader`, when: [IN_MEMBERS], step: "readPeers" },
-  serversDown: { ...HEALTH, title: msg`Server down` },
-  networkDown: { ...HEALTH, title: msg`Network down` },
-  cutOff: { ...HEALTH, title: msg`Cut off` },
-  crashLoop: { ...HEALTH, title: msg`Crash loop` },
-  vanished: { ...HEALTH, title: msg`Member gone` },
+  noLeader: {
+    ...HEALTH,
+    ...LAYER,
+    title: msg`No leader`,
+    when: [{ isOfMembers: true, step: "openRpc" }],
+    step: "readPeers",
+  },
+  serversDown: {
+    ...HEALTH,
+    title: msg`Server down`,
+    when: [{ scope: "datacenter", step: "compareWithLan" }, ...MISSING_SERVERS],
+    step: "startUnlessRecovered",
+  },
+  networkDown: { ...HEALTH, title: msg`Network down`, step: "checkZone" },
+  cutOff: { ...HEALTH, title: msg`Cut off`, supersedes: [SPLIT], step: "reconnectMember" },
+  crashLoop: { ...HEALTH, title: msg`Crash loop`, step: "readLastLog" },
+  vanished: { ...HEALTH, title: msg`Member gone`, step: "startAgain" },
   missingKey: {
     ...HEALTH,
     title: msg`Gossip key missing`,
     // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
     supersedes: [{ kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" }],
+    step: "giveKey",
   },
-  unreachableAddress: { ...HEALTH, title: msg`Unreachable address` },
-  wanUnreachable: { ...HEALTH, title: msg`Unreachable over the WAN` },
-  split: { ...HEALTH, title: msg`Split pool` },
-  notJoined: { ...HEALTH, title: msg`Pools not joined` },
-  viewsDiffer: { ...HEALTH, title: msg`Views differ` },
-  slowMember: { ...HEALTH, title: msg`Slow member` },
-  highLatency: { ...HEALTH, title: msg`High latency` },
-  packetLoss: { ...HEALTH, title: msg`Packet loss` },
+  unreachableAddress: {
+    ...HEALTH,
+    title: msg`Unreachable address`,
+    when: [{ scope: "host", step: "advertiseHost" }],
+    step: "correctAddress",
+  },
+  wanUnreachable: {
+    ...HEALTH,
+    title: msg`Unreachable over the WAN`,
+    when: [{ scope: "datacenter", step: "checkRoute" }, ...MISSING_SERVERS],
+    step: "openWanPort",
+  },
+  split: { ...HEALTH, title: msg`Split pool`, supersedes: [SPLIT], step: "reconnectSides" },
+  notJoined: {
+    ...HEALTH,
+    title: msg`Pools not joined`,
+    supersedes: [SPLIT, { kinds: ["viewsDiffer"] }],
+    step: "joinSides",
+  },
+  viewsDiffer: { ...HEALTH, title: msg`Views differ`, step: "compareViews" },
+  slowMember: { ...HEALTH, title: msg`Slow member`, step: "checkLoad" },
+  highLatency: { ...HEALTH, title: msg`High latency`, step: "checkLatency" },
+  packetLoss: {
+    ...HEALTH,
+    title: msg`Packet loss`,
+    when: [{ scope: "paths", step: "findDropsOnPaths" }],
+    step: "findDrops",
+  },
   udpBlocked: {
     ...HEALTH,
     title: msg`UDP blocked`,
-    when: [{ platform: "kubernetes", step: "checkPolicies" }],
+    when: [
+      { platform: "kubernetes", step: "checkPolicies" },
+      { mayBe: "thisMachine", step: "checkUdpAtBothEnds" },
+    ],
+    step: "openUdp",
   },
-  tcpBlocked: { ...HEALTH, title: msg`TCP blocked` },
-  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped` },
-  linkCut: { ...HEALTH, title: msg`Broken link` },
-  flapping: { ...HEALTH, title: msg`Flapping` },
-  thisMachine: { ...HEALTH, title: msg`Unreachable from this machine`, severity: "information" },
+  tcpBlocked: { ...HEALTH, title: msg`TCP blocked`, step: "openTcp" },
+  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped`, step: "checkMtu" },
+  linkCut: { ...HEALTH, title: msg`Broken link`, step: "checkLink" },
+  flapping: { ...HEALTH, title: msg`Flapping`, step: "readUptime" },
+  thisMachine: {
+    ...HEALTH,
+    title: msg`Unreachable from this machine`,
+    severity: "information",
+    step: "checkThisMachine",
+  },
+  alone: { title: msg`No peers`, severity: "information", step: "findPeers" },
+  silent: { title: msg`No member answers`, severity: "trouble", step: "checkAgents" },
 
   podStuck: { ...LAYER, title: msg`Pod down`, step: "describePod" },
   unresolvedName: {
@@ -369,7 +439,7 @@ export const KINDS = {
 export type FindingKind = keyof typeof KINDS;
 type StepsOf<Row> = Row extends KindRow<string, infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
-/** Released: JSON output has these words. */
+/** Released: JSON output has these words, as `toPublicStep` maps them. */
 export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
 export type MergeKind = KindsWith<{ severity: "merge" }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
@@ -392,6 +462,10 @@ export function isAboutHealth<Found extends { readonly kind: string }>(
   finding: Found,
 ): finding is Found & { readonly kind: HealthKind } {
   return ROWS.get(finding.kind)?.isAboutHealth === true;
+}
+
+export function forbidsCut({ kind }: { readonly kind: string }): boolean {
+  return ROWS.get(kind)?.forbidsCut === true;
 }
 
 export function isOnlyInformation({ kind }: { readonly kind: string }): boolean {

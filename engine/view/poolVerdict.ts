@@ -1,7 +1,9 @@
 /** The facts that the view of a live or recorded pool gives for its verdict. */
 import { listed, msg } from "../base/message.ts";
+import { productOfRole } from "../base/products.ts";
+import { isRingView } from "./ring.ts";
+import type { Seen } from "./unchecked.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
-import { isMerge } from "./findingKinds.ts";
 import { roleOf } from "./role.ts";
 import { SETTLED_MS } from "./timings.ts";
 import {
@@ -10,6 +12,7 @@ import {
   memberName,
   stateCode,
   stateOf,
+  tagRecord,
   type FindingRow,
   type MemberId,
   type MemberState,
@@ -53,8 +56,12 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
       shown: "",
     });
   const asked = view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length;
+  const question = view.census?.question;
+  const isAnswered = circumstances.meant?.some(({ finding }) => finding === question?.id) === true;
   return judge({
     findings: view.findings,
+    questions: question === undefined || isAnswered ? [] : [question.sentence],
+    seen: seenIn(view),
     isOver: (merge) => isOver(view, merge),
     failed: namesIn(view, "failed"),
     suspect: namesIn(view, "suspect"),
@@ -63,21 +70,29 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
   });
 }
 
+function seenIn(view: PoolView): Seen {
+  const { info, columns, raft = [] } = view;
+  // A gossip address doesn't say which product is there.
+  const tags = tagRecord(view, 0);
+  const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
+  const alive = idsWith(view, columns.state, stateCode("alive"));
+  return {
+    kind: isRingView(view) ? "ring" : (product ?? info.kind),
+    poolTypes: [info.poolType],
+    isLeaderRead: raft.length > 0,
+    hasProbes: alive.every((id) => !Number.isNaN(columns.rttMs[id])),
+    hasLogs: false,
+  };
+}
+
 function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {
-  const { nowMs = view.atMs, isFailing = false, meant = [], sameAs = [] } = circumstances;
+  const { nowMs = view.atMs, isFailing = false, sameAs = [] } = circumstances;
   if (isFailing || isSilent(view, nowMs)) yield SILENT;
   if (opposingReporters(view, nowMs) !== undefined)
     yield {
       kind: "split",
       sentence: msg`The pool is split in two: both sides run, but don't reach each other.`,
     };
-  const question = view.census?.question;
-  if (
-    question !== undefined &&
-    !view.findings.some(isMerge) &&
-    !meant.some(({ finding }) => finding === question.id)
-  )
-    yield { kind: "question", sentence: question.sentence };
   for (const { name } of sameAs)
     yield {
       kind: "question",

@@ -2,7 +2,8 @@
  * The names that JSON output, metrics, settings and stored files use where the code uses others. They are
  * released and never change. Whatever writes or reads such data translates with the functions here.
  */
-import { hasReason, type Verdict } from "./verdict.ts";
+import type { Message } from "../base/message.ts";
+import { hasReason, type Outcome, type Verdict } from "./verdict.ts";
 import { isOnlyInformation, MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 import type { CensusView } from "./census.ts";
 
@@ -58,7 +59,28 @@ export function toPublicKind(kind: string): string {
 export function fromPublicKind(kind: KindLetter): MergeKind;
 export function fromPublicKind(kind: string): string;
 export function fromPublicKind(kind: string): string {
+  // Two pools that the user named, and that turn out to be one.
+  if (kind === "onePool") return "pools";
   return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
+}
+
+/** The verdict as the JSON of every command has it. */
+export interface Assessment {
+  readonly outcome: Outcome;
+  /** Kinds of findings and of other reasons, the most urgent first. */
+  readonly reasons: readonly string[];
+  readonly unchecked: readonly string[];
+  readonly uncheckedText: Message;
+}
+
+export function toAssessment({ outcome, reasons, unchecked }: Verdict): Assessment {
+  const kinds = reasons.map(({ kind, finding }) => toPublicKind(finding?.kind ?? kind));
+  return {
+    outcome,
+    reasons: [...new Set(kinds)],
+    unchecked: unchecked.parts,
+    uncheckedText: unchecked.sentence,
+  };
 }
 
 export type DiagnoseVerdict = "mix" | "problem" | "apart" | "unknown";

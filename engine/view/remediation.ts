@@ -3,7 +3,7 @@
  * `remediate/runbook/runbookView.ts`), the join lines behind a merge, and which remedies are safe to offer.
  * All texts are printable, including foreign names.
  */
-import { isAboutHealth } from "./findingKinds.ts";
+import { forbidsCut, isAboutHealth } from "./findingKinds.ts";
 import { joinMessages, t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { isRingView } from "./ring.ts";
@@ -301,31 +301,20 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
   return { kind: view.info.kind, sides: [own, ...foreignSides] };
 }
 
-/** The kinds of merge that firewall rules or a force-leave make worse. */
-const FORBIDDING: readonly string[] = ["raft", "lan-wan"];
-
 /**
- * Whether to offer firewall rules as the next step. They are offered only for the kind `pools`. A filtered
- * list isn't enough, since it may hide members that keep the pools together.
+ * Whether to offer firewall rules as the next step. A filtered list isn't enough, since it may hide members that
+ * keep the pools together.
  */
 export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
-  if (finding.kind !== "pools" || finding.certainty === "possible") return false;
-  return !isIncomplete(view) && offersRules(view, finding) && !isRaftUnread(view, finding);
+  return finding.mayCut === true && !isIncomplete(view);
 }
 
 /**
- * Whether a finding has a button for firewall rules at all. Labels separate rings, and isolating a merged Raft
- * costs its quorum. A test cluster has no Raft to read.
+ * Whether a finding has a button for firewall rules at all. Labels separate rings. A test cluster has no Raft to read.
  */
 export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
-  if (isRingView(view) || view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return false;
-  return finding === undefined || isTest(view) || !isRaftUnread(view, finding);
-}
-
-function isRaftUnread(view: PoolView, { kind, members }: FindingRow): boolean {
-  return (
-    kind === "pools" && (view.raft ?? []).length === 0 && members.some((id) => roleOf(view, id) === "server")
-  );
+  if (isRingView(view) || view.findings.some(forbidsCut)) return false;
+  return finding?.kind !== "pools" || finding.mayCut === true || isTest(view);
 }
 
 /**
@@ -386,7 +375,7 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
       ? t`${memberName(view, first)} is still alive. Stop or isolate it first.`
       : t`${running.length} members are still alive. Isolate them first.`;
   const hasServers = members.some((id) => roleOf(view, id) === "server");
-  if (!hasServers || !view.findings.some(({ kind }) => FORBIDDING.includes(kind))) return "";
+  if (!hasServers || !view.findings.some(forbidsCut)) return "";
   return textOf(
     joinMessages([
       t`Force-leaving a server now can cost the quorum.`,

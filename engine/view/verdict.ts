@@ -1,11 +1,12 @@
 /**
- * Is this cluster all right? Only `judge` answers that: for a live pool or a recording (`poolVerdict.ts`), for a
- * check, and for pasted text. Each of them brings its facts, and screens only put the verdict into words.
+ * Is this cluster all right? Only `judge` answers that: for an examination (`diagnose/verdict/examine.ts`), and
+ * again whenever its view is shown (`poolVerdict.ts`). Screens only put the verdict into words.
  *
  * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
  */
 import { listed, msg, type Message } from "../base/message.ts";
-import { CERTAINTIES, severityOf } from "./findingKinds.ts";
+import { CERTAINTIES, isMerge, severityOf } from "./findingKinds.ts";
+import { uncheckedBy, type Seen, type Unchecked } from "./unchecked.ts";
 import type { FindingRow } from "./view.ts";
 
 /** `unknown` is "can't tell". */
@@ -59,6 +60,9 @@ export interface VerdictFacts<Found> {
   readonly isOver?: (merge: Found) => boolean;
   readonly failed: readonly string[];
   readonly suspect?: readonly string[];
+  /** Whether some groups are meant to be one pool. A merge has answered that. */
+  readonly questions?: readonly Message[];
+  readonly seen?: Seen;
   /** What only this source knows, above all what it couldn't see. */
   readonly reasons: readonly Reason<never>[];
   /** What the source has shown, if it has no findings and no other reasons. */
@@ -71,21 +75,25 @@ export interface Verdict<Found = Finding> {
   readonly reasons: readonly Reason<Found>[];
   /** What was proved about the members that run. It may hold although others are down. */
   readonly established: Message | undefined;
+  readonly unchecked: Unchecked;
 }
 
 export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdict<Found> {
   const { findings, failed, suspect = [], isOver = () => false } = facts;
+  const questions = findings.some(isMerge) ? [] : (facts.questions ?? []);
+  const open = [...questions.map((sentence) => ({ kind: "question", sentence }) as const), ...facts.reasons];
   const reasons = [
     ...findings.map((finding) => ({ kind: weigh(finding, isOver), sentence: finding.sentence, finding })),
     ...aboutMembers("failed", failed, msg`${listed(failed)} ${failed.length}{has|have} failed.`),
     ...aboutMembers("suspect", suspect, msg`${listed(suspect)} ${suspect.length}{is|are} suspected.`),
-    ...facts.reasons,
+    ...open,
   ].sort(compareReasons);
   const [first] = reasons;
   return {
     outcome: first === undefined ? "well" : outcomeOf(first),
     reasons,
-    established: findings.length + facts.reasons.length === 0 ? facts.shown : undefined,
+    established: findings.length + open.length === 0 ? facts.shown : undefined,
+    unchecked: uncheckedBy(facts.seen),
   };
 }
 

@@ -197,6 +197,8 @@ export interface FindingRow {
   readonly toBeCertain: Message;
   /** Set if only the pool's owners can make it certain, by saying which members are meant to be one pool. */
   readonly needsLanes?: true;
+  /** Set if the first step is to cut the sides apart with firewall rules. */
+  readonly mayCut?: true;
   /** The first safe step. */
   readonly firstStep: Message;
   readonly members: readonly MemberId[];

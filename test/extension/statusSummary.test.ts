@@ -43,6 +43,14 @@ it("names the merged datacenters in the status bar, each merge once, or the pool
   expect(bar({ a: view })).toMatchObject({ text: "likely merged: dc1+dc2", outcome: "merged", poolId: "a" });
   expect(bar({ "dc1 LAN": { ...certain, edges: [] } }).text).toBe("merged: dc1 LAN");
   expect(bar({ a: certain }, false).text).not.toContain("merged");
+  const status = poolStatus(
+    { id: "a", name: "a", address: "", environment: "unknown" },
+    certain,
+    false,
+    SAMPLE_MS,
+  );
+  const onlyMerged = { ...status, reasons: status.reasons.slice(0, 1) };
+  expect(barSummary([onlyMerged], () => certain, false).outcome).not.toBe("well");
 });
 
 it("says in the status bar which pool doesn't answer, if none is merged, and not its last counts", () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { rosterOfEvidence } from "../../engine/remediate/firewall/roster.ts";
-import { findMerges } from "../../engine/diagnose/verdict/findMerges.ts";
+import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
 import { skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { SITES } from "./consulRaft.ts";
@@ -47,9 +47,9 @@ describe.skipIf(isSkipped)("two sites of one datacenter name, one of which takes
 
   it("are half-mixed, by both lists together and by neither alone (H1)", async () => {
     const [a, b] = await Promise.all([evidenceOf("a1"), evidenceOf("b1")]);
-    const kinds = (evidence: Evidence): string[] => findMerges(evidence, []).map(({ kind }) => kind);
+    const kinds = (evidence: Evidence): string[] => findingsIn(evidence, []).map(({ kind }) => kind);
     expect([kinds(a), kinds(b)]).toEqual([[], []]);
-    const findings = findMerges(joinEvidence([a, b]), []);
+    const findings = findingsIn(joinEvidence([a, b]), []);
     expect(findings.map(({ kind }) => kind)).toEqual(["one-sided"]);
     const found = rosterOfEvidence(a, "a1");
     if (found === undefined) throw new Error("no list");

@@ -4,9 +4,9 @@ import { rosterOfEvidence, type Roster } from "../../engine/remediate/firewall/r
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { buildPolicy, CAREFUL } from "../../engine/remediate/firewall/buildPolicy.ts";
 import { clusterSides, splitMembers } from "../../engine/diagnose/census/sides.ts";
-import { findMerges } from "../../engine/diagnose/verdict/findMerges.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
+import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { Drive } from "./drive.ts";
@@ -53,7 +53,7 @@ export function describeLanWanMerge(prefix: string, until: StepId | "end"): void
     afterAll(() => consul.remove());
 
     it("is recognised from one list as kind M", async () => {
-      const mixes = findMerges(readPaste(await list("a4"), "a4").evidence, []);
+      const mixes = findingsIn(readPaste(await list("a4"), "a4").evidence, []);
       expect(mixes.map(({ kind }) => kind)).toEqual(["lan-wan"]);
     });
 

@@ -7,10 +7,10 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { joinEvidence, type Evidence } from "../../engine/diagnose/evidence/evidence.ts";
 import { readPaste } from "../../engine/diagnose/input/paste.ts";
 import { clusterSides } from "../../engine/diagnose/census/sides.ts";
-import { findMerges } from "../../engine/diagnose/verdict/findMerges.ts";
 import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey } from "../../engine/remediate/runbook/step.ts";
 import { HOLD_MS } from "../../engine/remediate/runbook/windows.ts";
+import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
@@ -234,7 +234,7 @@ describe.skipIf(isSkipped)("one name on both sides", () => {
   afterAll(() => lab.remove());
 
   it("is told from the lists of both sides, and the agents say it themselves (P9)", () => {
-    expect(findMerges(mixed, []).map(({ kind }) => kind)).toContain("nameConflict");
+    expect(findingsIn(mixed, []).map(({ kind }) => kind)).toContain("nameConflict");
     expect(lab.log("a1")).toContain("Name conflict for 'x'");
   });
 

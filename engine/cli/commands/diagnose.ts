@@ -6,6 +6,7 @@ import { jsonText } from "../../base/json.ts";
 import type { Readable, Writable } from "node:stream";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { toPublicStep } from "../../diagnose/verdict/steps.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
@@ -19,7 +20,13 @@ import { expandLogFolders, readTexts } from "../input/textArguments.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
-import { censusJson, toDiagnoseVerdict, toPublicKind, type DiagnoseVerdict } from "../../view/publicNames.ts";
+import {
+  censusJson,
+  toAssessment,
+  toDiagnoseVerdict,
+  toPublicKind,
+  type DiagnoseVerdict,
+} from "../../view/publicNames.ts";
 
 export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
@@ -147,10 +154,12 @@ function diagnosisJson(diagnosis: Diagnosis): object {
   return {
     version: 1,
     verdict: toDiagnoseVerdict(verdict),
+    assessment: toAssessment(verdict),
     allClear: verdict.established ?? null,
     findings: findings.map(({ members, sinceMs, checks, program, ...rest }) => ({
       ...rest,
       kind: toPublicKind(rest.kind),
+      step: toPublicStep(rest.step),
       toBeCertain: checksText(checks, program),
       members: members.map(({ name, ip, port, state, agent }) => ({
         name,

@@ -22,7 +22,7 @@ import { tooLong } from "../../diagnose/verdict/gaps.ts";
 import { terminalOf } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
+import { toAssessment, toPublicKind } from "../../view/publicNames.ts";
 
 export interface ExplainStreams {
   readonly stdin: Readable;
@@ -128,10 +128,11 @@ function isFile(word: string): boolean {
 /** The published shape; `version` grows when it changes. */
 function explainJson(
   { explained, messages, unknown, isCutOff }: ExplainedText,
-  { findings }: Diagnosis,
+  { findings, verdict }: Diagnosis,
 ): unknown {
   return {
     version: 1,
+    assessment: toAssessment(verdict),
     /** What the lines show together, as `diagnose` says it. */
     together: findings.map((finding) => ({
       kind: toPublicKind(finding.kind),

@@ -135,7 +135,7 @@ function countsLine(view: PoolView, output: "json" | "text"): string {
     const states = Object.fromEntries(counts.map(({ state, members }) => [state, members]));
     return jsonText({
       version: 1,
-      end: { time, states, findings: findings.length, verdict: verdictJson(poolVerdict(view)) },
+      end: { time, states, findings: findings.length, ...verdictJson(poolVerdict(view)) },
     });
   }
   return `${time}  end  ${counts.map(({ state, members }) => `${members} ${state}`).join(", ")}`;

@@ -3,9 +3,10 @@
  * Fields may be added; `version` grows when one is removed or changes its meaning.
  */
 import type { Command } from "commander";
-import { FIRST } from "../../diagnose/verdict/steps.ts";
+import { FIRST, toPublicStep } from "../../diagnose/verdict/steps.ts";
 import { FINDING_KINDS } from "../../view/findingKinds.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
+import { UNCHECKED_PARTS } from "../../view/unchecked.ts";
 import { OUTCOMES } from "../../view/verdict.ts";
 
 export interface Schema {
@@ -82,7 +83,7 @@ const member = record(
   ["product", "role"],
 );
 const step = about("the first safe step, in one word that stays when its sentence changes", {
-  enum: Object.keys(FIRST),
+  enum: [...new Set(Object.keys(FIRST).map(toPublicStep))],
 });
 const findingFields = {
   kind: about("P R W M H B, or another finding's id", text),
@@ -120,6 +121,15 @@ const verdict = record({
   outcome: { enum: OUTCOMES },
   reasons: list(record({ kind: text, sentence: text })),
 });
+const assessment = about(
+  "the verdict, in the same form for every command",
+  record({
+    outcome: { enum: OUTCOMES },
+    reasons: about("kinds of findings and of other reasons, the most urgent first", texts),
+    unchecked: about("what this source didn't look at", list({ enum: UNCHECKED_PARTS })),
+    uncheckedText: text,
+  }),
+);
 const pings = record({ sent: whole, answered: whole, late: whole });
 const rehearsed = {
   merges: list(
@@ -166,6 +176,7 @@ export const OUTPUT_SCHEMA = {
         version,
         pool: record({ kind: text, plane: { enum: ["lan", "wan"] }, members: whole, isWhole: flag }),
         verdict,
+        assessment,
         problems: list(record({ kind: text, message: text, advice: text })),
         findings: list(foundLive),
         census: { ...record(censusFields), type: ["object", "null"] },
@@ -205,6 +216,7 @@ export const OUTPUT_SCHEMA = {
           states: { type: "object", additionalProperties: whole },
           findings: whole,
           verdict,
+          assessment,
         }),
       }),
     ),
@@ -213,6 +225,7 @@ export const OUTPUT_SCHEMA = {
       record({
         version,
         verdict: { enum: ["healthy", "problem", "unknown"] },
+        assessment,
         summary: text,
         findings: list(
           record({
@@ -271,6 +284,7 @@ export const OUTPUT_SCHEMA = {
           verdict: about("apart is a proved all-clear about these texts", {
             enum: ["mix", "problem", "apart", "unknown"],
           }),
+          assessment,
           allClear: about("what was established; null unless the verdict is apart", {
             type: ["string", "null"],
           }),
@@ -318,6 +332,7 @@ export const OUTPUT_SCHEMA = {
       "explain --format json",
       record({
         version,
+        assessment,
         together: about(
           "what the lines show together, as `diagnose` says it",
           list(record({ kind: text, certainty, sentence: text, firstStep: text })),

@@ -4,6 +4,7 @@ import { readFile, stat } from "node:fs/promises";
 import { cidrContains, formatCidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, listed, msg, series, t, textOf } from "../../base/message.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
 import { ownAddresses } from "../../io/network/addresses.ts";
 import { apiOf, hasApi, type ApiFlags } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
@@ -25,7 +26,6 @@ import { sideChoices } from "../../remediate/firewall/sideChoices.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { isMerge, type MergeKind } from "../../view/findingKinds.ts";
 import { assign, parseLane, parseSides, splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
-import { findMerges } from "../../diagnose/verdict/findMerges.ts";
 import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
 import { capital } from "../../view/formatting.ts";
 import { networkOf, PREFIXES } from "../../diagnose/census/traits.ts";
@@ -304,5 +304,5 @@ function findingsOf({ view, evidence }: RosterSource, { a, b }: SideOptions): re
     const lane = parseLane(text);
     return lane.ok ? [lane.value] : [];
   });
-  return findMerges(evidence, lanes).filter(isMerge);
+  return examine(evidence, lanes).findings.filter(isMerge);
 }

@@ -1,29 +1,31 @@
-/**
- * Runs the table of `health` on pasted lists and logs, one pool at a time. `liveHealth.ts` does so for live
- * pools.
- */
+/** Runs the table of causes: on the signals that a source gathered, or else on those in lists and logs. */
+import { memoize } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
 import { listingInLog, listingOf, onePoolHint, signalsOf, statesOf } from "../health/fromEvidence.ts";
-import type { HealthFinding, Signal } from "../health/signals.ts";
+import type { Signal } from "../evidence/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
 import { grouped, isComplete, mainProgram, poolKindOf, type Pool, type Pools } from "../verdict/pools.ts";
 
+/** The table takes about 5 µs for each member, so it runs again only when a source brings new signals. */
+const causesOf = memoize(findCauses);
+
 export const sickMembers: Detector = {
-  *inAll(all) {
-    if (all.pools.some(({ isWatched }) => isWatched)) return;
+  inAll(all) {
+    const { signals } = all.evidence;
+    if (signals.length > 0) return signals.flatMap(causesOf);
     const kind = poolKindOf(mainProgram(all));
-    const inLan = [...inPoolType(all, kind, "lan")];
+    const inLan = inPoolType(all, kind, "lan");
     // A sick server is sick in both pools: `flapping:s1.dc1` repeats `flapping:s1`.
     const isNew = ({ id }: Detection): boolean => !inLan.some((each) => id.startsWith(`${each.id}.`));
-    yield* [...inLan, ...[...inPoolType(all, kind, "wan")].filter(isNew)];
+    return [...inLan, ...inPoolType(all, kind, "wan").filter(isNew)];
   },
 };
 
-function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<Detection> {
+function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[] {
   // Where only servers gossip, they have one pool, across regions.
   const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
     (PRODUCTS[kind].onlyServersGossip ? "lan" : (each.poolType ?? "lan")) === poolType;
@@ -36,11 +38,10 @@ function* inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Generator<
   const inLogs = all.lanes.length > 0 ? [] : logs.filter(({ hasStart }) => hasStart).map(listingInLog);
   const [first = inLogs, ...others] = comparisons(lists, all);
   const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence.raft);
-  const findings = [
+  return [
     ...findCauses({ ...pool, signals: [...pool.signals, ...first, ...states] }),
     ...others.flatMap((signals) => findCauses({ ...pool, signals })),
   ];
-  for (const finding of findings) yield toDetection(finding, lists);
 }
 
 /**
@@ -69,16 +70,4 @@ function comparisons(lists: readonly Pool[], { lanes }: Pools): Signal[][] {
       .filter(({ length }) => length > 1)
       .map((inLane) => [...inLane.map(listingOf), { kind: "onePool" }]);
   });
-}
-
-function toDetection(finding: HealthFinding, lists: readonly Pool[]): Detection {
-  const { toBeCertain, firstStep, members, ...rest } = finding;
-  const listed = lists.flatMap((list) => list.members.filter(({ name }) => members.includes(name)));
-  return {
-    ...rest,
-    isOfMembers: true,
-    todo: firstStep,
-    checks: typeof toBeCertain === "string" ? [] : [toBeCertain],
-    members: [...new Map(listed.map((member) => [member.name, member])).values()],
-  };
 }

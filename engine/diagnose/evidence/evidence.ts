@@ -9,6 +9,7 @@ import type { Failure } from "./failure.ts";
 import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
 import type { PodList } from "./pods.ts";
 import type { Member } from "./member.ts";
+import type { PoolSignals } from "./signals.ts";
 
 export { ALL_READ, type Coverage, type TextLine };
 
@@ -137,6 +138,8 @@ export interface Evidence {
   readonly oneSided: readonly OneSided[];
   readonly claims: readonly NameClaim[];
   readonly returns: readonly Return[];
+  /** From a source that talks to the members. Without them, lists and logs give the signals. */
+  readonly signals: readonly PoolSignals[];
 }
 
 export const NO_EVIDENCE: Evidence = {
@@ -152,6 +155,7 @@ export const NO_EVIDENCE: Evidence = {
   oneSided: [],
   claims: [],
   returns: [],
+  signals: [],
 };
 
 /** Joins the evidence of several sources. */

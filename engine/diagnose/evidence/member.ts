@@ -68,6 +68,11 @@ export function systemOfMember({ system, name }: Member): string {
   return system ?? systemOfName(name);
 }
 
+/** A member of which nothing else is known. */
+export function memberByName(name: string): Member {
+  return { name, ip: "", port: 0, state: "unknown", agent: NO_FACTS, known: "nothing" };
+}
+
 /** An agent of which only the product and the `clusterName` are known. */
 export function agentIn(kind: PoolKind, cluster: string): AgentFacts {
   const agent = hasRaft(kind) ? { ...NO_FACTS, product: kind } : NO_FACTS;

@@ -6,7 +6,7 @@ import { groupBy } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
-import { THIS_MACHINE, type Probe } from "./signals.ts";
+import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
 /** The pings between two members, in both directions. */
@@ -44,7 +44,6 @@ export function lossBetweenMembers(tally: Tally): Found[] {
       const own = pings.filter(involves(member));
       const others = pings.filter((probe) => !involves(member)(probe));
       if (!answersThisMachine(tally, member) || !isRecurring(own, others, isUnanswered)) return [];
-      const name = tally.names([member]);
       return [
         {
           kind: "packetLoss",
@@ -56,8 +55,7 @@ export function lossBetweenMembers(tally: Tally): Found[] {
             answer, far more than among those.`,
             ...doubtsAbout(tally, member),
           ],
-          firstStep: msg`Check the network between ${name} and the other members for drops. It answers this
-          machine, so begin with what differs on that path: a tunnel, a router, a full conntrack table.`,
+          scope: "paths",
         },
       ];
     },
@@ -93,8 +91,9 @@ export function blockedBetweenGroups(tally: Tally): Found[] {
             the other.`,
       evidence: [msg`${down.length} pings between them got no answer, although all answer this machine.`],
       toBeCertain: msg`If TCP is blocked too, they will list each other as failed within a minute.`,
-      firstStep: msg`Open ${tally.port(a[0])} for UDP between ${tally.names(a)} and ${tally.names(b)}, in both
-        directions. Check the routes too.`,
+      scope: "paths",
+      who: tally.names(a),
+      others: tally.names(b),
     },
   ];
 }

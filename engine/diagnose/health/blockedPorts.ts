@@ -5,7 +5,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
-import { THIS_MACHINE, type Probe } from "./signals.ts";
+import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
 
 type Transport = Probe["over"];
@@ -78,8 +78,7 @@ function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
       them.`,
     evidence: [msg`Requests over TCP are answered by ${tally.names(members)}.`],
     toBeCertain: msg`If it is closed on the members, their logs warn that they reach each other only over TCP.`,
-    firstStep: msg`Check that ${tally.port(members[0])} is open for UDP on all members, and then the firewall
-      and VPN of this machine.`,
+    mayBe: "thisMachine",
   };
 }
 
@@ -118,9 +117,6 @@ function noUdp(
     sentence: msg`UDP is blocked at ${where}: ${members.length}{it answers|they answer} over TCP, but not over UDP.`,
     evidence: [...evidence, ...doubtsAbout(tally, first)],
     toBeCertain,
-    firstStep: msg`Open ${tally.port(first)} for UDP to and from ${tally.names(members)}: in the firewall,
-      security group, network ACL, and Docker's published ports. If this began with a container restart,
-      clear the host's conntrack entries.`,
   };
 }
 
@@ -145,7 +141,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
         affected: members,
         sentence: msg`UDP is blocked between many members of the pool.`,
         evidence: [msg`${tally.names(sendersOf(complaints))} reached ${tally.names(members)} over TCP only.`],
-        firstStep: msg`Open ${tally.port()} for UDP between all members, in both directions.`,
+        scope: "paths",
       },
     ];
   }
@@ -179,7 +175,7 @@ function noUdpInOwnLog(
   peers: readonly string[],
   evidence: readonly Message[],
 ): Found {
-  const [name, others] = [tally.names([member]), tally.names(peers)];
+  const others = tally.names(peers);
   return {
     kind: "udpBlocked",
     certainty: "likely",
@@ -188,7 +184,8 @@ function noUdpInOwnLog(
     evidence: [...evidence, ...doubtsAbout(tally, member)],
     toBeCertain: msg`A firewall at this agent, one between networks, and a wrong advertise address look the
       same in its own log. Add the log of another member.`,
-    firstStep: msg`Open ${tally.port(member)} for UDP between ${name} and ${others}, in both directions.`,
+    scope: "paths",
+    others,
   };
 }
 
@@ -200,8 +197,6 @@ export function tcpBlocked(tally: Tally): Found[] {
     sentence: msg`TCP is blocked at ${tally.described([member])}: it answers over UDP, but not over TCP.`,
     evidence: [evidence],
     toBeCertain,
-    firstStep: msg`Open ${tally.port(member)} for TCP to ${tally.names([member])}. Until then, no member can
-      join through it or start a state exchange with it.`,
   });
   const tryIt = (member: string): Message =>
     msg`Try to connect to ${tally.address(member)} from another member's host.`;
@@ -248,8 +243,6 @@ export function largePacketsDropped(tally: Tally): Found[] {
     sentence: msg`Large UDP packets are dropped on the way to ${tally.described([member])}.`,
     evidence: [evidence, msg`Other members answer both.`],
     toBeCertain: msg`Only the path from this machine was tested. Try again from the host of another member.`,
-    firstStep: msg`Check the MTU of the interfaces and tunnels of ${tally.names([member])}, and that its
-      firewall lets fragments pass. Gossip packets have up to 1,400 bytes.`,
   }));
 }
 

@@ -1,9 +1,12 @@
 /** One row of the table of causes. */
 import { msg, type Message } from "../../base/message.ts";
-import type { HealthFinding } from "./signals.ts";
+import type { Detection } from "../verdict/finding.ts";
 import type { Tally } from "./tally.ts";
 
-export interface Found extends Omit<HealthFinding, "id" | "toBeCertain"> {
+/** A detection with its members by name, as signals have them. */
+export interface Found extends Omit<Detection, "id" | "members" | "checks"> {
+  /** The sick members, or both ends of a link. Empty if none is at fault, or the signals don't show which. */
+  readonly members: readonly string[];
   /** Another cause that fits the signals too, and what would tell the two apart. */
   readonly toBeCertain?: Message;
   /** Members that aren't at fault, but whose signals this finding explains. */
@@ -12,8 +15,7 @@ export interface Found extends Omit<HealthFinding, "id" | "toBeCertain"> {
   readonly about?: string;
 }
 
-/** `earlier` are the findings of the rows above. */
-export type Cause = (tally: Tally, earlier: readonly HealthFinding[]) => readonly Found[];
+export type Cause = (tally: Tally) => readonly Found[];
 
 /** The evidence that the pool itself has doubts about a member; none if it has no doubts. */
 export function doubtsAbout(tally: Tally, member: string): Message[] {
@@ -36,6 +38,5 @@ export function thisMachine(affected: readonly string[], sentence: Message, evid
     sentence,
     evidence: [evidence],
     toBeCertain: msg`Try again from the host of a member.`,
-    firstStep: msg`Check the firewall, VPN and routes between this machine and the pool.`,
   };
 }

@@ -7,24 +7,8 @@ import { isSameServer } from "../evidence/raft.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { missingServers, type Servers } from "./servers.ts";
-import type { HealthFinding, HealthMember, States } from "./signals.ts";
+import type { HealthMember } from "../evidence/signals.ts";
 import type { Tally } from "./tally.ts";
-
-/** Old servers form a quorum of their own, and then rejoin without what was written since. */
-export const NEVER_RETURN = msg`After a recovery with peers.json, the missing servers must never return with their old \`raft\` folder.`;
-
-/** For servers of which it is unknown whether Raft still counts on them. */
-export function startUnlessRecovered(who: Message, count: number): Message {
-  return msg`If the cluster was recovered with peers.json, ${who} must never return with ${count}{its|their} old \`raft\` folder. Otherwise start ${count}{it|them} again with ${count}{its|their} data, or check ${count}{its|their} network.`;
-}
-
-/** In a pool that is known to be split, the failed members run. */
-function trustedStates(tally: Tally, earlier: readonly HealthFinding[]): readonly States[] {
-  const isSplit = earlier.some(
-    ({ kind, certainty }) => ["split", "cutOff", "notJoined"].includes(kind) && certainty !== "possible",
-  );
-  return isSplit ? [] : tally.all("states");
-}
 
 function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
   return forMs >= SETTLED_MS;
@@ -35,8 +19,8 @@ function namesOf(members: readonly HealthMember[]): string[] {
 }
 
 /** Only one member is left in a list. That it lost its network is likelier than that all others stopped. */
-export function aloneInList(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
-  return trustedStates(tally, earlier).flatMap((states) => {
+export function aloneInList(tally: Tally): Found[] {
+  return tally.all("states").flatMap((states) => {
     const [alone, other] = states.members.filter(isPresent);
     if (alone === undefined || other !== undefined || !states.isComplete) return [];
     const failed = states.members.filter(
@@ -72,9 +56,7 @@ export function excluded(tally: Tally): Found[] {
   if (members.length === 1) return [found];
   const names = tally.names(members);
   const sentence = msg`The pool is split: ${names} run, but are cut off from the other members.`;
-  const firstStep = msg`Check routes and firewalls between ${names} and the others, for TCP and UDP on
-    ${tally.port(first)}. Don't force-leave them: they are running.`;
-  return [{ ...found, kind: "split", members: [], affected: members, sentence, firstStep }];
+  return [{ ...found, kind: "split", members: [], affected: members, sentence }];
 }
 
 export function cutOff(tally: Tally, member: string, evidence: Message): Found {
@@ -84,14 +66,12 @@ export function cutOff(tally: Tally, member: string, evidence: Message): Found {
     members: [member],
     sentence: msg`${tally.described([member])} runs, but is probably cut off from all other members.`,
     evidence: [evidence],
-    firstStep: msg`Check the firewall, routes and gossip key of ${tally.names([member])}, for TCP and UDP on
-      ${tally.port(member)}. Don't force-leave the members that it lists as failed.`,
   };
 }
 
 /** It is reported at once, and even if another finding says why the servers are missing. */
-export function quorumLost(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
-  return trustedStates(tally, earlier).flatMap((states) =>
+export function quorumLost(tally: Tally): Found[] {
+  return tally.all("states").flatMap((states) =>
     missingServers(tally.pool.kind, states)
       .filter((servers) => servers.tolerance < 0 && !areOutsideWan(servers))
       .filter((servers) => servers.down.length > 0 || isLasting(servers))
@@ -116,19 +96,14 @@ export function quorumLost(tally: Tally, earlier: readonly HealthFinding[]): Fou
             lost,
             network === undefined ? whoIsDown(tally, servers) : allGone(tally, network),
           ]),
-          firstStep: joinMessages([
-            network === undefined ? bringBack(tally, servers) : checkNetwork(network),
-            msg`Don't force-leave a server or delete its data. Only if they are gone for good, copy Raft's
-              folder on each server that is left, and then recover with peers.json.`,
-            NEVER_RETURN,
-          ]),
+          ...(network && { scope: "network", host: network.range }),
         };
       }),
   );
 }
 
-export function networkDown(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
-  return trustedStates(tally, earlier).flatMap((states) => {
+export function networkDown(tally: Tally): Found[] {
+  return tally.all("states").flatMap((states) => {
     const members = states.members.filter((member) => isPresent(member) || !tally.explained.has(member.name));
     return failedNetworks({ members })
       .filter((network) => network.members.some(hasSettled))
@@ -142,18 +117,19 @@ export function networkDown(tally: Tally, earlier: readonly HealthFinding[]): Fo
           sentence: joinMessages([allGone(tally, network), servers === undefined ? "" : whatIsLeft(servers)]),
           evidence: [msg`Members in other networks are alive.`],
           toBeCertain: msg`Gossip can't tell whether they are down, out of reach, or were all terminated.`,
-          firstStep: checkNetwork(network),
+          host: network.range,
         };
       });
   });
 }
 
-export function serversDown(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+export function serversDown(tally: Tally): Found[] {
   const isOpen = (servers: Servers): boolean => {
     const explained = servers.down.filter(({ name }) => tally.explained.has(name));
     return servers.tolerance >= 0 && explained.length < servers.size - servers.running.length;
   };
-  return trustedStates(tally, earlier)
+  return tally
+    .all("states")
     .flatMap((states) => missingServers(tally.pool.kind, states))
     .filter((servers) => (isOpen(servers) || areOutsideWan(servers)) && isLasting(servers))
     .map((servers) => (areOutsideWan(servers) ? outsideWan : tooFew)(tally, servers));
@@ -169,7 +145,6 @@ function tooFew(tally: Tally, servers: Servers): Found {
         ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`
         : whatIsLeft(servers),
     ]),
-    firstStep: msg`${bringBack(tally, servers)} Until then, don't restart or stop another server.`,
   };
 }
 
@@ -180,21 +155,20 @@ function areOutsideWan(servers: Servers): boolean {
 
 function outsideWan(tally: Tally, servers: Servers): Found {
   const { running, size } = servers;
-  const { members } = raftProductOf(tally.pool.kind).commands;
   return {
     ...aboutServers(tally, servers),
     kind: "serversDown",
     certainty: "likely",
     sentence: msg`The WAN pool lists only ${running.length} of the ${size} servers of ${placeOf(servers)}.
       ${size - running.length}{The other is|The others are} down, or out of reach over the WAN.`,
-    firstStep: msg`Run \`${term(members)}\` in ${placeOf(servers)}. If it lists all servers as alive, open
-      ${tally.port()} between them, for TCP and UDP. Otherwise start the missing ones first.`,
+    scope: "datacenter",
+    host: servers.cluster,
   };
 }
 
 /** Enough servers run, as far as is known, but Raft's peers have no leader. */
-export function noLeader(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
-  if (!hasRaft(tally.pool.kind) || earlier.some(({ kind }) => kind === "quorumLost")) return [];
+export function noLeader(tally: Tally): Found[] {
+  if (!hasRaft(tally.pool.kind)) return [];
   const { port, listPeers } = raftProductOf(tally.pool.kind).raft;
   return tally
     .all("leaderless")
@@ -207,8 +181,7 @@ export function noLeader(tally: Tally, earlier: readonly HealthFinding[]): Found
       sentence: msg`There is no leader among ${tally.names(servers)}, so every write fails.`,
       evidence: [msg`Raft lists them all as followers.`],
       toBeCertain: msg`Run \`${term(listPeers)} -stale\` on another server. An election takes only seconds.`,
-      firstStep: msg`Check that all these servers run, and that they reach each other on TCP port ${port}.
-        Don't force-leave a server or delete its data.`,
+      port,
     }));
 }
 
@@ -231,13 +204,16 @@ function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
   return down.some((server) => members.includes(server));
 }
 
-function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sentence" | "firstStep"> {
+function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sentence"> {
   const { cluster, down, expected, peers, untagged } = servers;
   const { listPeers } = raftProductOf(tally.pool.kind).raft;
   const left = down.filter(({ state }) => state === "left");
   return {
     certainty: isOneTooMany(servers) ? "possible" : peers === undefined ? "likely" : "certain",
     members: namesOf(down),
+    who: down.length > 0 ? tally.names(namesOf(down)) : msg`the missing servers`,
+    missing: standingOfMissing(servers),
+    host: servers.running[0]?.name ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
     about:
       down.length === 0 ? cluster : String(down.map(({ name }) => name.replace(`.${cluster}`, "")).sort()),
@@ -297,25 +273,15 @@ function whoIsDown(tally: Tally, { down, untagged, running, size }: Servers): Me
     : msg`${missing}, perhaps ${either(namesOf(untagged))}.`;
 }
 
-function bringBack(tally: Tally, servers: Servers): Message {
+function standingOfMissing(servers: Servers): Found["missing"] {
   const { down, running, size, peers, tolerance } = servers;
-  const who = down.length > 0 ? tally.names(namesOf(down)) : msg`the missing servers`;
-  const count = down.length;
-  const { listPeers } = raftProductOf(tally.pool.kind).raft;
-  if (peers === undefined && tolerance < 0 && running.length > 0)
-    return msg`Run \`${term(listPeers)} -stale\` on ${running[0]?.name ?? ""}. Only if there is no leader, start ${who} again with ${count}{its|their} data, or check ${count}{its|their} network. If there is one, add empty servers instead.`;
-  if (peers === undefined) return startUnlessRecovered(who, count);
-  if (peers.length >= size && down.every((server) => peers.some((peer) => isSameServer(peer, server))))
-    return msg`Raft still counts on ${who}: start ${count}{it|them} again with ${count}{its|their} data, or check ${count}{its|their} network.`;
-  return tolerance >= 0 && 2 * running.length <= size
-    ? msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`. ${NEVER_RETURN}`
-    : startUnlessRecovered(who, count);
+  if (peers === undefined && tolerance < 0 && running.length > 0) return "majority";
+  if (peers === undefined) return mayBeNew(servers) ? "neverSeen" : "stopped";
+  const arePeers = down.every((server) => peers.some((peer) => isSameServer(peer, server)));
+  if (arePeers && peers.length >= size) return "peers";
+  return tolerance >= 0 && 2 * running.length <= size ? "removed" : "stopped";
 }
 
 function allGone(tally: Tally, { range, members }: FailedNetwork): Message {
   return msg`All members in ${range} are gone: ${tally.names(namesOf(members))}.`;
-}
-
-function checkNetwork({ range }: FailedNetwork): Message {
-  return msg`Check the zone of ${range}, and the routes to it.`;
 }

@@ -2,7 +2,7 @@
 import { networkBase, subnetOf } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { clusterName, isPresent, isServer } from "../evidence/member.ts";
-import type { HealthMember, States } from "./signals.ts";
+import type { HealthMember, States } from "../evidence/signals.ts";
 
 export interface FailedNetwork {
   /** Such as `10.1.3.0/24`. */

@@ -3,14 +3,16 @@
  * the rows below see nothing by or about that member. So a member gets one finding, and the healthy members
  * that it accuses get none.
  */
+import { memberByName } from "../evidence/member.ts";
+import type { Detection } from "../verdict/finding.ts";
 import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
-import type { Cause } from "./cause.ts";
+import type { Cause, Found } from "./cause.ts";
 import { aloneInList, excluded, networkDown, noLeader, quorumLost, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
 import { linkCut, notJoined, split, viewsDiffer } from "./partitions.ts";
 import { crashLoop, flapping, vanished } from "./restarts.ts";
-import type { HealthFinding, PoolSignals } from "./signals.ts";
+import type { PoolSignals } from "../evidence/signals.ts";
 import { Tally } from "./tally.ts";
 import { datacenterUnreachable, silentWanServer, unreachableAddress } from "./unreachable.ts";
 import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "./unreliable.ts";
@@ -45,17 +47,32 @@ const CAUSES: readonly Cause[] = [
   unreachableFromHere, //   answers the pool, but not this machine
 ];
 
-export function findCauses(pool: PoolSignals): HealthFinding[] {
-  const findings: HealthFinding[] = [];
+export function findCauses(pool: PoolSignals): Detection[] {
+  const byId = new Map<string, Detection>();
   let tally = new Tally(pool, new Set());
   for (const cause of CAUSES) {
     const explained = new Set(tally.explained);
-    for (const { affected = [], toBeCertain = "", about, ...found } of cause(tally, findings)) {
-      const id = `${found.kind}:${about ?? [...found.members].sort().join(",")}`;
-      findings.push({ ...found, toBeCertain, id });
-      for (const member of [...found.members, ...affected]) explained.add(member);
+    for (const found of cause(tally)) {
+      const detection = toDetection(found, tally);
+      if (!byId.has(detection.id)) byId.set(detection.id, detection);
+      for (const member of [...found.members, ...(found.affected ?? [])]) explained.add(member);
     }
     if (explained.size > tally.explained.size) tally = new Tally(pool, explained);
   }
-  return findings.filter(({ id }, at) => findings.findIndex((other) => other.id === id) === at);
+  return [...byId.values()];
+}
+
+function toDetection(
+  { members, affected = [], toBeCertain = "", about, ...facts }: Found,
+  tally: Tally,
+): Detection {
+  return {
+    id: `${facts.kind}:${about ?? [...members].sort().join(",")}`,
+    isOfMembers: true,
+    members: members.map((name) => tally.members.get(name) ?? memberByName(name)),
+    who: tally.names(members.length > 0 ? members : affected),
+    port: tally.port(members[0] ?? affected[0]),
+    checks: typeof toBeCertain === "string" ? [] : [toBeCertain],
+    ...facts,
+  };
 }

@@ -6,10 +6,9 @@ import { gossipPortOf, hasRaft } from "../../base/products.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
 import { distinctRafts, isLeaderless } from "../evidence/raft.ts";
-import { isPresent, type Member } from "../evidence/member.ts";
+import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
-import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
-import type { HealthMember, Listing, PoolSignals, Signal } from "./signals.ts";
+import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
 export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
@@ -100,7 +99,7 @@ function membersOf(
 ): Map<string, HealthMember> {
   const members = new Map<string, HealthMember>();
   for (const { kind, member: name, ip } of logs.flatMap(({ symptoms = [] }) => symptoms)) {
-    const known = members.get(name) ?? { name, ip, port, state: "unknown", agent: NO_FACTS };
+    const known = members.get(name) ?? { ...memberByName(name), ip, port };
     const state = kind === "joined" ? "alive" : kind === "failed" || kind === "left" ? kind : known.state;
     if (name !== "") members.set(name, { ...known, ip: ip || known.ip, state });
   }
@@ -125,7 +124,7 @@ function writerOf(log: AgentLog, members: ReadonlyMap<string, HealthMember>): He
 
 function unknownWriter({ reporter, from, ip }: AgentLog, at: number): HealthMember {
   const label = reporter || msg`the agent that wrote ${from}`;
-  return { name: reporter || `${from} ${at + 1}`, label, ip, port: 0, state: "alive", agent: NO_FACTS };
+  return { ...memberByName(reporter || `${from} ${at + 1}`), label, ip, state: "alive" };
 }
 
 function areListedTogether(lists: PoolEvidence["lists"], writer: HealthMember, name: string): boolean {

@@ -1,19 +1,9 @@
 /** A member whose gossip key differs from the pool's, usually because it missed a key rotation. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { hasRaft, hasWanPool, raftProductOf, type PoolKind } from "../../base/products.ts";
 import { assignBlame } from "./blame.ts";
 import type { Found } from "./cause.ts";
 import type { Tally } from "./tally.ts";
-
-/** A restart with another `encrypt` isn't enough. */
-export function replaceKey(kind: PoolKind): Message {
-  if (!hasRaft(kind)) return msg`To replace a key, also move the agent's keyring file away, if it has one.`;
-  const { files, commands } = raftProductOf(kind);
-  const file = `DATA_DIR${files.subfolder}/${files.keyring}`;
-  const twin = hasWanPool(kind) ? msg`${file} (on servers also remote.keyring)` : file;
-  return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
-}
 
 export function missingKey(tally: Tally): Found[] {
   const found = (member: string, evidence: Message): Found => ({
@@ -23,7 +13,6 @@ export function missingKey(tally: Tally): Found[] {
     sentence: msg`${tally.described([member])} doesn't have the same gossip keys as the rest of the pool.`,
     evidence: [evidence],
     toBeCertain: msg`Compare the keys that are installed on it with those of another member.`,
-    firstStep: msg`If ${tally.names([member])} belongs to this pool, give it the pool's key. ${replaceKey(tally.pool.kind)}`,
   });
   const { culprits } = assignBlame(tally.all("undecryptable"), tally.members.size);
   if (culprits.length > 0) {

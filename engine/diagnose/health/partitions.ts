@@ -1,11 +1,10 @@
 /** Members that are healthy but don't reach each other: two sides, two pools, or one link. */
 import { groupBy } from "../../base/collections.ts";
-import { msg, term, type Message } from "../../base/message.ts";
-import { agentProductOf, hasRaft, PRODUCTS } from "../../base/products.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { Found } from "./cause.ts";
 import { cutOff } from "./down.ts";
-import { THIS_MACHINE, type HealthFinding, type Listing } from "./signals.ts";
+import { THIS_MACHINE, type Listing } from "../evidence/signals.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
 /** Lists are compared in pairs, so only this many different ones are. */
@@ -57,8 +56,7 @@ export function split(tally: Tally): Found[] {
       evidence: [msg`Both sides are running, and each lists members of the other as failed.`],
       toBeCertain: msg`A network partition and different gossip keys look the same. With different keys,
         the agents log that they can't decrypt messages.`,
-      firstStep: msg`Check routes and firewalls between the two sides, for TCP and UDP on
-        ${tally.port(b.alive[0])}. Don't force-leave the failed members: they are running.`,
+      who: smaller,
     },
   ];
 }
@@ -71,8 +69,6 @@ export function notJoined(tally: Tally): Found[] {
   const { hint } = expected;
   const groups = groupsOf(tally);
   const [larger, smaller] = [tally.names(a.alive), tally.names(b.alive)];
-  const { kind } = tally.pool;
-  const join = term(agentProductOf(kind).commands.join);
   return [
     {
       kind: "notJoined",
@@ -85,22 +81,14 @@ export function notJoined(tally: Tally): Found[] {
         ...(groups.length > 2 ? groups : []),
       ],
       toBeCertain: hint === undefined ? "" : msg`If they are meant to be two pools, nothing is wrong.`,
-      firstStep: hasRaft(kind)
-        ? msg`Compare the Raft peers of both sides first. If each side has its own leader, don't join them:
-            one side would lose its data. Otherwise, join them with \`${join}\` and set
-            \`retry_join\`.`
-        : PRODUCTS[kind].commands !== undefined
-          ? msg`If they should be one pool, join them with \`${join}\` and set \`retry_join\`.`
-          : msg`If they should be one pool, give both sides the same join addresses, and restart the smaller side, one member at a time.`,
     },
   ];
 }
 
-export function viewsDiffer(tally: Tally, earlier: readonly HealthFinding[]): Found[] {
+export function viewsDiffer(tally: Tally): Found[] {
   const [differing] = tally.all("differing");
   const groups = groupsOf(tally);
-  if (differing === undefined || groups.length < 2 || earlier.some(({ kind }) => kind === "notJoined"))
-    return [];
+  if (differing === undefined || groups.length < 2) return [];
   return [
     {
       kind: "viewsDiffer",
@@ -109,7 +97,6 @@ export function viewsDiffer(tally: Tally, earlier: readonly HealthFinding[]): Fo
       sentence: msg`The members don't agree on who is in the pool: they have ${groups.length} different views.`,
       evidence: groups,
       toBeCertain: msg`Look again in a minute: news of a start or a failure takes a moment to spread.`,
-      firstStep: msg`Check that the members that see fewer others reach them on ${tally.port()}, and that all have the same gossip key or label. Don't force-leave or forget a member that others still see.`,
     },
   ];
 }
@@ -160,8 +147,8 @@ export function linkCut(tally: Tally): Found[] {
         sentence: msg`The link between ${a} and ${b} is cut. Both reach other members.`,
         evidence: [msg`${probes.length} pings between the two got no answer.`],
         toBeCertain: msg`Try to connect from each of the two hosts to the other.`,
-        firstStep: msg`Check routes and firewall rules between the two hosts, in both directions, for
-          ${tally.port(ends[0])}.`,
+        who: tally.names(ends.slice(0, 1)),
+        others: tally.names(ends.slice(1)),
       },
     ];
   });

@@ -21,8 +21,6 @@ export function crashLoop(tally: Tally): Found[] {
     sentence: msg`${who} keeps restarting.`,
     evidence,
     toBeCertain: msg`Its uptime shows whether it does.`,
-    firstStep: msg`Read its log from just before its last start. Look for an error, an out-of-memory kill, or a
-      failed health check.`,
   });
   // Alertmanager and the rings take a new name at each start.
   const byAddress = [...groupBy(tally.all("started"), ({ address }) => address)].flatMap(([address, all]) => {
@@ -72,7 +70,6 @@ export function vanished(tally: Tally): Found[] {
     sentence: msg`${member} (${address}) failed, and no member has taken its place.`,
     evidence: [msg`The pool has forgotten it, so its lists look complete.`],
     toBeCertain: msg`It may have been removed on purpose. This finding ends after 10 minutes.`,
-    firstStep: msg`Start it again, unless you removed it on purpose.`,
   }));
 }
 
@@ -88,9 +85,6 @@ export function flapping(tally: Tally): Found[] {
   };
   const returning = tally.subjects.filter((member) => tally.count("returned", member) >= RETURNS_MIN);
   const refuting = tally.subjects.filter(isRefuting);
-  const firstStep = (members: readonly string[]): Message =>
-    msg`Look at the uptime and the log of ${tally.names(members)}. Don't force-leave a member that keeps coming
-      back.`;
   if (returning.length >= 3 && refuting.length === 0) {
     return [
       {
@@ -101,7 +95,6 @@ export function flapping(tally: Tally): Found[] {
         sentence: msg`Many members keep failing and coming back: ${tally.names(returning)}.`,
         evidence: returning.slice(0, 3).flatMap((member) => doubtsAbout(tally, member)),
         toBeCertain: msg`The cause is probably the network, or one sick member that accuses the others.`,
-        firstStep: firstStep(returning),
       },
     ];
   }
@@ -115,6 +108,5 @@ export function flapping(tally: Tally): Found[] {
       : msg`${tally.described([member])} is flapping: it keeps failing and coming back.`,
     evidence: doubtsAbout(tally, member),
     toBeCertain: msg`It may be restarting, overloaded, or losing packets.`,
-    firstStep: firstStep([member]),
   }));
 }

@@ -4,7 +4,7 @@ import { hasRaft, type PoolKind } from "../../base/products.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import { clusterName, expectedServers, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
-import type { HealthMember, States } from "./signals.ts";
+import type { HealthMember, States } from "../evidence/signals.ts";
 
 export interface Servers {
   readonly cluster: string;

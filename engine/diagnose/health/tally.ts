@@ -3,7 +3,13 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { clusterName } from "../evidence/member.ts";
-import { THIS_MACHINE, type HealthMember, type PoolSignals, type Probe, type Signal } from "./signals.ts";
+import {
+  THIS_MACHINE,
+  type HealthMember,
+  type PoolSignals,
+  type Probe,
+  type Signal,
+} from "../evidence/signals.ts";
 
 type SignalOf<Kind> = Signal & { readonly kind: Kind };
 
@@ -108,10 +114,9 @@ export class Tally {
     return ip === "" ? msg`its advertised address` : port === 0 ? ip : formatAddress({ ip, port });
   }
 
-  /** `port 8301`, or "the gossip port" if its number is unknown. */
-  port(member = ""): Message {
-    const { port = 0 } = this.members.get(member) ?? this.pool.members[0] ?? {};
-    return port === 0 ? msg`the gossip port` : msg`port ${port}`;
+  /** 0 if it is unknown. */
+  port(member = ""): number {
+    return (this.members.get(member) ?? this.pool.members[0])?.port ?? 0;
   }
 
   private probesOf(member: string, over: Probe["over"] | undefined): Probe[] {

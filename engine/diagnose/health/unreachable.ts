@@ -3,8 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { clusterName } from "../evidence/member.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
-import { startUnlessRecovered } from "./down.ts";
-import type { HealthMember, Signal } from "./signals.ts";
+import type { HealthMember, Signal } from "../evidence/signals.ts";
 import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
 import { PRODUCTS } from "../../base/products.ts";
 
@@ -102,10 +101,6 @@ function isRefusal(signal: Signal): boolean {
   return signal.kind === "probe" && signal.outcome === "refused";
 }
 
-function advertiseSetting({ pool }: Tally): string {
-  return PRODUCTS[pool.kind].settings.advertise[0] ?? "";
-}
-
 function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
   return {
     kind: "unreachableAddress",
@@ -120,13 +115,13 @@ function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
         ...doubtsAbout(tally, member),
       ]),
     toBeCertain: msg`Try to connect to ${tally.address(members[0] ?? "")} from another member's host.`,
-    firstStep: msg`Set the advertise address (\`${advertiseSetting(tally)}\`) to the host's address and publish
-      ${tally.port(members[0])} for TCP and UDP, or use host networking.`,
+    scope: "host",
   };
 }
 
 function deadAddress(tally: Tally, member: string): Found {
-  const [name, address, port] = [tally.names([member]), tally.address(member), tally.port(member)];
+  const name = tally.names([member]);
+  const address = tally.address(member);
   const probes = tally.ownProbes(member).filter(isUnanswered).length;
   const peers = reachedOverTcpBy(tally, member);
   const isWan = tally.pool.poolType === "wan";
@@ -145,11 +140,6 @@ function deadAddress(tally: Tally, member: string): Found {
     toBeCertain: msg`A wrong advertise address and a firewall that drops all inbound traffic look the same.
       If the address belongs to the host of ${name}, it is the firewall, unless its log shows crashes or
       messages that it can't decrypt.`,
-    firstStep: isWan
-      ? msg`Open ${port} for TCP and UDP to ${name} from all servers. If it is open, correct the WAN
-          advertise address of ${name}.`
-      : msg`Correct the advertise address of ${name} (\`${advertiseSetting(tally)}\`). If it is right, open ${port} for TCP
-          and UDP.`,
   };
 }
 
@@ -208,10 +198,7 @@ export function datacenterUnreachable(tally: Tally): Found[] {
         isStopped || running.length > 0
           ? ""
           : msg`Its servers may also be down. List the members on one of them.`,
-      firstStep: isStopped
-        ? startUnlessRecovered(tally.names(members), members.length)
-        : msg`Check the route to ${place}, and that ${tally.port(members[0])} is open for TCP and UDP between
-          all servers, in both directions.`,
+      ...(isStopped ? { missing: "stopped" } : { scope: "datacenter", host: place }),
     };
   });
 }
@@ -231,7 +218,7 @@ export function silentWanServer(tally: Tally): Found[] {
   return tally.subjects
     .filter((name) => isSilent(tally, name))
     .map((member) => {
-      const [name, port] = [tally.names([member]), tally.port(member)];
+      const name = tally.names([member]);
       return {
         kind: "wanUnreachable",
         certainty: "possible",
@@ -240,8 +227,6 @@ export function silentWanServer(tally: Tally): Found[] {
         evidence: [msg`The pool suspects it, and it answers this machine neither over TCP nor over UDP.`],
         toBeCertain: msg`Its host may also be down. If its own datacenter lists it as alive, the cause is a
           firewall or its WAN advertise address.`,
-        firstStep: msg`Check that ${name} runs, and that ${port} is open to it for TCP and UDP from all
-          servers.`,
       };
     });
 }

@@ -4,7 +4,7 @@ import { timingsOf } from "../../view/timings.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
-import { THIS_MACHINE, type Probe } from "./signals.ts";
+import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { isLate, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
 
 function ownPings(tally: Tally): Probe[] {
@@ -58,8 +58,6 @@ export function highLatency(tally: Tally): Found[] {
       members,
       sentence: msg`The network to ${tally.described(members)} is too slow for gossip: every answer is slow.`,
       evidence: [slowness(tally.ownProbes(first, "udp")) ?? "", ...doubtsAbout(tally, first)],
-      firstStep: msg`Check the path to ${tally.names(members)} for a saturated link, a tunnel, or a detour.
-        Members that are this far apart belong in separate pools.`,
       ...certaintyFromHere(tally, first),
     },
   ];
@@ -72,8 +70,6 @@ export function slowMember(tally: Tally): Found[] {
     members: [member],
     sentence: msg`${tally.described([member])} is slow or keeps pausing: it answers, but too late.`,
     evidence: [evidence, ...doubtsAbout(tally, member)],
-    firstStep: msg`Check the host of ${tally.names([member])} for CPU starvation, CPU limits, swapping, and
-      pauses of its VM.`,
   });
   const recurring = standingOut(tally, isLate);
   const allLate = ownPings(tally).filter(isLate).length;
@@ -107,8 +103,6 @@ function losing(tally: Tally, member: string, evidence: readonly Message[]): Fou
     members: [member],
     sentence: msg`Packets to or from ${tally.described([member])} get lost.`,
     evidence: [...evidence, ...doubtsAbout(tally, member)],
-    firstStep: msg`Check the network of ${tally.names([member])} for drops: interface errors, full UDP
-      buffers (\`netstat -su\`), a full conntrack table, a saturated link.`,
   };
 }
 

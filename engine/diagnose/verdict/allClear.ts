@@ -1,8 +1,8 @@
 /** The facts that pasted text gives for its verdict: what it leaves open, and what it shows if nothing is. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import { judge, type Verdict } from "../../view/verdict.ts";
+import type { Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
-import type { Finding } from "./finding.ts";
+import { namesIn, type Examination } from "./examine.ts";
 import {
   incompleteLists,
   serversOutsideWan,
@@ -18,8 +18,6 @@ import { byCluster, grouped, isComplete, type Pool } from "./pools.ts";
 
 /** Each condition yields what keeps it from being proved. */
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
-  // The members of each pool are one cluster, or the user has said that they belong together.
-  openQuestions,
   // Every line that may name a member, a join or a peer was understood, and no list lacks members.
   unreadLines,
   incompleteLists,
@@ -38,15 +36,17 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
 
 export function judgeText(
   given: Case,
-  findings: readonly Finding[],
+  { findings, verdict }: Examination,
 ): { verdict: Verdict; gaps: readonly Gap[] } {
-  const found = CONDITIONS.flatMap((condition) => [...condition(given)]);
-  const gaps = findings.length > 0 ? found : [...shownByExcerpt(given, found), ...found];
-  const open = given.texts.length === 0 ? [msg`No text was given.`] : gaps.map(({ what }) => what);
-  const members = given.pools.flatMap((pool) => pool.members);
-  const failed = [...new Set(members.filter(({ state }) => state === "failed").map(({ name }) => name))];
-  const reasons = open.map((sentence) => ({ kind: "gap", sentence }) as const);
-  return { gaps, verdict: judge({ findings, failed, reasons, shown: headline(given, failed.length) }) };
+  const questions = openQuestions(given);
+  const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
+  const excerpts = findings.length > 0 ? [] : [...shownByExcerpt(given, [...questions, ...unproved])];
+  const open =
+    given.texts.length === 0 ? [msg`No text was given.`] : [...excerpts, ...unproved].map(({ what }) => what);
+  return {
+    gaps: [...excerpts, ...questions, ...unproved],
+    verdict: verdict(open, headline(given, namesIn(given.evidence, "failed").length)),
+  };
 }
 
 function headline(given: Case, failed: number): Message {
@@ -58,10 +58,7 @@ function headline(given: Case, failed: number): Message {
     : failed === 0
       ? msg`No open problem in ${lines}{this line|these # lines}.`
       : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
-  if (pools.length === 0)
-    return evidence.raft.length === 0
-      ? msg`${answer} A log doesn't show who is in the pool.`
-      : msg`${answer} Raft's peers don't show who else is in the pool.`;
+  if (pools.length === 0) return answer;
   const lists = pools.filter(
     (pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "",
   );

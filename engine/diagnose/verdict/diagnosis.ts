@@ -8,14 +8,14 @@ import { showsMembers } from "../evidence/memberEvents.ts";
 import { joinSummaries } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
 import { judgeText } from "./allClear.ts";
+import { examine } from "./examine.ts";
 import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
 import { surestMerge, type Finding } from "./finding.ts";
-import { findMergesIn } from "./findMerges.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
-import { takeCensuses, type PoolCensus } from "./poolCensus.ts";
-import { isMemberList, mainProgram, poolsOf, type Pools } from "./pools.ts";
+import { censusesOf, type PoolCensus } from "./poolCensus.ts";
+import { isMemberList, mainProgram, type Pools } from "./pools.ts";
 import { openFailures, weighMessages } from "./warnings.ts";
 
 export type { ReadText };
@@ -60,12 +60,12 @@ export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] 
   const messages = joinSummaries(texts.map((text) => text.messages));
   const warnings = weighMessages(messages.groups, evidence.logs);
   const failures = [...evidence.failures, ...openFailures(messages, evidence.logs)];
-  const pools = poolsOf({ ...evidence, warnings, failures }, lanes);
-  const findings = findMergesIn(pools);
-  const censuses = takeCensuses(pools);
+  const examination = examine({ ...evidence, warnings, failures }, lanes);
+  const { all: pools, findings } = examination;
+  const censuses = censusesOf(pools);
   const lists = pools.pools.filter(isMemberList);
   return {
-    ...judgeText({ ...pools, texts, censuses }, findings),
+    ...judgeText({ ...pools, texts, censuses }, examination),
     program: mainProgram(pools),
     findings,
     censuses,

@@ -14,25 +14,26 @@ import {
 import { toMarkdown } from "../../base/markdown.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
-import { hasRaft, PRODUCTS } from "../../base/products.ts";
+import { hasRaft } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { CensusView } from "../../view/census.ts";
 import { isMerge, titleOf } from "../../view/findingKinds.ts";
+import { fromPublicKind } from "../../view/publicNames.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { quoted, surestMerge, type Finding } from "./finding.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-import { ASK, askFor, CHECKED_BY, checkText, isCollected } from "./checks.ts";
-import { poolKindOf } from "./pools.ts";
+import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import { hasReason } from "../../view/verdict.ts";
+import { stepWithoutFinding } from "./steps.ts";
 
 export function findingTitle({
   kind,
   certainty,
   sentence,
 }: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  return msg`${titleOf(kind === "onePool" ? "pools" : kind)} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
+  return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
 }
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */
@@ -112,20 +113,12 @@ function withoutFinding(diagnosis: Diagnosis): Block[] {
   const [reason] = verdict.reasons;
   const why = censuses[0] === undefined ? readText(diagnosis) : groupsText(censuses[0]);
   if (verdict.established !== undefined) {
-    const { members, raft } = askFor(program);
-    const todo = hasRaft(poolKindOf(program))
-      ? msg`Gossip looks fine here. If requests fail, look at TLS, ACLs, the ${PRODUCTS[poolKindOf(program)].clusterNoun}, or Raft: \`${raft.command}\`.`
-      : msg`Gossip looks fine here. If something still fails, compare another member's view: \`${members.command}\`.`;
     const hidden = unknowns.find(({ check }) => check === "allNames")?.what ?? "";
-    const step =
-      reason === undefined
-        ? todo
-        : msg`${reason.sentence} Start the agents again, unless they are gone for good.`;
     return [
-      title(verdict.established),
+      title(joinMessages([verdict.established, verdict.unchecked.sentence])),
       rows([
         [t`Why`, why],
-        [t`Do first`, step],
+        [t`Do first`, stepWithoutFinding(verdict, program)],
         [t`Not seen`, hidden],
       ]),
     ];

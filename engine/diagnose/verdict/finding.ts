@@ -1,5 +1,6 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
-import { listed, msg, type Message } from "../../base/message.ts";
+import { escapeControlChars } from "../../base/controlChars.ts";
+import { listed, mapArguments, msg, type Message, type Sentence } from "../../base/message.ts";
 import {
   CERTAINTIES,
   isMerge,
@@ -11,13 +12,14 @@ import {
   type Program,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
+import type { FindingRow } from "../../view/view.ts";
 import type { RaftConfiguration, TextLine } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { RingPage } from "../evidence/pods.ts";
 import type { Pool, Pools } from "./pools.ts";
-import type { Confirmation } from "./checks.ts";
+import { checksText, type Confirmation } from "./checks.ts";
 
 export interface Finding {
   /** The same finding always gets the same id, even from other evidence. */
@@ -42,9 +44,12 @@ export interface Finding {
 export interface Situation extends Facts {
   readonly kind: FindingKind;
   readonly members?: readonly Member[];
-  /** What the catalog of log lines, or the table of causes, says to do. */
+  /** What to call the members concerned, and those at the other end of a path. */
+  readonly who?: Message;
+  readonly others?: Message;
+  /** What the catalog of log lines says to do. */
   readonly todo?: Message;
-  /** The other end of a failure, and the namespace in Kubernetes, where the text shows them. */
+  /** The host, range or datacenter that the step leads to, its port, and the namespace in Kubernetes. */
   readonly host?: string;
   readonly port?: number;
   readonly purpose?: Failure["purpose"];
@@ -52,6 +57,8 @@ export interface Situation extends Facts {
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
 }
+
+export type StepWords = Sentence | ((situation: Situation) => Message);
 
 /** A finding before its step is chosen. */
 export type Report = Omit<Finding, "step" | "firstStep"> & Situation;
@@ -70,6 +77,26 @@ export interface Detector {
   readonly inRaft?: (raft: RaftConfiguration, all: Pools) => Iterable<Detection>;
   readonly inLog?: (log: AgentLog, all: Pools) => Iterable<Detection>;
   readonly inAll?: (all: Pools) => Iterable<Detection>;
+}
+
+/** A finding as views and reports hold it. */
+export type PlainFinding = Omit<FindingRow, "members" | "sinceMs"> & { readonly members: readonly string[] };
+
+export function toPlain(finding: Finding): PlainFinding {
+  const { id, kind, certainty, checks, step } = finding;
+  const escape = (message: Message): Message => mapArguments(message, escapeControlChars);
+  return {
+    id,
+    kind,
+    certainty,
+    ...(checks.includes("lanes") ? { needsLanes: true } : {}),
+    ...(step === "cut" ? { mayCut: true } : {}),
+    sentence: escape(finding.sentence),
+    evidence: finding.evidence.map(escape),
+    toBeCertain: escape(checksText(checks, finding.program)),
+    firstStep: escape(finding.firstStep),
+    members: finding.members.map(({ name }) => name),
+  };
 }
 
 /** The kind and the id of a merge. The id is the same whichever side reports it. */

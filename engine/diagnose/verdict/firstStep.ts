@@ -1,19 +1,27 @@
 /** Decides what to do first: which findings stay, the step of each, and their order. */
-import type { Message } from "../../base/message.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { hasRaft, type PoolKind } from "../../base/products.ts";
-import { KINDS, type FindingKind, type FirstStep, type KindRow } from "../../view/findingKinds.ts";
+import {
+  forbidsCut,
+  KINDS,
+  type FindingKind,
+  type FirstStep,
+  type KindRow,
+} from "../../view/findingKinds.ts";
 import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
 import { FIRST } from "./steps.ts";
 
 const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KINDS;
 
+const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
+
 /** The most certain first, but the advice to copy Raft's folder before all other: minutes count. */
 export function withFirstSteps(reports: readonly Report[]): Finding[] {
   const kept = reports.filter((report) => !reports.some((other) => supersedes(other, report)));
-  // Beside a merged Raft nothing is cut: that finding gives the step instead.
-  const mergedRaft = kept.find(({ kind, certainty }) => kind === "raft" && certainty !== "possible");
+  // Beside a merge that rules would make worse, nothing is cut: that finding gives the step instead.
+  const forbidding = kept.find(forbidsCut);
   return kept
-    .map((report) => ({ report, reason: leadsToCut(report) ? (mergedRaft ?? report) : report }))
+    .map((report) => ({ report, reason: leadsToCut(report) ? (forbidding ?? report) : report }))
     .sort(
       (a, b) =>
         Number(isRaftAtRisk(b.reason)) - Number(isRaftAtRisk(a.reason)) ||
@@ -21,18 +29,12 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
     )
     .map(({ report, reason }) => {
       const { id, kind, certainty, program, sentence, evidence, checks, members, sinceMs } = report;
-      return {
-        id,
-        kind,
-        certainty,
-        program,
-        sentence,
-        evidence,
-        checks,
-        members,
-        sinceMs,
-        ...chooseStep(reason),
-      };
+      const { step, firstStep: words } = chooseStep(reason);
+      const firstStep =
+        SEPARATING.includes(step) && checks.includes("lanes")
+          ? msg`If these members are meant to share one pool, change nothing. Otherwise: ${words}`
+          : words;
+      return { id, kind, certainty, program, sentence, evidence, checks, members, sinceMs, step, firstStep };
     });
 }
 

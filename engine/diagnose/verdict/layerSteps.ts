@@ -4,9 +4,8 @@ import { hasRaft, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { Program } from "../../view/findingKinds.ts";
 import { roleOfPort } from "../evidence/failure.ts";
-import { NEVER_RETURN } from "../health/down.ts";
 import { askFor, listPeers } from "./checks.ts";
-import type { Situation } from "./finding.ts";
+import type { Situation, StepWords } from "./finding.ts";
 import { poolKindOf } from "./pools.ts";
 
 // Stays English: the names of settings.
@@ -23,8 +22,13 @@ const SETTINGS: Readonly<Partial<Record<Program, Readonly<Record<"join" | "bind"
     },
   };
 
-export function setting(program: Program, which: "join" | "bind" | "advertise"): Message {
-  const name = SETTINGS[program]?.[which];
+/** Old servers form a quorum of their own, and then rejoin without what was written since. */
+export const NEVER_RETURN = msg`After a recovery with peers.json, the missing servers must never return with their old \`raft\` folder.`;
+
+/** A ring advertises one address for gossip and another for requests: `port` says which is meant. */
+export function setting(program: Program, which: "join" | "bind" | "advertise", port = 0): Message {
+  const isRingGossip = program === "ring" && which === "advertise" && port === PRODUCTS.ring.gossipPort;
+  const name = isRingGossip ? "memberlist.advertise_addr" : SETTINGS[program]?.[which];
   const plain = {
     join: msg`the join addresses`,
     bind: msg`the bind address`,
@@ -34,11 +38,7 @@ export function setting(program: Program, which: "join" | "bind" | "advertise"):
 }
 
 export function ownAddress(program: Program, port = 0): Message {
-  const name =
-    program === "ring" && port === PRODUCTS.ring.gossipPort
-      ? "`memberlist.advertise_addr`"
-      : setting(program, "advertise");
-  return msg`On that member, set ${name} to an address that the others can reach (in a container: the host's). Then restart it.`;
+  return msg`On that member, set ${setting(program, "advertise", port)} to an address that the others can reach (in a container: the host's). Then restart it.`;
 }
 
 function portOf({ program, port = 0 }: Situation): Message {
@@ -92,8 +92,6 @@ export const LAYER_STEPS = {
     msg`In Kubernetes, run \`${podAt(situation)}\`. If no pod is there, the address is outdated, or a member advertises the wrong one. If one runs, check that NetworkPolicies and the nodes' firewalls allow ${portOf(situation)}.`,
   checkSidecar: (situation) =>
     msg`In Kubernetes, run \`${podAt(situation)}\`. If that pod has a sidecar (Istio, Linkerd), take port ${situation.port ?? 0} out of the mesh, or put the pod in a headless Service.`,
-  checkPolicies: ({ todo = "" }) =>
-    msg`${todo} In Kubernetes, check that NetworkPolicies and each hostPort include UDP.`,
   publishPort: (situation) =>
     msg`Check with \`docker ps\` that a container runs at ${situation.host ?? ""}. Across hosts, publish ${portOf(situation)}, and set ${setting(situation.program, "advertise")} to the host's address.`,
   checkThisHost: (situation) =>
@@ -128,4 +126,4 @@ export const LAYER_STEPS = {
     return msg`Run \`ss -ltnp 'sport = :${port}'\` there. Start the agent, or set ${option} to where it listens. Then run \`${askFor(program).members.command}\`.`;
   },
   awaitMove: msg`Nothing, unless it lasts for minutes. In that case, check whether an agent with this name still runs at the old address.`,
-} as const satisfies Readonly<Record<string, Message | ((situation: Situation) => Message)>>;
+} as const satisfies Readonly<Record<string, StepWords>>;

@@ -1,5 +1,6 @@
 /** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
 import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusView } from "../../view/census.ts";
@@ -18,8 +19,10 @@ export interface PoolCensus extends CensusView {
   readonly pool: Pool;
 }
 
+export const censusesOf = memoize(takeCensuses);
+
 /** Lists of the same members count once. */
-export function takeCensuses(all: Pools): PoolCensus[] {
+function takeCensuses(all: Pools): PoolCensus[] {
   const { pools, lanes, evidence } = all;
   const counted = new Set<string>();
   const addsMembers = (keys: readonly string[]): boolean => {
@@ -44,7 +47,7 @@ export function takeCensuses(all: Pools): PoolCensus[] {
     const census = summarizeCensus(pool, evidence.raft, lanes);
     return {
       ...census,
-      ...(census.question === undefined && lanes.length === 0 ? secondClients(pool) : {}),
+      ...(census.question === undefined && lanes.length === 0 && !pool.isWatched ? secondClients(pool) : {}),
       pool,
     };
   });
@@ -53,6 +56,7 @@ export function takeCensuses(all: Pools): PoolCensus[] {
 /**
  * Clients that their names and their networks divide in the same way, where one group has no server in its
  * network. Two clusters whose servers have the same names list only one set of them.
+ * Where several members are asked, such names show as conflicts instead.
  */
 function secondClients({ present }: Pool): CensusView | undefined {
   // A name that is made of its address says nothing more than that.

@@ -3,14 +3,15 @@
  * agents.
  */
 import { joinMessages, msg, type Message, type Sentence } from "../../base/message.ts";
-import { NOMAD, raftProductOf, type PoolKind } from "../../base/products.ts";
+import { hasRaft, NOMAD, PRODUCTS, raftProductOf, type PoolKind } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { FirstStep } from "../../view/findingKinds.ts";
+import type { FirstStep, Program } from "../../view/findingKinds.ts";
 import { CLI } from "../../view/commandWords.ts";
+import type { Verdict } from "../../view/verdict.ts";
 import type { RingPage } from "../evidence/pods.ts";
-import { replaceKey } from "../health/missingKey.ts";
-import { listPeers } from "./checks.ts";
-import { isRaftAtRisk, type Situation } from "./finding.ts";
+import { askFor, listPeers } from "./checks.ts";
+import { isRaftAtRisk, type StepWords } from "./finding.ts";
+import { HEALTH_STEPS, openUdp, replaceKey } from "./healthSteps.ts";
 import { LAYER_STEPS, setting } from "./layerSteps.ts";
 import { isRing, poolKindOf, type Pool } from "./pools.ts";
 
@@ -57,6 +58,7 @@ export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, giv
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
 export const FIRST = {
   ...LAYER_STEPS,
+  ...HEALTH_STEPS,
   cut: msg`Remove the other side's addresses from retry_join, start_join, and scripts. Don't force-leave any member yet: firewall rules on all members of both sides come first, and the runbook writes them.`,
   confirm: msg`Don't change anything yet, because this may be harmless. First make certain that pools have merged.`,
   readRaft: ({ raft }) =>
@@ -69,7 +71,11 @@ export const FIRST = {
   saveNomadRaft: msg`${copyFirst("nomad")} Only then run \`${NOMAD.raft.harmlessWrite}; ${saveSnapshot("nomad")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   keepOneRaft: msg`${copyFirst("consul")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("consul")}\` on each of them, and keep the server that has your data. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap\` and \`bootstrap_expect\`, and with the kept server in \`retry_join\`.`,
   keepOneNomadRaft: msg`${copyFirst("nomad")} Don't apply firewall rules, because these servers belong together. After the copy, run \`${saveSnapshot("nomad")}\` on each of them, and keep the server that has your jobs. Then stop all servers outside its Raft, and move their data directories away. Only when all are stopped, start them one at a time, without \`bootstrap_expect\`, and with the kept server in \`server_join\`.`,
-  checkHealth: ({ todo = "" }) => todo,
+  checkPolicies: (situation) =>
+    msg`${openUdp(situation)} In Kubernetes, check that NetworkPolicies and each hostPort include UDP.`,
+  findPeers: ({ program }) =>
+    msg`If it should have peers, check that they run, and on each of them ${setting(program, "join")}, ${setting(program, "advertise")}, and the firewall. Until then, each sends its own notifications.`,
+  checkAgents: msg`Check that its agents run, and the network between them and the machine that observes them.`,
   compareKeys: ({ program }) =>
     msg`If the two belong to one cluster, give both the current key. If not, correct the join address. ${replaceKey(poolKindOf(program))}`,
   findSender: msg`Find out which program connects. Give the gossip key only to an agent of this pool. Point a health check or scraper to the HTTP port, and correct the join list of another pool's agent.`,
@@ -118,7 +124,23 @@ export const FIRST = {
   renameOne: msg`If one agent only moved, wait until its old address has failed. If both run, rename one before you force-leave anything. A force-leave of the shared name hits whichever agent the pool knows.`,
   readLogLine: ({ todo = "" }) => todo,
   askKeepers: msg`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
-} as const satisfies Readonly<Record<FirstStep, Sentence | ((situation: Situation) => Message)>>;
+} as const satisfies Readonly<Record<FirstStep, StepWords>>;
+
+/** JSON has one released name for all steps about health. */
+export function toPublicStep(step: string): string {
+  return step in HEALTH_STEPS ? "checkHealth" : step;
+}
+
+/** What to do when nothing was found, except perhaps members that are down. */
+export function stepWithoutFinding({ reasons: [reason] }: Verdict, program: Program): Message {
+  if (reason?.kind === "failed")
+    return msg`${reason.sentence} Start the agents again, unless they are gone for good.`;
+  if (reason !== undefined) return msg`${reason.sentence} Look again in a minute.`;
+  const kind = poolKindOf(program);
+  return hasRaft(kind)
+    ? msg`Gossip looks fine here. If requests fail, look at TLS, ACLs, the ${PRODUCTS[kind].clusterNoun}, or Raft.`
+    : msg`Gossip looks fine here. If something still fails, compare another member's view: \`${askFor(program).members.command}\`.`;
+}
 
 /** With the context, because another cluster may have a pod of the same name. */
 function kubectl(page: RingPage | undefined, ...words: readonly string[]): string {

@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { ALL_READ, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
-import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/health/signals.ts";
+import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
 import { isActive, type MemberList } from "./memberList.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
@@ -13,6 +13,7 @@ export function evidenceOf(results: Results): Evidence {
   const distinct = [...groupBy(results.lists, contentOf).values()].flatMap((alike) => alike.slice(0, 1));
   return {
     ...NO_EVIDENCE,
+    signals: [signalsOf(results)],
     lists: distinct.map(({ from, reporter, members, rings }) => ({
       from,
       reporter: distinct.length > 1 ? reporter : "",
@@ -35,7 +36,7 @@ function contentOf({ members }: MemberList): string {
   return String(present.map(({ name, ip }) => `${name} ${ip}`).sort());
 }
 
-export function signalsOf(results: Results): PoolSignals {
+function signalsOf(results: Results): PoolSignals {
   const { kind, target, lists, exchanges } = results;
   const members = [...results.members, ...results.left].map((member) =>
     placedByName(member, kind, target.poolType),

@@ -1,6 +1,6 @@
 /** The reasons why a check can't call a pool healthy, although the table of causes may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
-import type { HealthFinding } from "../../diagnose/health/signals.ts";
+import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { adviceWithFlags } from "../client/problems.ts";
 import { coveringRanges } from "../client/ranges.ts";
 import type { KnownMember } from "./memberList.ts";
@@ -18,9 +18,10 @@ const SCREENING_MISSES = 2;
 export function notChecked(
   results: Results,
   checked: readonly Peer[],
-  findings: readonly HealthFinding[],
+  findings: readonly Finding[],
 ): Message[] {
-  const isOpen = ({ name }: Named): boolean => !findings.some(({ members }) => members.includes(name));
+  const isOpen = ({ name }: Named): boolean =>
+    !findings.some(({ members }) => members.some((member) => member.name === name));
   const members = results.members.filter(isOpen);
   const outside = members.filter((each) => each.ip !== "" && results.peerOf(each) === undefined);
   const ranges = coveringRanges(outside.map(({ ip }) => ip));

@@ -1,19 +1,16 @@
 /** The result of a check as data: who reaches whom, the findings, and what stays open. */
-import { joinMessages, msg, term, type Message } from "../../base/message.ts";
+import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { findCauses } from "../../diagnose/health/findCauses.ts";
-import type { HealthFinding } from "../../diagnose/health/signals.ts";
-import { checksText } from "../../diagnose/verdict/checks.ts";
-import { findMerges } from "../../diagnose/verdict/findMerges.ts";
-import type { Finding } from "../../diagnose/verdict/finding.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
+import { toPlain, type PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { toCheckVerdict } from "../../view/publicNames.ts";
-import { findingsOf, judge, type Verdict } from "../../view/verdict.ts";
+import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../../view/publicNames.ts";
+import { outcomeOf, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import { notChecked, unexplained } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
-import { evidenceOf, signalsOf } from "./evidence.ts";
+import { evidenceOf } from "./evidence.ts";
 
 export interface PingCount {
   readonly sent: number;
@@ -29,14 +26,12 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
   readonly state: MemberState;
 }
 
-/** Through Kubernetes, it may be of any kind. */
-export type CheckFinding = Omit<HealthFinding, "kind"> & { readonly kind: string };
-
 export interface CheckReport {
   readonly verdict: ReturnType<typeof toCheckVerdict>;
+  readonly assessment: Assessment;
   readonly summary: Message;
-  /** The most urgent first. */
-  readonly findings: readonly CheckFinding[];
+  /** In the order in which to act on them. */
+  readonly findings: readonly PlainFinding[];
   /** What couldn't be checked or explained. With any of these, the verdict isn't `healthy`. */
   readonly gaps: readonly Message[];
   /** How much of the pool was checked. */
@@ -62,7 +57,7 @@ export function buildReport(
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
-  const found = findCauses(signalsOf(results));
+  const { findings: found, verdict } = examine(evidenceOf(results), results.target.lanes);
   const symptoms = found.length === 0 && isComplete ? unexplained(results, peers, pairs) : [];
   const gaps = [
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
@@ -71,31 +66,27 @@ export function buildReport(
   ];
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
-  const judged = judge({
-    findings: [...findMerges(evidenceOf(results)).map(toCheckFinding), ...found],
-    failed: results.members.flatMap(({ name, state }) => (state === "failed" ? [name] : [])),
-    reasons: gaps.map((sentence) => ({ kind: "gap", sentence })),
-    shown: joinMessages([shownBy(results, members.length), raftUnseen(results)]),
-  });
-  const findings = findingsOf(judged, "merge", "problem", "doubt");
-  const verdict = toCheckVerdict(judged);
-  const summary = summaryOf(judged, symptoms);
+  const answer = answerOf(verdict(gaps, shownBy(results, members.length)), found.map(toPlain), symptoms);
   const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
-  return { verdict, summary, findings, gaps, scope, poolSize, members, pairs, pairsTried, cost };
+  return { ...answer, scope, poolSize, members, pairs, pairsTried, cost };
 }
 
-function toCheckFinding(finding: Finding): CheckFinding {
-  const { id, kind, certainty, sentence, evidence, firstStep, checks, program } = finding;
-  const members = finding.members.map(({ name }) => name);
+export function answerOf(
+  verdict: Verdict,
+  findings: readonly PlainFinding[],
+  symptoms: readonly Message[] = [],
+): Pick<CheckReport, "verdict" | "assessment" | "summary" | "findings" | "gaps"> {
+  const open = verdict.reasons.filter(
+    (reason) => reason.finding === undefined && outcomeOf(reason) === "unknown",
+  );
   return {
-    id,
-    kind,
-    certainty,
-    sentence,
-    evidence,
-    toBeCertain: checksText(checks, program),
-    firstStep,
-    members,
+    verdict: toCheckVerdict(verdict),
+    assessment: toAssessment(verdict),
+    summary: summaryOf(verdict, symptoms),
+    findings: findings.map((finding) => ({ ...finding, kind: toPublicKind(finding.kind) })),
+    gaps: open.map(({ kind, sentence }) =>
+      kind === "question" ? msg`${sentence} If they are, say so with --lane '*'.` : sentence,
+    ),
   };
 }
 
@@ -107,12 +98,6 @@ function shownBy({ kind, members }: Results, checked: number): Message {
     : msg`Gossip is healthy: every member answers, and reaches all others.`;
 }
 
-/** Servers that all gossip may still not reach each other's RPC port. */
-function raftUnseen({ kind }: Results): Message {
-  const { raft } = PRODUCTS[kind];
-  return raft === undefined ? "" : msg`Whether Raft has a leader shows only in \`${term(raft.listPeers)}\`.`;
-}
-
 /** The answer in one sentence. What the members did says more than that others have failed. */
 function summaryOf({ reasons, established = "" }: Verdict, symptoms: readonly Message[]): Message {
   const [first] = reasons;
@@ -120,7 +105,8 @@ function summaryOf({ reasons, established = "" }: Verdict, symptoms: readonly Me
   if (first === undefined) return established;
   if (first.finding !== undefined) return first.sentence;
   if (symptom !== undefined) return symptom;
-  if (first.kind !== "failed") return msg`Can't tell whether this pool is healthy.`;
+  if (outcomeOf(first) === "unknown") return msg`Can't tell whether this pool is healthy.`;
+  if (first.kind !== "failed") return first.sentence;
   return msg`${first.sentence} Gossip can't tell a crash from a machine that was terminated. No other problem found.`;
 }
 

@@ -10,11 +10,12 @@ import {
   type Document,
 } from "../../base/document.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
-import { t, textOf } from "../../base/message.ts";
+import { joinMessages, t, textOf } from "../../base/message.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
+import type { PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { toPage, type CheckResult } from "../../view/checkResult.ts";
 import { capital } from "../../view/formatting.ts";
-import type { CheckFinding, CheckReport, PingCount } from "./report.ts";
+import type { CheckReport, PingCount } from "./report.ts";
 import type { CheckedPair } from "./results.ts";
 
 const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
@@ -29,12 +30,10 @@ export function checkReportText(report: CheckReport, terminal = PIPE): string {
   return toTerminal(documentOf(report), terminal);
 }
 
-const OUTCOMES = { healthy: "well", problem: "trouble", unknown: "unknown" } as const;
-
 export function checkResult(report: CheckReport, atMs: number): CheckResult {
   return {
     atMs,
-    health: { outcome: OUTCOMES[report.verdict], summary: hideSecrets(textOf(report.summary)) },
+    health: { outcome: report.assessment.outcome, summary: hideSecrets(textOf(report.summary)) },
     blocks: toPage(documentOf(report), hideSecrets),
   };
 }
@@ -46,7 +45,9 @@ function documentOf(report: CheckReport): Document {
   return [
     ...report.findings.map(findingBlocks),
     [
-      ...(report.findings.length === 0 ? [title(report.summary)] : []),
+      ...(report.findings.length === 0
+        ? [title(joinMessages([report.summary, report.assessment.uncheckedText]))]
+        : []),
       list(report.gaps.filter((gap) => gap !== report.summary)),
     ],
     memberTable(report),
@@ -54,7 +55,7 @@ function documentOf(report: CheckReport): Document {
   ];
 }
 
-function findingBlocks(finding: CheckFinding): Block[] {
+function findingBlocks(finding: PlainFinding): Block[] {
   const certainty = { certain: t`Certain`, likely: t`Likely`, possible: t`Possible` }[finding.certainty];
   return [
     title(t`${certainty}: ${finding.sentence}`),

@@ -1,7 +1,8 @@
 /** What a check has learned so far. It decides the next requests, and in the end becomes the report. */
 import type { Address } from "../../base/address.ts";
 import { addTo } from "../../base/collections.ts";
-import type { Probe } from "../../diagnose/health/signals.ts";
+import type { Lane } from "../../diagnose/census/sides.ts";
+import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { timingsOf } from "../../view/timings.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { Endpoint, type GuestTransport } from "../client/guestTransport.ts";
@@ -12,6 +13,8 @@ export interface CheckTarget {
   /** The addresses that the user gave, all meant to be of one pool. */
   readonly seeds: readonly Address[];
   readonly poolType: PoolType;
+  /** The groups that the user declares to be one pool. */
+  readonly lanes?: readonly Lane[];
   /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }

@@ -1,27 +1,20 @@
-/**
- * Runs the merge detectors on an observed pool whenever something relevant has changed. Writes findings and
- * edges to the view, and emits a `mixFound` event for each merge that is new or has come back. What pods show is
- * announced too.
- */
-import { mapArguments } from "../../base/message.ts";
-import { escapeControlChars } from "../../base/controlChars.ts";
+/** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { ALL_READ, NO_EVIDENCE, type MemberList, type SeenStore } from "../../diagnose/evidence/evidence.ts";
 import { summarizeCensus } from "../../diagnose/census/summary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
-import { isMerge } from "../../view/findingKinds.ts";
-import type { Finding } from "../../diagnose/verdict/finding.ts";
-import { findMergesIn } from "../../diagnose/verdict/findMerges.ts";
+import type { PoolSignals } from "../../diagnose/evidence/signals.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
-import { checksText } from "../../diagnose/verdict/checks.ts";
-import type { FindingRow, MemberId } from "../../view/view.ts";
+import type { MemberId, PoolView } from "../../view/view.ts";
+import { LiveSignals } from "./liveSignals.ts";
+import { ShownFindings } from "./shownFindings.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { RingTracker, type RingSummary } from "./ringSummary.ts";
 import type { AgentReading } from "./answer.ts";
 import { Claims } from "./addressClaims.ts";
 import { podReporters, separatePools } from "./disagreements.ts";
 import { edgesOf, withMemberIds } from "./edges.ts";
-import { LiveHealth } from "./liveHealth.ts";
 import { Returns } from "./returningNames.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
@@ -35,9 +28,6 @@ function pauseMs(count: number): number {
  */
 const LASTING_MS = 10_000;
 
-/** A merge that hasn't been seen for this long, ms, is over. If it comes back, it is reported again. */
-const UNDONE_MS = 60_000;
-
 /**
  * After a longer pause, ms, members that appear together may have joined one by one. Large pools are read
  * every 55 s.
@@ -45,29 +35,21 @@ const UNDONE_MS = 60_000;
 const PAUSE_MS_MAX = 120_000;
 const PAUSES_KEPT = 100;
 
-interface Announced {
-  /** When the merge disappeared, ms since 1970; undefined while it lasts. */
-  readonly goneAtMs?: number;
-  readonly isCertain: boolean;
-}
-
 export class LiveFindings {
   readonly claims = new Claims();
   readonly returns = new Returns();
-  readonly health: LiveHealth;
-  /** The findings of the detectors, which come before those about health. */
-  private detected: readonly FindingRow[] = [];
+  readonly signals: LiveSignals;
+  private examinedSignals: readonly PoolSignals[] = [];
+  private readonly shown: ShownFindings;
   private reader = new ViewReader();
   /** `ViewBuilder.renumbered` at the time when `reader` was created. */
   private renumbered = 0;
-  private readonly announced = new Map<string, Announced>();
   private isStale = false;
   /**
    * Whether some evidence depends on its age: names that came back, or reporters that don't list each other.
    */
   private isTimed = false;
   private evaluatedAtMs = -Infinity;
-  private shown = "";
   /** The census costs about 20 microseconds per member, so a large pool's follows its changes more slowly. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
@@ -79,7 +61,8 @@ export class LiveFindings {
 
   constructor(private readonly viewBuilder: ViewBuilder) {
     this.ringTracker = new RingTracker(viewBuilder);
-    this.health = new LiveHealth(viewBuilder, () => this.reader.list(this.rows).members);
+    this.signals = new LiveSignals(viewBuilder, () => this.reader.list(this.rows).members);
+    this.shown = new ShownFindings(viewBuilder);
   }
 
   /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
@@ -131,16 +114,18 @@ export class LiveFindings {
       this.reader = new ViewReader();
       this.gaps = new Map();
     }
-    this.detect(nowMs);
-    if (this.health.evaluate(nowMs, this.detected.some(isMerge))) this.publish();
-  }
-
-  private detect(nowMs: number): void {
     const { count } = this.viewBuilder.table;
     const sinceMs = nowMs - this.evaluatedAtMs;
     const isCensusDue = this.isCensusStale && nowMs >= this.censusDueAtMs;
-    const isDue = this.isStale || isCensusDue || (this.isTimed && sinceMs >= LASTING_MS);
-    if (!isDue || sinceMs < pauseMs(count)) return;
+    const signals = this.signals.gather(nowMs);
+    const hasAged = (this.isTimed && sinceMs >= LASTING_MS) || this.shown.isDue(nowMs);
+    const isDue = this.isStale || isCensusDue || hasAged || signals !== this.examinedSignals;
+    if (isDue && sinceMs >= pauseMs(count)) this.examine(nowMs, signals);
+  }
+
+  private examine(nowMs: number, signals: readonly PoolSignals[]): void {
+    const { count } = this.viewBuilder.table;
+    this.examinedSignals = signals;
     this.isCensusStale ||= this.isStale;
     this.isStale = false;
     this.evaluatedAtMs = nowMs;
@@ -152,6 +137,7 @@ export class LiveFindings {
     this.gaps = gaps;
     const evidence = {
       ...NO_EVIDENCE,
+      signals,
       lists: this.pods.length === 0 ? [list] : this.listsOfPods(list, nowMs),
       pods: this.pods,
       raft: (this.viewBuilder.get("raft") ?? []).map(({ reporter, peers }) => ({
@@ -165,22 +151,16 @@ export class LiveFindings {
       returns: this.returns.list(this.nameOf, nowMs),
     };
     this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
-    const pools = poolsOf(evidence, []);
+    const { all: pools, findings } = examine(evidence);
     const [pool] = (pools.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : pools).pools;
-    const findings = findMergesIn(pools).map((finding) => findingRow(finding, nowMs));
     for (const { id, release = "", pod = "" } of this.pods.length === 0
       ? []
       : pools.pools.flatMap(({ members }) => members))
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
-    this.show(findings, pool === undefined ? [] : edgesOf(pool));
-    this.announce(
-      findings.filter((finding) => isMerge(finding) || (this.pods.length > 0 && isWorthALine(finding))),
-      nowMs,
-    );
+    this.show("findings", this.shown.update(nowMs, findings));
+    this.show("edges", pool === undefined ? [] : edgesOf(pool));
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
-      const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
-      if (JSON.stringify(census) !== JSON.stringify(this.viewBuilder.get("census")))
-        this.viewBuilder.set("census", census);
+      this.show("census", withMemberIds(summarizeCensus(pool, evidence.raft), pool));
       this.isCensusStale = false;
       this.censusDueAtMs = nowMs + 2 * count;
     }
@@ -206,56 +186,11 @@ export class LiveFindings {
 
   private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
-  private show(findings: readonly FindingRow[], edges: ReturnType<typeof edgesOf>): void {
-    const shown = JSON.stringify([findings, edges]);
-    if (shown === this.shown || (this.shown === "" && findings.length + edges.length === 0)) return;
-    this.shown = shown;
-    this.detected = findings;
-    this.publish();
-    this.viewBuilder.set("edges", edges);
+  private show<Part extends "findings" | "edges" | "census">(
+    part: Part,
+    value: Required<PoolView>[Part],
+  ): void {
+    if (JSON.stringify(value) !== JSON.stringify(this.viewBuilder.get(part)))
+      this.viewBuilder.set(part, value);
   }
-
-  private publish(): void {
-    this.viewBuilder.set("findings", [...this.detected, ...this.health.findings]);
-  }
-
-  private announce(findings: readonly FindingRow[], nowMs: number): void {
-    const seen = new Set(findings.map(({ id }) => id));
-    for (const [id, { goneAtMs = nowMs, isCertain }] of this.announced) {
-      if (nowMs - goneAtMs >= UNDONE_MS) this.announced.delete(id);
-      else if (!seen.has(id)) this.announced.set(id, { goneAtMs, isCertain });
-    }
-    for (const finding of findings) {
-      const { id, certainty, sentence, members } = finding;
-      const before = this.announced.get(id);
-      const isCertain = certainty === "certain" || before?.isCertain === true;
-      this.announced.set(id, { isCertain });
-      // A merge is reported a second time when it becomes certain.
-      if (before !== undefined && before.isCertain === isCertain) continue;
-      const member = members[0] === undefined ? "" : this.nameOf(members[0]);
-      const event = { atMs: nowMs, member, by: "", incarnation: 0, detail: sentence, finding: id };
-      this.viewBuilder.notify({ kind: isMerge(finding) ? "mixFound" : "healthFound", ...event });
-    }
-  }
-}
-
-/** A possible difference between endpoints and pods comes and goes with every restart. */
-function isWorthALine({ kind, certainty }: FindingRow): boolean {
-  return kind === "reusedAddress" || certainty !== "possible";
-}
-
-function findingRow(finding: Finding, nowMs: number): FindingRow {
-  const { id, kind, certainty, sentence, evidence, checks, firstStep, members, sinceMs } = finding;
-  return {
-    id,
-    kind,
-    certainty,
-    ...(checks.includes("lanes") ? { needsLanes: true } : {}),
-    evidence: evidence.map((each) => mapArguments(each, escapeControlChars)),
-    sentence: mapArguments(sentence, escapeControlChars),
-    toBeCertain: mapArguments(checksText(checks, finding.program), escapeControlChars),
-    firstStep: mapArguments(firstStep, escapeControlChars),
-    members: members.flatMap((member) => member.id ?? []),
-    sinceMs: sinceMs ?? nowMs,
-  };
 }

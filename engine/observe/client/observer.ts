@@ -8,7 +8,7 @@ import { formatAddress } from "../../base/address.ts";
 import { unreachable } from "../../base/assert.ts";
 import { msg, term, type Message } from "../../base/message.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
-import type { Probe } from "../../diagnose/health/signals.ts";
+import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { listedState } from "../../diagnose/input/cells.ts";
 import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/tags.ts";
@@ -149,7 +149,7 @@ export class Observer {
     const event = { atMs: nowMs, member: table.name(id), by, incarnation, ...told };
     this.viewBuilder.notify(event);
     // The table of causes needs no proof: it allows for a few restarts among refutations.
-    this.findings.health.recordEvent({ ...event, kind: "memberRefuted" }, held);
+    this.findings.signals.recordEvent({ ...event, kind: "memberRefuted" }, held);
   }
 
   /** Handles gossip that came with an ack from the member at `by`. */
@@ -192,13 +192,13 @@ export class Observer {
     const id = this.viewBuilder.table.find(name);
     if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
       this.partition.lose(this.viewBuilder.address(id));
-    this.findings.health.recordProbe(nowMs, name, over, outcome, rttMs);
+    this.findings.signals.recordProbe(nowMs, name, over, outcome, rttMs);
     this.findings.evaluate(nowMs);
   }
 
   /** For a test cluster, which knows when a fault has ended. In a real pool, only time shows that. */
   forgetSymptoms(): void {
-    this.findings.health.forgetSignals();
+    this.findings.signals.forget();
   }
 
   /** A ping of ours was answered. */
@@ -440,7 +440,7 @@ export class Observer {
     const self = memberAt(this.viewBuilder, reporter, after.states);
     if (self !== undefined) {
       this.reporters.setMember(reporter, self);
-      this.findings.health.recordProbe(nowMs, this.viewBuilder.table.name(self), "tcp", "answered");
+      this.findings.signals.recordProbe(nowMs, this.viewBuilder.table.name(self), "tcp", "answered");
     }
     const isReturned = this.findings.returns.answered(reporter, before, after, nowMs, (id) =>
       this.reporters.reportersListing(id),
@@ -494,6 +494,6 @@ export class Observer {
       detail,
     };
     this.viewBuilder.notify(event);
-    this.findings.health.recordEvent(event, before);
+    this.findings.signals.recordEvent(event, before);
   }
 }

@@ -149,6 +149,7 @@ const lists = {
         evidence: v.array(text),
         toBeCertain: text,
         needsLanes: v.exactOptional(v.literal(true)),
+        mayCut: v.exactOptional(v.literal(true)),
         firstStep: text,
         members,
         sinceMs: time,

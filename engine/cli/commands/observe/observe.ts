@@ -27,9 +27,9 @@ import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
-import { isAboutHealth, isMerge } from "../../../view/findingKinds.ts";
+import { isMerge } from "../../../view/findingKinds.ts";
 import { poolVerdict } from "../../../view/poolVerdict.ts";
-import { toCheckVerdict } from "../../../view/publicNames.ts";
+import { fromPublicKind, toCheckVerdict } from "../../../view/publicNames.ts";
 import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
 import { mergesOf } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
@@ -160,11 +160,16 @@ function exitCodeOf(
   compared: readonly OnePoolFinding[],
   { alarmOn }: ObserveOptions,
 ): number {
-  const verdict = poolVerdict(view);
-  if (mergesOf(verdict).length > 0 || !compared.every(isAboutHealth)) return MERGED;
-  if (alarmOn !== "trouble") return 0;
-  const isSplit = compared.some(({ certainty }) => certainty !== "possible");
-  return TROUBLE_CODES[isSplit ? "problem" : toCheckVerdict(verdict)];
+  const rows = compared.map((finding) => ({
+    ...finding,
+    kind: fromPublicKind(finding.kind),
+    id: "",
+    members: [],
+    sinceMs: view.atMs,
+  }));
+  const verdict = poolVerdict({ ...view, findings: [...view.findings, ...rows] });
+  if (mergesOf(verdict).length > 0) return MERGED;
+  return alarmOn === "trouble" ? TROUBLE_CODES[toCheckVerdict(verdict)] : 0;
 }
 
 /** Retries until the pool answers or the command is stopped: metrics and alarms have to outlast an outage. */

@@ -4,6 +4,8 @@
  */
 import { msg, t, textOf } from "../../../base/message.ts";
 import { onePool } from "../../../diagnose/verdict/onePool.ts";
+import { FIRST } from "../../../diagnose/verdict/steps.ts";
+import { KINDS } from "../../../view/findingKinds.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { isAnswering, lastAnswerMs, poolVerdict } from "../../../view/poolVerdict.ts";
 import { findingsOf, hasReason, mergesOf } from "../../../view/verdict.ts";
@@ -162,7 +164,7 @@ function silence(view: PoolView): FindingRow {
     sentence: msg`No member answers any more.`,
     evidence: view.problems.map(({ message }) => message),
     toBeCertain: msg`Try to reach the pool from another machine.`,
-    firstStep: msg`Check that its agents run, and the network between them and the machine that observes them.`,
+    firstStep: FIRST[KINDS.silent.step],
     members: [],
     sinceMs: lastAnswerMs(view),
   };

@@ -1,7 +1,9 @@
 /** Compares the pools that one command observes, to find two that are one, or that should be. */
+import { NO_EVIDENCE } from "../../../diagnose/evidence/evidence.ts";
 import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
-import { findCauses } from "../../../diagnose/health/findCauses.ts";
-import { listingOf, onePoolHint, signalsOf } from "../../../diagnose/health/fromEvidence.ts";
+import { onePoolHint } from "../../../diagnose/health/fromEvidence.ts";
+import { examine } from "../../../diagnose/verdict/examine.ts";
+import { toPlain } from "../../../diagnose/verdict/finding.ts";
 import { type NamedPool, type OnePoolFinding, onePool } from "../../../diagnose/verdict/onePool.ts";
 
 export class PoolComparison {
@@ -27,11 +29,9 @@ function twoHalves(...pools: readonly [NamedPool, NamedPool]): OnePoolFinding | 
   const lists = pools.map(({ view }) => ({ ...new ViewReader().list(view), reporter: "" }));
   const hint = onePoolHint(lists.flatMap(({ members }) => members.filter(({ state }) => state === "alive")));
   if (hint === undefined) return undefined;
-  const { kind, poolType } = pools[0].view.info;
-  const signals = [...lists.map(listingOf), { kind: "onePool", hint } as const];
-  const findings = findCauses({ ...signalsOf({ kind, poolType, lists, logs: [] }), signals });
+  const { findings } = examine({ ...NO_EVIDENCE, lists });
   const found = findings.find((each) => each.kind === "split" || each.kind === "notJoined");
   if (found === undefined) return undefined;
-  const { certainty, sentence, evidence, toBeCertain, firstStep } = found;
+  const { certainty, sentence, evidence, toBeCertain, firstStep } = toPlain(found);
   return { kind: found.kind, certainty, sentence, evidence, toBeCertain, firstStep };
 }

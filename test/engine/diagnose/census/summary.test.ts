@@ -2,10 +2,9 @@
 import { expect, it } from "vitest";
 import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
-import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
 import { worded } from "../../../support/worded.ts";
-import { client, evidence, list, member, server } from "../verdict/lists.ts";
+import { client, evidence, findingsIn, list, member, server } from "../verdict/lists.ts";
 
 const WATCHED = { seenMs: 0 };
 
@@ -18,7 +17,7 @@ function sidesOf(members: readonly Member[]): readonly string[] | undefined {
 }
 
 function findingsOf(members: readonly Member[]): string[] {
-  return findMerges(evidence([members])).map(({ kind, certainty }) => `${kind} ${certainty}`);
+  return findingsIn(evidence([members])).map(({ kind, certainty }) => `${kind} ${certainty}`);
 }
 
 it("describes one cluster in one line, without the members that have left", () => {

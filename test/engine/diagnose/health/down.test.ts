@@ -4,8 +4,7 @@ import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import type { Evidence } from "../../../../engine/diagnose/evidence/evidence.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
-import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
-import { client, evidence, list, member, raftOf, server } from "../verdict/lists.ts";
+import { client, evidence, findingsIn, list, member, raftOf, server } from "../verdict/lists.ts";
 
 const STATES = { a: "alive", f: "failed", l: "left" } as const;
 
@@ -28,11 +27,11 @@ function clients(script: string, subnet = 0): Member[] {
 }
 
 function told(given: Evidence): string[] {
-  return findMerges(given).map(({ id, certainty }) => `${id} ${certainty}`);
+  return findingsIn(given).map(({ id, certainty }) => `${id} ${certainty}`);
 }
 
 function sentenceOf(given: Evidence): string {
-  return textOf(findMerges(given)[0]?.sentence ?? "");
+  return textOf(findingsIn(given)[0]?.sentence ?? "");
 }
 
 describe("servers", () => {
@@ -76,7 +75,7 @@ describe("servers", () => {
     const given = evidence([inWan]);
     expect(told(given)).toEqual(["serversDown:dc1 likely"]);
     expect(sentenceOf(given)).toContain(`The WAN pool lists only ${script.length} of the 3 servers of dc1.`);
-    expect(textOf(findMerges(given)[0]?.firstStep ?? "")).toContain("open port 8302");
+    expect(textOf(findingsIn(given)[0]?.firstStep ?? "")).toContain("open port 8302");
   });
 
   it.each(["nonvoter", "read_replica"])("with the tag %s don't count for the quorum", (tag) => {
@@ -151,21 +150,21 @@ describe("Raft's peers", () => {
   });
 
   it("lead to a recovery only after the servers, and after a copy", () => {
-    const [finding] = findMerges(withRaft("aff", 3, false));
+    const [finding] = findingsIn(withRaft("aff", 3, false));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
-      /^Raft still counts on s2 and s3: start them.*copy Raft's folder.*peers\.json.*must never return/,
+      /^Raft still counts on these servers: start s2 and s3.*copy Raft's folder.*peers\.json.*must never return/,
     );
   });
 
   it("are read before a majority starts with its data, because the others may have been recovered", () => {
-    const [finding] = findMerges(evidence([servers("aff")]));
+    const [finding] = findingsIn(evidence([servers("aff")]));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
       /^Run `.*list-peers -stale` on s1\. Only if there is no leader, start/,
     );
   });
 
   it.each(["a", "aff", "all"])("keep the old servers of %s away once one has been recovered", (script) => {
-    const [finding] = findMerges(withRaft(script, 1, true));
+    const [finding] = findingsIn(withRaft(script, 1, true));
     expect(textOf(finding?.sentence ?? "")).not.toContain("no leader");
     expect(textOf(finding?.firstStep ?? "")).toMatch(/^Raft has gone on.*empty data.*must never return/);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findCauses } from "../../../../engine/diagnose/health/findCauses.ts";
-import { THIS_MACHINE, type Probe, type Signal } from "../../../../engine/diagnose/health/signals.ts";
+import { THIS_MACHINE, type Probe, type Signal } from "../../../../engine/diagnose/evidence/signals.ts";
 import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
 
 const NAMES = ["a", "b", "c", "d", "e", "f"];
@@ -37,6 +37,7 @@ function causes(...signals: (Signal | Signal[])[]): string[] {
       port: 7946,
       state: "alive",
       agent: NO_FACTS,
+      known: "tags",
     })),
     signals: [...healthy.flatMap((name) => probes(name, "u+ t+ p+ u+")), ...given],
   }).map(({ id }) => id);

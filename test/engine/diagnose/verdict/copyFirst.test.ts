@@ -8,12 +8,11 @@ import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
 import { checkJoin, type JoinSide } from "../../../../engine/diagnose/verdict/joinCheck.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
 import { copyFirst, copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
-import { client, evidence, list, raftOf, server } from "./lists.ts";
+import { client, evidence, findingsIn, list, raftOf, server } from "./lists.ts";
 
 const beginsWithCopy = (advice: Message): boolean => textOf(advice).startsWith(textOf(copyFirst("consul")));
 const servers = (name: string, subnet: number, datacenter: string): Member[] =>
@@ -42,7 +41,7 @@ it.each([
   ["servers of another name", OF_DC2, [], false],
   ["a client", [client("web", "10.2.0.9", "dc1")], [], false],
 ])("a pool that has met %s", (_, others, rafts, isCopied) => {
-  const findings = findMerges(evidence([[...BLUE, ...others]], { raft: rafts.map(raftOf) }), LANES);
+  const findings = findingsIn(evidence([[...BLUE, ...others]], { raft: rafts.map(raftOf) }), LANES);
   expect(new Set(findings.map(({ firstStep }) => beginsWithCopy(firstStep)))).toEqual(new Set([isCopied]));
 });
 

@@ -1,4 +1,5 @@
 /** Lists of members for tests, as an agent would give them. */
+import { examine, type Examination } from "../../../../engine/diagnose/verdict/examine.ts";
 import { agentFacts } from "../../../../engine/protocol/products/agentFacts.ts";
 import {
   ALL_READ,
@@ -97,4 +98,8 @@ export function lanesOf(...selectors: string[]): Lane[] {
     if (!lane.ok) throw new Error(lane.error);
     return lane.value;
   });
+}
+
+export function findingsIn(...given: Parameters<typeof examine>): Examination["findings"] {
+  return examine(...given).findings;
 }

@@ -7,6 +7,7 @@ import { federation } from "../detectors/federation.ts";
 import { foreignDatacenter } from "../detectors/foreignDatacenter.ts";
 import { joinService } from "../detectors/joinService.ts";
 import { lanWanMerge } from "../detectors/lanWanMerge.ts";
+import { loneAlertmanager } from "../detectors/loneAlertmanager.ts";
 import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
 import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
@@ -24,17 +25,15 @@ import { sharedAddress } from "../detectors/sharedAddress.ts";
 import { sickMembers } from "../detectors/sickMembers.ts";
 import { splitRaft } from "../detectors/splitRaft.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
-import type { Evidence } from "../evidence/evidence.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { checkFor } from "./checks.ts";
 import { compareCertainty, type Detection, type Detector, type Finding, type Report } from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
-import type { Lane } from "../census/sides.ts";
 import { isMerge, type Program } from "../../view/findingKinds.ts";
-import { mainProgram, placeOf, poolsOf, programOfLog, type Pool, type Pools } from "./pools.ts";
+import { mainProgram, placeOf, programOfLog, type Pool, type Pools } from "./pools.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
-const MERGE_DETECTORS: readonly Detector[] = [
+const DETECTORS: readonly Detector[] = [
   poolClock,
   lanWanMerge,
   sharedRaft,
@@ -49,10 +48,7 @@ const MERGE_DETECTORS: readonly Detector[] = [
   ringLogs,
   massJoin,
   federation,
-];
-
-/** What is wrong with a pool, whether it has merged or not. */
-const PROBLEM_DETECTORS: readonly Detector[] = [
+  // What is wrong with a pool, whether it has merged or not.
   splitRaft,
   ringInstances,
   nameConflict,
@@ -67,18 +63,15 @@ const PROBLEM_DETECTORS: readonly Detector[] = [
   refusedJoins,
   deadNameReturns,
   failedWork,
+  loneAlertmanager,
 ];
 
 const FINDINGS_MAX = 200;
 
 /** All findings that the evidence supports, in the order in which to act on them. */
-export function findMerges(evidence: Evidence, lanes: readonly Lane[] = []): Finding[] {
-  return findMergesIn(poolsOf(evidence, lanes));
-}
-
-export function findMergesIn(all: Pools): Finding[] {
+export function detect(all: Pools): Finding[] {
   const byId = new Map<string, Report>();
-  for (const detector of [...MERGE_DETECTORS, ...PROBLEM_DETECTORS]) {
+  for (const detector of DETECTORS) {
     for (const report of runDetector(detector, all)) {
       const known = byId.get(report.id);
       if (known === undefined && byId.size >= FINDINGS_MAX) break;

@@ -1,29 +1,16 @@
-/**
- * Turns what an observer sees into signals for the table of causes, and keeps the findings that result. A
- * finding lasts while its signals recur, and ends when they have aged out.
- */
+/** Gathers the signals of an observed pool's health. Old ones age out, and their findings end with them. */
 import { formatAddress } from "../../base/address.ts";
 import { areSame } from "../../base/collections.ts";
-import { escapeControlChars } from "../../base/controlChars.ts";
-import { mapArguments, msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { placedByName, type Member } from "../../diagnose/evidence/member.ts";
 import { isLeaderless } from "../../diagnose/evidence/raft.ts";
-import { findCauses } from "../../diagnose/health/findCauses.ts";
 import { leaderlessSignal } from "../../diagnose/health/fromEvidence.ts";
-import {
-  THIS_MACHINE,
-  type HealthFinding,
-  type HealthMember,
-  type Probe,
-  type Signal,
-} from "../../diagnose/health/signals.ts";
+import { THIS_MACHINE, type HealthMember, type Probe, type Signal } from "../../diagnose/evidence/signals.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { HealthKind } from "../../view/findingKinds.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import { ALERTMANAGER } from "../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../view/timings.ts";
-import type { FindingRow, MemberId, MemberState, PoolKind, RaftPeer } from "../../view/view.ts";
+import type { MemberId, MemberState, PoolKind, RaftPeer } from "../../view/view.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
 import { isAboutKey } from "./problems.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
@@ -32,16 +19,7 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 const PROBES_COUNT_MS = 180_000;
 const CHANGES_COUNT_MS = 600_000;
 const SIGNALS_MAX = 3_000;
-/** A finding outlasts its signals by this long, ms, so that it doesn't come and go. */
-const LINGER_MS = 30_000;
-/** These rest on the members' states, which don't come and go. */
-const ENDS_AT_ONCE: readonly string[] = [
-  "quorumLost",
-  "noLeader",
-  "serversDown",
-  "networkDown",
-] satisfies HealthKind[];
-/** The time between two evaluations, ms. In a large pool, it is one millisecond per member. */
+/** How often the table of causes needs new signals, ms. In a large pool, it is one millisecond per member. */
 const PAUSE_MS = 2_000;
 
 interface Recorded {
@@ -50,27 +28,20 @@ interface Recorded {
   readonly signal: Signal;
 }
 
-interface Held {
-  readonly row: FindingRow;
-  readonly members: readonly string[];
-  readonly seenAtMs: number;
-}
-
-interface Run {
+interface Gathered {
   readonly listed: readonly Member[];
   readonly recorded: readonly Signal[];
   /** All other input, as JSON. */
   readonly input: string;
-  readonly found: readonly HealthFinding[];
+  readonly pools: readonly PoolSignals[];
 }
 
-export class LiveHealth {
+export class LiveSignals {
   private recorded: Recorded[] = [];
-  private readonly held = new Map<string, Held>();
-  private evaluatedAtMs = -Infinity;
+  private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
   private leaderSeenAtMs = -Infinity;
-  private last: Run = { listed: [], recorded: [], input: "", found: [] };
+  private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
@@ -79,11 +50,7 @@ export class LiveHealth {
     this.disagreements = new Disagreements(viewBuilder);
   }
 
-  get findings(): FindingRow[] {
-    return [...this.held.values()].map(({ row }) => row);
-  }
-
-  forgetSignals(): void {
+  forget(): void {
     this.recorded = [];
   }
 
@@ -130,38 +97,23 @@ export class LiveHealth {
       this.recorded = this.recorded.filter((each) => each.member !== member);
   }
 
-  /**
-   * Runs the table if that is due, and adds an event for each finding that begins or ends. Returns whether
-   * the findings changed. If pools have merged, failed members and splits are their separation, and no trouble.
-   */
-  evaluate(nowMs: number, isMerged: boolean): boolean {
+  /** The same object until new signals are due and something has changed. */
+  gather(nowMs: number): readonly PoolSignals[] {
     const { count } = this.viewBuilder.table;
-    if (count === 0 || nowMs - this.evaluatedAtMs < Math.max(PAUSE_MS, count)) return false;
-    this.evaluatedAtMs = nowMs;
+    if (count > 0 && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, count)) this.renew(nowMs);
+    return this.last.pools;
+  }
+
+  private renew(nowMs: number): void {
+    this.gatheredAtMs = nowMs;
     this.recorded = this.recorded.filter(
       ({ atMs, signal }) => nowMs - atMs < (signal.kind === "probe" ? PROBES_COUNT_MS : CHANGES_COUNT_MS),
     );
-    const before = JSON.stringify(this.findings);
-    const found = this.causes(nowMs, isMerged);
-    const explained = new Set(found.flatMap(({ members }) => members));
-    for (const [id, { row, members, seenAtMs }] of this.held) {
-      if (found.some((finding) => finding.id === id)) continue;
-      const isReplaced = members.some((member) => explained.has(member));
-      if (!isReplaced && !ENDS_AT_ONCE.includes(row.kind) && nowMs - seenAtMs < LINGER_MS) continue;
-      this.held.delete(id);
-      if (!isReplaced) this.notify(nowMs, "healthEnded", members, msg`No longer seen: ${row.sentence}`);
-    }
-    for (const finding of found) this.hold(nowMs, finding);
-    return JSON.stringify(this.findings) !== before;
-  }
-
-  /** The table takes about 5 µs for each member, so it runs again only if its input has changed. */
-  private causes(nowMs: number, isMerged: boolean): readonly HealthFinding[] {
     const listed = this.listMembers();
     const recorded = this.recordedSignals();
-    const signals = [...this.keyRefusals(listed), ...(isMerged ? [] : this.disagreements.signals(nowMs))];
+    const signals = [...this.keyRefusals(listed), ...this.disagreements.signals(nowMs)];
     const raft = this.raft();
-    const leaderless = isMerged ? [] : this.leaderless(nowMs, raft);
+    const leaderless = this.leaderless(nowMs, raft);
     const reporters = this.viewBuilder.get("reporters");
     const isComplete = !isIncomplete({ reporters, problems: this.viewBuilder.get("problems") });
     const info = this.viewBuilder.get("info");
@@ -169,23 +121,25 @@ export class LiveHealth {
     // The members' ages matter only in relation to each other, once the latest change has settled.
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
     const age = [changedAtMs, Math.min(nowMs - changedAtMs, SETTLED_MS)];
-    const input = JSON.stringify([info, isMerged, signals, raft, leaderless, isComplete, pods, age]);
+    const input = JSON.stringify([info, signals, raft, leaderless, isComplete, pods, age]);
     const { last } = this;
-    if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded))
-      return last.found;
+    if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
     // A gossip address doesn't say which product is there.
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
     const members = this.withAges(nowMs, listed, kind, new Map(pods));
-    const states: Signal[] = isMerged ? [] : [{ kind: "states", members, isComplete, raft }];
-    const all = [...recorded, ...signals, ...states, ...leaderless];
+    const all: Signal[] = [
+      ...recorded,
+      ...signals,
+      { kind: "states", members, isComplete, raft },
+      ...leaderless,
+    ];
     this.last = {
       listed,
       recorded,
       input,
-      found: findCauses({ kind, poolType: info.poolType, members, signals: all }),
+      pools: [{ kind, poolType: info.poolType, members, signals: all }],
     };
-    return this.last.found;
   }
 
   private withAges(
@@ -257,32 +211,5 @@ export class LiveHealth {
   private record(atMs: number, member: string, signal: Signal): void {
     this.recorded.push({ atMs, member, signal: { atMs, ...signal } });
     if (this.recorded.length > SIGNALS_MAX) this.recorded = this.recorded.slice(SIGNALS_MAX / 4);
-  }
-
-  private hold(nowMs: number, finding: HealthFinding): void {
-    const { id, members } = finding;
-    const known = this.held.get(id);
-    const escape = (message: Message): Message => mapArguments(message, escapeControlChars);
-    const row = {
-      ...finding,
-      sentence: escape(finding.sentence),
-      evidence: finding.evidence.map(escape),
-      toBeCertain: escape(finding.toBeCertain),
-      firstStep: escape(finding.firstStep),
-      members: members.flatMap((name) => this.viewBuilder.table.find(name) ?? []),
-      sinceMs: known?.row.sinceMs ?? nowMs,
-    };
-    this.held.set(id, { row, members, seenAtMs: nowMs });
-    if (known === undefined) this.notify(nowMs, "healthFound", members, row.sentence, { finding: id });
-  }
-
-  private notify(
-    atMs: number,
-    kind: PoolEvent["kind"],
-    [member = ""]: readonly string[],
-    detail: Message,
-    link: Pick<PoolEvent, "finding"> = {},
-  ): void {
-    this.viewBuilder.notify({ atMs, kind, member, by: "", incarnation: 0, detail, ...link });
   }
 }

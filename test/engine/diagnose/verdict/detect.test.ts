@@ -8,17 +8,16 @@ import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import type { Finding } from "../../../../engine/diagnose/verdict/finding.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { checksText } from "../../../../engine/diagnose/verdict/checks.ts";
-import { findMerges } from "../../../../engine/diagnose/verdict/findMerges.ts";
-import { client, evidence, list, member, raftOf, server } from "./lists.ts";
+import { client, evidence, findingsIn, list, member, raftOf, server } from "./lists.ts";
 import { worded } from "../../../support/worded.ts";
 
 /** `kind certainty`, the most certain first. */
 function told(found: Evidence, lanes: readonly Lane[] = []): string[] {
-  return findMerges(found, lanes).map(({ kind, certainty }) => `${kind} ${certainty}`);
+  return findingsIn(found, lanes).map(({ kind, certainty }) => `${kind} ${certainty}`);
 }
 
 function only(found: Evidence): Finding {
-  const findings = findMerges(found);
+  const findings = findingsIn(found);
   expect(findings).toHaveLength(1);
   return findings[0] ?? expect.fail("no finding");
 }
@@ -71,11 +70,11 @@ describe("what is no mix", () => {
     ],
     ["nothing at all", []],
   ])("%s", (_, lists) => {
-    expect(findMerges(evidence(lists))).toEqual([]);
+    expect(findingsIn(evidence(lists))).toEqual([]);
   });
 
   it("equal names in two pools that share nobody", () => {
-    expect(findMerges(evidence([[member("web", "10.1.0.1")], [member("web", "10.2.0.1")]]))).toEqual([]);
+    expect(findingsIn(evidence([[member("web", "10.1.0.1")], [member("web", "10.2.0.1")]]))).toEqual([]);
   });
 
   it("a new server, a new client and a restart of all while watched", () => {
@@ -84,7 +83,7 @@ describe("what is no mix", () => {
       ...at(60_000, [server("s14", "10.1.0.14", "dc1")]),
       ...at(90_000, [client("c12", "10.3.0.1", "dc1")]),
     ];
-    expect(findMerges(evidence([grown]))).toEqual([]);
+    expect(findingsIn(evidence([grown]))).toEqual([]);
   });
 });
 
@@ -152,8 +151,8 @@ describe("kind P, the rings of two systems", () => {
     const lanes = [lane("10.8.0.1/32"), lane("10.8.0.2/32")];
     const listed = (port: number): Evidence =>
       evidence([ring("loki-dev-0", "loki-prod-0").map((each) => ({ ...each, port }))]);
-    expect(findMerges(listed(7946), lanes).map(({ step }) => step)).toEqual(["labelOrCut"]);
-    expect(findMerges(listed(8301), lanes).map(({ step }) => step)).toEqual(["readRaft"]);
+    expect(findingsIn(listed(7946), lanes).map(({ step }) => step)).toEqual(["labelOrCut"]);
+    expect(findingsIn(listed(8301), lanes).map(({ step }) => step)).toEqual(["readRaft"]);
   });
 
   it("is not seen in a name that says nothing, nor in tagged pools", () => {
@@ -448,7 +447,7 @@ it("offers no cut while Raft may be merged too, and none at all in kinds M, H an
   fc.assert(
     fc.property(lists, fc.boolean(), (members, isRaftRead) => {
       const raft = isRaftRead ? [raftOf(A.slice(0, 3))] : [];
-      for (const { kind, step, evidence: reasons, checks, certainty } of findMerges(
+      for (const { kind, step, evidence: reasons, checks, certainty } of findingsIn(
         evidence(members, { raft }),
       )) {
         if (

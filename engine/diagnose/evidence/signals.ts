@@ -1,11 +1,10 @@
 /**
- * What goes into the table of causes, and what comes out. A signal is one observation, in the same form
+ * A signal is one observation about a pool's health, in the same form
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
-import type { Member } from "../evidence/member.ts";
-import type { HealthKind } from "../../view/findingKinds.ts";
-import type { FindingRow, PoolKind, PoolType, RaftPeer } from "../../view/view.ts";
+import type { Member } from "./member.ts";
+import type { PoolKind, PoolType, RaftPeer } from "../../view/view.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";
@@ -86,7 +85,7 @@ export type Signal = Dated &
   );
 
 /** Its `state` is the one that most of the pool lists. */
-export interface HealthMember extends Pick<Member, "name" | "ip" | "port" | "state" | "agent" | "system"> {
+export interface HealthMember extends Member {
   /** What to call an agent whose name is unknown, such as "the agent that wrote consul.log". */
   readonly label?: Message;
   /**
@@ -105,16 +104,4 @@ export interface PoolSignals {
   readonly members: readonly HealthMember[];
   /** Oldest first. The order tells a blocked port from a member that was down for a moment. */
   readonly signals: readonly Signal[];
-}
-
-export interface HealthFinding extends Pick<
-  FindingRow,
-  "id" | "certainty" | "sentence" | "evidence" | "toBeCertain" | "firstStep"
-> {
-  readonly kind: HealthKind;
-  /**
-   * The sick members, or both ends of a link. Empty if no member is at fault, as in a split, or if the
-   * signals don't show which one is.
-   */
-  readonly members: readonly string[];
 }

@@ -1,0 +1,50 @@
+/** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
+import type { Message } from "../../base/message.ts";
+import { judge, type Verdict } from "../../view/verdict.ts";
+import type { MemberState } from "../../view/view.ts";
+import type { Lane } from "../census/sides.ts";
+import type { Evidence } from "../evidence/evidence.ts";
+import { detect } from "./detect.ts";
+import type { Finding } from "./finding.ts";
+import { censusesOf } from "./poolCensus.ts";
+import { mainProgram, poolKindOf, poolsOf, type Pools } from "./pools.ts";
+
+export interface Examination {
+  readonly all: Pools;
+  /** In the order in which to act on them. */
+  readonly findings: readonly Finding[];
+  /**
+   * `gaps`: what the source failed to read, and no finding explains. `shown`: what it has proved otherwise. A
+   * live view's verdict also depends on its age, so `view/poolVerdict.ts` renews it wherever the view is shown.
+   */
+  readonly verdict: (gaps: readonly Message[], shown: Message) => Verdict<Finding>;
+}
+
+/** Each lane is a group that the user declares to be one pool. */
+export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examination {
+  const all = poolsOf(evidence, lanes);
+  const findings = detect(all);
+  const verdict: Examination["verdict"] = (gaps, shown) =>
+    judge({
+      findings,
+      failed: namesIn(evidence, "failed"),
+      suspect: namesIn(evidence, "suspect"),
+      questions: censusesOf(all).flatMap(({ question }) => question?.sentence ?? []),
+      reasons: gaps.map((sentence) => ({ kind: "gap", sentence })),
+      shown,
+      seen: {
+        kind: poolKindOf(mainProgram(all)),
+        poolTypes: all.pools.map(({ poolType }) => poolType),
+        isLeaderRead: evidence.raft.some(({ peers }) => peers.some(({ node }) => node !== "")),
+        hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
+        hasLogs: evidence.logs.length > 0,
+      },
+    });
+  return { all, findings, verdict };
+}
+
+/** Where a source has compared the lists, its signals have the state that most of them give. */
+export function namesIn({ signals, lists }: Evidence, wanted: MemberState): string[] {
+  const members = (signals.length > 0 ? signals : lists).flatMap((each) => each.members);
+  return [...new Set(members.filter(({ state }) => state === wanted).map(({ name }) => name))];
+}

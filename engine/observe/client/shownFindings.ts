@@ -1,0 +1,96 @@
+/** The findings of an observed pool over time: which are shown, and the events when one begins or ends. */
+import { msg } from "../../base/message.ts";
+import { toPlain, type Finding } from "../../diagnose/verdict/finding.ts";
+import type { PoolEvent } from "../../view/event.ts";
+import { isAboutHealth, isMerge, isOnlyInformation, type FindingKind } from "../../view/findingKinds.ts";
+import type { FindingRow } from "../../view/view.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+
+/** A finding about health outlasts its signals by this long, ms, so that it doesn't come and go. */
+const LINGER_MS = 30_000;
+/** These rest on the members' states, which don't come and go. */
+const ENDS_AT_ONCE: readonly FindingKind[] = ["quorumLost", "noLeader", "serversDown", "networkDown"];
+/** Any other finding is announced again only if it was gone for this long, ms. */
+const UNDONE_MS = 60_000;
+
+interface Known {
+  readonly finding: Finding;
+  readonly sinceMs: number;
+  readonly announced: "no" | "asUncertain" | "asCertain";
+  /** When it is forgotten; undefined while it is found. */
+  readonly endsAtMs?: number;
+}
+
+export class ShownFindings {
+  private known = new Map<string, Known>();
+
+  constructor(private readonly viewBuilder: ViewBuilder) {}
+
+  /** Whether a finding ends now, even if nothing has changed. */
+  isDue(nowMs: number): boolean {
+    return [...this.known.values()].some(({ endsAtMs = Infinity }) => endsAtMs <= nowMs);
+  }
+
+  /** Takes the findings of an examination, and returns those to show. */
+  update(nowMs: number, found: readonly Finding[]): FindingRow[] {
+    const lingering = [...this.known.values()]
+      .filter(({ finding }) => !found.some(({ id }) => id === finding.id))
+      .flatMap((known) => this.linger(nowMs, known, found) ?? []);
+    const current = found.map((finding) => this.announce(nowMs, finding));
+    this.known = new Map([...current, ...lingering].map((known) => [known.finding.id, known]));
+    const shown = [...current, ...lingering.filter(({ finding }) => isAboutHealth(finding))];
+    return shown.map(({ finding, sinceMs }) => ({
+      ...toPlain(finding),
+      members: finding.members.flatMap(({ name }) => this.viewBuilder.table.find(name) ?? []),
+      sinceMs,
+    }));
+  }
+
+  /** Undefined once the finding has ended, or another cause has taken its place. */
+  private linger(nowMs: number, known: Known, found: readonly Finding[]): Known | undefined {
+    const { finding, endsAtMs = nowMs + lingerMs(finding) } = known;
+    const names = new Set(finding.members.map(({ name }) => name));
+    const isReplaced = found
+      .filter(isAboutHealth)
+      .some(({ members }) => members.some(({ name }) => names.has(name)));
+    if (isAboutHealth(finding) && isReplaced) return undefined;
+    if (nowMs < endsAtMs) return { ...known, endsAtMs };
+    if (isAboutHealth(finding))
+      this.notify(nowMs, finding, {
+        kind: "healthEnded",
+        detail: msg`No longer seen: ${toPlain(finding).sentence}`,
+      });
+    return undefined;
+  }
+
+  /** A merge is announced a second time when it becomes certain. */
+  private announce(nowMs: number, finding: Finding): Known {
+    const { announced = "no", sinceMs: firstFoundMs = nowMs } = this.known.get(finding.id) ?? {};
+    const sinceMs = isAboutHealth(finding) ? firstFoundMs : (finding.sinceMs ?? firstFoundMs);
+    const isCertain = finding.certainty === "certain";
+    const isNews = announced === "no" || (announced === "asUncertain" && isCertain && isMerge(finding));
+    if (!isNews || !isWorthAnEvent(finding)) return { finding, sinceMs, announced };
+    const kind = isMerge(finding) ? "mixFound" : "healthFound";
+    this.notify(nowMs, finding, { kind, detail: toPlain(finding).sentence, finding: finding.id });
+    return { finding, sinceMs, announced: isCertain ? "asCertain" : "asUncertain" };
+  }
+
+  private notify(
+    atMs: number,
+    { members }: Finding,
+    event: Pick<PoolEvent, "kind" | "detail" | "finding">,
+  ): void {
+    this.viewBuilder.notify({ atMs, member: members[0]?.name ?? "", by: "", incarnation: 0, ...event });
+  }
+}
+
+function lingerMs(finding: Finding): number {
+  if (ENDS_AT_ONCE.includes(finding.kind)) return 0;
+  return isAboutHealth(finding) ? LINGER_MS : UNDONE_MS;
+}
+
+/** A possible difference between endpoints and pods comes and goes with every restart. */
+function isWorthAnEvent(finding: Finding): boolean {
+  if (finding.certainty !== "possible" && !isOnlyInformation(finding)) return true;
+  return finding.kind === "reusedAddress" || isMerge(finding) || isAboutHealth(finding);
+}

@@ -1,0 +1,62 @@
+/** What a source can't see by its nature. Every answer says so, but it rules out no all-clear about the rest. */
+import { listed, msg, term, type Message } from "../base/message.ts";
+import {
+  hasForceLeave,
+  hasRaft,
+  hasWanPool,
+  PRODUCTS,
+  raftProductOf,
+  type PoolKind,
+  type PoolType,
+} from "../base/products.ts";
+
+/** What a source has looked at. */
+export interface Seen {
+  readonly kind: PoolKind;
+  /** The pools of which it has a member list. */
+  readonly poolTypes: readonly PoolType[];
+  readonly isLeaderRead: boolean;
+  readonly hasProbes: boolean;
+  readonly hasLogs: boolean;
+}
+
+/** The words for each part, or false if it was checked or the product has none. JSON has the keys. */
+const PARTS = {
+  members: ({ poolTypes }) => poolTypes.length === 0 && msg`who is in the pool`,
+  raft: ({ kind, isLeaderRead }) =>
+    hasRaft(kind) && !isLeaderRead && msg`Raft's leader (\`${term(raftProductOf(kind).raft.listPeers)}\`)`,
+  clients: ({ kind, poolTypes }) =>
+    PRODUCTS[kind].onlyServersGossip
+      ? msg`the clients (\`nomad node status\`)`
+      : hasWanPool(kind) && poolTypes.includes("wan") && !poolTypes.includes("lan") && msg`the clients`,
+  forgotten: ({ kind, poolTypes }) =>
+    !hasForceLeave(kind) && poolTypes.length > 0 && msg`members that the pool has forgotten`,
+  otherDatacenters: ({ kind, poolTypes }) =>
+    hasWanPool(kind) && !poolTypes.includes("wan") && msg`other datacenters`,
+  probes: ({ hasProbes }) => !hasProbes && msg`blocked ports`,
+  logs: ({ hasLogs }) => !hasLogs && msg`the logs`,
+} satisfies Record<string, (seen: Seen) => Message | false>;
+
+export const UNCHECKED_PARTS = Object.keys(PARTS);
+
+export interface Unchecked {
+  readonly parts: readonly string[];
+  /** "" without parts. */
+  readonly sentence: Message;
+}
+
+/** `seen` is undefined before the first answer. */
+export function uncheckedBy(seen: Seen | undefined): Unchecked {
+  const open = Object.entries(PARTS).flatMap(([part, wordsFor]) => {
+    const words = seen !== undefined && wordsFor(seen);
+    return words === false ? [] : [{ part, words }];
+  });
+  const all = listed(
+    open.map(({ words }) => words),
+    Infinity,
+  );
+  return {
+    parts: open.map(({ part }) => part),
+    sentence: open.length === 0 ? "" : msg`Not checked: ${all}.`,
+  };
+}
