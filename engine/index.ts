@@ -98,3 +98,4 @@ export type {
   WorkerCommand,
   WorkerReply,
 } from "./view/poolProtocol.ts";
+export { isDown } from "./view/memberStates.ts";

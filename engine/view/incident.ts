@@ -4,6 +4,7 @@ import { toMarkdown } from "../base/markdown.ts";
 import { utcText } from "../base/time.ts";
 import { t } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
+import { isActive } from "./memberStates.ts";
 import type { JoinLine, RunbookView } from "./remediation.ts";
 import { idsWith, memberRow, stateOf, type FindingRow, type PoolView } from "./view.ts";
 import { CERTAINTY_TEXTS } from "./formatting.ts";
@@ -65,7 +66,7 @@ export function firstContact(
 
 /** How many of the finding's members still gossip in the pool. */
 export function countAlive({ columns }: PoolView, { members }: FindingRow): number {
-  return members.filter((id) => ["alive", "suspect"].includes(stateOf(columns.state[id]))).length;
+  return members.filter((id) => isActive(stateOf(columns.state[id]))).length;
 }
 
 /** Markdown that ends with `appendix`. Times are in UTC, because readers may be in other time zones. */

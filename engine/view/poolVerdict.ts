@@ -1,6 +1,7 @@
 /** The facts that the view of a live or recorded pool gives for its verdict. */
 import { listed, msg } from "../base/message.ts";
 import { productOfRole } from "../base/products.ts";
+import { isGone } from "./memberStates.ts";
 import { isRingView } from "./ring.ts";
 import type { Seen } from "./unchecked.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
@@ -164,8 +165,7 @@ export function isSeenWhole(view: PoolView): boolean {
 
 /** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */
 export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
-  const isGone = (id: MemberId): boolean => ["failed", "left", "reaped"].includes(stateOf(columns.state[id]));
-  return kind === "pools" && members.length > 0 && members.every(isGone);
+  return kind === "pools" && members.length > 0 && members.every((id) => isGone(stateOf(columns.state[id])));
 }
 
 /** Only guests and API readers poll. Other sources push their changes, so they are never silent. */

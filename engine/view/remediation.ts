@@ -6,6 +6,7 @@
 import { forbidsCut, isAboutHealth } from "./findingKinds.ts";
 import { joinMessages, t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
+import { isGone } from "./memberStates.ts";
 import { isRingView } from "./ring.ts";
 import { roleOf } from "./role.ts";
 import {
@@ -352,7 +353,7 @@ export function mergeStart(
 
 /** Without the lists from before this member went down. In a large pool, minutes pass until each is read again. */
 export function withListsSince(view: PoolView, id: MemberId): PoolView {
-  const sinceMs = GONE.includes(stateOf(view.columns.state[id])) ? (view.columns.stateSinceMs[id] ?? 0) : 0;
+  const sinceMs = isGone(stateOf(view.columns.state[id])) ? (view.columns.stateSinceMs[id] ?? 0) : 0;
   return { ...view, reporters: view.reporters.filter(({ answeredAtMs }) => answeredAtMs >= sinceMs) };
 }
 
@@ -368,7 +369,7 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
     lists.length === 0
       ? [stateOf(view.columns.state[id])]
       : lists.flatMap((list) => reportedState(view, list, id) ?? []);
-  const running = members.filter((id) => statesOf(id).some((state) => !GONE.includes(state)));
+  const running = members.filter((id) => statesOf(id).some((state) => !isGone(state)));
   const [first] = running;
   if (first !== undefined)
     return running.length === 1
@@ -391,8 +392,6 @@ export function copyNotice({ findings }: PoolView): string {
     ? t`Copy Raft's folder on every server, now: minutes count. The overview has the command.`
     : "";
 }
-
-const GONE: readonly MemberState[] = ["failed", "left", "reaped"];
 
 /** The edge that a finding is about: an unexpected one that shares a member with the finding. */
 export function edgeOfFinding({ edges }: PoolView, finding: FindingRow): EdgeRow | undefined {

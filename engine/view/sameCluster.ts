@@ -2,6 +2,7 @@
  * Whether an agent's API belongs to the cluster of another view. Names prove nothing, since two clusters may both
  * be dc1, and be built with the same names and addresses.
  */
+import { isActive } from "./memberStates.ts";
 import { isAnswering } from "./poolVerdict.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "./view.ts";
 
@@ -28,18 +29,14 @@ export function isApiOf(view: PoolView, api: PoolView): boolean {
   const agent = agentIn(view, api);
   if (agent === undefined || (agent.tags["id"] === undefined && agent.id !== view.reporters[0]?.member))
     return false;
-  return isRunning(agent) || (api.reporters[0]?.answeredAtMs ?? 0) <= agent.stateSinceMs;
+  return isActive(agent.state) || (api.reporters[0]?.answeredAtMs ?? 0) <= agent.stateSinceMs;
 }
 
 /** What agents that run in this pool have said of Raft in their last answers. */
 export function raftFor(view: PoolView, apis: readonly PoolView[]): ReportedRaft[] {
   return apis.flatMap((api) => {
     const agent = agentIn(view, api);
-    if (agent?.tags["id"] === undefined || !isRunning(agent) || !isAnswering(api)) return [];
+    if (agent?.tags["id"] === undefined || !isActive(agent.state) || !isAnswering(api)) return [];
     return (api.raft ?? []).filter(({ readAtMs }) => readAtMs >= (api.reporters[0]?.answeredAtMs ?? 0));
   });
-}
-
-function isRunning({ state }: MemberRow): boolean {
-  return state === "alive" || state === "suspect";
 }

@@ -7,6 +7,7 @@ import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
 import { applyDelta } from "./delta.ts";
 import type { EventLog } from "./event.ts";
 import { CERTAINTIES, isMerge } from "./findingKinds.ts";
+import { isDown } from "./memberStates.ts";
 import { withoutMeant } from "./poolStatus.ts";
 import { poolVerdict, type Circumstances } from "./poolVerdict.ts";
 import type { ReasonKind } from "./verdict.ts";
@@ -18,6 +19,7 @@ import {
   tagRecord,
   type FindingRow,
   type MemberId,
+  type MemberState,
   type PoolProblem,
   type PoolView,
 } from "./view.ts";
@@ -114,7 +116,7 @@ export class WholeCluster {
       const isPair = known !== undefined && known.view.info.poolType !== view.info.poolType;
       if (isPair) this.pairs.push([known, place]);
       // A server can be down in only one of its two pools. It then has a row for each.
-      const isWorse = isPair && isDown(place) && !isDown(known);
+      const isWorse = isPair && isDown(stateAt(place)) && !isDown(stateAt(known));
       // After a merge is undone, a member has left the pool of another datacenter, and runs in its own.
       const isHome =
         known !== undefined &&
@@ -190,8 +192,8 @@ function mayBeSame(a: Place, b: Place): boolean {
   );
 }
 
-function isDown({ view, id }: Place): boolean {
-  return ["suspect", "failed"].includes(stateOf(view.columns.state[id]));
+function stateAt({ view, id }: Place): MemberState {
+  return stateOf(view.columns.state[id]);
 }
 
 function unseenIn({ view, ...circumstances }: OtherPool): PoolProblem[] {

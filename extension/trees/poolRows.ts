@@ -4,21 +4,22 @@ import {
   compareNames,
   countStates,
   foreignDatacenters,
-  isForeign,
   hasReason,
-  statusText,
-  type Outcome,
-  offersRules,
+  isDown,
+  isForeign,
   isRingView,
   memberDatacenter,
   memberName,
   memberRow,
-  RANGES_NAMED_MAX,
   momentText,
+  offersRules,
+  RANGES_NAMED_MAX,
   sortedByName,
   stateOf,
+  statusText,
   type FindingRow,
   type MemberId,
+  type Outcome,
   type PoolInfo,
   type PoolProblem,
   type PoolStatus,
@@ -168,7 +169,11 @@ function attentionIds(view: PoolView): MemberId[] {
   const named = new Set(view.findings.flatMap((finding) => (isMerge(finding) ? [] : finding.members)));
   const ids: MemberId[] = [];
   for (let id = 0; id < view.count; id += 1)
-    if (isDown(view, id) || (named.has(id) && stateOf(view.columns.state[id]) !== "reaped")) ids.push(id);
+    if (
+      isDown(stateOf(view.columns.state[id])) ||
+      (named.has(id) && stateOf(view.columns.state[id]) !== "reaped")
+    )
+      ids.push(id);
   return sortedByName(view, ids);
 }
 
@@ -179,11 +184,6 @@ export function attentionCount(view: PoolView, areMergesShown: boolean): number 
     isMerge(finding) ? areMergesShown : !finding.members.some((id) => ids.has(id)),
   );
   return ids.size + others.length;
-}
-
-function isDown(view: PoolView, id: MemberId): boolean {
-  const state = stateOf(view.columns.state[id]);
-  return state === "suspect" || state === "failed";
 }
 
 /**

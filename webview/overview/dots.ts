@@ -2,6 +2,7 @@
 import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
+import { isDown } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { returnedIds } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf, roleOf } from "../../engine/view/role.ts";
@@ -137,7 +138,7 @@ export function withWanTroubles(dots: readonly Dot[], wanDots: readonly Dot[]): 
 }
 
 export function isTroubled({ state, warning }: Dot): boolean {
-  return warning !== "" || state === "suspect" || state === "failed";
+  return warning !== "" || isDown(state);
 }
 
 /** `failed for 4 min`, `suspect for 3 s`. The time left depends on how many members agree, which a guest doesn't know. */

@@ -2,6 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
+import { hasLeft } from "../../view/memberStates.ts";
 import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";
@@ -49,7 +50,7 @@ interface Pair {
 
 /** `x` and `x.dc` with one address and two ports, unless their node IDs differ. */
 function serversListedTwice({ members }: Pool): Pair[] {
-  const servers = members.filter((one) => isServer(one) && one.state !== "left" && one.state !== "reaped");
+  const servers = members.filter((one) => isServer(one) && !hasLeft(one.state));
   const byName = new Map(servers.map((server) => [server.name, server]));
   return servers.flatMap((wan) => {
     const lan = byName.get(nodeOfWanName(wan.name, wan.agent.datacenter) ?? "");

@@ -3,6 +3,7 @@ import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/prod
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Origin } from "../../view/columns.ts";
+import { takesPart } from "../../view/memberStates.ts";
 import { systemOfName } from "../../view/ring.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { TextLine } from "./logFact.ts";
@@ -118,7 +119,7 @@ export function isLanSelf(member: Member): boolean {
 
 /** Whether the member takes part in the pool, according to the list. */
 export function isPresent({ state }: Pick<Member, "state">): boolean {
-  return state === "alive" || state === "suspect" || state === "leaving";
+  return takesPart(state);
 }
 
 /** The members of two pools that merged while one was watched, as the pool's clock shows. */

@@ -1,6 +1,7 @@
 /** How many servers each cluster has, how many of them run, and whether those are a quorum. */
 import { groupBy } from "../../base/collections.ts";
 import { hasRaft, type PoolKind } from "../../base/products.ts";
+import { isGone } from "../../view/memberStates.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import { clusterName, expectedServers, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
@@ -51,7 +52,7 @@ function count(
   { isComplete, raft }: States,
 ): Servers {
   const running = servers.filter(isPresent);
-  const gone = servers.filter(({ state }) => state === "failed" || state === "left");
+  const gone = servers.filter(({ state }) => isGone(state));
   const isAmong = (members: readonly HealthMember[], peer: RaftPeer): boolean =>
     members.some((member) => isSameServer(peer, member));
   const peers = raft.find((each) => each.some((peer) => isAmong(servers, peer)));

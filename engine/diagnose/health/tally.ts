@@ -2,6 +2,7 @@
 import { groupBy, memoize } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
+import { isDown } from "../../view/memberStates.ts";
 import { clusterName } from "../evidence/member.ts";
 import {
   THIS_MACHINE,
@@ -83,7 +84,7 @@ export class Tally {
   isDoubted(member: string): boolean {
     const state = this.members.get(member)?.state;
     const doubts = this.count("suspected", member) + this.count("failed", member);
-    return doubts + this.count("refuted", member) > 0 || state === "suspect" || state === "failed";
+    return doubts + this.count("refuted", member) > 0 || isDown(state);
   }
 
   names(members: readonly string[]): Message {

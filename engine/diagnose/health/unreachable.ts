@@ -1,6 +1,7 @@
 /** Members that are running but can't be reached at the address that they advertise. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { isInPool } from "../../view/memberStates.ts";
 import { clusterName } from "../evidence/member.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { HealthMember, Signal } from "../evidence/signals.ts";
@@ -157,10 +158,7 @@ function lostDatacenters(tally: Tally): LostDatacenter[] {
   const { onlyServersGossip } = PRODUCTS[tally.pool.kind];
   if (tally.pool.poolType !== "wan" && !onlyServersGossip) return [];
   const listed = tally.pool.members.filter(
-    (server) =>
-      clusterName(server) !== "" &&
-      ["alive", "suspect", "failed"].includes(server.state) &&
-      !tally.explained.has(server.name),
+    (server) => clusterName(server) !== "" && isInPool(server.state) && !tally.explained.has(server.name),
   );
   const isLost = ({ name, state }: HealthMember): boolean =>
     state === "failed" || isSilent(tally, name) || isRunningUnreached(tally, name);

@@ -1,5 +1,6 @@
 /** Members that answer only some of the time: slow ones, distant ones, and those that lose packets. */
 import { msg, type Message } from "../../base/message.ts";
+import { isGone } from "../../view/memberStates.ts";
 import { timingsOf } from "../../view/timings.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
@@ -126,7 +127,7 @@ export function lossSeenByPeers(tally: Tally): Found[] {
   const isUp = (member: string): boolean =>
     tally.ownProbes(member).length === 0 &&
     tally.count("failed", member) <= tally.count("returned", member) &&
-    !["failed", "left"].includes(tally.members.get(member)?.state ?? "");
+    !isGone(tally.members.get(member)?.state ?? "unknown");
   const missed = tally
     .all("probe")
     .filter((probe) => probe.from !== THIS_MACHINE && probe.over === "udp" && isUnanswered(probe))

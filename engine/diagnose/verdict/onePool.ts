@@ -1,5 +1,6 @@
 /** Reports a merge if the user named two pools, but their members list each other. */
 import { msg, type Message } from "../../base/message.ts";
+import { isActive } from "../../view/memberStates.ts";
 import { findMember, memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
@@ -85,6 +86,6 @@ function listingOfAll(lister: NamedPool, { name, view }: NamedPool): Listing | u
 /** With their tags, which tell apart two clusters that were built with the same names and addresses. */
 function aliveMembers(view: PoolView): string[] {
   return Array.from({ length: view.count }, (_, id) => memberRow(view, id))
-    .filter(({ state }) => state === "alive" || state === "suspect")
+    .filter(({ state }) => isActive(state))
     .map(({ name, address, tags }) => JSON.stringify([name, address, Object.entries(tags).sort()]));
 }

@@ -10,6 +10,7 @@ import { toMarkdown } from "../../base/markdown.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { clusterName, type Member } from "../../diagnose/evidence/member.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
+import { isActive } from "../../view/memberStates.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "../config/ruleNames.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
@@ -202,7 +203,7 @@ function lanesPool(lane: ConfigLane, pools: readonly LivePool[]): LivePool | und
 export function liveLane(lane: ConfigLane, pools: readonly LivePool[], nowMs: number): LiveLane | undefined {
   const pool = lanesPool(lane, pools);
   if (pool === undefined) return undefined;
-  const alive = pool.members.filter(({ state }) => state === "alive" || state === "suspect");
+  const alive = pool.members.filter(({ state }) => isActive(state));
   const differences = [...absent(lane, pool), ...foreignMembers(lane, alive), ...keys(lane, pool)];
   const text =
     differences.length === 0

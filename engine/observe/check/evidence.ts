@@ -3,7 +3,8 @@ import { groupBy } from "../../base/collections.ts";
 import { ALL_READ, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
-import { isActive, type MemberList } from "./memberList.ts";
+import { isActive } from "../../view/memberStates.ts";
+import { type MemberList } from "./memberList.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -62,7 +63,7 @@ function listSignal({ reporter, members }: MemberList): Signal {
   return {
     kind: "list",
     reporter,
-    alive: all.filter(isActive).map(({ name }) => name),
+    alive: all.filter(({ state }) => isActive(state)).map(({ name }) => name),
     failed: all.filter(({ state }) => state === "failed").map(({ name }) => name),
   };
 }

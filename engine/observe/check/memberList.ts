@@ -8,6 +8,7 @@ import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 import { agentFacts, NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
+import { isActive } from "../../view/memberStates.ts";
 import { ringRoles, systemOfRings } from "../../view/ring.ts";
 import type { PoolKind } from "../../view/view.ts";
 import { stateOfRow } from "../client/answer.ts";
@@ -65,11 +66,7 @@ function ringFacts(rings: number, name: string): Pick<Member, "system" | "roles"
 /** Whether the list's reporter still gossips with the member at this address. */
 export function listsAsActive({ members }: MemberList, name: string, address: string): boolean {
   const member = members.get(name);
-  return member !== undefined && isActive(member) && formatAddress(member) === address;
-}
-
-export function isActive({ state }: KnownMember): boolean {
-  return state === "alive" || state === "suspect";
+  return member !== undefined && isActive(member.state) && formatAddress(member) === address;
 }
 
 /**
@@ -83,7 +80,8 @@ export function combineLists(
   const byName = new Map<string, KnownMember[]>();
   for (const { members } of lists) for (const member of members.values()) addTo(byName, member.name, member);
   return [...byName].flatMap(([name, entries]) => {
-    const best = entries.find(isActive) ?? entries.find(({ ip }) => ip !== "") ?? entries[0];
+    const best =
+      entries.find(({ state }) => isActive(state)) ?? entries.find(({ ip }) => ip !== "") ?? entries[0];
     if (best === undefined) return [];
     const state = majorityOf(entries.map((entry) => entry.state)) ?? best.state;
     return [{ ...best, state, ...(best.ip === "" ? lastSeen.get(name) : undefined) }];

@@ -1,7 +1,8 @@
 /** What a check asks, step by step. Each step sees the answers to all steps before it. */
 import { PRODUCTS } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
-import { isActive, type KnownMember } from "./memberList.ts";
+import { isActive } from "../../view/memberStates.ts";
+import { type KnownMember } from "./memberList.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -75,7 +76,7 @@ function reachable(results: Results): { member: KnownMember; peer: Peer }[] {
 function* screen(before: Results, random: Random): Steps<Results> {
   const kinds = PRODUCTS[before.kind].isTcpOnly ? (["tcp"] as const) : (["paddedUdp", "tcp"] as const);
   const ping = (to: Peer): Request[] => kinds.map((kind) => ({ kind, to }));
-  const active = reachable(before).filter(({ member }) => isActive(member));
+  const active = reachable(before).filter(({ member }) => isActive(member.state));
   const peers = shuffled(active, random)
     .slice(0, SCREENED_MAX)
     .map(({ peer }) => peer);

@@ -1,10 +1,10 @@
 /** What the members that answer say about each other, where that differs: the view shows only one side. */
 import type { Member } from "../../diagnose/evidence/member.ts";
 import type { Listing, Signal } from "../../diagnose/evidence/signals.ts";
+import { isGone } from "../../view/memberStates.ts";
 import { opposingReporters } from "../../view/poolVerdict.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { stateOf, type MemberState, type PoolInfo, type Reporter } from "../../view/view.ts";
-import { isGone } from "./stateRules.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
 /** Only the latest answers are compared with each other. */

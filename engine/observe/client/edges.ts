@@ -4,10 +4,11 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { isPresent, isWanSelf, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
+import { isWanSelf, sidesByOrigin, type Member } from "../../diagnose/evidence/member.ts";
 import { isInLane, laneAmong, parseLane } from "../../diagnose/census/sides.ts";
 import { byCluster, grouped, ownDatacenter, type Pool } from "../../diagnose/verdict/pools.ts";
 import type { CensusView } from "../../view/census.ts";
+import { isInPool } from "../../view/memberStates.ts";
 import type { EdgeRow, PoolType } from "../../view/view.ts";
 
 /** Most edges in one view. */
@@ -45,7 +46,7 @@ export function withMemberIds(census: CensusView, pool: Pool): CensusView {
 }
 
 function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly Member[]>): EdgeRow[] {
-  const sides = sidesByOrigin(pool.members.filter(isThere));
+  const sides = sidesByOrigin(pool.members.filter(({ state }) => isInPool(state)));
   if (sides === undefined) return [];
   const names = groups.size === 0 ? [""] : [...groups.keys()];
   return names.flatMap((name) => {
@@ -56,13 +57,9 @@ function namesakeEdges(pool: Pool, groups: ReadonlyMap<string, readonly Member[]
   });
 }
 
-function isThere(member: Member): boolean {
-  return isPresent(member) || member.state === "failed";
-}
-
 /** Members by datacenter, in Nomad by region, in a ring by product. */
 function groupsOf(pool: Pool): ReadonlyMap<string, readonly Member[]> {
-  const there = pool.members.filter(isThere);
+  const there = pool.members.filter(({ state }) => isInPool(state));
   if (pool.ring !== undefined) return grouped(there, ({ system = "" }) => system);
   return byCluster(
     pool,

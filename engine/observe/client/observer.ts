@@ -14,6 +14,7 @@ import type { LeaveIntent } from "../../protocol/serf/messages.ts";
 import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/tags.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/event.ts";
+import { isGone } from "../../view/memberStates.ts";
 import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem } from "../../view/view.ts";
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
@@ -24,7 +25,6 @@ import {
   eventForChange,
   eventForRise,
   PartitionSide,
-  isGone,
   isStaying,
   mayBeUnaware,
   SPREAD_MS,

@@ -7,8 +7,8 @@
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { Origin } from "../../view/columns.ts";
+import { isGone } from "../../view/memberStates.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
-import { isGone } from "./stateRules.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { ApiOrigins } from "./apiOrigins.ts";
 import {

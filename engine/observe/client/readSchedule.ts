@@ -4,6 +4,7 @@
  * A turn that is lost on a member that is down adds one too. Extra reads never move a turn.
  */
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
+import { isActive } from "../../view/memberStates.ts";
 import { bulkScale, ExtraReadAllowance, readScale, type GuestBudget } from "./budget.ts";
 import type { Endpoint } from "./guestTransport.ts";
 
@@ -36,7 +37,7 @@ class Asked {
   ) {}
 
   get isPresent(): boolean {
-    return this.listed === "alive" || this.listed === "suspect";
+    return isActive(this.listed);
   }
 
   /** Its first read comes next, or is running. */

@@ -4,6 +4,7 @@
  */
 import { msg } from "../../base/message.ts";
 import type { PoolEvent } from "../../view/event.ts";
+import { isGone } from "../../view/memberStates.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Reporters } from "./reporters.ts";
@@ -56,11 +57,6 @@ const DEAD_KEPT_MS = 30_000;
  */
 export function mayBeUnaware(listedBefore: MemberState, held: MemberState, heldMs: number): boolean {
   return (held === "failed" || held === "left") && heldMs < DEAD_KEPT_MS && !isGone(listedBefore);
-}
-
-/** Whether a member in this state is gone, until it joins again. */
-export function isGone(state: MemberState): boolean {
-  return state === "failed" || state === "left" || state === "reaped";
 }
 
 const EVENT_OF_STATE: Readonly<Record<MemberState, PoolEvent["kind"]>> = {

@@ -1,6 +1,7 @@
 /** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
 import { flattened, memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
+import { takesPart } from "../../view/memberStates.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import { mayRun } from "../firewall/roster.ts";
@@ -30,7 +31,7 @@ const agentsOf = memoize((opened: RunbookCase): readonly CaseMember[] => {
 /** Members that had left when the runbook was opened, and that a list shows as active again. */
 export function returnedMembers({ case: { members } }: Journal, { lists }: Observation): CaseMember[] {
   return members.filter(
-    ({ id, state }) => state === "left" && lists.some((list) => isActive(list.stateOf(id))),
+    ({ id, state }) => state === "left" && lists.some((list) => takesPart(list.stateOf(id))),
   );
 }
 
@@ -120,15 +121,6 @@ function hiddenText(context: Context, sinceMs: number, found: readonly Sighting[
       ];
 }
 
-export function isActive(state: MemberState | undefined): boolean {
-  return state === "alive" || state === "suspect" || state === "leaving";
-}
-
-/** Whether no agent tries to reconnect to a member in this state. */
-export function isGone(state: MemberState | undefined): boolean {
-  return state === undefined || state === "left" || state === "reaped";
-}
-
 const PROGRESS = {
   failed: (good: number, all: number) =>
     msg`${good} of ${all} agents show every member of the other side as failed`,
@@ -193,7 +185,7 @@ function unreadSideText(agents: readonly CaseMember[], unread: readonly CaseMemb
 export function missingAgents(context: Context): CaseMember[] {
   const answering = new Set(context.seen.lists.map(({ agent }) => agent));
   const inactive = new Set(
-    ownSideSightings(context, 0, (state) => !isActive(state)).map(({ member }) => member.id),
+    ownSideSightings(context, 0, (state) => !takesPart(state)).map(({ member }) => member.id),
   );
   return agentsToRead(context.journal).filter(({ id }) => inactive.has(id) || !answering.has(id));
 }

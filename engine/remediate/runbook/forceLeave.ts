@@ -6,6 +6,7 @@
 import { msg, series, t, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasWanPool, isWanPool } from "../../base/products.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
+import { isGone } from "../../view/memberStates.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { lineText } from "../firewall/plainText.ts";
@@ -209,7 +210,7 @@ function notIsolatedRefusal(on: SideKey, split: Split, lists: readonly SidedList
 
 /** Whether the member may still be reachable. The state `unknown` does not prove that it is gone. */
 function mayBeAlive(state: MemberState | undefined): boolean {
-  return state !== undefined && state !== "failed" && state !== "left" && state !== "reaped";
+  return !isGone(state);
 }
 
 function ownStates({ a, b }: Split): AgentList {

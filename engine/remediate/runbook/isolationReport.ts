@@ -3,6 +3,7 @@ import { literal, pageTitle, paragraph, section, table, title, type Document } f
 import { formatAddress } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, textOf } from "../../base/message.ts";
+import { takesPart } from "../../view/memberStates.ts";
 import { firewallFormatOf } from "../firewall/formats/index.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { namesText } from "../firewall/refusal.ts";
@@ -20,7 +21,7 @@ import {
   type SideSays,
 } from "./isolationFaults.ts";
 import { otherSide, type RunbookCase } from "./case.ts";
-import { agentsToRead, isActive } from "./checks.ts";
+import { agentsToRead } from "./checks.ts";
 import type { PairResult } from "./isolation.ts";
 import type { Journal } from "./journal.ts";
 import { failureWindow } from "./windows.ts";
@@ -219,7 +220,7 @@ export function judgeLists(
     const own = new Set(split[key].filter(({ state }) => state !== "left").map(({ id }) => id));
     const others = split[otherSide(key)];
     const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > blockedAtMs);
-    const showsActive = ({ stateOf }: SidedList): boolean => others.some(({ id }) => isActive(stateOf(id)));
+    const showsActive = ({ stateOf }: SidedList): boolean => others.some(({ id }) => takesPart(stateOf(id)));
     if (read.some((list) => list.atMs >= conclusiveMs && showsActive(list))) return "heard";
     const answered = new Set(read.map(({ agent }) => agent));
     const isWhole = [...own].every((id) => answered.has(id));

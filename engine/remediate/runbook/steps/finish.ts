@@ -1,6 +1,7 @@
 /** The last steps of a runbook: fix the cause, remove the rules, and watch that the pools stay separate. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
-import { everyAgentShows, isGone, missingAgents, memberNames } from "../checks.ts";
+import { hasLeft } from "../../../view/memberStates.ts";
+import { everyAgentShows, missingAgents, memberNames } from "../checks.ts";
 import { hasStatement } from "../journal.ts";
 import { confirmationCheck, type Context, type Step } from "../step.ts";
 import { HOLD_MS, waitText, WATCH_MS } from "../windows.ts";
@@ -75,7 +76,12 @@ function liftObstacle(context: Context): Message | undefined {
   const startedMs = journal.presentSinceMs + HOLD_MS - nowMs;
   if (startedMs > 0)
     return msg`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`;
-  const again = everyAgentShows(context, Math.max(journal.leftAtMs, nowMs - freshOf(context)), "out", isGone);
+  const again = everyAgentShows(
+    context,
+    Math.max(journal.leftAtMs, nowMs - freshOf(context)),
+    "out",
+    hasLeft,
+  );
   return again.isDone ? undefined : msg`Read all agents again first. ${joinMessages(again.missing)}`;
 }
 
@@ -94,6 +100,6 @@ export const watch: Step = {
     const untilMs = sinceMs + WATCH_MS;
     if (nowMs < untilMs)
       return { isDone: false, progress: msg`${waitText(untilMs - nowMs)} to go`, missing: [], untilMs };
-    return { ...everyAgentShows(context, untilMs - 1, "out", isGone), untilMs };
+    return { ...everyAgentShows(context, untilMs - 1, "out", hasLeft), untilMs };
   },
 };

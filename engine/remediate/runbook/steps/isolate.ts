@@ -1,8 +1,9 @@
 /** The step that applies the firewall rules, and the problems that show that they block too little or too much. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { takesPart } from "../../../view/memberStates.ts";
 import type { RunbookCase } from "../case.ts";
-import { otherSideSightings, isActive, memberNames, ownSideSightings, sightingText } from "../checks.ts";
+import { otherSideSightings, memberNames, ownSideSightings, sightingText } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";
 import { ruleFileName } from "../ruleSet.ts";
 import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "../step.ts";
@@ -100,7 +101,7 @@ export function isolationRelapse(context: Context, stopped?: SideKey): Relapse |
     return { backTo: "isolate", reason: msg`The rules don't isolate the sides: ${hole}` };
   const sinceMs = journal.liftedAtMs ?? verified.waitFailed;
   if (sinceMs === undefined) return undefined;
-  const alive = otherSideSightings(context, sinceMs, isActive);
+  const alive = otherSideSightings(context, sinceMs, takesPart);
   return alive.length === 0
     ? undefined
     : {

@@ -4,8 +4,9 @@
  * a short time instead. Tested in test/netns/consulLanWan.
  */
 import { msg } from "../../../base/message.ts";
+import { takesPart } from "../../../view/memberStates.ts";
 import { wanAliases, type RunbookCase } from "../case.ts";
-import { agentsToRead, isActive, memberNames, readingsSince, unreadText } from "../checks.ts";
+import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
 import { hasStatement, offeredAt } from "../journal.ts";
 import type { MemberState } from "../../../view/view.ts";
 import { ownPeersOnly, raftSince, serversOf } from "../raftChecks.ts";
@@ -221,7 +222,7 @@ function relapse(context: Context): Relapse | undefined {
   const { journal, nowMs } = context;
   const { stopAll: stoppedAtMs, clean: cleanedAtMs } = journal.verified;
   if (cleanedAtMs !== undefined) {
-    const double = listedTwice(context, cleanedAtMs, isActive);
+    const double = listedTwice(context, cleanedAtMs, takesPart);
     return double.length === 0
       ? undefined
       : {

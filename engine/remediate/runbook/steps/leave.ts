@@ -4,12 +4,11 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { hasLeft, takesPart } from "../../../view/memberStates.ts";
 import { largerFirst, ambiguousMembers } from "../case.ts";
 import {
   everyAgentShows,
   otherSideSightings,
-  isActive,
-  isGone,
   memberNames,
   ownSideSightings,
   readingsSince,
@@ -48,7 +47,7 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
         .filter(({ key }) => on(context).includes(key))
         .flatMap(({ key }) => leaveAction(context, key)),
     check: (context) => {
-      const shown = everyAgentShows(context, context.journal.stepSinceMs, "out", isGone, shownOn?.(context));
+      const shown = everyAgentShows(context, context.journal.stepSinceMs, "out", hasLeft, shownOn?.(context));
       return shown.isDone ? shown : { ...shown, missing: [...shown.missing, ...unaddressableText(context)] };
     },
     ...(isLast ? { record: ({ nowMs }) => ({ leftAtMs: nowMs }) } : {}),
@@ -81,7 +80,7 @@ function leaveAction(context: Context, on: SideKey): Action[] {
   const sinceMs = readSinceMs(context, key);
   const lists = [...readingsSince(context, sinceMs).values()];
   if (!lists.some(({ agent }) => context.journal.case.members[agent]?.side === on)) return [];
-  if (otherSideSightings(context, sinceMs, isActive, on).length > 0) return [];
+  if (otherSideSightings(context, sinceMs, takesPart, on).length > 0) return [];
   if (ownSideSightings(context, sinceMs, (state) => state === "leaving", on).length > 0) return [];
   const failed = otherSideSightings(context, sinceMs, (state) => state === "failed", on);
   const unnamed = ambiguousMembers(context.journal.case);

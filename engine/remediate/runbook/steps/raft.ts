@@ -7,8 +7,9 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { takesPart } from "../../../view/memberStates.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
-import { otherSideSightings, isActive } from "../checks.ts";
+import { otherSideSightings } from "../checks.ts";
 import { hasStatement, type Journal } from "../journal.ts";
 import {
   agreedLeader,
@@ -112,7 +113,7 @@ const leaveServers: Step = {
 function nextServer(context: Context, side: "a" | "b"): Action[] {
   const key = actionKey({ kind: "forceLeave", on: side, members: [], prune: false });
   const sinceMs = readSinceMs(context, key);
-  if (otherSideSightings(context, sinceMs, isActive, side).length > 0) return [];
+  if (otherSideSightings(context, sinceMs, takesPart, side).length > 0) return [];
   const leader = agreedLeader(context, sinceMs, side);
   const reading = leader === undefined ? undefined : raftSince(context, sinceMs).get(leader.id);
   const failed = new Set(

@@ -1,8 +1,9 @@
 /** The step that waits, after the rules were applied, until each side shows the other one as failed. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import { takesPart } from "../../../view/memberStates.ts";
 import { STILL_HEARD } from "../isolationFaults.ts";
 import { largerFirst, type RunbookCase } from "../case.ts";
-import { everyAgentShows, otherSideSightings, isActive, sightingText } from "../checks.ts";
+import { everyAgentShows, otherSideSightings, sightingText } from "../checks.ts";
 import type { Check, Context, Step } from "../step.ts";
 import { failureLimitMs, failureWindow, settleMs, waitText, type Window } from "../windows.ts";
 import { undoRulesText } from "./productText.ts";
@@ -89,7 +90,7 @@ export function allFailed(context: Context): Check {
     context,
     context.journal.stepSinceMs,
     "failed",
-    (state) => !isActive(state) && state !== "unknown",
+    (state) => !takesPart(state) && state !== "unknown",
   );
 }
 
@@ -99,7 +100,7 @@ export function neverFailed(context: Context): Message | undefined {
   if (journal.verified.waitFailed !== undefined || journal.verified.isolate === undefined) return undefined;
   const overMs = journal.stepSinceMs + bothFailedLimitMs(journal.case);
   if (nowMs < overMs) return undefined;
-  const alive = otherSideSightings(context, overMs, isActive);
+  const alive = otherSideSightings(context, overMs, takesPart);
   return alive.length === 0
     ? undefined
     : joinMessages([

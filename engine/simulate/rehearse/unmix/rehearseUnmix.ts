@@ -6,7 +6,7 @@ import { ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
 import { isShortCure, largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
-import { otherSideSightings, isActive, sightingText } from "../../../remediate/runbook/checks.ts";
+import { otherSideSightings, sightingText } from "../../../remediate/runbook/checks.ts";
 import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
 import type { Observation } from "../../../remediate/runbook/observation.ts";
 import { isMerged } from "../../../remediate/runbook/raftChecks.ts";
@@ -20,6 +20,7 @@ import {
 } from "../../../remediate/runbook/runbook.ts";
 import { actionKey } from "../../../remediate/runbook/step.ts";
 import { failureLimitMs, HOLD_MS, settleMs, waitText, WATCH_MS } from "../../../remediate/runbook/windows.ts";
+import { takesPart } from "../../../view/memberStates.ts";
 import { RunbookOperator } from "./operator.ts";
 import {
   AS_ASKED,
@@ -314,7 +315,7 @@ class Performance {
   private aliveAcrossSides(seen: Observation): string {
     const context = { journal: this.journal, seen, nowMs: this.nowMs };
     return textOf(
-      joinMessages(sightingText(otherSideSightings(context, this.nowMs - 1, isActive)).slice(0, 3)),
+      joinMessages(sightingText(otherSideSightings(context, this.nowMs - 1, takesPart)).slice(0, 3)),
     );
   }
 

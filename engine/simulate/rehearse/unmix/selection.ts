@@ -19,6 +19,7 @@ import {
   type CaseMember,
   type RunbookCase,
 } from "../../../remediate/runbook/case.ts";
+import { isInPool } from "../../../view/memberStates.ts";
 import type { PoolKind } from "../../../view/view.ts";
 
 export interface RehearsalCase {
@@ -44,7 +45,7 @@ export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<Rehear
     ...whatIf.retryLoops.flatMap(({ from, to }) => [from, to]),
   ]);
   const chosen = whole.members.filter(
-    (member) => isListed(member) && (isAmongFirst(member, whole.members) || named.has(member.id)),
+    (member) => isInPool(member.state) && (isAmongFirst(member, whole.members) || named.has(member.id)),
   );
   const ids = new Map(chosen.map(({ id }, index) => [id, index]));
   const members = chosen.map((member, id) => ({ ...member, id }));
@@ -79,14 +80,9 @@ function refusalOf(whole: RunbookCase): string | undefined {
     : undefined;
 }
 
-/** Members that left or were forgotten take no part. */
-function isListed({ state }: CaseMember): boolean {
-  return state === "alive" || state === "suspect" || state === "leaving" || state === "failed";
-}
-
 /** Whether a member is among the first of its side, servers before clients. */
 function isAmongFirst(member: CaseMember, all: readonly CaseMember[]): boolean {
-  const own = all.filter((other) => other.side === member.side && isListed(other));
+  const own = all.filter((other) => other.side === member.side && isInPool(other.state));
   const ordered = [...own.filter(isServer), ...own.filter((member) => !isServer(member))];
   return ordered.indexOf(member) < SIDE_MAX;
 }
@@ -98,7 +94,7 @@ function addressOf({ ip, port, id }: CaseMember): Address {
 }
 
 function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatIf: WhatIf): string[] {
-  const left = whole.members.filter(isListed).length - members.length;
+  const left = whole.members.filter(({ state }) => isInPool(state)).length - members.length;
   const unplaced = members.filter(({ ip }) => ip === "");
   const absent = members.filter(({ state }) => state === "failed");
   const apart = members.filter(({ side }) => side === "apart");

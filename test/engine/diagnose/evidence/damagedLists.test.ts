@@ -9,11 +9,12 @@ import { buildPolicy, CAREFUL } from "../../../../engine/remediate/firewall/buil
 import { rosterOfEvidence } from "../../../../engine/remediate/firewall/roster.ts";
 import { clusterSides } from "../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../engine/remediate/runbook/case.ts";
-import { everyAgentShows, isGone } from "../../../../engine/remediate/runbook/checks.ts";
+import { everyAgentShows } from "../../../../engine/remediate/runbook/checks.ts";
 import { openJournal } from "../../../../engine/remediate/runbook/journal.ts";
 import { observeEvidence } from "../../../../engine/remediate/runbook/observation.ts";
 import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/prepare.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
+import { hasLeft } from "../../../../engine/view/memberStates.ts";
 
 const NOW = 1_790_000_000_000;
 const SIDES = clusterSides(["dc1"], ["dc2"]);
@@ -206,7 +207,7 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
             checkAllRead(context).isDone,
             lanes.check(context).isDone,
             allFailed(context).isDone,
-            everyAgentShows(context, NOW, "out", isGone).isDone,
+            everyAgentShows(context, NOW, "out", hasLeft).isDone,
           ];
         };
         const [ofWhole, ofDamaged] = [checks(-1), checks((all[0]?.at ?? 0) % whole.length)];

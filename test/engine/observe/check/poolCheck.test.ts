@@ -308,8 +308,10 @@ it("reports merged pools, although every member reaches all others", () => {
   const scene = new Scene(0, {
     datacenters: ["dc1", "dc2"].map((name) => ({ name, servers: 0, clients: 3 })),
   });
-  const joined = scene.after({ kind: "join", from: n(1), to: "dc2-client-1" });
-  expect(joined.check()).toMatchObject({ verdict: "problem", findings: [{ id: "mix/P/dc1/dc2" }] });
+  const [one, other] = [n(1), "dc2-client-1"].map((name) => scene.cluster.agent(name));
+  if (one !== undefined && other !== undefined) scene.cluster.joinThrough(one, other);
+  scene.runtime.runFor(60_000);
+  expect(scene.check()).toMatchObject({ verdict: "problem", findings: [{ id: "mix/P/dc1/dc2" }] });
 });
 
 it("waits for the slower answers of a WAN pool", () => {
