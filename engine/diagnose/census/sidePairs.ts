@@ -52,14 +52,16 @@ export function sideArguments({ a, b }: SidePair): string {
 }
 
 /**
- * The pair that fits a merge: the members that its finding names are all on one side, which becomes side B.
+ * The sides that every surface proposes for a merge: the members that its finding names are all on one side, which becomes side B.
  * Sides that couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups
  * fit.
  */
 export function sidesOfMerge(
-  pairs: readonly SidePair[],
+  members: readonly Member[],
+  raft: Parameters<typeof takeCensus>[1],
   isNamed: (member: Member) => boolean,
 ): SidePair | undefined {
+  const pairs = sidePairs(members, raft).filter(({ by }) => by[0] !== "version");
   return (
     pairs
       .flatMap((pair) => [pair, { ...pair, a: pair.b, b: pair.a }])

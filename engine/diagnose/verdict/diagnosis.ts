@@ -2,7 +2,7 @@
 import type { Program } from "../../view/findingKinds.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { tornBy } from "../census/oneCluster.ts";
-import { sidePairs, sidesOfMerge } from "../census/sidePairs.ts";
+import { sidesOfMerge } from "../census/sidePairs.ts";
 import { joinEvidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { joinSummaries } from "../input/messageGroups.ts";
@@ -101,6 +101,6 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
     if (tornBy([inA, inB]) === undefined)
       return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }
-  const pair = sidesOfMerge(sidePairs(distinct, evidence.raft), ({ name }) => named.has(name));
+  const pair = sidesOfMerge(distinct, evidence.raft, ({ name }) => named.has(name));
   return pair && [pair.a.selector, pair.b.selector];
 }

@@ -6,9 +6,9 @@ import type { Match } from "../catalog/lookup.ts";
 import type { LogMessage, MessageGroup } from "../input/messageGroups.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
 import { listPeers } from "./checks.ts";
+import { replaceKey } from "./healthSteps.ts";
 import { ownAddress, setting } from "./layerSteps.ts";
 import { copyIfSo } from "./steps.ts";
-import { replaceKey } from "../health/missingKey.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
   readonly of: Of;

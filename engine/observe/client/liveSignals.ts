@@ -5,7 +5,13 @@ import { hasRaft } from "../../base/products.ts";
 import { placedByName, type Member } from "../../diagnose/evidence/member.ts";
 import { isLeaderless } from "../../diagnose/evidence/raft.ts";
 import { leaderlessSignal } from "../../diagnose/health/fromEvidence.ts";
-import { THIS_MACHINE, type HealthMember, type Probe, type Signal } from "../../diagnose/evidence/signals.ts";
+import {
+  THIS_MACHINE,
+  type HealthMember,
+  type PoolSignals,
+  type Probe,
+  type Signal,
+} from "../../diagnose/evidence/signals.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import { ALERTMANAGER } from "../../view/ring.ts";

@@ -26,8 +26,7 @@ export function likelySides(view: PoolView): SideChoice | undefined {
   // Datacenters and regions are meant to share a WAN pool.
   if (merge === undefined && (merges.length > 0 || roster.poolType === "wan")) return undefined;
   const named = new Set<Member["id"]>(merge?.members);
-  const pairs = sidePairs(roster.members, roster.raft).filter(({ by }) => by[0] !== "version");
-  const pair = sidesOfMerge(pairs, ({ id }) => named.has(id));
+  const pair = sidesOfMerge(roster.members, roster.raft, ({ id }) => named.has(id));
   return pair && toChoice(roster, pair);
 }
 

@@ -26,8 +26,9 @@ const INGESTERS = some("loki-ingester", 3, 1, { datacenter: "" });
 const NETWORKS = "--a 10.1.0.0/24 --b 10.2.0.0/24";
 
 it("a finding that names all servers gets the two clusters as its sides", () => {
-  const pairs = sidePairs([...SERVERS, ...CLIENTS, ...OTHER_SERVERS, ...OTHER_CLIENTS]);
-  const pair = sidesOfMerge(pairs, isServer);
+  const members = [...SERVERS, ...CLIENTS, ...OTHER_SERVERS, ...OTHER_CLIENTS];
+  const pairs = sidePairs(members);
+  const pair = sidesOfMerge(members, [], isServer);
   expect(pair && sideArguments(pair)).toBe(NETWORKS);
   expect(pairs.map(sideArguments)).toEqual([NETWORKS]);
 });
@@ -76,7 +77,7 @@ it.each([
   ["clients of another datacenter", some("web", 2, 2, { datacenter: "dc2" }), "--a dc1 --b dc2"],
   ["a server that leads itself", some("laptop", 1, 2, { isServer: true, expect: 1 }), NETWORKS],
 ])("%s are proposed as a side", (_, strays, sides) => {
-  const pair = sidesOfMerge(sidePairs([...SERVERS, ...CLIENTS, ...strays]), (one) => strays.includes(one));
+  const pair = sidesOfMerge([...SERVERS, ...CLIENTS, ...strays], [], (one) => strays.includes(one));
   expect(pair && sideArguments(pair)).toBe(sides);
 });
 
