@@ -152,16 +152,17 @@ export function verdictPart(view: PoolView): Block[] {
     .sort()
     .map((state) => `${states.filter((each) => each === state).length} ${state}`);
   const caution = hasReason(verdict, "question") ? view.census?.question?.caution : undefined;
+  const details = [
+    caution ?? "",
+    view.findings.length === 0 ? verdict.unchecked.sentence : "",
+    sampleText(view),
+    view.info.attach === "api"
+      ? t`An API doesn't report suspicions: it lists a suspected member as alive.`
+      : "",
+  ];
   return [
     title(t`${verdictText(verdict)} Members: ${counts.join(", ")}.`),
-    detail(caution ?? ""),
-    detail(view.findings.length === 0 ? verdict.unchecked.sentence : ""),
-    detail(sampleText(view)),
-    detail(
-      view.info.attach === "api"
-        ? t`An API doesn't report suspicions: it lists a suspected member as alive.`
-        : "",
-    ),
+    detail(...details.filter((text) => text !== "")),
   ];
 }
 

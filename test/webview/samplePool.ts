@@ -110,6 +110,7 @@ export function samplePool(count: number, atMs = SAMPLE_MS): PoolView {
             {
               id: "mix/dc1/dc2",
               kind: "pools",
+              mayCut: true,
               certainty: "likely",
               sentence: `${foreign === 1 ? "One member" : `${foreign} members`} of dc2 are in dc1's LAN pool.`,
               evidence: ["tag dc=dc2", "srv-1 lists them as alive"],

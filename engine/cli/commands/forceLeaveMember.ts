@@ -1,7 +1,7 @@
 /** `lanekeeper force-leave NAME`: prints the one command that removes a failed member. */
 import { t } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { findMerges } from "../../diagnose/verdict/findMerges.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
@@ -28,7 +28,7 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
     );
   const leave =
     view === undefined
-      ? leavePasted(source.value, member, findMerges(evidence, []))
+      ? leavePasted(source.value, member, examine(evidence).findings)
       : leaveOne(view, member.id);
   if (!leave.ok) {
     const from = sourcesOf(options);

@@ -1,6 +1,7 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
 import { either, joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
+import { compareNames } from "../../view/nameOrder.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
@@ -15,7 +16,7 @@ function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined 
 }
 
 function namesOf(members: readonly HealthMember[]): string[] {
-  return members.map(({ name }) => name);
+  return members.map(({ name }) => name).sort(compareNames);
 }
 
 /** Only one member is left in a list. That it lost its network is likelier than that all others stopped. */
@@ -213,7 +214,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
     members: namesOf(down),
     who: down.length > 0 ? tally.names(namesOf(down)) : msg`the missing servers`,
     missing: standingOfMissing(servers),
-    host: servers.running[0]?.name ?? "",
+    host: namesOf(servers.running)[0] ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
     about:
       down.length === 0 ? cluster : String(down.map(({ name }) => name.replace(`.${cluster}`, "")).sort()),

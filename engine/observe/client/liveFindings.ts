@@ -50,6 +50,8 @@ export class LiveFindings {
    */
   private isTimed = false;
   private evaluatedAtMs = -Infinity;
+  /** When the pool was last heard from, with news or without. */
+  private heardAtMs = 0;
   /** The census costs about 20 microseconds per member, so a large pool's follows its changes more slowly. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
@@ -121,6 +123,7 @@ export class LiveFindings {
     const hasAged = (this.isTimed && sinceMs >= LASTING_MS) || this.shown.isDue(nowMs);
     const isDue = this.isStale || isCensusDue || hasAged || signals !== this.examinedSignals;
     if (isDue && sinceMs >= pauseMs(count)) this.examine(nowMs, signals);
+    this.heardAtMs = nowMs;
   }
 
   private examine(nowMs: number, signals: readonly PoolSignals[]): void {
@@ -157,7 +160,7 @@ export class LiveFindings {
       ? []
       : pools.pools.flatMap(({ members }) => members))
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
-    this.show("findings", this.shown.update(nowMs, findings));
+    this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
     this.show("edges", pool === undefined ? [] : edgesOf(pool));
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
       this.show("census", withMemberIds(summarizeCensus(pool, evidence.raft), pool));

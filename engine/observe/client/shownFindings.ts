@@ -31,11 +31,12 @@ export class ShownFindings {
     return [...this.known.values()].some(({ endsAtMs = Infinity }) => endsAtMs <= nowMs);
   }
 
-  /** Takes the findings of an examination, and returns those to show. */
-  update(nowMs: number, found: readonly Finding[]): FindingRow[] {
+  /** Takes the findings of an examination, and returns those to show. The former ones held until `heldAtMs`. */
+  update(nowMs: number, found: readonly Finding[], heldAtMs: number): FindingRow[] {
     const lingering = [...this.known.values()]
       .filter(({ finding }) => !found.some(({ id }) => id === finding.id))
-      .flatMap((known) => this.linger(nowMs, known, found) ?? []);
+      .map((known) => ({ endsAtMs: endOf(known.finding, heldAtMs, nowMs), ...known }))
+      .filter((known) => this.lingers(nowMs, known, found));
     const current = found.map((finding) => this.announce(nowMs, finding));
     this.known = new Map([...current, ...lingering].map((known) => [known.finding.id, known]));
     const shown = [...current, ...lingering.filter(({ finding }) => isAboutHealth(finding))];
@@ -46,26 +47,28 @@ export class ShownFindings {
     }));
   }
 
-  /** Undefined once the finding has ended, or another cause has taken its place. */
-  private linger(nowMs: number, known: Known, found: readonly Finding[]): Known | undefined {
-    const { finding, endsAtMs = nowMs + lingerMs(finding) } = known;
+  /** False once the finding has ended, or another cause has taken its place. */
+  private lingers(nowMs: number, { finding, endsAtMs }: Required<Known>, found: readonly Finding[]): boolean {
+    if (!isAboutHealth(finding)) return nowMs < endsAtMs;
     const names = new Set(finding.members.map(({ name }) => name));
     const isReplaced = found
       .filter(isAboutHealth)
       .some(({ members }) => members.some(({ name }) => names.has(name)));
-    if (isAboutHealth(finding) && isReplaced) return undefined;
-    if (nowMs < endsAtMs) return { ...known, endsAtMs };
-    if (isAboutHealth(finding))
-      this.notify(nowMs, finding, {
-        kind: "healthEnded",
-        detail: msg`No longer seen: ${toPlain(finding).sentence}`,
-      });
-    return undefined;
+    if (isReplaced) return false;
+    if (nowMs < endsAtMs) return true;
+
+    this.notify(nowMs, finding, {
+      kind: "healthEnded",
+      detail: msg`No longer seen: ${toPlain(finding).sentence}`,
+    });
+    return false;
   }
 
   /** A merge is announced a second time when it becomes certain. */
   private announce(nowMs: number, finding: Finding): Known {
-    const { announced = "no", sinceMs: firstFoundMs = nowMs } = this.known.get(finding.id) ?? {};
+    const known = this.known.get(finding.id);
+    const wasUndone = !isAboutHealth(finding) && nowMs >= (known?.endsAtMs ?? Infinity);
+    const { announced = "no", sinceMs: firstFoundMs = nowMs } = (wasUndone ? undefined : known) ?? {};
     const sinceMs = isAboutHealth(finding) ? firstFoundMs : (finding.sinceMs ?? firstFoundMs);
     const isCertain = finding.certainty === "certain";
     const isNews = announced === "no" || (announced === "asUncertain" && isCertain && isMerge(finding));
@@ -84,9 +87,9 @@ export class ShownFindings {
   }
 }
 
-function lingerMs(finding: Finding): number {
-  if (ENDS_AT_ONCE.includes(finding.kind)) return 0;
-  return isAboutHealth(finding) ? LINGER_MS : UNDONE_MS;
+function endOf(finding: Finding, heldAtMs: number, goneAtMs: number): number {
+  if (ENDS_AT_ONCE.includes(finding.kind)) return goneAtMs;
+  return isAboutHealth(finding) ? heldAtMs + LINGER_MS : goneAtMs + UNDONE_MS;
 }
 
 /** A possible difference between endpoints and pods comes and goes with every restart. */

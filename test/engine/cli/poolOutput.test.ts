@@ -71,7 +71,7 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 it("gives an all-clear only for a whole list without a merge", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
   expect(toTerminal(verdictPart(pool)).trimEnd()).toMatch(
-    /^srv-2 is suspected\. No merged pools seen .* 3 alive, 1 suspect\.$/,
+    /^srv-2 is suspected\. No merged pools seen .* 3 alive, 1 suspect\.\n\n {2}Not checked: Raft's leader/,
   );
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
   expect(toTerminal(verdictPart({ ...pool, reporters })).trimEnd()).toMatch(
@@ -83,13 +83,13 @@ it("gives an all-clear only for a whole list without a merge", () => {
   );
 });
 
-it("has the owners asked before the first step, where two sides may be meant as one pool", () => {
+it("prints the finding's own first step, also where two sides may be meant as one pool", () => {
   const finding = { kind: "pools", certainty: "likely", sentence: "Two sides.", firstStep: "Cut." } as const;
   expect(
     toTerminal(findingParts([{ ...finding, needsLanes: true }]))
       .split("\n")
       .slice(1, -1),
-  ).toEqual([expect.stringMatching(/^ {2}Do first {2}Find out whether/), "  If not    Cut."]);
+  ).toEqual(["  Do first  Cut."]);
   expect(
     toTerminal(findingParts([{ ...finding, toBeCertain: "look" }]))
       .split("\n")

@@ -1,4 +1,6 @@
 import { expect, it, describe } from "vitest";
+import { toPlain, type Report } from "../../../engine/diagnose/verdict/finding.ts";
+import { withFirstSteps } from "../../../engine/diagnose/verdict/firstStep.ts";
 import { edgeOfFinding, isIsolationNext, forceLeaveObstacle } from "../../../engine/view/remediation.ts";
 import { type FindingRow, type PoolView, stateCode, type MemberState } from "../../../engine/view/view.ts";
 import { samplePool } from "../../webview/samplePool.ts";
@@ -9,34 +11,49 @@ const finding = (change: Partial<FindingRow> = {}): FindingRow => {
   if (first === undefined) throw new Error("the sample has a finding");
   return { ...first, ...change };
 };
-const servers = [0, 1];
-const peer = { id: "a", node: "srv-1", address: "10.1.0.0:8300", voter: true, leader: true };
-const withRaft: PoolView = { ...view, raft: [{ reporter: "x", readAtMs: 1, peers: [peer] }] };
+
+/** Whether rules are next for a likely merge of Consul pools with these facts, beside other findings. */
+function isNextWith(facts: Partial<Report>, ...others: Partial<Report>[]): boolean {
+  const texts = { sentence: "", evidence: [], checks: [], members: [], sinceMs: 0 };
+  const plain = {
+    ...texts,
+    kind: "pools",
+    certainty: "likely",
+    program: "consul",
+    platform: "unknown",
+    raft: "apart",
+  } as const;
+  const findings = withFirstSteps(
+    [facts, ...others].map((each, at) => ({ ...plain, id: String(at), ...each })),
+  );
+  return findings.some((each) => isIsolationNext(view, { ...toPlain(each), members: [], sinceMs: 0 }));
+}
 
 it("cuts plain pools apart", () => {
-  expect(isIsolationNext(view, finding())).toBe(true);
+  expect(isNextWith({})).toBe(true);
 });
 
-it.each(["raft", "federation", "lan-wan", "one-sided", "bridge", "nameConflict"])(
+it.each(["raft", "federation", "lan-wan", "one-sided", "bridge", "nameConflict"] as const)(
   "offers no cut for kind %s",
   (kind) => {
-    expect(isIsolationNext(view, finding({ kind }))).toBe(false);
+    expect(isNextWith({ kind })).toBe(false);
   },
 );
 
 it("offers none while the merge is only possible", () => {
-  expect(isIsolationNext(view, finding({ certainty: "possible" }))).toBe(false);
+  expect(isNextWith({ certainty: "possible" })).toBe(false);
 });
 
-it("offers none with foreign servers before Raft was read", () => {
-  expect(isIsolationNext(view, finding({ members: servers }))).toBe(false);
-  expect(isIsolationNext(withRaft, finding({ members: servers }))).toBe(true);
+it.each(["unread", "otherNames", "oneSide"] as const)("offers none while Raft is %s", (raft) => {
+  expect(isNextWith({ raft })).toBe(false);
 });
 
-it.each(["raft", "lan-wan"])("offers none while kind %s is among the findings, however unsure", (kind) => {
-  const both = { ...view, findings: [finding(), finding({ kind, certainty: "possible" })] };
-  expect(isIsolationNext(both, finding())).toBe(false);
-});
+it.each(["raft", "lan-wan"] as const)(
+  "offers none while kind %s is among the findings, however unsure",
+  (kind) => {
+    expect(isNextWith({}, { kind, certainty: "possible" })).toBe(false);
+  },
+);
 
 it("offers none from a list that ACLs filtered", () => {
   const reporters = view.reporters.map((reporter) => ({ ...reporter, partial: "lists 12 of 40" }));

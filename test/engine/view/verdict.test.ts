@@ -23,6 +23,7 @@ import { pictureOf } from "../../../webview/overview/picture.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
+import { answersTo } from "./sources.ts";
 
 const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
 
@@ -177,6 +178,49 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
     { numRuns: 300, seed: 56 },
   );
   expect(met.size).toBe(4);
+});
+
+it("every source gives the same findings, first steps and verdict for the same members", () => {
+  const states = (minLength: number, maxLength: number) =>
+    fc.array(fc.constantFrom("alive", "alive", "alive", "alive", "failed", "left"), { minLength, maxLength });
+  const client = { role: "node", dc: "dc1", vsn: "2", build: "1.8.7:" };
+  const server = { ...client, role: "consul", port: "8300", wan_join_port: "8302", expect: "3", acls: "0" };
+  const group = (
+    stem: string,
+    network: string,
+    tags: Record<string, string>,
+    all: readonly ListedMember["status"][],
+  ): ListedMember[] =>
+    all.map((status, at) => ({
+      name: `${stem}-${at}`,
+      ip: `${network}${at}`,
+      port: 8301,
+      status,
+      tags: Object.entries(tags),
+      versions: [],
+    }));
+  const strangers = fc.constantFrom<ListedMember[]>(
+    [],
+    [],
+    group("db", "10.2.0.1", { ...client, dc: "dc2" }, ["alive", "alive"]),
+    group("solo", "10.2.0.1", { ...server, bootstrap: "1" }, ["alive"]),
+  );
+  const met = new Set<Outcome>();
+  fc.assert(
+    fc.property(states(2, 4), states(2, 5), strangers, (servers, clients, others) => {
+      const answers = answersTo([
+        ...group("srv", "10.1.0.1", server, ["alive", ...servers]),
+        ...group("web", "10.1.0.2", client, clients),
+        ...others,
+      ]);
+      const { live } = answers;
+      met.add(live.outcome);
+      expect(answers).toEqual({ live, check: live, kubernetes: live, paste: live });
+      expect(live.isRaftUnchecked).toBe(true);
+    }),
+    { numRuns: 100, seed: 74 },
+  );
+  expect([...met]).toEqual(expect.arrayContaining(["merged", "trouble", "well"]));
 });
 
 it("can't tell anywhere about two groups that could each be a cluster, until the user has answered", () => {

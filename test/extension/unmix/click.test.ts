@@ -51,8 +51,8 @@ describe("what was clicked becomes two sides", () => {
   it("members of the tree: these against the rest", () => {
     const row = childRows(facts, rowOf(/^dc\.foreign/))[0] ?? poolRow(facts);
     expect(sizes(sidesOfClick(view, parseClick(row, [row])))).toEqual({
-      "the rest": 11,
-      "edge-1": 1,
+      dc1: 11,
+      dc2: 1,
       unassigned: 0,
     });
   });

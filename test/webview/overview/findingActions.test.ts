@@ -20,10 +20,8 @@ it("offers to include the other side's members until one of them is asked", () =
 });
 
 it("offers no firewall rules while Raft is shared, or unread with servers on the other side", () => {
-  for (const finding of [
-    { ...merge, kind: "raft" },
-    { ...merge, members: [0, ...merge.members] },
-  ])
+  const { mayCut: _, ...notYet } = merge;
+  for (const finding of [{ ...notYet, kind: "raft" }, notYet])
     expect(actionsOf({ ...view, findings: [finding] }, finding, live)).not.toContain("rules");
 });
 

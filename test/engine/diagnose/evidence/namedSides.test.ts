@@ -155,7 +155,10 @@ it("reads JSON with curly quotes, and the part of Alertmanager's status that jq 
   const status = JSON.stringify(
     {
       name: "01HQX0Y7M3R5T9V2W4K6N8P0AB",
-      peers: [{ address: "10.8.0.1:9094", name: "01HQX0Y7M3R5T9V2W4K6N8P0AB" }],
+      peers: [
+        { address: "10.8.0.1:9094", name: "01HQX0Y7M3R5T9V2W4K6N8P0AB" },
+        { address: "10.8.0.2:9094", name: "01HQX0Y7M3R5T9V2W4K6N8P0AC" },
+      ],
       status: "ready",
     },
     undefined,
@@ -209,7 +212,14 @@ it("reads Alertmanager's page as a browser copies it, and knows whom curl asked"
     "Address: 10.8.0.2:9094",
   ];
   expect(answer(page)).toBe("apart");
-  const status = JSON.stringify({ cluster: { peers: [{ name: one, address: "10.8.0.1:9094" }] } });
+  const status = JSON.stringify({
+    cluster: {
+      peers: [
+        { name: one, address: "10.8.0.1:9094" },
+        { name: other, address: "10.8.0.2:9094" },
+      ],
+    },
+  });
   const asked = (host: string): string[] => [`$ curl -s ${host}:9093/api/v2/status`, status];
   expect(answer([...asked("alerts-prod"), ...asked("alerts-uat")])).toBe("unknown");
 });

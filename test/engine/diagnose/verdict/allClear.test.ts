@@ -114,7 +114,9 @@ describe("the headline of an all-clear", () => {
     textOf(diagnose(texts.map((text) => ({ name: "paste", text }))).verdict.established ?? "none");
 
   it("says that a log doesn't show who is in the pool", () => {
-    expect(headline(HEALTHY_LOG)).toMatch(/in these \d+ lines\. A log doesn't show who is in the pool\.$/);
+    expect(diagnosisText(diagnose([{ name: "paste", text: HEALTHY_LOG }]))).toMatch(
+      /in these \d+ lines\. Not checked: who is in the pool/,
+    );
   });
 
   it("says separate only if two sides were seen", () => {

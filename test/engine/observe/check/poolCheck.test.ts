@@ -153,7 +153,7 @@ it("prints the answer first, and then who reaches whom", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
   expect(checkReportText(report)).toMatchInlineSnapshot(`
     "Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
-      Do first  Check routes and firewall rules between the two hosts, in both directions, for port 7946.
+      Do first  Check routes and firewall rules between dc1-client-3 and dc1-client-4, in both directions, for TCP and UDP on port 7946.
       Confirm   Try to connect from each of the two hosts to the other.
       Evidence  20 pings between the two got no answer.
 

@@ -26,7 +26,9 @@ function preview(view: PoolView, answers: RulesAnswers = {}, scope: RuleScope = 
 }
 
 it("says what each side drops, and points at the first rule of the file", () => {
-  const { sides, file, caution } = preview(merged({ east: "east-c1 east-c2", west: "west-c1" }));
+  const view = merged({ east: "east-c1 east-c2", west: "west-c1" });
+  const findings = view.findings.map((finding) => ({ ...finding, mayCut: true as const }));
+  const { sides, file, caution } = preview({ ...view, findings });
   expect(sides).toEqual([
     { name: "east", count: 2, members: "east-c1, east-c2", drops: ["tcp+udp to port 8301 from 10.1.0.2/32"] },
     { name: "west", count: 1, members: "west-c1", drops: ["tcp+udp to port 8301 from 10.1.0.0/31"] },

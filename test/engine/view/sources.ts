@@ -1,0 +1,82 @@
+/** One member list, as each source would gather it. */
+import { formatAddress } from "../../../engine/base/address.ts";
+import { textOf, type Message } from "../../../engine/base/message.ts";
+import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
+import { listedState } from "../../../engine/diagnose/input/cells.ts";
+import { kubeReport } from "../../../engine/observe/check/kubeReport.ts";
+import type { KnownMember } from "../../../engine/observe/check/memberList.ts";
+import { buildReport, type CheckReport } from "../../../engine/observe/check/report.ts";
+import { Results } from "../../../engine/observe/check/results.ts";
+import { Endpoint, GuestTransport } from "../../../engine/observe/client/guestTransport.ts";
+import { Observer } from "../../../engine/observe/client/observer.ts";
+import { agentFacts } from "../../../engine/protocol/products/agentFacts.ts";
+import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
+import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
+import { toAssessment, type Assessment } from "../../../engine/view/publicNames.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
+
+interface Answer {
+  readonly assessment: Assessment;
+  readonly findings: readonly {
+    readonly id: string;
+    readonly certainty: string;
+    readonly firstStep: Message;
+  }[];
+}
+
+/** By source, what all sources have to agree on. */
+export function answersTo(members: readonly ListedMember[]) {
+  const view = observed(members);
+  const diagnosis = diagnose([{ name: "paste", text: printed(members) }]);
+  return {
+    live: essence({ ...view, assessment: toAssessment(poolVerdict(view)) }),
+    check: essence(checked(members)),
+    kubernetes: essence(kubeReport(view, 0)),
+    paste: essence({ ...diagnosis, assessment: toAssessment(diagnosis.verdict) }),
+  };
+}
+
+function essence({ assessment, findings }: Answer) {
+  return {
+    outcome: assessment.outcome,
+    isRaftUnchecked: assessment.unchecked.includes("raft"),
+    findings: findings.map(({ id, certainty, firstStep }) => [id, certainty, textOf(firstStep)]),
+  };
+}
+
+function observed(members: readonly ListedMember[]): PoolView {
+  const observer = new Observer(INFO);
+  const rest = { partial: undefined, problems: [], isEncrypted: true, raft: undefined, coordinates: [] };
+  observer.handleReading(START_MS, { reporter: "10.1.0.1:8500", self: members[0]?.name, members, ...rest });
+  return observer.viewBuilder.snapshot(START_MS);
+}
+
+function checked(members: readonly ListedMember[]): CheckReport {
+  const known = members.map(({ name, ip, port, status, tags }): [string, KnownMember] => {
+    const agent = agentFacts(Object.fromEntries(tags));
+    return [name, { name, ip, port, state: listedState(status), agent, known: "tags", incarnation: 1 }];
+  });
+  const [seed = { name: "", ip: "", port: 0 }] = members;
+  const transport = new GuestTransport({ label: "" }, members, []);
+  const request = { kind: "list", to: { name: "", endpoint: new Endpoint(seed, transport) } } as const;
+  const list = {
+    from: formatAddress(seed),
+    reporter: seed.name,
+    kind: "consul",
+    members: new Map(known),
+    rings: undefined,
+  } as const;
+  const results = new Results({ seeds: [seed], poolType: "lan" }, transport, [
+    { request, sentAt: 0, result: "answered", list },
+  ]);
+  return buildReport(results, [], true, { requests: 1, bytes: 0, durationMs: 0 });
+}
+
+function printed(members: readonly ListedMember[]): string {
+  const rows = members.map(
+    (member) =>
+      `${member.name}  ${formatAddress(member)}  ${member.status}  ${member.tags.map((tag) => tag.join("=")).join()}`,
+  );
+  return ["$ consul members -detailed", "Node  Address  Status  Tags", ...rows].join("\n");
+}
