@@ -152,6 +152,7 @@ export type WorkerCommand =
   | {
       readonly kind: "check";
       readonly request: AttachRequest;
+      readonly isOnePool?: boolean;
       readonly lastSeen: ReadonlyMap<string, Address>;
     }
   | { readonly kind: "attach"; readonly request: AttachRequest }

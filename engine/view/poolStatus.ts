@@ -198,3 +198,8 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
   for (const finding of findings.filter(isMerge)) edges.delete(edgeOfFinding(view, finding));
   return { findings, edges: view.edges.filter((edge) => !edges.has(edge)) };
 }
+
+/** The view without the doubts that end once the user says that all members are meant to share the pool. */
+export function asOnePool({ census: _, ...view }: PoolView): PoolView {
+  return { ...view, findings: view.findings.filter((finding) => !mayBeOnePool(finding)) };
+}

@@ -94,8 +94,12 @@ async function preflight(request: AttachRequest): Promise<void> {
   await attached.value.detach();
 }
 
-async function check({ request, lastSeen }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
-  const report = await checkPool({ ...request, seeds: [request.seed], lastSeen });
+async function check({
+  request,
+  lastSeen,
+  isOnePool,
+}: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
+  const report = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool });
   if (!report.ok) return reply({ kind: "problem", problem: report.error });
   reply({ kind: "checked", result: checkResult(report.value, Date.now()) });
 }

@@ -1,16 +1,18 @@
 /** All pools of this window: the attached ones, each with a worker thread, and the remembered ones. */
 import * as vscode from "vscode";
 import {
-  fromPublicFields,
-  toPublicFields,
-  type WithPublicFields,
   edgeOfFinding,
-  mayBeOnePool,
   escapeControlChars,
+  fromPublicFields,
+  hasReason,
+  mayBeOnePool,
+  poolVerdict,
+  toPublicFields,
   type MeantPool,
   type PoolEvent,
   type PoolProblem,
   type PreflightReport,
+  type WithPublicFields,
   type WorkerCommand,
 } from "../../engine/index.ts";
 import type { CheckResult } from "../../engine/view/checkResult.ts";
@@ -170,6 +172,8 @@ export class Sessions implements vscode.Disposable {
   ): Promise<CheckResult> {
     requireNetwork();
     const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
+    const { view, meant = [] } = this.get(pool.id) ?? {};
+    const isOnePool = meant.length > 0 && !hasReason(poolVerdict(view, { meant }), "merge", "question");
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
         this.workerPath,
@@ -182,7 +186,7 @@ export class Sessions implements vscode.Disposable {
         (reason) => reject(new Error(reason ?? t`The check was canceled.`)),
       );
       cancel.onCancellationRequested(() => void worker.kill());
-      worker.send({ kind: "check", request, lastSeen });
+      worker.send({ kind: "check", request, lastSeen, isOnePool });
     });
   }
 

@@ -10,6 +10,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
 import type { CheckReport } from "../../observe/check/report.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
+import { asOnePool } from "../../view/poolStatus.ts";
 import {
   apiOptions,
   cidrOption,
@@ -27,6 +28,7 @@ import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
 import { withDefaultPool } from "../input/poolArguments.ts";
 
 interface CheckPoolOptions extends PoolAccess {
+  readonly onePool?: boolean;
   readonly output: "text" | "json";
 }
 
@@ -45,6 +47,7 @@ export function addCommand(program: Command): void {
     .addOption(labelOption())
     .addOption(poolTypeOption())
     .addOption(ringOption())
+    .option("--one-pool", "the groups of members that look like two clusters are meant to share this pool")
     .addOption(formatOption())
     .addHelpText(
       "after",
@@ -96,7 +99,7 @@ async function byGossip(
   if (first === undefined) return fail(NAME_A_POOL);
   if (requests.length > CHECKED_MAX)
     return fail(t`give the addresses of 1 to ${CHECKED_MAX} members, or --kube`);
-  const request = { ...first, seeds: requests.map(({ seed }) => seed) };
+  const request = { ...first, isOnePool: options.onePool, seeds: requests.map(({ seed }) => seed) };
   const refusal = refusalToCheck(request);
   if (refusal !== undefined) return fail(problemText(refusal));
   // On a terminal, the answer takes the place of this line.
@@ -123,5 +126,5 @@ async function byApi(
   const view = pool.value.snapshot();
   await pool.value.detach();
   for (const problem of view.problems) if (problem.kind !== "partial") warn(problemText(problem));
-  return ok(kubeReport(view, Date.now() - startedAtMs));
+  return ok(kubeReport(options.onePool === true ? asOnePool(view) : view, Date.now() - startedAtMs));
 }

@@ -28,6 +28,8 @@ export interface Lane {
 
 const NOBODY = { ranges: [], clusters: [], datacenters: [], names: [], patterns: [] };
 
+export const EVERYBODY: Lane = { ...NOBODY, name: "*", patterns: [/^/] };
+
 /** A datacenter may be called `eu/west`, but hardly like an address. */
 const LIKE_RANGE = /^(?:\d[\d.]*(?:\/|\.\d+$)|[\da-f]*:[\da-f:.]*(?:\/|$))/i;
 

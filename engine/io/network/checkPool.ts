@@ -22,6 +22,7 @@ export interface CheckRequest extends Pick<
 > {
   /** One or more members of one pool. A host name stands for its first address. */
   readonly seeds: readonly AttachRequest["seed"][];
+  readonly isOnePool?: boolean | undefined;
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }
 
@@ -63,6 +64,7 @@ export async function checkPool(
     {
       seeds,
       poolType: request.poolType,
+      isOnePool: request.isOnePool,
       lastSeen: request.lastSeen ?? new Map(),
       security: guestSecurity(request),
       confirmed: parseCidrs(request.confirmedCidrs).cidrs,

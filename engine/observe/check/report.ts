@@ -1,9 +1,11 @@
 /** The result of a check as data: who reaches whom, the findings, and what stays open. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { EVERYBODY } from "../../diagnose/census/sides.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { toPlain, type PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import { mayBeOnePool } from "../../view/poolStatus.ts";
 import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../../view/publicNames.ts";
 import { outcomeOf, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
@@ -57,7 +59,10 @@ export function buildReport(
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
-  const { findings: found, verdict } = examine(evidenceOf(results), results.target.lanes);
+  const { findings: found, verdict } = examine(
+    evidenceOf(results),
+    results.target.isOnePool === true ? [EVERYBODY] : [],
+  );
   const symptoms = found.length === 0 && isComplete ? unexplained(results, peers, pairs) : [];
   const gaps = [
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
@@ -83,9 +88,15 @@ export function answerOf(
     verdict: toCheckVerdict(verdict),
     assessment: toAssessment(verdict),
     summary: summaryOf(verdict, symptoms),
-    findings: findings.map((finding) => ({ ...finding, kind: toPublicKind(finding.kind) })),
+    findings: findings.map((finding) => ({
+      ...finding,
+      kind: toPublicKind(finding.kind),
+      ...(mayBeOnePool(finding) && {
+        toBeCertain: msg`If they are meant to share one pool, say so with --one-pool.`,
+      }),
+    })),
     gaps: open.map(({ kind, sentence }) =>
-      kind === "question" ? msg`${sentence} If they are, say so with --lane '*'.` : sentence,
+      kind === "question" ? msg`${sentence} If they are, say so with --one-pool.` : sentence,
     ),
   };
 }

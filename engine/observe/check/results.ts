@@ -1,7 +1,6 @@
 /** What a check has learned so far. It decides the next requests, and in the end becomes the report. */
 import type { Address } from "../../base/address.ts";
 import { addTo } from "../../base/collections.ts";
-import type { Lane } from "../../diagnose/census/sides.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { timingsOf } from "../../view/timings.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
@@ -13,8 +12,8 @@ export interface CheckTarget {
   /** The addresses that the user gave, all meant to be of one pool. */
   readonly seeds: readonly Address[];
   readonly poolType: PoolType;
-  /** The groups that the user declares to be one pool. */
-  readonly lanes?: readonly Lane[];
+  /** The user has said that all members are meant to share one pool. */
+  readonly isOnePool?: boolean | undefined;
   /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }

@@ -312,6 +312,7 @@ it("reports merged pools, although every member reaches all others", () => {
   if (one !== undefined && other !== undefined) scene.cluster.joinThrough(one, other);
   scene.runtime.runFor(60_000);
   expect(scene.check()).toMatchObject({ verdict: "problem", findings: [{ id: "mix/P/dc1/dc2" }] });
+  expect(scene.check([n(1)], { isOnePool: true }).verdict).toBe("healthy");
 });
 
 it("waits for the slower answers of a WAN pool", () => {
