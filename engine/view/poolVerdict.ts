@@ -71,7 +71,7 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
   });
 }
 
-function seenIn(view: PoolView): Seen {
+export function seenIn(view: PoolView): Seen {
   const { info, columns, raft = [] } = view;
   // A gossip address doesn't say which product is there.
   const tags = tagRecord(view, 0);

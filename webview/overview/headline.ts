@@ -1,8 +1,10 @@
 /** The verdicts on the pools of the picture, in its words: what is wrong and where, the worst first. */
 import type { CheckResult } from "../../engine/view/checkResult.ts";
 import { clockText, escapeControlChars, listed, wholeText } from "../../engine/view/formatting.ts";
+import { seenIn } from "../../engine/view/poolVerdict.ts";
+import { uncheckedBy } from "../../engine/view/unchecked.ts";
 import { compareReasons, findingsOf, outcomeOf, type Reason } from "../../engine/view/verdict.ts";
-import { findMember, stateCode, type FindingRow } from "../../engine/view/view.ts";
+import { findMember, isTest, stateCode, type FindingRow } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t, textOf } from "../l10n.ts";
 import { shortName } from "./dots.ts";
@@ -37,6 +39,12 @@ export function headlinesOf(picture: Picture, check?: CheckResult): Headline[] {
   return lines
     .filter(({ text }, at) => lines.findIndex((other) => other.text === text) === at)
     .map(({ kind, text }) => ({ kind, text: escapeControlChars(text) }));
+}
+
+/** What an all-clear about the picture doesn't cover. A test cluster has nothing but its gossip. */
+export function uncheckedText({ whole, pools }: Picture): string {
+  const poolTypes = pools.map(({ view }) => view.info.poolType);
+  return isTest(whole.own) ? "" : textOf(uncheckedBy({ ...seenIn(whole.own), poolTypes }).sentence);
 }
 
 function aboutCheck(check: CheckResult | undefined): Headline | undefined {

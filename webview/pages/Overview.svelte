@@ -10,7 +10,7 @@
   import { t } from "../l10n.ts";
   import Drawing from "../overview/Drawing.svelte";
   import Findings from "../overview/Findings.svelte";
-  import { headlinesOf } from "../overview/headline.ts";
+  import { headlinesOf, uncheckedText } from "../overview/headline.ts";
   import Legend from "../overview/Legend.svelte";
   import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import { isOwn } from "../overview/open.ts";
@@ -31,6 +31,7 @@
   const { whole } = $derived(picture);
   const result = $derived(pool.isLive && dashboard.result?.health ? dashboard.result : undefined);
   const [headline, ...more] = $derived(headlinesOf(picture, result));
+  const unchecked = $derived(headline?.kind === "well" ? uncheckedText(picture) : "");
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
@@ -52,6 +53,7 @@
     <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[headline?.kind ?? "question"]}</span>
     <div>
       <h2><Sentence text={headline?.text ?? ""} /></h2>
+      {#if unchecked !== ""}<p class="quiet"><Sentence text={unchecked} /></p>{/if}
       {#each more.slice(0, HEADLINES_MAX - 1) as { text } (text)}<p><Sentence {text} /></p>{/each}
       {#if more.length >= HEADLINES_MAX}<p class="quiet">
           {t`and ${more.length - HEADLINES_MAX + 1} more`}
