@@ -10,7 +10,7 @@
   import { isOwn } from "../overview/open.ts";
   import type { MemberCommand } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { eventWords, sourceText } from "../timeline/swimlanes.ts";
+  import { eventWords, sourceText } from "../../engine/view/eventWords.ts";
   import { raftText, rttText, STATE_WORDS } from "../words.ts";
   import { tagRows } from "./columns.ts";
 

@@ -4,7 +4,7 @@
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { t } from "../l10n.ts";
-import { eventWords } from "../timeline/swimlanes.ts";
+import { eventWords } from "../../engine/view/eventWords.ts";
 
 const SECOND_MS = 1_000;
 

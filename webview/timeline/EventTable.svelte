@@ -6,7 +6,7 @@
   import Table from "../controls/Table.svelte";
   import { t } from "../l10n.ts";
   import { millisText } from "../words.ts";
-  import { eventWords } from "./swimlanes.ts";
+  import { eventWords } from "../../engine/view/eventWords.ts";
 
   interface Props {
     /** Oldest first. */

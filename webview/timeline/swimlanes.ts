@@ -7,6 +7,7 @@ import type { MemberId, MemberState, PoolView } from "../../engine/view/view.ts"
 import { clockText, durationText } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../l10n.ts";
 import { STATE_WORDS } from "../words.ts";
+import { eventWords } from "../../engine/view/eventWords.ts";
 
 /** A failure that ends sooner than this is a flap, ms. Source: serf config.go, FlapTimeout; serf.go, handleNodeJoin. */
 const FLAP_MS = 60_000;
@@ -158,50 +159,6 @@ export function memberIds(
     if (wanted.has(name)) ids.set(name, id);
   }
   return ids;
-}
-
-/** Where an event comes from: the member that accused, or the one that was asked. */
-export function sourceText({ by, isAccusation }: PoolEvent): string {
-  return isAccusation === true ? t`according to ${by}` : t`reported by ${by}`;
-}
-
-/** An event in words, such as `suspected`, with its details. */
-export function eventWords({ kind, detail, sequel }: PoolEvent): string {
-  const more = detail === "" ? "" : `, ${textOf(detail)}`;
-  switch (kind) {
-    case "memberJoined":
-      return t`joined` + more;
-    case "memberSuspected":
-      return sequel === "confirms" ? t`suspicion confirmed` : t`suspected` + more;
-    case "memberRefuted":
-      return t`refuted the suspicion` + more;
-    case "memberCorrected":
-      return t`is alive` + more;
-    case "memberFailed":
-      return t`failed` + more;
-    case "memberLeaving":
-      return t`is leaving` + more;
-    case "memberLeft":
-      return t`left` + more;
-    case "memberReaped":
-      return t`was removed from the list (reaped)` + more;
-    case "memberUpdated":
-      return t`changed` + more;
-    case "userEvent":
-      return t`user event ${detail}`;
-    case "fault":
-      return t`fault: ${detail}`;
-    case "mixFound":
-      return t`merged pools: ${detail}`;
-    case "problem":
-      return t`problem` + more;
-    case "poolSilent":
-    case "poolAnswers":
-    case "healthFound":
-    case "healthEnded":
-    case "note":
-      return textOf(detail);
-  }
 }
 
 /** `web-17 at 14:02:11: suspect since 14:02:09, as srv-1 says. 3 flaps, refuted 2×.` */

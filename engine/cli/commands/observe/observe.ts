@@ -33,7 +33,7 @@ import { fromPublicKind, toCheckVerdict } from "../../../view/publicNames.ts";
 import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
 import { mergesOf } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
-import type { PoolProblem, PoolView } from "../../../view/view.ts";
+import type { FindingRow, PoolProblem, PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
 import {
   censusPart,
@@ -46,6 +46,9 @@ import {
 } from "../../poolOutput.ts";
 import { problemText, exitWith, warn, terminalOf, streams } from "../../terminal.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
+import type { PoolEvent } from "../../../view/event.ts";
+import { eventSentence } from "../../../view/eventWords.ts";
+import { clockText } from "../../../view/formatting.ts";
 
 /** Time between two attempts to reach a pool that is down, ms. */
 const RETRY_MS = 30_000;
@@ -267,7 +270,9 @@ async function follow(
     for (const event of events) {
       const finding = view?.findings.find(({ id }) => id === event.finding);
       const named = view === undefined || finding === undefined ? undefined : namedFinding(view, finding);
-      print(eventText(event, options.output, watch.title, named));
+      if (options.output === "text" && streams().stdout.isTTY === true)
+        printForPeople(event, watch.title, finding);
+      else print(eventText(event, options.output, watch.title, named));
     }
     if (view === undefined) return;
     ({ revision } = view);
@@ -281,6 +286,13 @@ async function follow(
   });
   await stopped;
   if (options.output === "text") printBelow(summary.document(pool.snapshot(), watch.title, watch.words));
+}
+
+/** A pipe gets `eventText` instead, which scripts rely on. */
+function printForPeople(event: PoolEvent, pool: string, finding: FindingRow | undefined): void {
+  const start = `${clockText(event.atMs)}  ${pool === "" ? "" : `${pool}  `}`;
+  if (finding === undefined) return print(escapeControlChars(start + eventSentence(event)));
+  printBelow([[paragraph(start.trimEnd()), ...findingParts([finding]).flat()]]);
 }
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
