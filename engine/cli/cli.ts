@@ -118,7 +118,9 @@ export async function programFor(called: string): Promise<Command> {
       if (name === called || ABOUT_ALL.includes(called)) (await load()).addCommand(program);
       else program.command(name).summary(summary);
   }
-  program.helpCommand(true);
+  program
+    .helpCommand(true)
+    .showHelpAfterError("(`observe` shows a pool, `check-pool` checks it, and --help lists the rest)");
   hintAtOptions(program);
   addExamples(program);
   refuseLostValues(program);

@@ -17,9 +17,13 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   const { roster, view, evidence } = source.value;
   if (roster.kind === "ring") return exitWith(1, RING_WAY);
   const member = roster.members.find((each) => each.name === name);
-  if (member === undefined)
-    return exitWith(1, t`${roster.name} lists no member named ${name}. ${failedText(roster)}`);
-  if (member.state === "left") return exitWith(1, t`${name} has already left, so there is nothing to do.`);
+  if (member === undefined) {
+    // Nomad and Consul's WAN pool add the region or datacenter to a name.
+    const longer = roster.members.filter((each) => each.name.startsWith(`${name}.`));
+    const hint = longer.length === 0 ? failedText(roster) : t`Did you mean ${namesText(longer)}?`;
+    return exitWith(1, t`${roster.name} lists no member named ${name}. ${hint}`);
+  }
+  if (member.state === "left") return exitWith(1, t`${name} has already left, and needs no force-leave.`);
   if (member.state !== "failed")
     return exitWith(
       1,

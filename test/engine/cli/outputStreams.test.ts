@@ -1,6 +1,9 @@
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { configWithErrors, mergedMembers, ShellFolder } from "../../support/shell.ts";
+import { serveConsul } from "../../support/standInApi.ts";
 
 const INPUTS = {
   "consul.hcl": configWithErrors(1_000),
@@ -47,5 +50,14 @@ it.skipIf(process.platform === "win32").each([
   expect(folder.run("NODE_OPTIONS='-r ./fault.cjs' lanekeeper diagnose - < members.txt")).toMatchObject({
     code: 2,
     err: expect.stringContaining("the command didn't finish"),
+  });
+});
+
+it.skipIf(process.platform === "win32")("a recording that can't be written is a failure", async () => {
+  const command = `ulimit -f 0; "$0" dist/lanekeeper.mjs observe "$1" --once --record "$2/pool.lkrec"`;
+  const words = ["-c", command, process.execPath, await serveConsul("dc1"), new ShellFolder().path];
+  await expect(promisify(execFile)("sh", words)).rejects.toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/pool.lkrec failed: there is no room for a file of this size.\n$/),
   });
 });

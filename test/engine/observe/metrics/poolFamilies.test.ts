@@ -1,3 +1,4 @@
+import { get } from "node:http";
 import { describe, expect, it } from "vitest";
 import { PoolMetrics, parseMetricsAddress } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
 import { CONTENT_TYPES, expositionText } from "../../../../engine/observe/metrics/exposition.ts";
@@ -219,6 +220,18 @@ describe("where metrics are served", () => {
       await board.end();
     }
     await expect(fetch(served.value)).rejects.toThrow();
+  });
+
+  it("on loopback, refuses a name that a web site could point there", async () => {
+    const served = await serveMetrics({ host: "127.0.0.1", port: 0 }, () => "");
+    if (!served.ok) throw new Error(served.error);
+    const statusFor = (host: string) =>
+      new Promise((resolve) =>
+        get(served.value.url, { headers: { host } }, ({ statusCode }) => resolve(statusCode)),
+      );
+    const hosts = ["site.example:9461", "localhost:9461", "host.docker.internal", "[::1]:9461"];
+    expect(await Promise.all(hosts.map(statusFor))).toEqual([403, 200, 200, 200]);
+    await served.value.end();
   });
 
   it("says why it cannot listen", async () => {
