@@ -27,7 +27,9 @@ async function commandLines(run: Run, command: string): Promise<string[]> {
   const help = (await run(`${command} --help`)).out;
   // Long descriptions go on in lines that are indented further.
   const [options = "", commands = ""] = ["Options", "Commands"].map((title) =>
-    new RegExp(`^${title}:\n((?: +.*\n)+)`, "m").exec(help)?.[1]?.replaceAll(/\n {4,}/g, " "),
+    (help.match(new RegExp(`(?<=^${title}:.*\n)(?: +.*\n)+`, "gm")) ?? [])
+      .join("")
+      .replaceAll(/\n {4,}/g, " "),
   );
   const lines = [command];
   for (const option of options.split("\n")) {

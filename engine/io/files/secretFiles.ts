@@ -2,6 +2,7 @@
 import { EventEmitter } from "node:events";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { keysIn, parseKeyFile } from "../../protocol/wire/encryption.ts";
@@ -44,7 +45,7 @@ async function readText(file: string, what: string, bytes: Promise<Buffer>): Pro
     return ok(decodeText(await bytes));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === "ENOENT" && !path.isAbsolute(file)
-      ? fail(`cannot read the ${what} file: there is no such file. Give its path, not the secret itself`)
-      : fail(`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
+      ? fail(t`cannot read the ${what} file: there is no such file. Give its path, not the secret itself`)
+      : fail(t`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
   }
 }
