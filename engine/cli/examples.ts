@@ -85,7 +85,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
   "check-join": "0 one cluster already or a join that is meant, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
-  rehearse: "0 no simulated join reaches another pool, 1 one does, 2 wrong use or unreadable input",
+  rehearse: "0 no merge found or can't tell, 1 a join reaches another pool, 2 wrong use or unreadable input",
   "unmix rehearse": "0 the pools stay apart, 1 they don't or it can't be simulated, 2 wrong use",
   "force-leave": "0 commands written, 1 no member to force-leave, 2 wrong use",
   "unmix next": "0 step shown, 1 a problem to solve first or --wait gave up, 2 wrong use",

@@ -2,9 +2,12 @@
  * Counts the joins that were worked out, and lists the places that may hide others. An all-clear needs that
  * list to be empty.
  */
+import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
 import { settingsIn } from "./changes/ways.ts";
 import { folderOf } from "./fileNames.ts";
+import { hasTemplateMarks } from "./parse/template.ts";
+import { withoutCommentLines } from "./sources/shell.ts";
 import { fileKind } from "./sources/readFacts.ts";
 import { NOT_DEPLOYED } from "./sources/programCode.ts";
 import type { Agent } from "./model/agent.ts";
@@ -34,8 +37,10 @@ export function coverageOf(
   const computed = distinct(joins.filter(isComputed)).map(({ at }) => at);
   const unread = distinct([...files.flatMap((file) => file.unread), ...more]);
   const named = new Set([...computed, ...unread.map(({ at }) => at)].map(({ path }) => path));
-  const open = agents
-    .filter((agent) => mayJoinElsewhere(agent) && !agent.files.some((path) => named.has(path)))
+  const others = agents.filter((agent) => !agent.files.some((path) => named.has(path)));
+  const templates = new Set(files.filter(isTemplate).map(({ source }) => source.path));
+  const open = others
+    .filter(mayJoinElsewhere)
     .filter((agent) => !belongsToNeighbor(agent, agents))
     .map(({ home }) => ({ at: home }));
   return {
@@ -44,18 +49,21 @@ export function coverageOf(
     unread: [
       ...unread,
       ...unappliedOverlays(files, agents),
-      ...distinct(
-        agents.filter((agent) => !agent.files.some((path) => named.has(path))).flatMap(computedName),
-      ),
+      ...distinct(others.flatMap((agent) => templateGaps(agent, templates))),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
     ],
     incomplete: distinct(open).map(({ at }) => at),
   };
 }
 
-/** The places that prevent an all-clear. */
-export function gapsOf({ computed, unread, incomplete }: Coverage): Location[] {
-  return [...computed, ...unread.map(({ at }) => at), ...incomplete];
+/** The places that prevent an all-clear. Those that hold a join come first. */
+export function gapsOf({ computed, unread, incomplete }: Coverage): Unread[] {
+  return [
+    ...computed.map((at): Unread => ({ at, what: t`this join address is computed`, join: "computed" })),
+    ...unread.filter(({ join }) => join !== undefined),
+    ...incomplete.map((at) => ({ at, what: t`this agent may have joins elsewhere` })),
+    ...unread.filter(({ join }) => join === undefined),
+  ];
 }
 
 /** A chart's own join list leads to the members of its release, so it is known without its text. */
@@ -84,13 +92,28 @@ export function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolea
   );
 }
 
-/** One template may serve two clusters. Where both join the same address, only their names keep them apart. */
-function computedName({ cluster, joins }: Agent): Unread[] {
-  const at = cluster.kind === "unknown" ? cluster.setting?.at : undefined;
-  const isShared = joins.some(({ target, written }) => written !== "chart" && target.kind !== "unknown");
-  return at !== undefined && isShared
-    ? [{ at, what: t`the cluster's name is computed, but its join list is fixed` }]
-    : [];
+/** A file that Ansible's evaluation has replaced describes no agent any more. */
+const isTemplate = memoize(
+  ({ source, fragments, launches }: FileFacts): boolean =>
+    fragments.length + launches.length > 0 && hasTemplateMarks(source.path, withoutCommentLines(source.text)),
+);
+
+/** A template may add joins, and may give the same ones to several clusters. */
+function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {
+  const { cluster, joins, files, home } = agent;
+  const fixed = joins.find(({ target, written }) => written !== "chart" && target.kind !== "unknown");
+  if (fixed !== undefined && cluster.kind === "unknown" && cluster.setting !== undefined)
+    return [{ at: fixed.at, what: t`this join is fixed, but the cluster's name is computed`, join: "fixed" }];
+  if (!files.some((path) => templates.has(path))) return [];
+  if (fixed !== undefined)
+    return [
+      {
+        at: fixed.at,
+        what: t`a template may add to this join, or give it to several clusters`,
+        join: "fixed",
+      },
+    ];
+  return mayJoinElsewhere(agent) ? [] : [{ at: home, what: t`a template may give this agent joins` }];
 }
 
 /** Where no reader found an agent, a join in any form shows that there is one. */
@@ -103,7 +126,13 @@ function strayJoins(files: readonly FileFacts[]): Unread[] {
     );
     return join === undefined
       ? []
-      : [{ at: source.at(join.statement.span), what: t`this join has a form that Lanekeeper can't read` }];
+      : [
+          {
+            at: source.at(join.statement.span),
+            what: t`this join has a form that Lanekeeper can't read`,
+            join: "computed",
+          },
+        ];
   });
 }
 

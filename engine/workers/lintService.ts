@@ -23,7 +23,7 @@ import {
   createRefiner,
   type FilteredFindings,
 } from "../lint/config/filterFindings.ts";
-import { findingAt, SYNTAX, VALUE_COPIED } from "../lint/config/ruleNames.ts";
+import { findingAt, isAboutChange, SYNTAX } from "../lint/config/ruleNames.ts";
 import { gapsOf } from "../lint/coverage.ts";
 import { completionsAt } from "../lint/editor/completion.ts";
 import { fleetSummary } from "../lint/editor/fleetSummary.ts";
@@ -264,23 +264,23 @@ export class LintService implements LintQuestions {
 
   private runRound(): void {
     const started = performance.now();
-    const { all, fresh } = this.filtered();
+    const { all, fresh, known } = this.filtered();
     const { fleet, sourceOf } = this.session;
     const findings = [...fresh, ...this.configFindings];
     this.sendFindings(findings);
     const live = fleet.lanes.flatMap((lane) => liveLane(lane, this.livePools, Date.now()) ?? []);
     const gaps = gapsOf(this.session.coverage()).length + this.unreadable.size;
-    const summary = fleetSummary(fleet, findings, sourceOf, live, all.length - fresh.length, gaps);
+    const summary = fleetSummary(fleet, findings, sourceOf, live, known, gaps);
     this.reply({ kind: "fleet", fleet: summary });
-    this.watchBase(all.some(({ rule }) => rule === VALUE_COPIED.id));
+    this.watchBase(all.some(isAboutChange) || fresh.length + known < all.length);
     this.lastRoundMs = performance.now() - started;
   }
 
   private filtered(): FilteredFindings {
     this.session.update();
     const live = liveFindings(this.session.fleet, this.livePools, this.session.sourceOf, Date.now());
-    const copied = this.copiedValues.find(this.session.files().map(({ source }) => source));
-    return filterFindings(this.session, [...copied, ...live], {
+    return filterFindings(this.session, live, {
+      changes: this.copiedValues,
       refine: this.refine,
       baseline: this.baseline,
     });
@@ -303,7 +303,8 @@ export class LintService implements LintQuestions {
 
   /** Fixes are proven on request, so that an edit doesn't pay for them. */
   private proveFixes(name: string, wanted: readonly FindingKey[] | undefined): readonly FixedFinding[] {
-    const here = this.filtered().fresh.filter((finding) => finding.path === name);
+    const { all, fresh } = this.filtered();
+    const here = fresh.filter((finding) => finding.path === name);
     const proof = new FixVerifier(this.session, this.refine);
     const isWanted = (finding: LintFinding): boolean =>
       wanted?.some(
@@ -313,10 +314,15 @@ export class LintService implements LintQuestions {
     const isOwn = ({ fix }: LintFinding): boolean =>
       fix?.isSafe === true && fix.edits.every((edit) => edit.path === name);
     if (wanted === undefined) return proof.together(here.filter(isOwn));
-    const asked = here.filter(isWanted).flatMap(alternativesOf).filter(isFixable);
-    // What was committed needs no proof.
-    const restoring = asked.filter(({ rule }) => rule === VALUE_COPIED.id);
-    return [...restoring, ...proof.each(asked.filter((each) => !restoring.includes(each)))];
+    const asked = here.filter(isWanted);
+    // What was committed needs no proof. An error on the changed line offers it too.
+    const changed = all.filter((finding) => finding.path === name && isAboutChange(finding));
+    const restoring = changed.flatMap(({ line, choices = [] }) => {
+      const finding = asked.find((each) => each.line === line);
+      return finding === undefined ? [] : choices.map((fix) => ({ ...finding, fix }));
+    });
+    const others = asked.filter((finding) => !isAboutChange(finding));
+    return [...restoring, ...proof.each(others.flatMap(alternativesOf).filter(isFixable))];
   }
 
   private createBaseline(add: FindingStart | undefined): string {

@@ -134,7 +134,8 @@ function lensesOf(
   const { path } = lens;
   const { start } = toRange(lens);
   const line = new vscode.Range(start, start);
-  const commands: vscode.Command[] = [{ title: lane.name, command: `${VIEWS.agentConfigs}.focus` }];
+  const name = lane.site === "" || lane.site === lane.name ? lane.name : t`${lane.name} of ${lane.site}`;
+  const commands: vscode.Command[] = [{ title: name, command: `${VIEWS.agentConfigs}.focus` }];
   if (live !== undefined) {
     const alive = t`${live.alive} alive now`;
     const title = live.isMatch ? alive : `$(warning)\u00a0${alive}, ${live.text}`;

@@ -58,6 +58,7 @@ const lintFinding = record({
   message: text,
   related: list(record({ path: text, line: whole, message: text })),
 });
+const uncheckedPlace = record({ path: text, line: whole, reason: text, holdsJoin: flag, isWatched: flag });
 const incarnation = about("null if unknown, as through an API", { type: ["integer", "null"] });
 const eventKind = about(
   "memberJoined, memberFailed and others; poolSilent when no member answers, until poolAnswers",
@@ -169,7 +170,10 @@ export const OUTPUT_SCHEMA = {
   $schema: "https://json-schema.org/draft/2020-12/schema",
   title: "What lanekeeper prints as JSON",
   $defs: {
-    lint: about("lint --format json", record({ version, findings: list(lintFinding) })),
+    lint: about(
+      "lint --format json",
+      record({ version, verdict, findings: list(lintFinding), notChecked: list(uncheckedPlace) }),
+    ),
     observe: about(
       "observe --format json: the first line, and the only one with --once",
       record({

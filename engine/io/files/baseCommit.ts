@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import path from "node:path";
 import { groupBy, memoizeByText } from "../../base/collections.ts";
+import { ok, type Result } from "../../base/result.ts";
 import { git } from "./git.ts";
 import { decodeConfig, repositoryOf } from "./workspaceFiles.ts";
 
@@ -12,6 +13,8 @@ export interface BaseTexts {
   readonly isFound: boolean;
   /** Whether some repository has the commit, but not its files, as in a partial clone. */
   readonly isPartial: boolean;
+  /** Why Git couldn't read some repository at all. */
+  readonly failure: string | undefined;
 }
 
 /** Keeps what it has read, so that a further `read` only asks Git whether the commit is still the same. */
@@ -34,18 +37,21 @@ export class BaseCommit {
       return file === undefined || top === undefined ? [] : [{ name, text, top, file }];
     });
     const base = { texts: new Map<string, string>(), isFound: false, isPartial: false };
+    let failure: string | undefined;
     const known = this.contents;
     const contents = new Map<string, string | undefined>();
     for (const [top, own] of groupBy(files, (each) => each.top)) {
       const tree = await this.treeOf(top);
-      if (tree === undefined) continue;
+      if (!tree.ok) failure = tree.error;
+      if (!tree.ok || tree.value === undefined) continue;
       const stored = own.flatMap(({ name, text, file }) => {
-        const id = tree.get(path.relative(top, file).replaceAll(path.sep, "/"));
+        const id = tree.value?.get(path.relative(top, file).replaceAll(path.sep, "/"));
         if (id !== undefined && (known.has(id) || idOf(text) === id)) contents.set(id, known.get(id) ?? text);
         return id === undefined ? [] : [{ name, id }];
       });
       const wanted = stored.map(({ id }) => id).filter((id) => !contents.has(id));
-      for (const [id, bytes] of await readObjects(top, wanted)) contents.set(id, decodeConfig(bytes));
+      const objects = await readObjects(top, wanted);
+      for (const [id, bytes] of objects.ok ? objects.value : []) contents.set(id, decodeConfig(bytes));
       for (const { name, id } of stored) {
         const text = contents.get(id);
         if (text !== undefined) base.texts.set(name, text);
@@ -54,25 +60,25 @@ export class BaseCommit {
       base.isPartial ||= wanted.some((id) => !contents.has(id));
     }
     this.contents = contents;
-    return base;
+    return { ...base, failure };
   }
 
-  private async treeOf(top: string): Promise<ReadonlyMap<string, string> | undefined> {
+  private async treeOf(top: string): Promise<Result<ReadonlyMap<string, string> | undefined, string>> {
     // The name goes through standard input, where it can't be an option.
-    const [commit] = /\p{Cc}/u.test(this.ref)
-      ? []
-      : (await readObjects(top, [`${this.ref}^{commit}`])).keys();
-    if (commit === undefined) return undefined;
+    const found = await readObjects(top, /\p{Cc}/u.test(this.ref) ? [] : [`${this.ref}^{commit}`]);
+    if (!found.ok) return found;
+    const [commit] = found.value.keys();
+    if (commit === undefined) return ok(undefined);
     if (this.trees.get(top)?.commit !== commit) {
       const listing = await git(top, ["ls-tree", "-r", "-z", "--full-tree", commit]);
-      if (listing === undefined) return undefined;
-      const entries = listing.toString().matchAll(/(?<=^|\0)100\d{3} blob (\w+)\t([^\0]+)/g);
+      if (!listing.ok) return listing;
+      const entries = listing.value.toString().matchAll(/(?<=^|\0)100\d{3} blob (\w+)\t([^\0]+)/g);
       this.trees.set(top, {
         commit,
         files: new Map([...entries].map(([, id = "", file = ""]) => [file, id])),
       });
     }
-    return this.trees.get(top)?.files;
+    return ok(this.trees.get(top)?.files);
   }
 }
 
@@ -86,15 +92,20 @@ function idOf(text: string): string {
 }
 
 /** The objects of these names that the repository has, by their id. */
-async function readObjects(top: string, names: readonly string[]): Promise<Map<string, Buffer>> {
+async function readObjects(
+  top: string,
+  names: readonly string[],
+): Promise<Result<Map<string, Buffer>, string>> {
   const objects = new Map<string, Buffer>();
-  const output =
-    names.length === 0 ? undefined : await git(top, ["cat-file", "--batch"], `${names.join("\n")}\n`);
-  for (let at = 0; output?.includes("\n", at) === true;) {
+  if (names.length === 0) return ok(objects);
+  const answer = await git(top, ["cat-file", "--batch"], `${names.join("\n")}\n`);
+  if (!answer.ok) return answer;
+  const output = answer.value;
+  for (let at = 0; output.includes("\n", at);) {
     const start = output.indexOf("\n", at) + 1;
     const [, id, size] = /^([0-9a-f]+) \w+ (\d+)\n/.exec(output.toString("latin1", at, start)) ?? [];
     if (id !== undefined) objects.set(id, output.subarray(start, start + Number(size)));
     at = id === undefined ? start : start + Number(size) + 1;
   }
-  return objects;
+  return ok(objects);
 }

@@ -9,7 +9,7 @@ export async function whoChanged(file: string, line: number, text: string): Prom
   const [folder, name] = [path.dirname(file), path.basename(file)];
   const noHistory = t`Unknown: Git has no history of this file, or isn't installed.`;
   const bytes = await git(folder, ["cat-file", "blob", `HEAD:./${name}`]);
-  const committed = bytes && decodeConfig(bytes);
+  const committed = bytes.ok ? decodeConfig(bytes.value) : undefined;
   if (committed === undefined) return noHistory;
 
   // Git could find the line in the commit itself, but would first pass the text through the repository's filters.
@@ -21,7 +21,7 @@ export async function whoChanged(file: string, line: number, text: string): Prom
   const at = before[now.indexOf(line)];
   const args = ["blame", "--porcelain", "--no-textconv", "-L", `${at},${at}`, "HEAD", "--", name];
   const blame = await git(folder, args);
-  return blame === undefined ? noHistory : describeBlame(blame.toString());
+  return blame.ok ? describeBlame(blame.value.toString()) : noHistory;
 }
 
 function linesSaying(wanted: string | undefined, text: string): number[] {

@@ -154,7 +154,10 @@ export function ansibleGaps([plain = NOTHING, wary = NOTHING]: readonly AnsibleR
     ...(added.length + lost.length > 0 || (possible.isOpen && !certain.isOpen) ? wary.doubts : []),
   ]);
   const what = t`this join depends on a variable that may be set elsewhere, such as by --extra-vars`;
-  return [...doubts, ...(added.length > 0 ? added : lost).map(([, at]) => ({ at, what }))];
+  return [
+    ...doubts,
+    ...(added.length > 0 ? added : lost).map(([, at]): Unread => ({ at, what, join: "computed" })),
+  ];
 }
 
 const joinsOf = memoize(({ agents, hasUnknownFile }: AnsibleRun) => {

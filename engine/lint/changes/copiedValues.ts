@@ -4,17 +4,18 @@
  */
 import { changeBetween, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
-import { findingAt, VALUE_COPIED } from "../config/ruleNames.ts";
-import type { FindingLocation, LintFinding } from "../finding.ts";
+import { findingAt, JOIN_HARD_CODED, VALUE_COPIED } from "../config/ruleNames.ts";
+import type { FindingLocation, LintFinding, ResolvedFix } from "../finding.ts";
+import { isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord, siteOf } from "../model/site.ts";
 import { Source } from "../model/source.ts";
 import { statementsOf, type StatedValue, type Statement } from "./statements.ts";
 import { findWays, type Step } from "./ways.ts";
 
+type Placed = Pick<Step, "source" | "statement">;
+
 /** A statement as it is now, and what it said in the base commit. */
-interface Edited {
-  readonly source: Source;
-  readonly statement: Statement;
+interface Edited extends Placed {
   readonly before: readonly StatedValue[];
 }
 
@@ -52,18 +53,33 @@ export class CopiedValues {
       .filter((edited) => addedBy(edited).length > 0);
     const ways = changed.length === 0 ? new Map<Statement, Step>() : findWays(sources);
     const byName = groupBy([...ways.values()], ({ name }) => withoutEnvironment(name));
+    const byFile = groupBy([...ways.values()], ({ source }) => source);
     return changed.flatMap((own) => {
       const way = ways.get(own.statement);
-      return (way && this.firstCopy(own, way, byName.get(withoutEnvironment(way.name)) ?? [])) ?? [];
+      if (way === undefined) return [];
+      const namesakes = byName.get(withoutEnvironment(way.name)) ?? [];
+      const counterparts = [
+        ...namesakes.filter((other) => areTwoEnvironments(way, other)),
+        ...(byFile.get(own.source) ?? []).filter((other) => goToTwoEnvironments(way, other)),
+      ];
+      return this.firstCopy(own, way, counterparts) ?? hardCodedJoin(own, way) ?? [];
     });
   }
 
-  private firstCopy(own: Edited, way: Step, namesakes: readonly Step[]): LintFinding | undefined {
+  /** Whether the lines are in a new file, or between the first and the last change of their file. */
+  mayHaveChanged(source: Source, { line, endLine }: FindingLocation): boolean {
+    const before = this.sourceBefore(source.path)?.text ?? "";
+    const upToEnd = source.text.slice(0, source.offset(endLine + 1, 1));
+    const fromStart = source.text.slice(source.offset(line, 1));
+    return !before.startsWith(upToEnd) && !`\n${before}`.endsWith(`\n${fromStart}`);
+  }
+
+  private firstCopy(own: Edited, way: Step, counterparts: readonly Step[]): LintFinding | undefined {
     for (const value of addedBy(own))
-      for (const { source, statement } of namesakes) {
+      for (const { source, statement } of counterparts) {
         const theirs = statement.values.find(({ text }) => text === value.text);
         const other = theirs && this.edits(source).get(statement);
-        if (!theirs || !other || !differed(own, other) || !areTwoEnvironments(own, other)) continue;
+        if (!theirs || !other || !differed(own, other)) continue;
         const isOneReference = own.source === other.source && REFERENCE.test(value.text);
         if (!value.isComputed || isOneReference || namesEnvironmentOf(value.text, other))
           return findingOf(own, value, source.locate(theirs.span), way, this.shownPath);
@@ -122,11 +138,17 @@ function differed(one: Edited, other: Edited): boolean {
   );
 }
 
-function areTwoEnvironments(one: Edited, other: Edited): boolean {
+/** Values of any names are counterparts if they go into the same setting of two environments. */
+function goToTwoEnvironments({ next: one }: Step, { next: other }: Step): boolean {
+  if (one === undefined || other === undefined) return false;
+  return one.name === other.name && areTwoEnvironments(one, other);
+}
+
+function areTwoEnvironments(one: Placed, other: Placed): boolean {
   const [own, theirs] = [environmentOf(one), environmentOf(other)];
   if (own !== undefined || theirs !== undefined) return own !== theirs;
-  const [branch, otherBranch] = [one.statement.branch, other.statement.branch];
-  if (one.source === other.source && branch !== otherBranch) return !MACHINE.test(branch + otherBranch);
+  if (one.source === other.source && one.statement.branch !== other.statement.branch)
+    return !MACHINE.test(testedValue(one.statement) + testedValue(other.statement));
   // Environments of unknown names, such as `sites/live` and `sites/trial`, differ in one word of their place.
   // In one file, `mesh` and `mesh-spare` do too.
   const [here, there] = [wordsOfPlace(one), wordsOfPlace(other)];
@@ -139,14 +161,18 @@ function areTwoEnvironments(one: Edited, other: Edited): boolean {
 }
 
 const wordsOfPlace = memoize(
-  ({ source, statement: { within, name } }: Edited) =>
+  ({ source, statement: { within, name } }: Placed) =>
     new Set([source.path, ...within, name].join(" ").match(/[a-z\d]+/gi)),
 );
 
+/** `"qa"` of `stage == "qa"`. */
+function testedValue({ branch }: Statement): string {
+  return branch.replace(/.*=(?!\W*(?:true|false|yes|no|\d)\W*$)/i, "");
+}
+
 /** The innermost name of an environment counts. */
-const environmentOf = memoize(({ source: { path }, statement: { name, within, branch } }: Edited) => {
-  // In `stage == "qa"`, only the value names one.
-  const words = [...within, branch.replace(/.*=/, ""), name]
+const environmentOf = memoize(({ source: { path }, statement }: Placed) => {
+  const words = [...statement.within, testedValue(statement), statement.name]
     .reverse()
     .map((each) => environmentWord(asWords(each)));
   const site = siteOf(path, new Set());
@@ -193,14 +219,40 @@ function findingOf(
     ...step.source.locate(step.statement.span),
     message: t`goes into \`${writtenName(step)}\``,
   }));
-  const [old, ...more] = without(own.before, own.statement.values);
-  const isOne = old !== undefined && more.length === 0 && addedBy(own).length === 1;
-  const edits = isOne ? [own.source.edit({ path: own.source.path, span: value.span, text: old.text })] : [];
   return {
     ...findingAt(own.source, VALUE_COPIED, value.span, message),
     related: [{ ...other, message: t`the other environment's value` }, ...related],
-    choices: isOne ? [{ title: t`Restore the committed value`, edits, isSafe: false }] : [],
+    choices: restoring(own, value),
   };
+}
+
+/** A variable gave way to a literal: in a join that environments share, or with the name of an environment. */
+function hardCodedJoin(own: Edited, way: Step): LintFinding | undefined {
+  const isComputed = (value: StatedValue): boolean => value.isComputed || isPlaceholderAddress(value.text);
+  const removed = without(own.before, own.statement.values);
+  if (way.goal !== "join" || !removed.some(isComputed)) return undefined;
+  const isSharedJoin = way.next === undefined && environmentOf(own) === undefined;
+  const isLiteral = !addedBy(own).some(isComputed);
+  const expected = [
+    undefined,
+    environmentOf(own),
+    ...removed.map(({ text }) => environmentWord(asWords(text))),
+  ];
+  const value = addedBy(own).find(
+    ({ text }) => (isSharedJoin && isLiteral) || !expected.includes(environmentWord(asWords(text))),
+  );
+  if (value === undefined) return undefined;
+  const message = t`This change replaces a variable in \`${writtenName(way)}\` with a fixed value. Every environment that uses this line now joins the same members. Restore the variable.`;
+  return { ...findingAt(own.source, JOIN_HARD_CODED, value.span, message), choices: restoring(own, value) };
+}
+
+/** No fix unless one value took the place of one other. A variable needs its quotes and brackets too. */
+function restoring(own: Edited, { span, lead }: StatedValue): ResolvedFix[] {
+  const [old, ...more] = without(own.before, own.statement.values);
+  if (old === undefined || more.length > 0 || addedBy(own).length > 1) return [];
+  if (old.isComputed && old.lead !== lead) return [];
+  const edits = [own.source.edit({ path: own.source.path, span, text: old.text })];
+  return [{ title: t`Restore the committed value`, edits, isSafe: false }];
 }
 
 function writtenName({ source, statement }: Step): string {

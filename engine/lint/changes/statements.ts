@@ -28,6 +28,8 @@ export interface StatedValue {
   readonly span: Span;
   /** Whether it has variables, so that the same text may mean another value elsewhere. */
   readonly isComputed: boolean;
+  /** The line up to the value. */
+  readonly lead: string;
 }
 
 /** Flags that name what to join, a label or a datacenter. */
@@ -35,7 +37,8 @@ export const FLAG =
   /(?<![\w-])--?(?:(?:retry-)?join(?:-wan)?|datacenter|dc|memberlist\.(?:join|cluster-label)|cluster\.(?:peer|label|join-addresses)|cluster-tag-value)(?![\w.-])/;
 
 /** Tags of templates. They may have blanks and quotes, so they are masked before a line is split. */
-const TAG = /[$%#]\{[^{}]*\}|\{\{.{0,200}?\}\}|\{%.{0,200}?%\}|<%.{0,200}?%>|\$\([^()]*\)|%\(\w+\)s/g;
+const TAG =
+  /[$%#]\{[^{}]*\}|\{\{.{0,200}?\}\}|\{%.{0,200}?%\}|<%.{0,200}?%>|\$\([^()]*\)|%\(\w+\)s|\(\([\w.-]+\)\)/g;
 const VARIABLE = new RegExp(`${TAG.source}|\\$[\\w:]+`, "g");
 const TOKEN = new RegExp(
   [
@@ -157,7 +160,7 @@ class Reader {
         this.openKey(key, { start, end: start + key.length }, indent);
       } else if (sign !== undefined) this.readSign(sign);
       else if (quoted !== undefined && (FLAG.test(quoted) || /_join\W+[:=]/.test(quoted)))
-        this.readTokens(token.slice(1, -1).replaceAll('\\"', ' "'), start + 1, indent, false);
+        this.readTokens(unescapeQuotes(token.slice(1, -1)), start + 1, indent, false);
       else if (quoted !== undefined) {
         const isArgument = /(?:[\w\]]\[|\()$/.test(text.slice(Math.max(0, index - 2), index));
         if (!isCompared)
@@ -230,6 +233,7 @@ class Reader {
       text,
       span: { start, end: start + text.length },
       isComputed: isName || hasPlaceholder(text),
+      lead: this.source.text.slice(this.line, start),
     });
     key.hasValue ||= key.line === this.line;
   }
@@ -238,6 +242,11 @@ class Reader {
     for (let key = this.open.at(-1); key !== undefined && isOver(key); key = this.open.at(-1))
       this.open.pop();
   }
+}
+
+/** Keeps the length of the text, and the offset of each value. */
+function unescapeQuotes(text: string): string {
+  return text.replace(/\\"([\w-]+)\\":/g, '  "$1":').replace(/\\"(.*?)\\"/g, ' "$1" ');
 }
 
 function addIndexed({ mentions }: Statement, text: string): void {

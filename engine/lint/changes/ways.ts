@@ -20,7 +20,7 @@ const JOIN =
 const LABEL = /^(?:\w*memberlist_)?cluster_?label$/;
 const DATACENTER = /(?:consul|nomad)_(?:datacenter|dc)$|nomad_region$/;
 const OF_GOSSIP =
-  /consul|nomad|serf|memberlist|alertmanager|(?:retry|start)[-_]?join|join_members|ha_peers|cluster\.peer/i;
+  /consul|nomad|serf|memberlist|alertmanager|(?:retry|start)[-_]?join|join_members|ha_peers|additionalPeers|cluster\.(?:peer|join)/i;
 
 /** Words of languages, and names that most things have. They lead everywhere. */
 const NO_NAME = new Set(
@@ -32,10 +32,12 @@ const NO_NAME = new Set(
 /** These lead on only where a variable of that name is defined, and not in every object that has one. */
 const COMMON = /^(?:name|id|ip|host|address|tag|tags|label|server|servers|namespace|region|zone|domain)$/;
 const OF_VARIABLES = /^(?:module|locals|inputs|variable|output|vars|global|_config)$/;
+const DOCUMENTATION = /(?:^|\/)readme[^/]*$|\.(?:md|rst|adoc|html)\.\w+$/i;
 const STEPS_MAX = 6;
 
 /** The shortest way of each statement that leads to such a setting. */
-export function findWays(sources: readonly Source[]): ReadonlyMap<Statement, Step> {
+export function findWays(all: readonly Source[]): ReadonlyMap<Statement, Step> {
+  const sources = all.filter(({ path }) => !DOCUMENTATION.test(path));
   const ways = new Map<Statement, Step>();
   const seen = new Set([...NO_NAME].flatMap((name) => [name, `${name}[]`]));
   const settings = flattened(sources, settingsIn);
@@ -47,7 +49,10 @@ export function findWays(sources: readonly Source[]): ReadonlyMap<Statement, Ste
     const wanted = new Map<string, Step>();
     for (const step of steps.filter(({ statement }) => !ways.has(statement))) {
       ways.set(step.statement, step);
-      for (const name of step.statement.mentions) if (seen.size < seen.add(name).size) wanted.set(name, step);
+      for (const name of step.statement.mentions) {
+        if (!seen.has(name)) wanted.set(name, step);
+        seen.add(name);
+      }
     }
     steps = [...wanted].flatMap(([name, next]) =>
       sources
@@ -60,6 +65,12 @@ export function findWays(sources: readonly Source[]): ReadonlyMap<Statement, Ste
     );
   }
   return ways;
+}
+
+/** The files that have a join, or a value that leads to one. */
+export function filesLeadingToJoins(sources: readonly Source[]): ReadonlySet<string> {
+  const steps = [...findWays(sources).values()].filter(({ goal }) => goal === "join");
+  return new Set(steps.map(({ source }) => source.path));
 }
 
 const wordsOf = memoize(
@@ -90,6 +101,7 @@ function goalOf({ name, within, values }: Statement, written: string): Goal | un
   if (DATACENTER.test(name) || (isFlag && name === "dc")) return "datacenter";
   // Other tools have datacenters too.
   if (name === "datacenter") return within.includes("resource") || within.includes("data") ? undefined : name;
+  if (name === "servers" && within.at(-1) === "client") return "join";
   const isJoin =
     isFlag || JOIN.test(name) || (name === "join" && within.some((key) => /client|server/.test(key)));
   return isJoin || values.some(({ text }) => /^provider=\w+ /.test(text)) ? "join" : undefined;

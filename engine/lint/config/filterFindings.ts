@@ -8,18 +8,20 @@ import { t } from "../../base/message.ts";
 import {
   byPosition,
   isErrorOrWarning,
+  type FindingLocation,
   type LintFinding,
   type ResolvedFix,
   type Severity,
 } from "../finding.ts";
+import type { CopiedValues } from "../changes/copiedValues.ts";
 import type { AgentCluster } from "../model/clusters.ts";
-import { addTo, memoize, memoizeByText } from "../../base/collections.ts";
+import { addTo, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Source, SourceOf } from "../model/source.ts";
 import type { FleetSession, LintedFile } from "../session.ts";
 import { applyBaseline, fingerprints, type Baselined, type BaselineEntry } from "./baseline.ts";
 import type { LintConfig, RuleSetting } from "./config.ts";
-import type { RuleNames } from "./ruleNames.ts";
+import { isAboutChange, type RuleNames } from "./ruleNames.ts";
 import { hasDirective, suppress } from "./suppress.ts";
 
 export interface FilteredFindings extends Baselined {
@@ -28,14 +30,23 @@ export interface FilteredFindings extends Baselined {
   readonly fingerprints: ReadonlyMap<LintFinding, string>;
   /** How many findings `lanekeeper.yaml` and comments suppressed. */
   readonly suppressed: number;
+  /** How many findings the baseline hides. */
+  readonly known: number;
 }
 
-/** Applies severities and comments, then the baseline. `more` are the findings about changes and live pools. */
+interface Filters {
+  readonly refine: Refine;
+  readonly baseline: readonly BaselineEntry[];
+  readonly changes?: CopiedValues;
+}
+
+/** Applies severities and comments, then the baseline. `live` are the findings about live pools. */
 export function filterFindings(
   session: FleetSession,
-  more: readonly LintFinding[],
-  { refine, baseline }: { readonly refine: Refine; readonly baseline: readonly BaselineEntry[] },
+  live: readonly LintFinding[],
+  { refine, baseline, changes }: Filters,
 ): FilteredFindings {
+  const more = [...(changes?.find(session.files().map(({ source }) => source)) ?? []), ...live];
   const textOf = (path: string): string => session.sourceOf(path)?.saved ?? "";
   const all = refineAll(session, more, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
   const prints = fingerprints(all, textOf);
@@ -43,7 +54,39 @@ export function filterFindings(
   const suppressed = [...session.findings(), ...more.filter(isErrorOrWarning)].filter(
     (finding) => !left.has(identityOf(finding)),
   ).length;
-  return { all, fingerprints: prints, suppressed, ...applyBaseline(all, prints, baseline) };
+  const { fresh, stale } = applyBaseline(all, prints, baseline);
+  const edited = fresh.filter((finding) => {
+    const source = session.sourceOf(finding.path);
+    return source !== undefined && changes?.mayHaveChanged(source, finding) === true;
+  });
+  const known = all.length - fresh.length;
+  return { all, fingerprints: prints, suppressed, known, stale, fresh: blameEdits(fresh, edited) };
+}
+
+/** An edit is reported once: not on the untouched line that it conflicts with, and not beside its own error. */
+function blameEdits(findings: readonly LintFinding[], edited: readonly LintFinding[]): LintFinding[] {
+  const byLine = groupBy(edited, lineOf);
+  return findings.filter((finding) => {
+    const here = byLine.get(lineOf(finding));
+    if (here === undefined) return otherSideOf(finding, byLine) === undefined;
+    return (
+      !isAboutChange(finding) || !here.some((other) => other.severity === "error" && !isAboutChange(other))
+    );
+  });
+}
+
+/** The finding that reports the same conflict at the place that this one names. */
+function otherSideOf(
+  { rule, severity, related: [there] }: LintFinding,
+  byLine: ReadonlyMap<string, readonly LintFinding[]>,
+): LintFinding | undefined {
+  return (
+    there && byLine.get(lineOf(there))?.find((other) => other.rule === rule && other.severity === severity)
+  );
+}
+
+function lineOf({ path, line }: FindingLocation): string {
+  return `${path}:${line}`;
 }
 
 function identityOf({ path, span, rule }: LintFinding): string {
@@ -164,7 +207,7 @@ export function mergeDuplicates(
   const clusterOf = clustersByPath(fleet);
   const counts = new Map<string, number>();
   const groups = new Map<string, [LintFinding, ...LintFinding[]]>();
-  for (const finding of findings) {
+  for (const finding of withoutOtherSides(findings)) {
     const { rule, severity, message, path, line } = finding;
     const text = fleet.text(path).split("\n", line)[line - 1] ?? "";
     const what = [rule, severity, message, text.trim()].join("\n");
@@ -182,6 +225,18 @@ export function mergeDuplicates(
       return [others.length === 0 ? first : { ...first, related: [...first.related, ...related] }, first];
     }),
   );
+}
+
+/** Where two places only need to differ, either can be changed, so one warning is enough. It names both. */
+function withoutOtherSides(findings: readonly LintFinding[]): LintFinding[] {
+  const kept = new Map<string, LintFinding[]>();
+  return findings.filter((finding) => {
+    const { severity, fix, choices } = finding;
+    const isNamed = otherSideOf(finding, kept)?.related.map(lineOf).includes(lineOf(finding)) === true;
+    if (isNamed && severity === "warning" && (fix ?? choices) === undefined) return false;
+    addTo(kept, lineOf(finding), finding);
+    return true;
+  });
 }
 
 /** A key for each path. Files whose agents are in the same clusters have the same key. */

@@ -103,12 +103,25 @@ export const VALUE_COPIED: ReportedRule = {
   severity: "warning",
 };
 
+export const JOIN_HARD_CODED: ReportedRule = {
+  id: "join-hard-coded",
+  code: "GM023",
+  summary: msg`A join that was computed is now the same for every environment`,
+  severity: "warning",
+};
+
+/** Whether the finding comes from the comparison with the base commit. */
+export function isAboutChange({ rule }: LintFinding): boolean {
+  return rule === VALUE_COPIED.id || rule === JOIN_HARD_CODED.id;
+}
+
 export const HOUSEKEEPING: readonly ReportedRule[] = [
   SYNTAX,
   UNUSED_SUPPRESSION,
   INVALID_SUPPRESSION,
   DIFFERS_FROM_LIVE_POOL,
   VALUE_COPIED,
+  JOIN_HARD_CODED,
 ];
 
 export function findingAt(

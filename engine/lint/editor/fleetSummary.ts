@@ -3,6 +3,7 @@
  * lenses.
  */
 import { hideSecrets } from "../../base/hideSecrets.ts";
+import { t } from "../../base/message.ts";
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import { addTo, flattened } from "../../base/collections.ts";
@@ -104,7 +105,7 @@ function conflictsByLane(
       if (there === undefined || other === undefined) continue;
       const conflict = {
         otherId: other.id,
-        otherName: other.name,
+        otherName: nameBeside(other, lane),
         rule,
         message,
         severity,
@@ -115,6 +116,12 @@ function conflictsByLane(
     }
   }
   return found;
+}
+
+/** Two lanes of one name are called by their environments. */
+function nameBeside({ name, site }: ConfigLane, other: ConfigLane): string {
+  if (name !== other.name) return name;
+  return site === "" || site === other.site ? t`another ${name}` : t`${name} of ${site}`;
 }
 
 /** The first of the lanes, unless `lane` is among them. */

@@ -54,6 +54,8 @@ export interface Unread {
   readonly at: Location;
   /** The reason, for the user, such as `a value that is computed`. */
   readonly what: string;
+  /** Set if a join is written here. */
+  readonly join?: "computed" | "fixed";
 }
 
 /** The settings in one config file: all or part of an agent's config. */

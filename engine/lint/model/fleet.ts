@@ -124,6 +124,12 @@ export function agentsOfDatacenter(agent: Agent, fleet: Fleet): readonly Agent[]
   return key === undefined ? [] : fleet.index.withKey(datacenterKeys, key);
 }
 
+/** The names of all clusters in the lane's federation, in quotes. They need one gossip key. */
+export function federatedNames(lane: ConfigLane | undefined, fleet: Fleet): string[] {
+  const lanes = fleet.lanes.filter((other) => lane !== undefined && fleet.federates(lane, other));
+  return [...new Set(lanes.map(({ name }) => `"${name}"`))];
+}
+
 /** Equal for agents of one datacenter and environment; undefined where the agent's is unknown. */
 export function datacenterKey({ product, site, cluster }: Agent): string | undefined {
   return cluster.kind === "unknown" ? undefined : [product, site, cluster.name].join("\n");

@@ -30,6 +30,13 @@ export function isTemplateName(path: string): boolean {
   return TEMPLATE.test(path);
 }
 
+/** A tag of Go, Jinja, ERB or Cloud Foundry. `${x}` is also how agents and shells read their environment. */
+const MARK = /(?<!\$)\{\{(?!\s*Get[A-Z])|\{%|<%|(?<![$\w(])\(\([\w.-]+\)\)/;
+
+export function hasTemplateMarks(path: string, text: string): boolean {
+  return MARK.test(text) || (isTemplateName(path) && /[$%]\{/.test(text));
+}
+
 /** The name without its template extensions. */
 export function withoutTemplateEnding(path: string): string {
   return isTemplateName(path) ? path.replace(/\.[^./]*$/, "") : path;
@@ -179,7 +186,15 @@ class TemplateMarker {
   }
 
   private entry(entry: ConfigEntry): ConfigEntry {
-    return { ...entry, keys: entry.keys.map((key) => this.key(key)), value: this.node(entry.value) };
+    const value = this.valueBelow(entry) ?? this.node(entry.value);
+    return { ...entry, keys: entry.keys.map((key) => this.key(key)), value };
+  }
+
+  /** In YAML, a key that seems to have no value gets it from a tag on the next line, such as `toYaml`. */
+  private valueBelow({ value, span }: ConfigEntry): ConfigNode | undefined {
+    const tag = value.kind === "null" ? this.tags.find(({ start }) => start >= span.end) : undefined;
+    if (tag === undefined || /\S/.test(this.original.slice(span.end, tag.start))) return undefined;
+    return { kind: "unknown", span: value.span, text: this.slice(tag) };
   }
 
   private key({ text, span }: Key): Key {

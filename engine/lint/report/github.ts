@@ -4,6 +4,7 @@
  */
 import type { LintFinding, Severity } from "../finding.ts";
 import type { LintReport } from "./report.ts";
+import { sentencesOf } from "./verdict.ts";
 
 const COMMAND: Readonly<Record<Severity, string>> = {
   error: "error",
@@ -12,8 +13,17 @@ const COMMAND: Readonly<Record<Severity, string>> = {
   hint: "notice",
 };
 
-export function githubReport({ findings }: LintReport): string {
-  return findings.map((finding) => `${annotation(finding)}\n`).join("");
+/** GitHub shows ten notices of a step, and the verdict is one of them. */
+const PLACES_MAX = 9;
+
+export function githubReport({ findings, verdict, notChecked }: LintReport): string {
+  const gaps = escapeData(sentencesOf(verdict, "gap").join("\n"));
+  const notices = gaps === "" ? [] : [`::notice title=Can't tell whether gossip pools could merge::${gaps}`];
+  for (const { path, line, reason } of notChecked.slice(0, PLACES_MAX))
+    notices.push(
+      `::notice file=${escapeProperty(path)},line=${line},title=Not checked::${escapeData(reason)}`,
+    );
+  return [...findings.map(annotation), ...notices].map((command) => `${command}\n`).join("");
 }
 
 function annotation(finding: LintFinding): string {

@@ -5,8 +5,8 @@ import type { LintReport } from "./report.ts";
 
 const VERSION = 1;
 
-export function jsonReport({ findings }: LintReport): string {
-  return `${jsonText({ version: VERSION, findings: findings.map(plain) }, 2)}\n`;
+export function jsonReport({ verdict, findings, notChecked }: LintReport): string {
+  return `${jsonText({ version: VERSION, verdict, findings: findings.map(plain), notChecked }, 2)}\n`;
 }
 
 function plain(finding: LintFinding): object {

@@ -1,13 +1,17 @@
 /** `--format junit`: one suite for each file, one test case for each finding. Most CI servers can show it. */
 import { isErrorOrWarning, type LintFinding } from "../finding.ts";
 import { byPath, type LintReport } from "./report.ts";
+import { sentencesOf, type UncheckedPlace } from "./verdict.ts";
 
-export function junitReport({ findings, files }: LintReport): string {
+export function junitReport({ findings, files, verdict, notChecked }: LintReport): string {
   const failures = findings.filter(isErrorOrWarning).length;
   const suites = byPath(findings).map(([path, here]) => suite(path, here));
+  const gaps = sentencesOf(verdict, "gap").join(" ");
+  if (gaps !== "") suites.push(skippedSuite(gaps, notChecked));
+  const tests = Math.max(1, findings.length + Number(gaps !== ""));
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="lanekeeper" tests="${Math.max(1, findings.length)}" failures="${failures}" errors="0">`,
+    `<testsuites name="lanekeeper" tests="${tests}" failures="${failures}" errors="0">`,
     ...(suites.length === 0 ? [`  ${cleanSuite(files)}`] : suites),
     "</testsuites>",
     "",
@@ -18,6 +22,16 @@ export function junitReport({ findings, files }: LintReport): string {
 function cleanSuite(files: number): string {
   const opening = '<testsuite name="lanekeeper" tests="1" failures="0" errors="0">';
   return `${opening}<testcase classname="lanekeeper" name="${files} files, no findings"/></testsuite>`;
+}
+
+function skippedSuite(message: string, places: readonly UncheckedPlace[]): string {
+  const details = places.map(({ path, line, reason }) => `${path}:${line} ${reason}`).join("\n");
+  const skipped = `<skipped message="${escapeXml(message)}">${escapeXml(details)}</skipped>`;
+  return [
+    '  <testsuite name="lanekeeper" tests="1" failures="0" errors="0" skipped="1">',
+    `    <testcase classname="lanekeeper" name="gossip pools stay apart">${skipped}</testcase>`,
+    "  </testsuite>",
+  ].join("\n");
 }
 
 function suite(path: string, findings: readonly LintFinding[]): string {

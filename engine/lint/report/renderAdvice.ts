@@ -7,23 +7,18 @@ import type { Fleet } from "../model/fleet.ts";
 
 const COMMANDS_MAX = 6;
 
-/** The one command that would check the rest, or nothing if all was checked. */
+/** The one command that would check the rest, if there is one. */
 export function renderAdvice(coverage: Coverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
-  const paths = [...new Set(gapsOf(coverage).map(({ path }) => path))];
-  if (paths.length === 0) return [];
+  const paths = [...new Set(gapsOf(coverage).map(({ at }) => at.path))];
   const known = [
     ...new Set(paths.flatMap((path) => rendererOf(fleet.shownPath(path), fleet.text(path)) ?? [])),
   ];
   // All outputs go to one run, because a merge shows only between them.
   const pipes = known.slice(0, COMMANDS_MAX).map((renderer) => `<(${renderer})`);
-  const isTerraform = paths.some((path) => /\.(?:tf|tftpl|tfvars)$/.test(path));
-  const inputs =
-    known.length > 0
-      ? `${pipes.join(" ")}${known.length > COMMANDS_MAX ? " …" : ""}`
-      : isTerraform
-        ? "prod=<(terraform show -json PROD_PLAN) staging=<(terraform show -json STAGING_PLAN)"
-        : "prod=<(ssh PROD_HOST cat CONFIG) staging=<(ssh STAGING_HOST cat CONFIG)";
-  return [t`To check the rest: ${`lanekeeper ${command} ${inputs}`}`];
+  if (known.length > COMMANDS_MAX) pipes.push("…");
+  if (known.length === 0 && paths.some((path) => /\.(?:tf|tftpl|tfvars)$/.test(path)))
+    pipes.push("prod=<(terraform show -json PROD_PLAN)", "staging=<(terraform show -json STAGING_PLAN)");
+  return pipes.length === 0 ? [] : [t`To check the rest: ${`lanekeeper ${command} ${pipes.join(" ")}`}`];
 }
 
 /** The command that prints the file's settings as an agent gets them. */

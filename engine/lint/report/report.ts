@@ -4,6 +4,7 @@
 import type { Message } from "../../base/message.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { addTo } from "../../base/collections.ts";
+import type { LintVerdict, UncheckedPlace } from "./verdict.ts";
 
 /** What a format may print about a rule. */
 export interface ReportedRule {
@@ -26,22 +27,13 @@ export interface LintReport {
   readonly files: number;
   /** How many agents were found in these files. */
   readonly agents: number;
-  /** How many findings the baseline hides. */
-  readonly known?: number;
+  readonly verdict: LintVerdict;
+  /** The places that prevent an all-clear. Those that hold a join come first. */
+  readonly notChecked: readonly UncheckedPlace[];
+  /** Whether the text format lists all of those places. */
+  readonly listsPlaces?: boolean;
   /** How many findings are below the severity that is shown. */
   readonly minor?: number;
-  /** How many findings comments and `lanekeeper.yaml` suppress. */
-  readonly suppressed?: number;
-  /** Locations that may configure an agent but could not be read, such as `agents.rb:3`. */
-  readonly unread?: readonly string[];
-  /** Locations of join addresses that a template or script computes. */
-  readonly computed?: readonly string[];
-  /** Locations of agents whose join list may be in settings that no file shows. */
-  readonly incomplete?: readonly string[];
-  /** How many entries the join lists have, the computed ones included. */
-  readonly joins?: number;
-  /** One line for each of those places, with the reason. */
-  readonly reasons?: readonly string[];
   /** Sentences that say how to check what is unread or computed. */
   readonly advice?: readonly string[];
   /** Version of Lanekeeper. */

@@ -7,6 +7,7 @@ import type {
   ArtifactChange,
   Location,
   Log,
+  Notification,
   Region,
   ReportingDescriptor,
   Result as SarifResult,
@@ -14,6 +15,7 @@ import type {
 import { t, textOf } from "../../base/message.ts";
 import type { LintFinding, FindingLocation, Fix, Severity } from "../finding.ts";
 import type { LintReport, ReportedRule } from "./report.ts";
+import { sentencesOf } from "./verdict.ts";
 
 const SCHEMA = "https://json.schemastore.org/sarif-2.1.0.json";
 const LEVEL = {
@@ -31,7 +33,8 @@ const EXAMPLE_KEY = /[A-Za-z0-9+/]{22,43}={1,2}/g;
 /** The first paragraph of a rule's page: what goes wrong, and what to do. */
 const LEAD = /^# .+\n\n`GM\d+`.*\n\n(.+)/;
 
-export function sarifReport({ findings, fingerprints, rules, version }: LintReport): string {
+export function sarifReport(report: LintReport): string {
+  const { findings, fingerprints, rules, verdict, version } = report;
   const ruleIndex = new Map(rules.map(({ id }, index) => [id, index]));
   const log: Log = {
     $schema: SCHEMA,
@@ -40,6 +43,8 @@ export function sarifReport({ findings, fingerprints, rules, version }: LintRepo
       {
         tool: { driver: { name: "Lanekeeper", semanticVersion: version, rules: rules.map(descriptor) } },
         columnKind: "utf16CodeUnits",
+        invocations: [{ executionSuccessful: true, toolExecutionNotifications: notifications(report) }],
+        properties: { verdict },
         results: findings.map((finding) =>
           result(finding, ruleIndex.get(finding.rule), fingerprints.get(finding)),
         ),
@@ -47,6 +52,19 @@ export function sarifReport({ findings, fingerprints, rules, version }: LintRepo
     ],
   };
   return `${jsonText(log, 2)}\n`;
+}
+
+function notifications({ verdict, notChecked }: LintReport): Notification[] {
+  const gaps = sentencesOf(verdict, "gap").map((text): Notification => ({
+    level: "warning",
+    message: { text },
+  }));
+  const places = notChecked.map(({ path, line, reason }): Notification => ({
+    level: "note",
+    message: { text: t`Not checked: ${reason}.` },
+    locations: [locationIn(path, { startLine: line })],
+  }));
+  return [...gaps, ...places];
 }
 
 function descriptor(rule: ReportedRule): ReportingDescriptor {
@@ -90,17 +108,12 @@ function result(
   };
 }
 
-function toLocation(location: FindingLocation): Location {
-  return {
-    physicalLocation: {
-      artifactLocation: { uri: uriOf(location.path), uriBaseId: ROOT },
-      region: region(location),
-    },
-  };
+function toLocation({ path, line, column, endLine, endColumn }: FindingLocation): Location {
+  return locationIn(path, { startLine: line, startColumn: column, endLine, endColumn });
 }
 
-function region({ line, column, endLine, endColumn }: FindingLocation): Region {
-  return { startLine: line, startColumn: column, endLine, endColumn };
+function locationIn(path: string, region: Region): Location {
+  return { physicalLocation: { artifactLocation: { uri: uriOf(path), uriBaseId: ROOT }, region } };
 }
 
 function fix({ title, edits }: Fix): NonNullable<SarifResult["fixes"]>[number] {

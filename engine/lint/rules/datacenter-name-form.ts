@@ -38,7 +38,7 @@ function check(setting: Known<string>, texts: Texts): Report | undefined {
   if (lower === name) return undefined;
   return {
     at,
-    severity: "warning",
+    severity: "information",
     message: t`Consul changes the datacenter name "${name}" to "${lower}". Write "${lower}".`,
     fix: { title: t`Write "${lower}"`, edits: [setValue(setting, lower, texts)], isSafe: true },
   };

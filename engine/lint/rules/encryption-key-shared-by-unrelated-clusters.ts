@@ -1,9 +1,9 @@
 /** GM403: one gossip key in unrelated clusters. */
-import { msg, t } from "../../base/message.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { isSerf, isSpellingVariant, type GossipProduct } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
-import { hasWanPool, PRODUCTS } from "../../base/products.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { federatedNames, type Fleet } from "../model/fleet.ts";
 import type { LiteralKey } from "../model/gossipKey.ts";
 import { usableKey } from "../model/gossip.ts";
 import type { ConfigLane } from "../model/lane.ts";
@@ -24,11 +24,13 @@ export const encryptionKeySharedByUnrelatedClusters: Rule = {
         (candidate) => candidate.key.identity === key.identity && areUnrelated(use, candidate, fleet),
       );
       if (other === undefined) continue;
+      const name =
+        other.name === use.name && other.site !== "" ? t`${other.name} of ${other.site}` : other.name;
       yield {
         at: key.setting.at,
         severity:
           isCertain([use, other], fleet) && areOneFleet(use.site, other.site) ? "warning" : "information",
-        message: t`Same gossip key (${key.fingerprint}) as ${other.name} (${fleet.describe(other.key.setting.at)}). ${whatIsLeft(use, other)}`,
+        message: t`Same gossip key (${key.fingerprint}) as ${name} (${fleet.describe(other.key.setting.at)}). ${whatIsLeft(use, other)} ${adviceFor(use, other, fleet)}`,
         related: [{ at: other.key.setting.at, message: t`the same key` }],
       };
     }
@@ -78,8 +80,17 @@ function areUnrelated(one: KeyUse, other: KeyUse, fleet: Fleet): boolean {
 /** Describes what still keeps the two pools apart when their keys are equal. */
 function whatIsLeft({ lane: a }: KeyUse, { lane: b }: KeyUse): string {
   return a?.name === b?.name && a?.product === b?.product
-    ? t`They also have the same name, so one wrong join merges them. Give each its own key.`
-    : t`Only the names keep the two apart. Give each its own key.`;
+    ? t`They also have the same name, so one wrong join merges them.`
+    : t`Only the names keep the two apart.`;
+}
+
+/** Never advises a new key for a part of a federation. One that was joined by hand is in no file. */
+function adviceFor({ lane, product }: KeyUse, other: KeyUse, fleet: Fleet): string {
+  const names = federatedNames(lane, fleet);
+  if (names.length > 1) return t`Give the whole federation of ${series(names)} one new key.`;
+  return hasRaft(product) && product === other.product && lane?.name !== other.lane?.name
+    ? t`Unless they are federated, give this one its own key.`
+    : t`Give this one its own key.`;
 }
 
 /**

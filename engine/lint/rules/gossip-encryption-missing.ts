@@ -1,12 +1,12 @@
 /** GM401: a cluster without gossip encryption, which any agent can join. */
-import { msg, t } from "../../base/message.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { MISPLACED_KEY } from "../sources/helm.ts";
 import { addBefore } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterLocation, clusterOf, keyLocation, type Agent } from "../model/agent.ts";
-import type { Fleet } from "../model/fleet.ts";
+import { federatedNames, type Fleet } from "../model/fleet.ts";
 import { environmentWord } from "../model/site.ts";
 import { known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -37,10 +37,13 @@ export const gossipEncryptionMissing: Rule = {
         };
         continue;
       }
+      const names = federatedNames(fleet.laneOf(agent), fleet);
+      const advice =
+        names.length > 1 ? t`Set one key for the whole federation of ${series(names)}.` : t`Set a key.`;
       yield {
         at: clusterLocation(agent),
         severity: isExposed ? "warning" : "information",
-        message: t`No gossip key is set for ${cluster}, so any agent that reaches the gossip port can join it. Set a key.`,
+        message: t`No gossip key is set for ${cluster}, so any agent that reaches the gossip port can join it. ${advice}`,
         ...fixOf(agent, fleet),
       };
     }

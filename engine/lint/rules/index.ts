@@ -50,6 +50,7 @@ import { serfDiscoverShared } from "./serf-discover-shared.ts";
 import { serfJoinForeignProduct } from "./serf-join-foreign-product.ts";
 import { serfPortsConflict } from "./serf-ports-conflict.ts";
 import { serfSnapshotReused } from "./serf-snapshot-reused.ts";
+import { settingIneffective } from "./setting-ineffective.ts";
 import { settingMisspelt } from "./setting-misspelt.ts";
 import { severalSelfBootstrappingServers } from "./several-self-bootstrapping-servers.ts";
 import { snapshotRejoinsOtherCluster } from "./snapshot-rejoins-other-cluster.ts";
@@ -86,6 +87,7 @@ export const RULES: readonly Rule[] = [
   severalSelfBootstrappingServers,
   primaryDatacenterMismatch,
   settingMisspelt,
+  settingIneffective,
   gossipEncryptionMissing,
   encryptionInconsistentInDatacenter,
   encryptionKeySharedByUnrelatedClusters,

@@ -17,9 +17,11 @@ export const joinNonGossipPort: Rule = {
       const port = portOf(join);
       if (port === undefined) continue;
       const owners = fleet.ownersOf(join, agent).filter(({ product }) => product === agent.product);
-      const service = serviceOf(port, join, agent.product, owners);
+      // The members of a ring usually share one config.
+      const targets = owners.length === 0 && agent.product === "memberlist" ? [agent] : owners;
+      const service = serviceOf(port, join, agent.product, targets);
       if (service === undefined) continue;
-      const right = rightPort(join, agent.product, owners);
+      const right = rightPort(join, agent.product, targets);
       // Agents of one pool usually share a port. If this agent's port isn't the default, the target's is
       // unknown.
       const isUsual = join.list === "rpc" || agent.ports[join.list] === right;

@@ -1,6 +1,7 @@
 /** What the Helm charts of Loki, Mimir and Tempo take from their values, and what they ignore. */
+import { folderOf, resolvePath } from "../fileNames.ts";
 import type { Assignment, Document } from "../model/assignments.ts";
-import type { Location } from "../model/source.ts";
+import type { Location, Source } from "../model/source.ts";
 import {
   entryOf,
   findBelow,
@@ -12,6 +13,7 @@ import {
   type ObjectNode,
   type Span,
 } from "../parse/tree.ts";
+import { parseYaml } from "../parse/yaml.ts";
 import { wordAssignment } from "./commandLine.ts";
 
 /** A synthetic setting for a label at a place that the chart ignores. Its `written` is the right place. */
@@ -21,6 +23,20 @@ export const MISPLACED_LABEL = "misplaced label";
 const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary", "write"];
 /** Keys below `loki` or `mimir` that only a chart's values have. */
 const CHART_KEYS = ["structuredConfig", "commonConfig", "schemaConfig", "auth_enabled"];
+
+const SAMPLE_FOLDERS = ["ci", "tests", "example", "examples", "docs"];
+
+/** For a `Chart.yaml`: the folders with the chart's tests and examples, and with the charts that it downloaded. */
+export function foldersNotDeployed({ path, text }: Source): string[] {
+  const downloaded = itemsOf(nodeAt(parseYaml(text).root, "dependencies"))
+    .filter((chart) => /^(?:https?|oci):/.test(stringOf(nodeAt(chart, "repository")) ?? ""))
+    .map((chart) => `charts/${stringOf(nodeAt(chart, "name")) ?? ""}`);
+  // In a project's own chart, `ci` may be an environment.
+  const isPublished = /^(?:home|sources|maintainers):/m.test(text);
+  return [...(isPublished ? SAMPLE_FOLDERS : []), ...downloaded].map(
+    (name) => `${resolvePath(folderOf(path), name)}/`,
+  );
+}
 
 export function hasComponents(node: ConfigNode): boolean {
   return COMPONENTS.some((name) => entryOf(node, name) !== undefined);

@@ -6,6 +6,7 @@ import { folderOf } from "../fileNames.ts";
 import { memoize } from "../../base/collections.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
+import { foldersNotDeployed } from "./charts.ts";
 import { carriedScriptOf } from "./shell.ts";
 
 type Values = ReadonlyMap<string, Source | undefined>;
@@ -20,9 +21,11 @@ export interface Influence {
   readonly settings: readonly string[];
   /** Whether these are a chart's values that say nothing of a ring. */
   readonly isWithoutRing: boolean;
+  /** Folders that it shows to be no part of the deployment. */
+  readonly notDeployed?: readonly string[];
 }
 
-export interface FileContext extends Omit<Influence, "isWithoutRing"> {
+export interface FileContext extends Omit<Influence, "isWithoutRing" | "notDeployed"> {
   /**
    * Values files in the same folder or below that don't configure a ring, such as
    * `overlays/prod/values.yaml`.
@@ -41,7 +44,11 @@ export const ALONE: FileContext = {
   key: "",
 };
 
+export const LEFT_OUT: FileContext = { ...ALONE, key: "left out" };
+
 export function readInfluence(source: Source): Influence {
+  if (/(?:^|\/)Chart\.yaml$/.test(source.path))
+    return { ...NOTHING, notDeployed: foldersNotDeployed(source) };
   if (isValues(source.path)) return { ...NOTHING, values: valuesOf(source) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
     return { ...NOTHING, isWithoutRing: !/memberlist|cluster_label/i.test(source.text) };
@@ -90,8 +97,8 @@ function settingIn(pattern: string): string[] {
 }
 
 export function hasInfluence({ influence }: { readonly influence: Influence }): boolean {
-  const { values, words, settings, isWithoutRing } = influence;
-  return isWithoutRing || values.size + words.length + settings.length > 0;
+  const { values, words, settings, isWithoutRing, notDeployed = [] } = influence;
+  return isWithoutRing || values.size + words.length + settings.length + notDeployed.length > 0;
 }
 
 /** A release of a chart that brings a ring, and names files of values. */
@@ -112,6 +119,7 @@ const dottedWords = memoize(({ text }: Source): string =>
 export class Neighborhood {
   private readonly values = new Map<string, Values>();
   private readonly withoutRing: string[] = [];
+  private readonly notDeployed: string[] = [];
   private readonly scripts: {
     readonly folder: string;
     readonly source: Source;
@@ -121,6 +129,7 @@ export class Neighborhood {
   constructor(files: Iterable<{ readonly source: Source; readonly influence: Influence }>) {
     for (const { source, influence } of files) {
       const folder = folderOf(source.path);
+      this.notDeployed.push(...(influence.notDeployed ?? []));
       if (influence.isWithoutRing) this.withoutRing.push(source.path);
       const unknown = [...(this.values.get(folder) ?? [])].filter(
         ([name, value]) => !value || !influence.values.has(name),
@@ -132,6 +141,7 @@ export class Neighborhood {
   }
 
   of({ path, text }: Source): FileContext {
+    if (this.notDeployed.some((start) => path.startsWith(start))) return LEFT_OUT;
     const folder = folderOf(path);
     if (this.withoutRing.length > 0 && /\.(?:ya?ml|tf)$/.test(path) && RING.test(text) && VALUES.test(text)) {
       const start = folder === "" ? "" : `${folder}/`;

@@ -45,7 +45,7 @@ export function productsOf(root: ObjectNode, isJson: boolean): readonly GossipPr
   const keys = new Set(root.entries.map(nameOf));
   if (isNomad(root, keys)) return ["nomad"];
   if ([...keys].some((key) => FOREIGN.has(key))) return [];
-  if (isMostlyForeign(root, keys)) return [];
+  if (isMostlyForeign(root, keys) || namesServer(root)) return [];
   const isServer = Number(hasServerSwitch(root));
   const onlyConsul = count(keys, CONSUL, SERF) + isServer;
   const onlySerf = count(keys, SERF, CONSUL);
@@ -72,6 +72,12 @@ function isMostlyForeign(root: ObjectNode, keys: ReadonlySet<string>): boolean {
     (entry) => entry.value.kind === "string" && nameOf(entry).endsWith("_join"),
   );
   return isText && keys.size > 2 * known;
+}
+
+/** For an agent, `server` is a switch. An address there belongs to a client of the API. */
+function namesServer(root: ObjectNode): boolean {
+  const server = entryOf(root, "server")?.value;
+  return server?.kind === "string" && /:\d+$|:\/\/|^[\w-]+\.[\w.-]+$/.test(server.value);
 }
 
 function isNomad(root: ObjectNode, keys: ReadonlySet<string>): boolean {

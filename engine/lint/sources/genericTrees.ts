@@ -111,9 +111,10 @@ class PieceReader implements Pieces {
 
   /** `consul::config_hash`, `services.consul.extraConfig`: an agent's own settings. */
   private readSettings(object: ObjectNode, path: readonly string[]): boolean {
-    // Providers and modules of Terraform have arguments of the same names.
+    // Prometheus's service discovery, and providers and modules of Terraform, have arguments of the same names.
     if (
       path.length === 0 ||
+      path.some((key) => key.endsWith("_sd_configs")) ||
       path[0] === "provider" ||
       (path[0] === "module" &&
         path.length === 2 &&

@@ -246,6 +246,8 @@ export function joinsInSecrets(source: Source): Unread[] {
   return [...source.text.matchAll(/[A-Za-z\d+/]{24,}={0,2}/g)].flatMap(({ 0: text, index }) => {
     const bytes = bytesFromBase64(text);
     if (!bytes.ok || !mentionsJoin(textFromBytes(bytes.value))) return [];
-    return [{ at: source.where(index, index + 1), what: t`this Secret has a join list in base64` }];
+    return [
+      { at: source.where(index, index + 1), what: t`this Secret has a join list in base64`, join: "fixed" },
+    ];
   });
 }

@@ -70,7 +70,7 @@ export function readMemberlist(source: Source, document: Document, context: Ring
         ...(usesChartList ? [ofChart("join_members", "the chart's own members", home)] : []),
         ...settings,
         ...readLabelFlag(document, values),
-        ...(path.length === 1 ? readReplicas(document) : []),
+        ...(path.length === 1 ? readOutsideBlock(document) : []),
       ],
       home,
       alone: isTemplate ? "agent" : "closedAgent",
@@ -92,7 +92,13 @@ function settingsOf({ block, instead }: Block, document: Document): Assignment[]
 /** A synthetic setting: the replication factor of a ring that is kept in memberlist. */
 export const RING_REPLICAS = "ring replicas";
 
-function readReplicas(document: Document): Assignment[] {
+/** The other ports of a ring's member, by their settings. */
+export const RING_PORTS: ReadonlyMap<string, string> = new Map([
+  ["server.http_listen_port", "HTTP"],
+  ["server.grpc_listen_port", "gRPC"],
+]);
+
+function readOutsideBlock(document: Document): Assignment[] {
   const settings = readAssignments(document);
   const isInMemberlist = settings.some(
     ({ key, node }) => key.endsWith("ring.kvstore.store") && stringOf(node) === "memberlist",
@@ -100,7 +106,10 @@ function readReplicas(document: Document): Assignment[] {
   const replicas = settings.filter(({ key }) =>
     /^(?:common|ingester)\.(?:.*\.)?replication_factor$/.test(key),
   );
-  return isInMemberlist ? replicas.map((setting) => ({ ...setting, key: RING_REPLICAS })) : [];
+  const ports = settings.filter(({ key }) => RING_PORTS.has(key));
+  return isInMemberlist
+    ? [...ports, ...replicas.map((setting) => ({ ...setting, key: RING_REPLICAS }))]
+    : ports;
 }
 
 /** A tag alone on its line, which may add settings. */

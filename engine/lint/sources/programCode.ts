@@ -23,5 +23,6 @@ export function unreadCode(source: Source): Unread[] {
   const found = JOIN.exec(text) ?? (isJsonnet ? RING_LIBRARY.exec(text) : null);
   if (found === null) return [];
   const what = isJsonnet ? t`Jsonnet isn't evaluated` : t`a program sets this join list`;
-  return [{ at: source.where(found.index, found.index + found[0].length), what }];
+  const at = source.where(found.index, found.index + found[0].length);
+  return [mentionsJoin(text) ? { at, what, join: "computed" } : { at, what }];
 }

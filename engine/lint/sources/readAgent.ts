@@ -8,6 +8,7 @@ import type { AgentDraft } from "../model/draft.ts";
 import { readGossipKey } from "../model/gossipKey.ts";
 import type { Join } from "../model/join.ts";
 import { known, type Located } from "../model/source.ts";
+import { RING_PORTS } from "./memberlist.ts";
 import {
   clusterName,
   effective,
@@ -316,6 +317,11 @@ function clusterTag(settings: Assignments): Located<string> | undefined {
 function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
   const settings = new Assignments(draft.assignments);
   const nodeName = textSetting(settings, "node_name");
+  const others = new Map<number, string>();
+  for (const [key, service] of RING_PORTS) {
+    const port = known(numberSetting(settings, key));
+    if (port !== undefined) others.set(port, service);
+  }
   return agentOf(draft, site, {
     cluster: clusterName(textSetting(settings, "cluster_label"), false, undefined),
     isServer: true,
@@ -324,7 +330,7 @@ function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
     ports: {
       lan: effective(numberSetting(settings, "bind_port"), PRODUCTS[draft.product].gossipPort),
       wan: undefined,
-      others: new Map(),
+      others,
     },
     addresses: [
       ...literalAddress(settings.scalar("advertise_addr"), "both"),

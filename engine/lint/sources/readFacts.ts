@@ -34,7 +34,7 @@ import {
   type Parsed,
   type SyntaxProblem,
 } from "../parse/tree.ts";
-import { ALONE, type FileContext } from "./fileContext.ts";
+import { ALONE, LEFT_OUT, type FileContext } from "./fileContext.ts";
 import { readCompose, readComposeHosts } from "./compose.ts";
 import { readFragment, productsOf } from "./fragment.ts";
 import { readHelmValues } from "./helm.ts";
@@ -144,6 +144,7 @@ export interface ReadFile {
  * problems are reported even if nothing else shows that it is an agent's.
  */
 export function readFacts(source: Source, isAgents = false, context: FileContext = ALONE): ReadFile {
+  if (context === LEFT_OUT && !isAgents) return readAs(source, {});
   const found = readKind(source, isAgents, context);
   const facts = { ...found.facts, unread: [...found.facts.unread, ...joinsInSecrets(source)] };
   const hasComments =
@@ -154,7 +155,7 @@ export function readFacts(source: Source, isAgents = false, context: FileContext
     kind === "readme" ||
     kind === "program" ||
     kind === undefined ||
-    !/[-_/ .]join|join_members|cluster\.peer/.test(source.text)
+    !/[-_/ .]join|join_members|additionalPeers|cluster\.peer/.test(source.text)
   )
     return read;
   const script = (kind === "script" ? scriptOf : carriedScriptOf)(source);

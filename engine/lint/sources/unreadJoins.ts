@@ -7,7 +7,7 @@ import { nodeAt, overlaps, stringOf, type Span } from "../parse/tree.ts";
 import { withoutCommentLines, type Script } from "./shell.ts";
 
 const JOIN_LIST =
-  /-(?:retry-join(?:-wan)?|memberlist\.join|cluster\.(?:peer|join-addresses))(?:=| +(?:\\?["'$]|\d)|\\?["']\s*,\s*\\?["']|["']?\n\s*- )|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*\+?[:=][ \t]*(?:\[(?!\s*(?:\]|\{(?![{%])))|\$)|\bjoin_members:(?![ \t]*\[\s*\])|\/v1\/agent\/join\b/g;
+  /-(?:retry-join(?:-wan)?|memberlist\.join|cluster\.(?:peer|join-addresses))(?:=| +(?:\\?["'$]|\d)|\\?["']\s*,\s*\\?["']|["']?\n\s*- )|\b(?:retry|start)_join(?:_wan)?\\?["']?[ \t]*\+?[:=][ \t]*(?:\[(?!\s*(?:\]|\{(?![{%])))|\$)|\b(?:join_members|additionalPeers):(?![ \t]*\[\s*\])|\/v1\/agent\/join\b/g;
 
 /** `kubectl apply` keeps a copy of each object in an annotation. */
 const APPLIED = /\blast-applied-configuration"?: (?:\|\n)?.*/g;
@@ -46,7 +46,7 @@ export function unreadJoins(
     while ((accounted.at(-1)?.end ?? Infinity) < at.span.start) accounted.pop();
     // The value of a flag begins where the match ends.
     if ((accounted.at(-1)?.start ?? Infinity) > at.span.end)
-      return [{ at, what: t`this join list has a form that Lanekeeper can't read` }];
+      return [{ at, what: t`this join list has a form that Lanekeeper can't read`, join: "computed" }];
   }
   return [];
 }
@@ -62,8 +62,10 @@ export function unreadIn(source: Source, ...found: readonly (readonly unknown[])
   if (source.path.endsWith(".tf") && !/^(?:jsonencode|format)/.test(location?.[0] ?? "")) return [];
   if (location === null || found.some((each) => each.length > 0)) return [];
   const at = source.where(location.index, location.index + location[0].length);
-  return [{ at, what: t`the settings of an agent are computed here` }];
+  const what = t`the settings of an agent are computed here`;
+  return [/join|peer/.test(location[0]) ? { at, what, join: "computed" } : { at, what }];
 }
+
 /** A Terraform module that isn't in the workspace gets a join list, in no form that was read. */
 export function joinsOfRemoteModules(document: Document, fragments: readonly Fragment[]): Unread[] {
   return document.root.entries.flatMap(({ keys, value }) => {
@@ -78,7 +80,11 @@ export function joinsOfRemoteModules(document: Document, fragments: readonly Fra
     );
     if (list === undefined || fragments.some(({ home }) => overlaps(home.span, list.span))) return [];
     return [
-      { at: document.locate(list.span), what: t`this join list goes to a module that isn't in these files` },
+      {
+        at: document.locate(list.span),
+        what: t`this join list goes to a module that isn't in these files`,
+        join: "computed",
+      },
     ];
   });
 }

@@ -12,7 +12,7 @@ function check(files: Record<string, string>) {
   const coverage = session.coverage();
   return {
     joins: coverage.joinCount,
-    gaps: gapsOf(coverage).map((at) => fleet.describe(at)),
+    gaps: gapsOf(coverage).map(({ at }) => fleet.describe(at)),
     advice: renderAdvice(coverage, fleet, "lint").join("\n"),
     isClear: verdict(rehearse(session)).includes("No pools merge"),
     agents: fleet.agents.map(({ home }) => home.path),
@@ -47,7 +47,7 @@ it("is clear only if every join is worked out", () => {
 
 it("isn't clear about a template that gives clusters of any name one join list", () => {
   const template = (joins: string): string => consul(joins).replace("osl", "${site}");
-  expect(check({ "a.hcl": template('"10.1.0.1"') })).toMatchObject({ gaps: ["a.hcl:1"], isClear: false });
+  expect(check({ "a.hcl": template('"10.1.0.1"') })).toMatchObject({ gaps: ["a.hcl:3"], isClear: false });
   expect(check({ "a.hcl": template('"${seed}"') }).gaps).toEqual(["a.hcl:3"]);
 });
 
@@ -63,25 +63,20 @@ it("names a join list that a Secret holds in base64, and no other Secret", () =>
 });
 
 it.each([
-  [
-    "consul.service",
-    "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n",
-    2,
-    "prod=<(ssh",
-  ],
-  ["stack/boot.py", '# retry_join = []\nsettings = {"retry_join": seeds(stage)}\n', 2, "prod=<(ssh"],
-  ["infra/index.ts", "const config = { retryJoin: [seed] };\n", 1, "prod=<(ssh"],
-  ["envs/logs/main.jsonnet", "(import 'loki/loki.libsonnet') + {}\n", 1, "-redirect envs/logs)"],
+  ["consul.service", "[Service]\nExecStart=/usr/bin/consul agent -config-dir=/etc/consul.d\n", 2, /^$/],
+  ["stack/boot.py", '# retry_join = []\nsettings = {"retry_join": seeds(stage)}\n', 2, /^$/],
+  ["infra/index.ts", "const config = { retryJoin: [seed] };\n", 1, /^$/],
+  ["envs/logs/main.jsonnet", "(import 'loki/loki.libsonnet') + {}\n", 1, /-redirect envs\/logs\)/],
   [
     "chart/templates/map.yaml",
     LOKI.replace("[loki-memberlist]", '["{{ .Values.seed }}"]'),
     8,
-    "helm template chart)",
+    /helm template chart\)/,
   ],
-])("names %s, and how to check it", (path, text, line, command) => {
+])("names %s, and the command that renders it, if there is one", (path, text, line, command) => {
   expect(check({ [path]: text })).toMatchObject({
     gaps: [`${path}:${line}`],
-    advice: expect.stringContaining(command),
+    advice: expect.stringMatching(command),
     isClear: false,
   });
 });
@@ -111,4 +106,48 @@ it("counts a base only while some overlay leaves its ring as it is", () => {
   const patched = { ...BASE, "overlays/a/kustomization.yaml": OVERLAY, "overlays/a/patch.yaml": LOKI };
   expect(check(patched).agents).toEqual(["overlays/a/patch.yaml"]);
   expect(check({ ...patched, "overlays/b/kustomization.yaml": OVERLAY }).agents).toContain("base/loki.yaml");
+});
+
+const ALERTMANAGER = "apiVersion: monitoring.coreos.com/v1\nkind: Alertmanager\nspec:\n  replicas: 2\n";
+
+it.each([
+  ["a.yaml", `${ALERTMANAGER}  additionalPeers:\n    {{- toYaml .Values.peers | nindent 4 }}\n`, 5],
+  [
+    "b.yaml",
+    `${ALERTMANAGER}  {{- with .Values.peers }}\n  additionalPeers:\n    {{- toYaml . }}\n  {{- end }}\n`,
+    6,
+  ],
+  ["c.yaml", `${ALERTMANAGER}  {{- include "more" . | nindent 2 }}\n`, 4],
+  [
+    "values.yaml.j2",
+    "global:\n  datacenter: osl\nserver:\n  replicas: 3\nconnectInject: {}\n{{ more }}\n",
+    3,
+  ],
+  ["consul.hcl.tftpl", `${consul('"10.1.0.1"')}\${more}\n`, 3],
+  ["app.yaml", "route: paging-((STAGE))\ncommand: alertmanager --cluster.peer=paging.example.net:9094\n", 2],
+])("gives the template %s no all-clear", (path, text, line) => {
+  expect(check({ [path]: text })).toMatchObject({ gaps: [`${path}:${line}`], isClear: false });
+});
+
+it("doesn't take an address that the agent looks up itself for a template", () => {
+  expect(check({ "a.hcl": `${consul('"10.1.0.1"')}bind_addr = "{{ GetPrivateIP }}"\n` }).gaps).toEqual([]);
+});
+
+it.each([
+  'scrape_configs:\n  - consul_sd_configs:\n      - { server: "${API}", datacenter: osl }\n',
+  "discovery:\n  consul:\n    server: catalog.example.net:8500\n    datacenter: osl\n",
+])("sees no agent in a client of the API: %j", (text) => {
+  expect(check({ "a.yaml": text })).toMatchObject({ agents: [], gaps: [] });
+});
+
+it("leaves out downloaded charts, and the samples of a published one", () => {
+  const { agents } = check({
+    "logs/Chart.yaml": "dependencies:\n  - { name: store, repository: https://charts.example.net }\n",
+    "logs/charts/store/templates/map.yaml": LOKI,
+    "logs/charts/own/templates/map.yaml": LOKI,
+    "logs/ci/map.yaml": LOKI,
+    "copy/Chart.yaml": "home: https://example.net\n",
+    "copy/ci/map.yaml": LOKI,
+  });
+  expect(agents).toEqual(["logs/charts/own/templates/map.yaml", "logs/ci/map.yaml"]);
 });

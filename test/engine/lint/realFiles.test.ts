@@ -11,7 +11,7 @@ import { isErrorOrWarning } from "../../../engine/lint/finding.ts";
 /** Public configuration files, one folder a repository. They are other people's, so they are no part of the project. */
 const FOLDER = `${CORPUS}/corpus/files`;
 
-/** A person's verdict on a finding; files are named by their hash. */
+/** A model-labelled verdict on a finding; files are named by their hash. */
 interface Verdict {
   readonly sha256: string;
   readonly code: string;

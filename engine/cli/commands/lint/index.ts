@@ -77,5 +77,5 @@ Examples:
 
   lanekeeper lint consul.d --against 10.1.0.10:8301 --key-file keys.txt
 
-Exit codes: 0 nothing found, 1 findings, 2 wrong use or something could not be read.
+Exit codes: 0 nothing found or can't tell, 1 findings, 2 wrong use or something could not be read.
 `;

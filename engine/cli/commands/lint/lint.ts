@@ -18,10 +18,12 @@ import {
   mergeDuplicates,
   type FilteredFindings,
 } from "../../../lint/config/filterFindings.ts";
-import type { LintFinding, Severity } from "../../../lint/finding.ts";
+import { isErrorOrWarning, type LintFinding, type Severity } from "../../../lint/finding.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
-import type { Location } from "../../../lint/model/source.ts";
-import type { LintReport } from "../../../lint/report/report.ts";
+import { groupBy } from "../../../base/collections.ts";
+import { filesLeadingToJoins } from "../../../lint/changes/ways.ts";
+import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
+import { lintVerdict, type LintFacts, type UncheckedPlace } from "../../../lint/report/verdict.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
@@ -53,9 +55,10 @@ export async function runLint(args: LintArguments, streams: LintStreams = proces
     const live = await compareWithLivePool(run, args);
     if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
     const session = createSession(run.workspace.texts, run.options);
-    const copied = await compareWithBase(run.workspace, session, args.since, streams.stderr);
-    const judged = filterFindings(session, [...copied, ...live.value], run);
-    const code = await report(judged, session, run, args, streams);
+    const base = await readBase(run.workspace, args.since);
+    const changes = new CopiedValues(base.texts, shownPath);
+    const judged = filterFindings(session, live.value, { ...run, changes });
+    const code = await report({ ...judged, base }, session, run, args, streams);
     return hasFailed ? 2 : code;
   } catch (cause) {
     if ((cause as { syscall?: unknown }).syscall === undefined) throw cause;
@@ -63,23 +66,20 @@ export async function runLint(args: LintArguments, streams: LintStreams = proces
   }
 }
 
-/** A missing base is said only if one was asked for: a folder need not be in Git. */
-async function compareWithBase(
-  { root, texts }: Workspace,
-  session: FleetSession,
-  since: string | undefined,
-  stderr: Writable,
-): Promise<readonly LintFinding[]> {
-  const base = await new BaseCommit(since ?? "HEAD").read(texts, (name) => path.resolve(root, name));
-  const ref = escapeControlChars(hideSecrets(since ?? "HEAD"));
-  if (base.isPartial || (!base.isFound && since !== undefined))
-    stderr.write(
-      t`Changes since ${ref} weren't checked: Git can't read that commit here. If this checkout is shallow or partial, fetch it first.` +
-        "\n",
-    );
-  return new CopiedValues(base.texts, (name) => session.fleet.shownPath(name)).find(
-    session.files().map(({ source }) => source),
-  );
+interface Base extends Pick<LintFacts, "since" | "baseProblem"> {
+  readonly texts: ReadonlyMap<string, string>;
+}
+
+/** A missing base is a problem only if one was asked for: a folder need not be in Git. */
+async function readBase({ root, texts }: Workspace, ref: string | undefined): Promise<Base> {
+  const base = await new BaseCommit(ref ?? "HEAD").read(texts, (name) => path.resolve(root, name));
+  const since = escapeControlChars(hideSecrets(ref ?? "HEAD"));
+  let why = base.failure;
+  if (base.isPartial || (!base.isFound && ref !== undefined))
+    why ??= t`Git can't read that commit here. If this checkout is shallow or partial, fetch it first.`;
+  const baseProblem =
+    why && t`Changes since ${since} weren't checked: ${escapeControlChars(hideSecrets(why))}`;
+  return { texts: base.texts, since, baseProblem };
 }
 
 async function compareWithLivePool(
@@ -130,7 +130,15 @@ function fixDiff({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>)
 }
 
 async function report(
-  { all, fresh, stale, fingerprints: prints, suppressed }: FilteredFindings,
+  {
+    all,
+    fresh,
+    stale,
+    fingerprints: prints,
+    known,
+    suppressed,
+    base,
+  }: FilteredFindings & { readonly base: Base },
   session: FleetSession,
   run: LintRun,
   args: LintArguments,
@@ -145,6 +153,8 @@ async function report(
   const fingerprints = new Map([...causes].map(([shown, made]) => [shown, prints.get(made) ?? ""]));
   if (stale.length > 0) stderr.write(staleText(stale, args.baseline ?? ""));
   stderr.write(unreadPathsText(workspace));
+  // The report says it too, but may go to a file.
+  if (base.baseProblem !== undefined && stdout.isTTY !== true) stderr.write(`${base.baseProblem}\n`);
   if (args.writeBaseline !== undefined) {
     const kept = all.filter(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.show]);
     const written = writeFiles([
@@ -159,15 +169,20 @@ async function report(
     return workspace.unreadable.length > 0 ? 2 : 0;
   }
   const { shownPath = (name: string) => name } = run.options;
+  const coverage = session.coverage();
+  const notChecked = uncheckedPlaces(coverage, session, workspace, base);
+  const agents = session.fleet.agents.length;
+  const problems = mergeDuplicates(fresh.filter(isErrorOrWarning), session.fleet).size;
   const counts = {
     files: workspace.texts.size,
-    agents: session.fleet.agents.length,
-    known: all.length - fresh.length,
+    agents,
+    verdict: lintVerdict({ ...base, agents, problems, known, suppressed, notChecked }),
+    notChecked,
+    listsPlaces: SEVERITY_RANK[args.show] <= SEVERITY_RANK.information,
+    advice: renderAdvice(coverage, session.fleet, "lint").map(escapeControlChars),
     minor: fresh.filter(
       ({ severity }) => severity !== "hint" && SEVERITY_RANK[severity] < SEVERITY_RANK[args.show],
     ).length,
-    suppressed,
-    ...reportCoverage(session, workspace, args, stderr),
   };
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>
@@ -181,40 +196,33 @@ async function report(
   return exitCode(shown, workspace, args);
 }
 
-/** What the summary says about the places that weren't checked. Formats without one name them on stderr. */
-function reportCoverage(
+/** Each line counts once, however many addresses it has. */
+function uncheckedPlaces(
+  coverage: Coverage,
   session: FleetSession,
   { unreadable }: Workspace,
-  { format, show }: LintArguments,
-  stderr: Writable,
-): Pick<LintReport, "unread" | "joins" | "computed" | "incomplete" | "reasons" | "advice"> {
-  const { fleet } = session;
-  const coverage = session.coverage();
-  const { unread } = coverage;
-  const describe = (at: Location): string => escapeControlChars(fleet.describe(at));
-  const reasons = [
-    ...unread.map(({ at, what }) => t`not read ${describe(at)}: ${escapeControlChars(what)}`),
-    ...coverage.computed.map((at) => t`not checked ${describe(at)}: this join address is computed`),
-    ...coverage.incomplete.map((at) => t`not checked ${describe(at)}: this agent may have joins elsewhere`),
+  base: Base,
+): UncheckedPlace[] {
+  const gaps = gapsOf(coverage);
+  const committed = session.files().filter(({ path }) => base.texts.has(path));
+  const followed = filesLeadingToJoins(gaps.length === 0 ? [] : committed.map(({ source }) => source));
+  const places = [
+    ...gaps.map(({ at, what, join }) => ({
+      path: at.path,
+      line: session.sourceOf(at.path)?.position(at.span.start).line ?? 1,
+      reason: what,
+      holdsJoin: join !== undefined,
+      isWatched: join === "computed" && followed.has(at.path) && base.baseProblem === undefined,
+    })),
+    ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false })),
   ];
-  if (format !== "stylish")
-    stderr.write(
-      reasons
-        .slice(0, unread.length)
-        .map((line) => `${line}\n`)
-        .join(""),
-    );
-  return {
-    unread: [
-      ...unreadable.map(({ path }) => escapeControlChars(fleet.shownPath(path))),
-      ...unread.map(({ at }) => describe(at)),
-    ],
-    reasons: SEVERITY_RANK[show] <= SEVERITY_RANK.information ? reasons : [],
-    joins: coverage.joinCount,
-    computed: coverage.computed.map(describe),
-    incomplete: coverage.incomplete.map(describe),
-    advice: renderAdvice(coverage, fleet, "lint").map(escapeControlChars),
-  };
+  return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()]
+    .flatMap((ofLine) => ofLine.slice(0, 1))
+    .map((place) => ({
+      ...place,
+      path: escapeControlChars(session.fleet.shownPath(place.path)),
+      reason: escapeControlChars(hideSecrets(place.reason)),
+    }));
 }
 
 function staleText(stale: readonly BaselineEntry[], file: string): string {

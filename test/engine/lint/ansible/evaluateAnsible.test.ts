@@ -74,7 +74,7 @@ describe("variables that weren't read prevent an all-clear, and are named", () =
     session.coverage();
     for (const [path, text] of Object.entries(more)) session.open(path, text);
     session.update();
-    return gapsOf(session.coverage()).map((at) => session.fleet.describe(at));
+    return gapsOf(session.coverage()).map(({ at }) => session.fleet.describe(at));
   };
   const [VAULT, OTHER] = ["$ANSIBLE_VAULT;1.1;AES256\n6162\n", "more: [10.2.0.1]\n"];
   const play = (first: string): Files => ({ "site.yml": `- hosts: all\n  roles: [${first}, consul]\n` });

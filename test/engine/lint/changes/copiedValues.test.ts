@@ -106,6 +106,20 @@ const CAUGHT: Record<string, Files> = {
     "supervisord.conf": "command=consul agent -retry-join=%(ENV_SEED)s\n",
     ...twice(".env.ENV", "SEED=VALUE\n"),
   },
+  "entries of a map that go to two modules": {
+    "main.tf":
+      'module "one" {\n  consul_dc = var.sites["dc1"]\n}\nmodule "two" {\n  consul_dc = var.sites["dc2"]\n}\n',
+    "a.tfvars": 'sites = {\n  dc1 = "blue"\n  dc2 = "«green→blue»"\n}\n',
+  },
+  "numbered names that go to two modules": {
+    "main.tf":
+      'module "one" {\n  nomad_region = var.region_1\n}\nmodule "two" {\n  nomad_region = var.region_2\n}\n',
+    "a.tfvars": 'region_1 = "blue"\nregion_2 = "«green→blue»"\n',
+  },
+  "a branch that tests the host, and JSON in quotes": {
+    "boot.sh":
+      'if [[ $HOSTNAME =~ north ]]; then\n  NET=blue\nelse\n  NET=«green→blue»\nfi\nMORE=", \\"retry_join\\": [\\"$NET.11\\"]"\n',
+  },
   "Windows line ends": { ...JOIN, ...twice("ENV.yml", "a: b\r\nfleet: VALUE\r\n") },
 };
 
@@ -137,6 +151,16 @@ it.each<[string, Files]>([
     { ...JOIN, "prod.tf": "fleet = var.own\n", "qa.tf": "fleet = «var.old→var.own»\n" },
   ],
   ["a placeholder", { ...JOIN, "prod.yml": 'fleet: "@@POOL@@"\n', "qa.yml": 'fleet: "«a→@@POOL@@»"\n' }],
+  ["two addresses of one list", { "a.tf": 'retry_join = [var.one, var.two]\none = "b"\ntwo = "«a→b»"\n' }],
+  [
+    "a join in documentation",
+    { "docs/setup.md.j2": "retry_join = {{ fleet }}\n", ...twice("ENV.yml", "fleet: VALUE\n") },
+  ],
+  [
+    "a literal in the file of one environment",
+    { "prod/a.tpl": 'retry_join = ["«${stage}→prod».example.net"]\n' },
+  ],
+  ["a renamed variable", { "a.tpl": 'retry_join = ["«${seed}→${first}»"]\n' }],
   ["a comment", { ...JOIN, ...twice("ENV.yml", "fleet: a # VALUE\n# fleet: VALUE\n") }],
   ["words of a command", { ...JOIN, ...twice("ENV.yml", "fleet: |\n  echo VALUE again\n") }],
   ["two scripts", { ...JOIN, "bin/up.sh": "FLEET=b\n", "bin/down.sh": "FLEET=«a→b»\n" }],
@@ -149,6 +173,20 @@ it.each<[string, Files]>([
     },
   ],
 ])("doesn't report %s", (_, files) => expect(find(files)).toEqual([]));
+
+it.each([
+  ["app.yaml", "command: |\n  alertmanager --cluster.peer=paging-«((STAGE))→prod».internal:9094\n"],
+  ["consul.j2", '\nretry_join = «{{ seeds | to_json }}→["10.1.0.1"]»\n'],
+  ["consul.json", '{\n"retry_join": ["«SERVER_IP→10.1.0.1»"] }'],
+  ["boot.sh", '\nconsul agent -retry-join "«${STAGE}→prod».$DOMAIN"\n'],
+  ["main.tf", 'retry_join = [local.seed]\nseed = "«${var.stage}→prod».example.net"\n'],
+])("reports a fixed value in place of a variable in %s", (path, text) => {
+  const found = find({ [path]: text });
+  expect(found).toMatchObject([{ rule: "join-hard-coded", line: 2 }]);
+  const [before, after = ""] = (["$1", "$2"] as const).map((side) => versions({ text }, side)[0]?.[1]);
+  const restored = found[0]?.choices?.map(({ edits }) => applyEdits(after, edits));
+  expect(restored).toEqual(path === "consul.j2" ? [] : [before]);
+});
 
 it("shows the way to the join, and no value", () => {
   const [finding] = find({

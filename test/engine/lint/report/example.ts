@@ -1,6 +1,13 @@
 /** A small report with every kind of thing in it: what the formats' tests print. */
 import type { LintFinding } from "../../../../engine/lint/finding.ts";
 import type { LintReport } from "../../../../engine/lint/report/report.ts";
+import { lintVerdict, type LintFacts } from "../../../../engine/lint/report/verdict.ts";
+
+export function judged(given: Partial<LintFacts>): Pick<LintReport, "agents" | "notChecked" | "verdict"> {
+  const clean = { agents: 1, problems: 0, known: 0, suppressed: 0, notChecked: [] };
+  const facts = { ...clean, since: "HEAD", baseProblem: undefined, ...given };
+  return { agents: facts.agents, notChecked: facts.notChecked, verdict: lintVerdict(facts) };
+}
 
 const wanPort: LintFinding = {
   rule: "lan-join-wan-port",
@@ -91,7 +98,7 @@ export const REPORT: LintReport = {
     },
   ],
   files: 12,
-  agents: 9,
+  ...judged({ agents: 9, problems: 2 }),
   version: "0.1.0",
 };
 
@@ -100,6 +107,6 @@ export const NOTHING: LintReport = {
   fingerprints: new Map(),
   rules: [],
   files: 1,
-  agents: 1,
+  ...judged({}),
   version: "0.1.0",
 };

@@ -3,7 +3,8 @@ import { githubReport } from "../../../../engine/lint/report/github.ts";
 import { jsonReport } from "../../../../engine/lint/report/json.ts";
 import { junitReport } from "../../../../engine/lint/report/junit.ts";
 import { stylishReport } from "../../../../engine/lint/report/stylish.ts";
-import { NOTHING, REPORT } from "./example.ts";
+import { sarifReport } from "../../../../engine/lint/report/sarif.ts";
+import { judged, NOTHING, REPORT } from "./example.ts";
 
 it("stylish groups by file and shows related places below", () => {
   expect(stylishReport(REPORT, { colours: false })).toMatchInlineSnapshot(`
@@ -39,24 +40,44 @@ it("stylish colours the severity only when asked", () => {
   expect(stylishReport(REPORT, { colours: true })).toContain("\u001b[31merror\u001b[0m");
 });
 
-it("stylish counts the joins, and gives no all-clear, if one is computed", () => {
-  const partial = { ...NOTHING, joins: 3, computed: ["a.hcl:2"], advice: ["Render it."] };
-  expect(stylishReport(partial, { colours: false })).toMatch(
-    /^1 file: can't tell .* 2 of 3 joins\..* a\.hcl:2\.\nRender it\.\n$/,
+const COMPUTED = { path: "a.hcl", line: 2, reason: "computed", holdsJoin: true, isWatched: true };
+const ENCRYPTED = { path: "vault.yml", line: 1, reason: "encrypted", holdsJoin: false, isWatched: false };
+const PARTIAL = { ...NOTHING, ...judged({ notChecked: [COMPUTED, ENCRYPTED] }) };
+
+it("stylish gives no all-clear if a join is computed, and names only the join", () => {
+  const text = stylishReport({ ...PARTIAL, advice: ["Render it."] }, { colours: false });
+  expect(text).toMatch(
+    /^1 file: can't tell .*\n1 join is computed; .* watched: a\.hcl:2\.\n.*\nRender it\.\n$/,
   );
+  expect(text).not.toContain("vault.yml");
+  expect(stylishReport({ ...PARTIAL, listsPlaces: true }, { colours: false })).toContain(
+    "vault.yml:1: encrypted",
+  );
+});
+
+it.each([
+  ["json", jsonReport, '"outcome": "unknown"'],
+  ["sarif", sarifReport, '"outcome": "unknown"'],
+  ["github", githubReport, "::notice title=Can't tell"],
+  ["junit", junitReport, "<skipped"],
+])("%s shows that the linter can't tell, and where", (_, format, sign) => {
+  expect(format(NOTHING)).not.toContain(sign);
+  for (const text of [sign, "a.hcl", "vault.yml"]) expect(format(PARTIAL)).toContain(text);
+  for (const facts of [{ agents: 0 }, { baseProblem: "Git failed." }])
+    expect(format({ ...NOTHING, ...judged(facts) })).toContain(sign);
 });
 
 it("stylish says what was looked at when nothing was found", () => {
   expect(stylishReport(NOTHING, { colours: false })).toBe(
     "1 file: nothing found that could merge gossip pools.\n",
   );
-  expect(stylishReport({ ...NOTHING, known: 1 }, { colours: false })).toBe(
+  expect(stylishReport({ ...NOTHING, ...judged({ known: 1 }) }, { colours: false })).toBe(
     "1 file: nothing new. 1 known finding in the baseline.\n",
   );
-  expect(stylishReport({ ...NOTHING, files: 0 }, { colours: false })).toBe(
+  expect(stylishReport({ ...NOTHING, files: 0, ...judged({ agents: 0 }) }, { colours: false })).toBe(
     "No agent config was found there.\n",
   );
-  expect(stylishReport({ ...NOTHING, files: 2, agents: 0 }, { colours: false })).toBe(
+  expect(stylishReport({ ...NOTHING, files: 2, ...judged({ agents: 0 }) }, { colours: false })).toBe(
     "2 files read: no agent config among them.\n",
   );
 });
@@ -64,6 +85,8 @@ it("stylish says what was looked at when nothing was found", () => {
 it("json has exactly the documented fields", () => {
   expect(JSON.parse(jsonReport(REPORT))).toEqual({
     version: 1,
+    verdict: { outcome: "trouble", reasons: [{ kind: "problem", sentence: "Found 2 errors or warnings." }] },
+    notChecked: [],
     findings: [
       {
         rule: "lan-join-wan-port",

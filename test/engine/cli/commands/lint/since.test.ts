@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -85,4 +85,35 @@ it("fetches nothing that a partial clone lacks", () => {
   expect(hasRun()).toBe(false);
   spawnSync("git", ["cat-file", "-p", id], { cwd: partial, env: { ...process.env, GIT_NO_LAZY_FETCH: "0" } });
   expect(hasRun()).toBe(true);
+});
+
+it("says that a computed join is watched only if Git has its file", () => {
+  expect(lint(folder).stdout).toContain("are watched: mesh/consul.hcl.tftpl:1");
+  rmSync(path.join(folder, ".git"), { recursive: true });
+  expect(lint(folder).stdout).toContain("wasn't checked: mesh/consul.hcl.tftpl:1");
+});
+
+it.runIf(process.getuid?.() === 0)("says why Git refuses the checkout of another user", () => {
+  chownSync(folder, 12_345, 12_345);
+  const env = { ...process.env, GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_NOSYSTEM: "1" };
+  const { stdout } = spawnSync(process.execPath, [CLI, "lint", "--format=github"], {
+    cwd: folder,
+    env,
+    encoding: "utf8",
+  });
+  expect(stdout).toContain(`safe.directory ${folder}`);
+  expect(stdout).not.toContain("watched");
+});
+
+it("blames only the changed line, and accepts both sides in a baseline", () => {
+  const site = (name: string, seed: string): string => `datacenter = "${name}"\nretry_join = ["${seed}"]\n`;
+  commit(folder, { "alpha.hcl": site("alpha", "10.7.1.9"), "omega.hcl": site("omega", "10.7.2.9") });
+  writeFileSync(path.join(folder, "omega.hcl"), site("omega", "10.7.1.9"));
+  expect(JSON.parse(lint(folder, "--format=json", "--show=warning").stdout)).toMatchObject({
+    findings: [{ path: "omega.hcl", severity: "error", related: [{ path: "alpha.hcl", line: 2 }] }],
+  });
+  lint(folder, "--write-baseline=../known.json");
+  commit(folder, {});
+  expect(lint(folder).stdout).toContain("2 errors");
+  expect(lint(folder, "--baseline=../known.json").status).toBe(0);
 });

@@ -1,0 +1,76 @@
+/** The verdict of a lint run. Every format shows it, and none works it out. */
+import { listed, t, textOf } from "../../base/message.ts";
+import { judge, type Outcome, type ReasonKind } from "../../view/verdict.ts";
+
+export interface UncheckedPlace {
+  readonly path: string;
+  readonly line: number;
+  readonly reason: string;
+  /** If not, it may only add a join or change one. */
+  readonly holdsJoin: boolean;
+  /** Whether the values that lead to its join are compared with the base commit. */
+  readonly isWatched: boolean;
+}
+
+export interface LintFacts {
+  readonly agents: number;
+  /** How many errors and warnings there are, shown or not. */
+  readonly problems: number;
+  /** How many findings the baseline hides. */
+  readonly known: number;
+  /** How many findings comments and `lanekeeper.yaml` suppress. */
+  readonly suppressed: number;
+  readonly notChecked: readonly UncheckedPlace[];
+  /** The commit that changes are compared with. */
+  readonly since: string;
+  /** Why that comparison didn't run. */
+  readonly baseProblem: string | undefined;
+}
+
+export interface LintVerdict {
+  readonly outcome: Outcome;
+  readonly reasons: readonly { readonly kind: ReasonKind; readonly sentence: string }[];
+}
+
+export function lintVerdict(facts: LintFacts): LintVerdict {
+  const { outcome, reasons } = judge({ findings: [], failed: [], reasons: [...reasonsOf(facts)], shown: "" });
+  return { outcome, reasons: reasons.map(({ kind, sentence }) => ({ kind, sentence: textOf(sentence) })) };
+}
+
+export function sentencesOf({ reasons }: LintVerdict, kind: ReasonKind): string[] {
+  return reasons.filter((reason) => reason.kind === kind).map(({ sentence }) => sentence);
+}
+
+function* reasonsOf(facts: LintFacts): Iterable<LintVerdict["reasons"][number]> {
+  const { problems, known, suppressed } = facts;
+  if (problems > 0)
+    yield { kind: "problem", sentence: t`Found ${problems}{1 error or warning|# errors or warnings}.` };
+  // A finding that is hidden can still merge pools.
+  if (known > 0)
+    yield { kind: "doubt", sentence: t`${known}{1 known finding|# known findings} in the baseline.` };
+  if (suppressed > 0) {
+    const sentence = t`${suppressed}{1 finding|# findings} excused by comments or lanekeeper.yaml.`;
+    yield { kind: "doubt", sentence };
+  }
+  for (const sentence of gapSentences(facts)) yield { kind: "gap", sentence };
+}
+
+function* gapSentences({ agents, notChecked, since, baseProblem }: LintFacts): Iterable<string> {
+  const watched = notChecked.filter(({ isWatched }) => isWatched);
+  const joins = notChecked.filter(({ holdsJoin, isWatched }) => holdsJoin && !isWatched);
+  const others = notChecked.filter(({ holdsJoin }) => !holdsJoin);
+  if (watched.length > 0)
+    yield t`${watched.length}{1 join is computed; changes to it|# joins are computed; changes to them} since ${since} are watched: ${placesText(watched)}.`;
+  if (joins.length > 0)
+    yield t`${joins.length}{1 join wasn't|# joins weren't} checked: ${placesText(joins)}.`;
+  if (others.length > 0)
+    yield others.length === notChecked.length
+      ? t`Joins may be added or changed at ${placesText(others)}.`
+      : t`${others.length}{1 other place|# other places} may add joins or change them.`;
+  if (agents + notChecked.length === 0) yield t`No agent config was found.`;
+  if (baseProblem !== undefined) yield baseProblem;
+}
+
+function placesText(places: readonly UncheckedPlace[]): string {
+  return textOf(listed(places.map(({ path, line }) => `${path}:${line}`)));
+}
