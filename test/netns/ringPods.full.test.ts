@@ -105,7 +105,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
     await kube.lab.stop("a3");
     kube.startAlertmanager("a3", ["a1"]);
     // Blocked UDP wouldn't show.
-    expect((await until(check, /^Can't tell[^]*aren't tested[^]*3 of 3/)).code).toBe(2);
+    expect((await until(check, /Not checked:[^]*blocked\s+ports[^]*3 of 3/)).code).toBe(0);
   });
 
   it("the warning before a merge reaches a webhook and the metrics", async () => {

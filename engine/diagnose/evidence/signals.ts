@@ -74,6 +74,8 @@ export type Signal = Dated &
     | { readonly kind: "keyRefused"; readonly member: string }
     /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */
     | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
+    /** The member has refuted a suspicion at least once a minute, ever since it started. */
+    | { readonly kind: "alwaysSuspected"; readonly member: string; readonly times: number }
     /** The member had failed, and is no longer listed. */
     | { readonly kind: "forgotten"; readonly member: string; readonly address: string }
     /** The member encrypts with this key. `key` is any number that tells the keys apart, never the key. */

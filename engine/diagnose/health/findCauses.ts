@@ -14,7 +14,12 @@ import { linkCut, notJoined, split, viewsDiffer } from "./partitions.ts";
 import { crashLoop, flapping, vanished } from "./restarts.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
 import { Tally } from "./tally.ts";
-import { datacenterUnreachable, silentWanServer, unreachableAddress } from "./unreachable.ts";
+import {
+  alwaysSuspected,
+  datacenterUnreachable,
+  silentWanServer,
+  unreachableAddress,
+} from "./unreachable.ts";
 import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "./unreliable.ts";
 
 const CAUSES: readonly Cause[] = [
@@ -44,6 +49,7 @@ const CAUSES: readonly Cause[] = [
   tcpBlocked, //            answers over UDP only
   largePacketsDropped, //   answers small pings only
   flapping, //              fails or is suspected again and again, for none of the reasons above
+  alwaysSuspected, //       has done so since its start, long before it was observed
   unreachableFromHere, //   answers the pool, but not this machine
 ];
 

@@ -144,6 +144,17 @@ function deadAddress(tally: Tally, member: string): Found {
   };
 }
 
+export function alwaysSuspected(tally: Tally): Found[] {
+  return tally.all("alwaysSuspected").map(({ member, times }) => ({
+    kind: "unreachableAddress",
+    certainty: "possible",
+    members: [member],
+    sentence: msg`${tally.names([member])} may not be reachable at the address that it advertises, ${tally.address(member)}.`,
+    evidence: [msg`It has refuted ${times} suspicions since it started, at least one a minute.`],
+    toBeCertain: msg`Try to connect to ${tally.address(member)} from another member's host.`,
+  }));
+}
+
 interface LostDatacenter {
   readonly place: string;
   readonly isRegion: boolean;

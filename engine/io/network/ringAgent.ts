@@ -1,8 +1,8 @@
 /** Polls the page on which a member of Loki, Tempo, Mimir or Alertmanager lists its pool. */
-import { fail, type Result } from "../../base/result.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { membersPath } from "../../diagnose/evidence/pods.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
-import { noRingPage, readMembersPage } from "../../observe/client/membersPage.ts";
+import { noRingPage, problemsInMetrics, readMembersPage } from "../../observe/client/membersPage.ts";
 import type { ApiAccess } from "../../view/poolProtocol.ts";
 import { ALERTMANAGER } from "../../view/ring.ts";
 import type { PoolProblem } from "../../view/view.ts";
@@ -15,7 +15,7 @@ export class RingAgent implements ApiAgent {
   static at({ url, tls, basicAuth }: Extract<ApiAccess, { kind: "ringPage" }>, tunnel?: Tunnel): RingAgent {
     const client = new HttpClient(new URL(url), tls, HTTP_LIMITS, tunnel);
     const login = basicAuth && { authorization: `Basic ${Buffer.from(basicAuth).toString("base64")}` };
-    return new RingAgent(url, client, ["loki", ALERTMANAGER].map(membersPath), login);
+    return new RingAgent(url, client, ["loki", ALERTMANAGER].map(membersPath), login, true);
   }
 
   /** `paths` are tried in turn, until one has answered. */
@@ -24,6 +24,8 @@ export class RingAgent implements ApiAgent {
     private readonly client: AgentClient,
     private paths: readonly string[],
     private readonly headers: Readonly<Record<string, string>> = {},
+    /** Not in Kubernetes, where the pods show each member's address, and old addresses stay failed for hours. */
+    private readonly readsMetrics = false,
   ) {}
 
   get traffic(): AgentClient["traffic"] {
@@ -39,9 +41,17 @@ export class RingAgent implements ApiAgent {
       if (status === 404) continue;
       if (status !== 200) break;
       this.paths = [path];
-      return readMembersPage(this.reporter, answer.value.body.toString("utf8"));
+      const page = readMembersPage(this.reporter, answer.value.body.toString("utf8"));
+      return page.ok && this.readsMetrics ? ok(await this.withMetrics(page.value)) : page;
     }
     return fail(this.client.withProxy(noRingPage(this.reporter, status)));
+  }
+
+  private async withMetrics(reading: AgentReading): Promise<AgentReading> {
+    if (reading.rings?.isAlertmanager !== true) return reading;
+    const answer = await this.client.get("/metrics", this.headers);
+    const metrics = answer.ok ? answer.value.body.toString("utf8") : "";
+    return { ...reading, problems: problemsInMetrics(this.reporter, metrics) };
   }
 
   end(): void {

@@ -14,7 +14,7 @@ import {
 } from "../../diagnose/evidence/signals.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
-import { ALERTMANAGER } from "../../view/ring.ts";
+import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind, RaftPeer } from "../../view/view.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
@@ -24,6 +24,7 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 /** How long signals count, ms. Members fail far more rarely than they are pinged. */
 const PROBES_COUNT_MS = 180_000;
 const CHANGES_COUNT_MS = 600_000;
+const REFUTATIONS_MIN = 3;
 const SIGNALS_MAX = 3_000;
 /** How often the table of causes needs new signals, ms. In a large pool, it is one millisecond per member. */
 const PAUSE_MS = 2_000;
@@ -117,7 +118,11 @@ export class LiveSignals {
     );
     const listed = this.listMembers();
     const recorded = this.recordedSignals();
-    const signals = [...this.keyRefusals(listed), ...this.disagreements.signals(nowMs)];
+    const signals = [
+      ...this.keyRefusals(listed),
+      ...this.alwaysSuspected(nowMs, listed),
+      ...this.disagreements.signals(nowMs),
+    ];
     const raft = this.raft();
     const leaderless = this.leaderless(nowMs, raft);
     const reporters = this.viewBuilder.get("reporters");
@@ -200,6 +205,17 @@ export class LiveSignals {
     return (refusing.length === 0 ? [] : members)
       .filter((member) => member.state !== "left" && refusing.includes(formatAddress(member)))
       .map(({ name }) => ({ kind: "keyRefused", member: name }));
+  }
+
+  /** An Alertmanager's name says when it started, and only a suspicion raises its incarnation. */
+  private alwaysSuspected(nowMs: number, members: readonly Member[]): Signal[] {
+    return (isAlertmanager(members) ? members : []).flatMap(({ name, id = 0 }) => {
+      const times = this.viewBuilder.incarnation(id) - 1;
+      const minutes = (nowMs - (startOfPeer(name) ?? 0)) / 60_000;
+      return times >= Math.max(REFUTATIONS_MIN, minutes)
+        ? [{ kind: "alwaysSuspected", member: name, times }]
+        : [];
+    });
   }
 
   /** The signal outlasts the member, whose next start may have another name. */

@@ -64,6 +64,26 @@ export function readReplicas(metrics: string): number | undefined {
   return count === undefined ? undefined : Number(count);
 }
 
+/** Fewer may all date from restarts. */
+const RECONNECTIONS_MIN = 3;
+
+/**
+ * An Alertmanager counts a configured peer as failed until a member advertises its address, however often it
+ * reaches that peer. Source: alertmanager cluster/cluster.go, reconnect.
+ */
+export function problemsInMetrics(reporter: string, metrics: string): PoolProblem[] {
+  const failed = Number(/^alertmanager_cluster_failed_peers (\S+)$/m.exec(metrics)?.[1] ?? 0);
+  const reconnections = Number(/^alertmanager_cluster_reconnections_total (\S+)$/m.exec(metrics)?.[1] ?? 0);
+  if (failed === 0 || reconnections < RECONNECTIONS_MIN) return [];
+  return [
+    problem(
+      "partial",
+      msg`${reporter} counts ${failed}{a peer|# peers} as failed, and has reconnected ${reconnections} times. A peer may advertise a wrong address.`,
+      msg`Compare \`--cluster.advertise-address\` of each peer with the addresses in \`--cluster.peer\`.`,
+    ),
+  ];
+}
+
 export function ringNotRead(): PoolProblem {
   return problem(
     "partial",
