@@ -4,7 +4,7 @@ import type { Source } from "./rules.ts";
 export type Unchecked = "raft" | "clients" | "probes" | "members" | "logs" | "otherDatacenters";
 
 export interface Assessment {
-  readonly state: "merged" | "trouble" | "unknown" | "well";
+  readonly outcome: "merged" | "trouble" | "unknown" | "well";
   readonly reasons: readonly string[];
   readonly unchecked: readonly Unchecked[];
 }
@@ -18,7 +18,7 @@ export interface Answer {
 }
 
 /** The verdicts of `check-pool` and `diagnose`. */
-const STATES = {
+const OUTCOMES = {
   mix: "merged",
   problem: "trouble",
   unknown: "unknown",
@@ -30,23 +30,25 @@ type Kinds = readonly { readonly kind: string }[];
 
 interface Fields {
   readonly assessment?: Assessment;
-  readonly verdict: keyof typeof STATES | { readonly outcome: Assessment["state"]; readonly reasons: Kinds };
+  readonly verdict:
+    | keyof typeof OUTCOMES
+    | { readonly outcome: Assessment["outcome"]; readonly reasons: Kinds };
   readonly findings: Kinds;
 }
 
 /** Release 0.1.0 has no `assessment`, and no field for what it didn't check. */
 export function assess({ json }: Answer): Assessment {
-  if (json === "") return { state: "unknown", reasons: ["noOutput"], unchecked: [] };
+  if (json === "") return { outcome: "unknown", reasons: ["noOutput"], unchecked: [] };
   const { assessment, verdict, findings } = JSON.parse(json) as Fields;
   if (assessment !== undefined) return assessment;
   const { outcome, reasons } =
-    typeof verdict === "string" ? { outcome: STATES[verdict], reasons: [] } : verdict;
-  return { state: outcome, reasons: [...findings, ...reasons].map(({ kind }) => kind), unchecked: [] };
+    typeof verdict === "string" ? { outcome: OUTCOMES[verdict], reasons: [] } : verdict;
+  return { outcome, reasons: [...findings, ...reasons].map(({ kind }) => kind), unchecked: [] };
 }
 
 export function describeAnswer(answer: Answer): string {
-  const { state, reasons, unchecked } = assess(answer);
-  const parts = [`${answer.sources.join("+")}: ${state}`];
+  const { outcome, reasons, unchecked } = assess(answer);
+  const parts = [`${answer.sources.join("+")}: ${outcome}`];
   if (reasons.length > 0) parts.push(`(${reasons.join(", ")})`);
   if (unchecked.length > 0) parts.push(`without ${unchecked.join(", ")}`);
   return parts.join(" ");

@@ -12,29 +12,29 @@ function broken(troubles: Trouble[], ...answers: Answer[]): string[] {
 
 describe("the rules of a scene", () => {
   it.each<[Trouble[], Source, Partial<Assessment>, string[]]>([
-    [[], "check", { state: "well" }, []],
-    [[], "check", { state: "unknown" }, ["notNamed"]],
-    [[], "log", { state: "unknown" }, []],
-    [[], "log", { state: "trouble" }, ["falseAlarm"]],
-    [["noLeader"], "api", { state: "trouble", reasons: ["noLeader"] }, []],
-    [["noLeader"], "api", { state: "unknown", reasons: ["noLeader"] }, ["notNamed"]],
-    [["noLeader"], "api", { state: "well", unchecked: ["raft"] }, ["notNamed"]],
-    [["noLeader"], "members", { state: "well", unchecked: ["raft"] }, []],
-    [["noLeader"], "members", { state: "well", unchecked: ["logs"] }, ["silentAllClear"]],
-    [["quorumLost", "serverDown"], "gossip", { state: "trouble", reasons: ["quorumLost"] }, []],
-    [["quorumLost", "serverDown"], "gossip", { state: "trouble", reasons: ["serversDown"] }, ["notNamed"]],
-    [["serverDown"], "gossip", { state: "trouble", reasons: ["quorumLost", "failed"] }, ["falseAlarm"]],
+    [[], "check", { outcome: "well" }, []],
+    [[], "check", { outcome: "unknown" }, ["notNamed"]],
+    [[], "log", { outcome: "unknown" }, []],
+    [[], "log", { outcome: "trouble" }, ["falseAlarm"]],
+    [["noLeader"], "api", { outcome: "trouble", reasons: ["noLeader"] }, []],
+    [["noLeader"], "api", { outcome: "unknown", reasons: ["noLeader"] }, ["notNamed"]],
+    [["noLeader"], "api", { outcome: "well", unchecked: ["raft"] }, ["notNamed"]],
+    [["noLeader"], "members", { outcome: "well", unchecked: ["raft"] }, []],
+    [["noLeader"], "members", { outcome: "well", unchecked: ["logs"] }, ["silentAllClear"]],
+    [["quorumLost", "serverDown"], "gossip", { outcome: "trouble", reasons: ["quorumLost"] }, []],
+    [["quorumLost", "serverDown"], "gossip", { outcome: "trouble", reasons: ["serversDown"] }, ["notNamed"]],
+    [["serverDown"], "gossip", { outcome: "trouble", reasons: ["quorumLost", "failed"] }, ["falseAlarm"]],
   ])("with the troubles %j, %s saying %j breaks %j", (troubles, source, said, rules) => {
     expect(broken(troubles, answer([source], said))).toEqual(rules);
   });
 
   it("don't let a log spoil the right answer of a list", () => {
-    const list = answer(["members"], { state: "well" });
-    expect(broken([], list, answer(["members", "log"], { state: "unknown" }))).toEqual(["worseWithMore"]);
+    const list = answer(["members"], { outcome: "well" });
+    expect(broken([], list, answer(["members", "log"], { outcome: "unknown" }))).toEqual(["worseWithMore"]);
   });
 
   it("don't let a merge exit with 0", () => {
-    const merged = answer(["check"], { state: "merged", reasons: ["raft"] });
+    const merged = answer(["check"], { outcome: "merged", reasons: ["raft"] });
     expect(broken(["merged"], { ...merged, code: 0 })).toEqual(["exitCode"]);
   });
 });

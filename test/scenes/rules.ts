@@ -65,13 +65,13 @@ function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule
   const said = assess(answer);
   const isAmong = (sources: readonly Source[]): boolean => overlap(answer.sources, sources);
   if (isFalseAlarm(troubles, said)) return "falseAlarm";
-  if (troubles.length === 0 && isAmong(LISTS) && said.state !== "well") return "notNamed";
+  if (troubles.length === 0 && isAmong(LISTS) && said.outcome !== "well") return "notNamed";
   for (const trouble of troubles) {
     // A trouble that is named may hide the lesser ones.
     if (names(said, trouble)) break;
     const { shownBy, excuses } = TROUBLES[trouble];
     if (isAmong(shownBy)) return "notNamed";
-    if (said.state === "well" && !overlap(said.unchecked, excuses)) return "silentAllClear";
+    if (said.outcome === "well" && !overlap(said.unchecked, excuses)) return "silentAllClear";
   }
   return fitsExitCode(answer, said) ? undefined : "exitCode";
 }
@@ -80,7 +80,7 @@ function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule
 function isFalseAlarm(troubles: readonly Trouble[], said: Assessment): boolean {
   if (troubles.length === 0) return isAlarm(said);
   if (overlap(troubles, ["merged", "peersMerged"])) return false;
-  return said.state === "merged" || (said.reasons.includes("quorumLost") && !overlap(troubles, NO_WRITES));
+  return said.outcome === "merged" || (said.reasons.includes("quorumLost") && !overlap(troubles, NO_WRITES));
 }
 
 function isWorseWithMore(troubles: readonly Trouble[], whole: Answer, answers: readonly Answer[]): boolean {
@@ -92,17 +92,17 @@ function isWorseWithMore(troubles: readonly Trouble[], whole: Answer, answers: r
 
 /** Without a trouble, whether it says "well". */
 function names(said: Assessment, trouble: Trouble | undefined): boolean {
-  if (trouble === undefined) return said.state === "well";
+  if (trouble === undefined) return said.outcome === "well";
   return isAlarm(said) && overlap(said.reasons, TROUBLES[trouble].names);
 }
 
-function isAlarm({ state }: Assessment): boolean {
-  return state === "merged" || state === "trouble";
+function isAlarm({ outcome }: Assessment): boolean {
+  return outcome === "merged" || outcome === "trouble";
 }
 
 /** 0 means well. As released, `diagnose` also exits with 0 if members have merely failed. */
-function fitsExitCode({ code }: Answer, { state, reasons }: Assessment): boolean {
-  return code === undefined || reasons.join() === "failed" || (code === 0) === (state === "well");
+function fitsExitCode({ code }: Answer, { outcome, reasons }: Assessment): boolean {
+  return code === undefined || reasons.join() === "failed" || (code === 0) === (outcome === "well");
 }
 
 function overlap(some: readonly string[], others: readonly string[]): boolean {
