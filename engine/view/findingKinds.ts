@@ -368,7 +368,7 @@ export const KINDS = {
     severity: "information",
     step: "checkThisMachine",
   },
-  alone: { title: msg`No peers`, severity: "information", step: "findPeers" },
+  alone: { ...LAYER, title: msg`No peers`, severity: "information", step: "findPeers" },
   silent: { title: msg`No member answers`, severity: "trouble", step: "checkAgents" },
 
   podStuck: { ...LAYER, title: msg`Pod down`, step: "describePod" },

@@ -125,4 +125,17 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await bar.getByRole("button", { name: "End Scenario" }).click();
     await bar.waitFor({ state: "detached" });
   });
+
+  it("shows all of 300 members in three datacenters", async () => {
+    await workbench.run("View: Close All Editors");
+    await workbench.run("Lanekeeper: Start Test Cluster…");
+    await workbench.choice("Custom…").click();
+    await workbench.quickInput.getByText("NAME=SERVERS+CLIENTS").waitFor();
+    await workbench.quickInput.locator("input.input").first().fill("east=5+135,west=3+87,north=3+64");
+    await workbench.answer();
+    await workbench.choice("Consul in simulated time").click();
+    await workbench.choice("Not encrypted").click();
+    await (await workbench.webview(".drawing")).getByText("300 members are alive").waitFor();
+    await workbench.screenshot("cluster-300");
+  });
 });
