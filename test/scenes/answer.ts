@@ -38,7 +38,7 @@ interface Fields {
 
 /** Release 0.1.0 has no `assessment`, and no field for what it didn't check. */
 export function assess({ json }: Answer): Assessment {
-  if (json === "") return { outcome: "unknown", reasons: ["noOutput"], unchecked: [] };
+  if (json === "") return { outcome: "unknown", reasons: [], unchecked: [] };
   const { assessment, verdict, findings } = JSON.parse(json) as Fields;
   if (assessment !== undefined) return assessment;
   const { outcome, reasons } =

@@ -23,6 +23,7 @@ export class Cluster {
   readonly product: Product;
   readonly agents: readonly Agent[];
   readonly witness: Agent;
+  readonly everStopped = new Set<string>();
   isMerged = false;
   private hostCount = 0;
 
@@ -67,7 +68,10 @@ export class Cluster {
   }
 
   async stop(agents: readonly Agent[], signal?: "SIGTERM"): Promise<void> {
-    for (const agent of agents) agent.isUp = false;
+    for (const agent of agents) {
+      agent.isUp = false;
+      this.everStopped.add(agent.name);
+    }
     await Promise.all(agents.map(({ name }) => this.lab.stop(name, signal)));
   }
 

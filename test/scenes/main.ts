@@ -15,7 +15,7 @@ import { describeScene, drawScene, type Scene } from "./scene.ts";
 import { Unstable } from "./truth.ts";
 
 interface Options {
-  readonly seed: number;
+  readonly seed: readonly number[];
   readonly count: number;
   readonly agents: number;
   readonly command: string;
@@ -28,8 +28,13 @@ interface Options {
 }
 
 const program = new Command("npm run scenes --")
-  .option("--seed <number>", "the first seed", wholeNumber, 1)
-  .option("--count <number>", "how many seeds", wholeNumber, 1)
+  .option(
+    "--seed <numbers>",
+    "seeds, with commas between them",
+    (text) => text.split(",").map(wholeNumber),
+    [1],
+  )
+  .option("--count <number>", "how many scenes to play from each seed on", wholeNumber, 1)
   .option("--agents <number>", "how many agents may run at a time", wholeNumber, 24)
   .option("--command <file>", "the build to ask", "dist/lanekeeper.mjs")
   .option("--out <folder>", "where captures go", "out/scenes")
@@ -40,7 +45,9 @@ const program = new Command("npm run scenes --")
   // A scene calls this in its network namespace.
   .addOption(new Option("--gather <target>").hideHelp());
 const options = program.parse().opts<Options>();
-const scenes = Array.from({ length: options.count }, (_, index) => drawScene(options.seed + index));
+const scenes = options.seed.flatMap((first) =>
+  Array.from({ length: options.count }, (_, index) => drawScene(first + index)),
+);
 const tally = { passed: 0, failed: 0, unstable: 0, broken: 0 };
 
 if (options.gather !== undefined) console.log(jsonText(await gather(JSON.parse(options.gather) as Target)));

@@ -77,9 +77,9 @@ export class Play {
     const logs = this.saveLogs();
     await awaitGossip(cluster, 0);
     const troubles = await findTroubles(cluster);
+    const [outputs, http] = await Promise.all([this.saveOutputs(), this.readApis()]);
     const stalls = monitorEventLoopDelay();
     stalls.enable();
-    const [outputs, http] = await Promise.all([this.saveOutputs(), this.readApis()]);
     const [gathered, answers] = await Promise.all([this.gather(), this.askLive()]);
     stalls.disable();
     if (stalls.max / 1e6 > STALL_MS_MAX)

@@ -49,7 +49,7 @@ const TROUBLES = {
 export type Trouble = keyof typeof TROUBLES;
 
 export interface Failure {
-  readonly rule: "notNamed" | "silentAllClear" | "falseAlarm" | "worseWithMore" | "exitCode";
+  readonly rule: "notNamed" | "silentAllClear" | "falseAlarm" | "worseWithMore" | "exitCode" | "noOutput";
   readonly answer: Answer;
 }
 
@@ -62,6 +62,7 @@ export function findFailures(troubles: readonly Trouble[], answers: readonly Ans
 }
 
 function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule"] | undefined {
+  if (answer.json === "") return "noOutput";
   const said = assess(answer);
   const isAmong = (sources: readonly Source[]): boolean => overlap(answer.sources, sources);
   if (isFalseAlarm(troubles, said)) return "falseAlarm";

@@ -92,8 +92,8 @@ export async function awaitGossip(cluster: Cluster, limitMs = GOSSIP_MS_MAX): Pr
 }
 
 /** If one agent suspects another, and no act has touched either, the machine was too busy. */
-export function assertNotStarved({ scene, agents, lab }: Cluster): void {
-  const touched = scene.acts.flatMap(({ names }) => names);
+export function assertNotStarved({ scene, agents, lab, everStopped }: Cluster): void {
+  const touched = [...everStopped, ...scene.acts.flatMap(({ names }) => names)];
   const bystanders = agents.map(({ name }) => name).filter((name) => !touched.includes(name));
   for (const accuser of bystanders) {
     const accused = bystanders.find((name) => lab.log(accuser).includes(`Suspect ${name}`));
