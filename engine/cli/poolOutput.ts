@@ -185,7 +185,7 @@ function verdictText({ reasons, established = "" }: Verdict): Message {
     const isVerdict = at === 0 && outcomeOf(reason) === "unknown" && kind !== "incomplete";
     return isVerdict ? msg`Can't tell: ${sentence}` : sentence;
   });
-  return joinMessages([...distinct(sentences), established]);
+  return reasons.length === 0 ? established : joinMessages(distinct(sentences));
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

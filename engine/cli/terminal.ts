@@ -7,6 +7,7 @@ import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags } from "../observe/client/problems.ts";
 import type { PoolProblem } from "../view/view.ts";
+import type { Outcome } from "../view/verdict.ts";
 
 export interface Streams {
   readonly stdin: Readable;
@@ -77,6 +78,16 @@ export async function untilStopped(
   // Ctrl-C is how a recording ends, so it must not cover up that the file couldn't be written.
   if (code === 2 && !ignoresClosedOutput) return code;
   return stoppedWith === OUTPUT_CLOSED && code !== 0 ? code : (stoppedWith ?? code);
+}
+
+/** The last line of `check-pool` and `observe --once`. */
+export function verdictLine(outcome: Outcome): string {
+  return {
+    merged: t`Verdict: merged.`,
+    trouble: t`Verdict: trouble.`,
+    unknown: t`Verdict: can't tell.`,
+    well: t`Verdict: well, as far as checked.`,
+  }[outcome];
 }
 
 /** What to type to solve each kind of problem. */

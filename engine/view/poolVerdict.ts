@@ -67,7 +67,7 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
     failed: namesIn(view, "failed"),
     suspect: namesIn(view, "suspect"),
     reasons: [...reasonsOf(view, circumstances)],
-    shown: msg`No merged pools seen (${asked}{one member|# members} asked).`,
+    shown: msg`No problem found (${asked}{one member|# members} asked).`,
   });
 }
 

@@ -177,7 +177,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("a laptop
     await printed("receiver", "ready");
     const [{ logins }, before] = [bastion, await bastion.listening()];
     watch("watcher", `observe ${A1} --cidr 10.77.0.0/16 --via ssh://bastion --webhook http://127.0.0.1:9000`);
-    await printed("watcher", "No merged pools seen");
+    await printed("watcher", "No problem found");
     expect(await bastion.listening()).toBe(before);
     expect(sockets().map((name) => statSync(path.join(temporary, name)).mode & 0o777)).toEqual([0o700]);
     for (const [pid, command] of bastion.processes()) if (command.includes(" -M ")) process.kill(pid);

@@ -5,10 +5,10 @@
 import type { Command } from "commander";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
-import { t } from "../../base/message.ts";
+import { joinMessages, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
-import type { CheckReport } from "../../observe/check/report.ts";
+import type { CheckReport, FirstLook } from "../../observe/check/report.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { asOnePool } from "../../view/poolStatus.ts";
 import {
@@ -23,7 +23,7 @@ import {
   ringOption,
   viaOption,
 } from "../options.ts";
-import { exitWith, problemText, terminalOf, untilStopped, warn, streams } from "../terminal.ts";
+import { exitWith, problemText, terminalOf, untilStopped, warn, streams, verdictLine } from "../terminal.ts";
 import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
 import { withDefaultPool } from "../input/poolArguments.ts";
 
@@ -32,13 +32,14 @@ interface CheckPoolOptions extends PoolAccess {
   readonly output: "text" | "json";
 }
 
-const CLEAR_LINE = "\r\u001B[K";
 const EXIT_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
 
 export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("check-pool")))
     .argument("[pool...]", `${POOL_FORMS}; or several gossip addresses of one pool`)
-    .description("find servers that are down, blocked ports and splits, by pings to and between the members")
+    .description(
+      "find out whether a pool is all right: merges, servers that are down, blocked ports and splits",
+    )
     .addOption(
       cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
     )
@@ -51,7 +52,7 @@ export function addCommand(program: Command): void {
     .addOption(formatOption())
     .addHelpText(
       "after",
-      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nWith --kube it compares what the pods say and reads their rings, but can ping no member.",
+      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members. Through an API or --kube it can't, but reads Raft or the rings.",
     )
     .action(async (addresses: string[], options: CheckPoolOptions) => {
       process.exitCode = await untilStopped(
@@ -76,7 +77,7 @@ export async function runCheckPool(
   streams().stdout.write(
     options.output === "json"
       ? `${jsonText({ version: 1, ...report.value })}\n`
-      : hideSecrets(checkReportText(report.value, terminalOf(streams().stdout))),
+      : `${hideSecrets(checkReportText(report.value, terminalOf(streams().stdout)))}\n${verdictLine(report.value.assessment.outcome)}\n`,
   );
   return EXIT_CODES[report.value.verdict];
 }
@@ -102,12 +103,15 @@ async function byGossip(
   const request = { ...first, isOnePool: options.onePool, seeds: requests.map(({ seed }) => seed) };
   const refusal = refusalToCheck(request);
   if (refusal !== undefined) return fail(problemText(refusal));
-  // On a terminal, the answer takes the place of this line.
-  const { stderr } = streams();
-  if (stderr.isTTY) stderr.write(t`Checking, for up to two minutes…`);
-  const report = await checkPool(request, stopped);
-  if (stderr.isTTY) stderr.write(CLEAR_LINE);
+  const report = await checkPool(request, stopped, options.output === "text" ? showFirstLook : undefined);
   return report.ok ? report : fail(problemText(report.error));
+}
+
+/** Without a terminal, only trouble is worth a message. */
+function showFirstLook({ poolSize, troubles }: FirstLook): void {
+  if (troubles.length > 0) warn(t`before the pings, the member list shows: ${joinMessages(troubles)}`);
+  if (streams().stderr.isTTY === true)
+    warn(t`${poolSize}{1 member is|# members are} listed. Checking, for up to two minutes…`);
 }
 
 async function byApi(
@@ -116,15 +120,21 @@ async function byApi(
 ): Promise<Result<CheckReport, string>> {
   const { attachRequest } = await import("../../io/network/attachRequest.ts");
   const { attachPool } = await import("../../io/network/attach.ts");
-  const { kubeReport } = await import("../../observe/check/kubeReport.ts");
+  const { apiReport } = await import("../../observe/check/apiReport.ts");
+  const { PoolWords } = await import("../input/accessArguments.ts");
   if (others.length > 0) return fail(t`give one URL, or only gossip addresses`);
   const request = await attachRequest(address, options);
   if (!request.ok) return request;
+  if (options.cidr.length > 0)
+    warn(t`note: --cidr needs a gossip address; through an API, no member is pinged`);
   const startedAtMs = Date.now();
   const pool = await attachPool(request.value);
   if (!pool.ok) return fail(problemText(pool.error));
   const view = pool.value.snapshot();
   await pool.value.detach();
   for (const problem of view.problems) if (problem.kind !== "partial") warn(problemText(problem));
-  return ok(kubeReport(options.onePool === true ? asOnePool(view) : view, Date.now() - startedAtMs));
+  const howToPing = options.kube === undefined ? new PoolWords(address, options).howToPing(view) : undefined;
+  return ok(
+    apiReport(options.onePool === true ? asOnePool(view) : view, Date.now() - startedAtMs, howToPing),
+  );
 }

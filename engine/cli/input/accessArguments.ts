@@ -9,6 +9,11 @@ import type { PoolView } from "../../view/view.ts";
 import { apiOf, type ApiFlags } from "../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { formatAddress } from "../../base/address.ts";
+import { t } from "../../base/message.ts";
+import { missingRanges } from "../../observe/client/ranges.ts";
+import { rosterOfView } from "../../remediate/firewall/roster.ts";
+import { isAlertmanager, isRingView } from "../../view/ring.ts";
 
 interface Access extends ApiFlags {
   readonly keyFile?: string;
@@ -51,11 +56,29 @@ export class PoolWords {
 
   /** For `check-pool`, which takes the address as an argument. */
   checking(view: PoolView): string {
-    const { cidr } = this.access;
+    const { place, access } = this;
+    const { members } = rosterOfView(view);
+    const running = members.find(({ state, ip }) => state === "alive" && ip !== "");
+    const ranges = [
+      ...access.cidr,
+      ...missingRanges(
+        members.map(({ ip }) => ip),
+        access.cidr,
+      ),
+    ];
+    const address = place === undefined ? running && formatAddress(running) : knowingPlace(view, place);
     return joined(
-      this.gossip(view).replace("--from ", ""),
-      `--cidr ${cidr.length > 0 ? cidr.join(",") : "RANGES"}`,
+      quoteIfNeeded(address ?? "HOST:PORT"),
+      wordsOf(GOSSIP, access),
+      this.poolType,
+      isRingView(view) && !isAlertmanager(members) ? "--ring" : "",
+      `--cidr ${ranges.join(",") || "RANGES"}`,
     );
+  }
+
+  howToPing(view: PoolView): string {
+    const key = this.place === undefined ? t`If gossip is encrypted, add --key-file.` : "";
+    return t`To find blocked ports and slow members, run \`lanekeeper check-pool ${this.checking(view)}\`. ${key}`.trimEnd();
   }
 
   /** For commands that need a gossip address. */

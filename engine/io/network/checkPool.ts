@@ -5,7 +5,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { sshCommand } from "../../base/via.ts";
 import { needsUdp } from "../../observe/client/tunnels.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { PoolCheck } from "../../observe/check/poolCheck.ts";
+import { PoolCheck, type CheckOptions } from "../../observe/check/poolCheck.ts";
 import type { CheckReport } from "../../observe/check/report.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
@@ -47,6 +47,7 @@ export function refusalToCheck(request: CheckRequest): PoolProblem | undefined {
 export async function checkPool(
   request: CheckRequest,
   stopped?: Promise<void>,
+  onListed?: CheckOptions["onListed"],
 ): Promise<Result<CheckReport, PoolProblem>> {
   const { via } = request;
   const refusal = refusalToCheck(request);
@@ -68,6 +69,7 @@ export async function checkPool(
       lastSeen: request.lastSeen ?? new Map(),
       security: guestSecurity(request),
       confirmed: parseCidrs(request.confirmedCidrs).cidrs,
+      onListed,
       isRing: request.kind === "ring",
     },
     systemRandom,

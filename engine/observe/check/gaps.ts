@@ -34,8 +34,8 @@ export function notChecked(
     ...seedProblems(results),
     ...about(
       outside,
-      (names) => msg`Not contacted, because outside the allowed ranges: ${names}. Their addresses are in
-        ${listed(ranges, 10)}.`,
+      (names) => msg`Not contacted, because outside the allowed ranges: ${names}. To include them, add
+        --cidr ${ranges.join(",")}.`,
     ),
     ...about(
       members.filter(({ ip }) => ip === ""),

@@ -11,7 +11,7 @@ import { earliest, NEVER, type Instant } from "../../base/time.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guestTransport.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
-import { buildReport, type CheckReport } from "./report.ts";
+import { buildReport, firstLook, type CheckReport, type FirstLook } from "./report.ts";
 import { REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, Requests, type Peer } from "./requests.ts";
 import { Results, type CheckTarget } from "./results.ts";
 
@@ -20,6 +20,8 @@ export interface CheckOptions extends CheckTarget {
   /** Besides the seeds, only addresses in these ranges are contacted. */
   readonly confirmed: readonly Cidr[];
   readonly isRing: boolean;
+  /** Called once, when the first member list has been read. */
+  readonly onListed?: ((look: FirstLook) => void) | undefined;
 }
 
 /** The time limits for a pool that is checked completely, and for a larger one. */
@@ -46,6 +48,7 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
   private readonly steps: ReturnType<typeof planCheck>;
   private startedAt: Instant | undefined;
   private limitMs = SMALL_POOL_MS_MAX;
+  private isListed = false;
   private isDone = false;
 
   constructor(
@@ -74,6 +77,10 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     if (input.kind === "command" || now >= this.startedAt + this.limitMs)
       return this.finish(durationMs, false, out);
     this.requests.step(now, input, out);
+    if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
+      this.isListed = true;
+      this.options.onListed?.(firstLook(this.results()));
+    }
     while (this.requests.isIdle) {
       const results = this.results();
       if (results.members.length > CHECKED_MAX) this.limitMs = LARGE_POOL_MS_MAX;

@@ -59,10 +59,7 @@ export function buildReport(
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
-  const { findings: found, verdict } = examine(
-    evidenceOf(results),
-    results.target.isOnePool === true ? [EVERYBODY] : [],
-  );
+  const { findings: found, verdict } = examineResults(results);
   const symptoms = found.length === 0 && isComplete ? unexplained(results, peers, pairs) : [];
   const gaps = [
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
@@ -74,6 +71,24 @@ export function buildReport(
   const answer = answerOf(verdict(gaps, shownBy(results, members.length)), found.map(toPlain), symptoms);
   const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
   return { ...answer, scope, poolSize, members, pairs, pairsTried, cost };
+}
+
+/** What the lists show before any ping is answered. It is never an all-clear. */
+export function firstLook(results: Results): FirstLook {
+  const { reasons } = examineResults(results).verdict([], "");
+  const troubles = reasons
+    .filter((reason) => outcomeOf(reason) !== "unknown")
+    .map(({ sentence }) => sentence);
+  return { poolSize: results.members.length, troubles };
+}
+
+export interface FirstLook {
+  readonly poolSize: number;
+  readonly troubles: readonly Message[];
+}
+
+function examineResults(results: Results): ReturnType<typeof examine> {
+  return examine(evidenceOf(results), results.target.isOnePool === true ? [EVERYBODY] : []);
 }
 
 export function answerOf(

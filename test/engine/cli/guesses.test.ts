@@ -51,3 +51,12 @@ it.skipIf(process.platform === "win32")("doesn't wait for a pipe in a folder of 
   const folder = new ShellFolder({ "members.txt": mergedMembers(4) });
   expect(folder.run("mkfifo consul.log; lanekeeper diagnose .").code).toBe(1);
 });
+
+it.each(["check-pool", "observe --once"])(
+  "%s ends with the verdict, after the command that pings",
+  async (line) => {
+    const { out } = await runBuilt([...line.split(" "), await serveConsul("dc1")]);
+    expect(out).toContain("lanekeeper check-pool 127.0.0.1:1 --cidr 127.0.0.0/24");
+    expect(out).toMatch(/\nVerdict: trouble\.\n$/);
+  },
+);

@@ -71,7 +71,7 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 it("gives an all-clear only for a whole list without a merge", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
   expect(toTerminal(verdictPart(pool)).trimEnd()).toMatch(
-    /^srv-2 is suspected\. No merged pools seen .* 3 alive, 1 suspect\.\n\n {2}Not checked: Raft's leader/,
+    /^srv-2 is suspected\. Members: 3 alive, 1 suspect\.\n\n {2}Not checked: Raft's leader/,
   );
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
   expect(toTerminal(verdictPart({ ...pool, reporters })).trimEnd()).toMatch(

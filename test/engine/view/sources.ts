@@ -3,7 +3,7 @@ import { formatAddress } from "../../../engine/base/address.ts";
 import { textOf, type Message } from "../../../engine/base/message.ts";
 import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
 import { listedState } from "../../../engine/diagnose/input/cells.ts";
-import { kubeReport } from "../../../engine/observe/check/kubeReport.ts";
+import { apiReport } from "../../../engine/observe/check/apiReport.ts";
 import type { KnownMember } from "../../../engine/observe/check/memberList.ts";
 import { buildReport, type CheckReport } from "../../../engine/observe/check/report.ts";
 import { Results } from "../../../engine/observe/check/results.ts";
@@ -32,7 +32,7 @@ export function answersTo(members: readonly ListedMember[]) {
   return {
     live: essence({ ...view, assessment: toAssessment(poolVerdict(view)) }),
     check: essence(checked(members)),
-    kubernetes: essence(kubeReport(view, 0)),
+    kubernetes: essence(apiReport(view, 0)),
     paste: essence({ ...diagnosis, assessment: toAssessment(diagnosis.verdict) }),
   };
 }

@@ -127,7 +127,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       merged: /^$/,
       trouble: /^(Found a problem|node-.* failed\.)/,
       unknown: /^Can't tell/,
-      well: /^No merged pools seen/,
+      well: /^No problem found/,
     }),
     json: (poolJson(view) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(headline?.kind ?? "", {

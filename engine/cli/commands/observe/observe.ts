@@ -44,7 +44,7 @@ import {
   membersPart,
   verdictPart,
 } from "../../poolOutput.ts";
-import { problemText, exitWith, warn, terminalOf, streams } from "../../terminal.ts";
+import { problemText, exitWith, warn, terminalOf, streams, verdictLine } from "../../terminal.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { eventSentence } from "../../../view/eventWords.ts";
@@ -141,6 +141,8 @@ export async function observeOnePool(
     print(
       options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }, options),
     );
+    if (options.once === true && options.output === "text" && watch.comparison === undefined)
+      printVerdict(view, watch.title, options.kube === undefined ? words : undefined);
     watch.onShown?.(view, request.value);
     const compared = compare(view, options, { ...watch, words });
     if (options.once === true) code = exitCodeOf(view, compared, options);
@@ -335,6 +337,12 @@ function firstText(view: PoolView, watch: Watch, { rowsMax }: ObserveOptions): s
     ...findingParts(view.findings),
   ];
   return `${toTerminal(pool, terminalOf(streams().stdout))}${plan}`.trimEnd();
+}
+
+function printVerdict(view: PoolView, pool: string, words: PoolWords | undefined): void {
+  const line = verdictLine(poolVerdict(view).outcome);
+  const next = view.findings.length === 0 ? words?.howToPing(view) : undefined;
+  printBelow([[paragraph(next ?? ""), paragraph(pool === "" ? line : `${pool}: ${line}`)]]);
 }
 
 function printBelow(document: Document): void {

@@ -33,3 +33,19 @@ it("refuses a name that a running agent has too", async () => {
   const input = `${LIST}\n${LIST.replace("10.1.0.4:8301  failed", "10.1.0.9:8301  alive ")}`;
   expect(await forceLeave("c1", input)).toMatchObject({ code: 1, out: "" });
 });
+
+it("refuses a server while two clusters share Raft", async () => {
+  const input = `${LIST}t1    10.2.0.1:8301  alive   server  1.8.7  2         dc2
+
+Node  ID                                    Address        State     Voter  RaftProtocol
+s1    00000000-0000-4000-8000-000000000001  10.1.0.1:8300  leader    true   3
+s2    00000000-0000-4000-8000-000000000002  10.1.0.2:8300  follower  true   3
+s3    00000000-0000-4000-8000-000000000003  10.1.0.3:8300  follower  true   3
+t1    00000000-0000-4000-8000-000000000004  10.2.0.1:8300  follower  true   3
+`;
+  expect(await forceLeave("s3", input)).toEqual({
+    code: 1,
+    out: "",
+    err: expect.stringContaining("can cost the quorum"),
+  });
+});

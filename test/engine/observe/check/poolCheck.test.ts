@@ -114,6 +114,15 @@ function secured(...keys: Secret[]): Pick<CheckOptions, "security"> {
   return { security: { label: "", keyring: new Keyring(new NodeAead(), keys), verifyIncoming: false } };
 }
 
+it("says what the first list shows before it sends a ping", () => {
+  const scene = new Scene().after({ kind: "kill", targets });
+  const looks: unknown[] = [];
+  scene.check([n(1)], {
+    onListed: ({ troubles }) => looks.push([scene.sent.length, ...troubles.map((each) => textOf(each))]),
+  });
+  expect(looks).toEqual([[1, `${n(3)} has failed.`]]);
+});
+
 it("calls 16 members healthy after it has tried every pair, within its budget", () => {
   const scene = new Scene(16);
   const report = scene.check();
