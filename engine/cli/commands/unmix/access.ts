@@ -3,6 +3,7 @@
  * this user typed them earlier on this machine. So a folder from somebody else never decides where a token
  * goes.
  */
+import { existsSync } from "node:fs";
 import path from "node:path";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -135,7 +136,8 @@ export async function typedAccess(gossip: readonly string[], options: AccessOpti
   for (const field of TEXT_FIELDS) if (options[field] !== undefined) access[field] = options[field];
   for (const field of FILE_FIELDS) {
     const file = options[field];
-    if (file !== undefined && !isStream(file)) access[field] = path.resolve(file);
+    // What names no file may be the secret itself.
+    if (file !== undefined && !isStream(file) && existsSync(file)) access[field] = path.resolve(file);
   }
   // Without the variables that name secrets, no file is read here.
   const { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR } = process.env;
