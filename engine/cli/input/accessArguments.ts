@@ -78,7 +78,10 @@ export class PoolWords {
 
   howToPing(view: PoolView): string {
     const key = this.place === undefined ? t`If gossip is encrypted, add --key-file.` : "";
-    return t`To find blocked ports and slow members, run \`lanekeeper check-pool ${this.checking(view)}\`. ${key}`.trimEnd();
+    // A tunnel carries no UDP.
+    const command = `lanekeeper check-pool ${new PoolWords(this.place, { ...this.access, via: undefined }).checking(view)}`;
+    const where = this.access.via === undefined ? "" : t`Do so on a host that reaches the members.`;
+    return joined(t`To find blocked ports and slow members, run \`${command}\`.`, where, key);
   }
 
   /** For commands that need a gossip address. */
