@@ -1,22 +1,18 @@
 /** A pool of ten real agents and forty members of ours, in which one agent is paused again and again. */
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually, type RunningAgent } from "../support/agents/agents.ts";
-import type { MergedPool } from "./memberPools.ts";
-
-export interface Verdict {
-  /** The members that anybody declared failed, sorted by name. */
-  readonly failed: readonly string[];
-  /** How many entries in all lists at the end are not alive. */
-  readonly notAlive: number;
-  /** Lists at the end that don't have all 50 members. */
-  readonly incomplete: number;
-}
+import { ourList, type Listing, type MergedPool } from "./memberPools.ts";
 
 const AGENTS = 10;
 const OURS = 40;
+/** Lost gossip is made up for by a push/pull, which comes every two minutes in a WAN pool of this size. */
+const PATIENCE_MS = 300_000;
 
-/** In each round, the agent is paused for 8 s and then runs for 6 s. */
-export async function flap(pool: MergedPool, rounds: number): Promise<Verdict> {
+/**
+ * In each round, the agent is paused until it has failed, and then runs until everybody lists everybody as alive.
+ * Returns the members that anybody declared failed.
+ */
+export async function flap(pool: MergedPool, rounds: number): Promise<string[]> {
   const first = await pool.agent(1);
   const agents = [first, ...(await Promise.all(range(2, AGENTS).map((index) => pool.agent(index))))];
   const failed = new Set<string>();
@@ -25,30 +21,36 @@ export async function flap(pool: MergedPool, rounds: number): Promise<Verdict> {
     member.onEvent((event) => event.kind === "memberFailed" && failed.add(event.name));
     await member.join([{ ip: `${pool.kind.net}.1`, port: 7946 }]);
   }
-  // If gossip about a join was lost, only the next push/pull brings it: after up to 60 s in such a pool, upstream too.
-  await eventually(
-    "all 50 to list all 50",
-    async () => (await pool.lists()).every((list) => Object.keys(list).length === AGENTS + OURS),
-    120_000,
-  );
+  // If gossip about a join was lost, only a push/pull brings it. Joining again saves the wait for one.
+  for (const agent of agents.slice(1)) await agent.command("join", first.ip);
+  for (const index of range(100, 99 + OURS))
+    await pool.ours(`m${index}`).join([{ ip: first.ip, port: first.port }]);
+  const isWhole = (list: Listing): boolean =>
+    Object.values(list).filter(({ status }) => status === "alive").length === AGENTS + OURS;
+  const untilWhole = () =>
+    eventually(
+      "all 50 to list all 50 as alive",
+      async () => (await pool.lists()).every(isWhole),
+      PATIENCE_MS,
+    );
+  await untilWhole();
   const flapping = pool.theirs("a10");
   for (let round = 0; round < rounds; round += 1) {
     flapping.signal("SIGSTOP");
-    await pause(8_000);
+    await eventually(
+      "a10 to fail",
+      () => Promise.resolve(ourList(pool.ours("m100"))["a10"]?.status === "failed"),
+      PATIENCE_MS,
+    );
     flapping.signal("SIGCONT");
     await pause(6_000);
+    await untilWhole();
   }
-  await pool.allSee("a10", "alive");
   for (const agent of agents) for (const name of failedSince(agent)) failed.add(name);
-  // Ignores what the paused agent believed about others, because its clock jumped.
-  const lists = await pool.lists(["a10"]);
-  return {
-    failed: [...failed].sort(),
-    notAlive: lists.flatMap((list) => Object.values(list)).filter(({ status }) => status !== "alive").length,
-    incomplete: lists.filter((list) => Object.keys(list).length !== AGENTS + OURS).length,
-  };
+  return [...failed].sort();
 }
 
+/** Ignores what the paused agent believed about others, because its clock jumped. */
 function failedSince(agent: RunningAgent): string[] {
   return [...agent.log().matchAll(/EventMemberFailed: (\S+)/g)].flatMap(([, name]) =>
     agent.name === "a10" || name === undefined ? [] : [name],

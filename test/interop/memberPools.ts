@@ -5,7 +5,7 @@ import { NodeAead } from "../../engine/io/network/aead.ts";
 import { memberRecord } from "../../engine/protocol/serf/members.ts";
 import { serfAgent } from "../../engine/protocol/serf/config.ts";
 import type { SerfOptions } from "../../engine/protocol/serf/node.ts";
-import { lan } from "../../engine/protocol/swim/config.ts";
+import { lan, wan } from "../../engine/protocol/swim/config.ts";
 import { Keyring } from "../../engine/protocol/wire/encryption.ts";
 import { eventually, findAgent, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 
@@ -18,6 +18,8 @@ export interface PoolKind {
   readonly compress: boolean;
   /** Serf protocol that the agents speak; the newest when absent. */
   readonly protocol?: number;
+  /** The timing of all members; `lan` when absent. */
+  readonly profile?: "lan" | "wan";
 }
 
 export type Listing = Readonly<
@@ -55,7 +57,7 @@ export class MergedPool {
     join: string | undefined,
     args: readonly string[],
   ): Promise<RunningAgent> {
-    const { program, net, protocol } = this.kind;
+    const { program, net, protocol, profile = "lan" } = this.kind;
     const { key } = this;
     const agent = await startSerf({
       program,
@@ -64,7 +66,7 @@ export class MergedPool {
       tags: { dc: "dc1" },
       ...(key === undefined ? {} : { key: Buffer.from(key).toString("base64") }),
       ...(join === undefined ? {} : { join }),
-      args: [...(protocol === undefined ? [] : [`-protocol=${protocol}`]), ...args],
+      args: [`-profile=${profile}`, ...(protocol === undefined ? [] : [`-protocol=${protocol}`]), ...args],
     });
     this.agents.set(agent.name, agent);
     return agent;
@@ -72,13 +74,14 @@ export class MergedPool {
 
   /** Starts a member of ours named m<index>; it has joined nobody yet. */
   async member(index: number, options: Partial<SerfOptions> = {}): Promise<LiveMember> {
-    const { net, compress } = this.kind;
+    const { net, compress, profile } = this.kind;
+    const timing = profile === "wan" ? wan : lan;
     const { key } = this;
     const member = new LiveMember({
       name: `m${index}`,
       address: { ip: `${net}.${index}`, port: 7946 },
       tags: [["note", "größer"]],
-      config: serfAgent({ swim: lan({ enableCompression: compress }) }),
+      config: serfAgent({ swim: timing({ enableCompression: compress }) }),
       ...(key === undefined ? {} : { keyring: new Keyring(new NodeAead(), [new Secret(key)]) }),
       ...options,
     });

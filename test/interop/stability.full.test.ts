@@ -1,4 +1,4 @@
-/** The test of `stability.test.ts` for ten minutes. */
+/** The test of `stability.test.ts` for ten minutes, with the timing of a LAN. */
 import { afterAll, expect, it } from "vitest";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
@@ -10,8 +10,6 @@ const isSkipped = skip("interop", findAgent(program) !== undefined, "serf is not
 const pool = new MergedPool({ program, net: `${LOOPBACK}.41`, key: undefined, compress: true });
 afterAll(() => pool.stop());
 
-it.skipIf(isSkipped)("a mixed pool of 50 stays stable for ten minutes", { timeout: 900_000 }, async () => {
-  const { failed, notAlive, incomplete } = await flap(pool, 43);
-  expect(failed.filter((name) => name !== "a10")).toEqual([]);
-  expect({ notAlive, incomplete }).toEqual({ notAlive: 0, incomplete: 0 });
+it.skipIf(isSkipped)("a mixed pool of 50 stays stable for ten minutes", { timeout: 1_200_000 }, async () => {
+  expect(await flap(pool, 43)).toEqual(["a10"]);
 });
