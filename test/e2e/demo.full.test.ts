@@ -7,33 +7,13 @@ import path from "node:path";
 import UPNG from "upng-js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { openDemo } from "../support/vscode/demo.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
+import { UNWANTED, walkDemo } from "./demoWalk.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const TEN_MINUTES = 600_000;
-const UNWANTED =
-  /can't tell|not checked|\/etc\/|\d{4} ms|\blanes?\b|undefined|NaN|side unknown|has no server/i;
 const FRAME_MS = 3_500;
-
-/** Words of each sentence, and what the page shows with it. Those with a name are photographed. */
-const STORY: readonly { says: string; shows?: string; name?: string }[] = [
-  { says: "Each box is", shows: "15 members are alive", name: "start" },
-  { says: "Watch east-client-2", shows: "east-client-2 is suspected", name: "suspected" },
-  { says: "refuted the suspicion", shows: "No problems seen", name: "refuted" },
-  { says: "get the command", shows: "west-client-3 has failed", name: "failed" },
-  { says: "the underlined address", shows: "14 members are alive", name: "config" },
-  { says: "has merged two pools", shows: "serf-cache.json:7", name: "merged" },
-  { says: "The config is right", shows: "No address found", name: "fixed" },
-  { says: "you have done its first", shows: "Remove what rejoins the pools", name: "runbook" },
-  { says: "These firewall rules", shows: "sh rules.sh apply", name: "rules" },
-  { says: "Watch east and cache", shows: "Wait 2", name: "isolated" },
-  { says: "force-leave its members" },
-  { says: "no agent has saved an address" },
-  { says: "the firewall rules can go" },
-  { says: "separate pools again", shows: "14 members are alive", name: "apart" },
-];
 
 describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
   it.each([
@@ -42,31 +22,13 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
   ])("leads to separated pools in $look, at $width pixels", async ({ look, theme, width }) => {
     const size = { width, height: 800 };
     const workbench = await openDemo({ settings: { "workbench.colorTheme": theme }, viewport: size });
-    const { page } = workbench;
-    const dashboard = await workbench.webview(".guide");
-    const guide = dashboard.getByRole("group", { name: "Demo" });
-    const mainButtons = dashboard.locator(".is-primary, vscode-button[appearance=primary]");
-    await page.locator(".squiggly-error").waitFor();
     const frames: Buffer[] = [];
+    await walkDemo(workbench, "apart", async (name) => {
+      frames.push(
+        await workbench.page.screenshot({ path: `.vscode-test/screenshots/demo-${look}-${name}.png` }),
+      );
+    });
 
-    for (const [index, { says, shows = says, name }] of STORY.entries()) {
-      await guide.getByText(says).waitFor({ timeout: TEN_MINUTES / 3 });
-      await dashboard.getByText(shows).first().waitFor();
-      const file = `.vscode-test/screenshots/demo-${look}-${index}-${name}.png`;
-      if (name !== undefined) frames.push(await page.screenshot({ path: file }));
-      expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
-      if (says.startsWith("Watch")) continue;
-      expect(await seriousFindings(dashboard)).toEqual([]);
-      expect(await mainButtons.count()).toBe(1);
-      if (index < STORY.length - 1) await mainButtons.click();
-      if (name !== "failed") continue;
-      const notice = workbench.notice("consul force-leave west-client-3");
-      await notice.waitFor();
-      frames.push(await page.screenshot({ path: file.replace(name, "command") }));
-      await notice.getByRole("button", { name: "Apply to Test Cluster" }).click();
-    }
-
-    expect(workbench.violations).toEqual([]);
     if (look !== "dark") return;
     const pixels = frames.flatMap((frame) => UPNG.toRGBA8(UPNG.decode(new Uint8Array(frame).buffer)));
     const animated = UPNG.encode(

@@ -1,0 +1,58 @@
+/** A newcomer's walk through the demo, who clicks only what the screen says. The waits are real. */
+import { expect } from "vitest";
+import { seriousFindings } from "../support/vscode/accessibility.ts";
+import type { Workbench } from "../support/vscode/workbench.ts";
+
+const LONGEST_STEP_MS = 200_000;
+export const UNWANTED =
+  /can't tell|not checked|\/etc\/|\d{4} ms|\blanes?\b|undefined|NaN|side unknown|has no server/i;
+
+/** Words of each sentence, and what the page shows with it. Those with a name are photographed. */
+const STORY: readonly { says: string; shows?: string; name?: string }[] = [
+  { says: "Each box is", shows: "15 members are alive", name: "start" },
+  { says: "Watch east-client-2", shows: "east-client-2 is suspected", name: "suspected" },
+  { says: "refuted the suspicion", shows: "No problems seen", name: "refuted" },
+  { says: "get the command", shows: "west-client-3 has failed", name: "failed" },
+  { says: "the underlined address", shows: "14 members are alive", name: "config" },
+  { says: "has merged two pools", shows: "serf-cache.json:7", name: "merged" },
+  { says: "The config is right", shows: "No address found", name: "fixed" },
+  { says: "you have done its first", shows: "Remove what rejoins the pools", name: "runbook" },
+  { says: "These firewall rules", shows: "sh rules.sh apply", name: "rules" },
+  { says: "Watch east and cache", shows: "Wait 2", name: "isolated" },
+  { says: "force-leave its members" },
+  { says: "no agent has saved an address" },
+  { says: "the firewall rules can go" },
+  { says: "separate pools again", shows: "14 members are alive", name: "apart" },
+];
+
+/** Walks up to the step whose name is `last`. */
+export async function walkDemo(
+  workbench: Workbench,
+  last: string,
+  photograph?: (name: string) => Promise<void>,
+): Promise<void> {
+  const { page } = workbench;
+  const dashboard = await workbench.webview(".guide");
+  const guide = dashboard.getByRole("group", { name: "Demo" });
+  const mainButtons = dashboard.locator(".is-primary, vscode-button[appearance=primary]");
+  await page.locator(".squiggly-error").waitFor();
+
+  for (const [index, { says, shows = says, name }] of STORY.entries()) {
+    await guide.getByText(says).waitFor({ timeout: LONGEST_STEP_MS });
+    await dashboard.getByText(shows).first().waitFor();
+    if (name !== undefined) await photograph?.(`${index}-${name}`);
+    expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
+    if (says.startsWith("Watch")) continue;
+    expect(await seriousFindings(dashboard)).toEqual([]);
+    expect(await mainButtons.count()).toBe(1);
+    if (name === last) break;
+    await mainButtons.click();
+    if (name !== "failed") continue;
+    const notice = workbench.notice("consul force-leave west-client-3");
+    await notice.waitFor();
+    await photograph?.(`${index}-command`);
+    await notice.getByRole("button", { name: "Apply to Test Cluster" }).click();
+  }
+
+  expect(workbench.violations).toEqual([]);
+}
