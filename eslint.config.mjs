@@ -1,4 +1,5 @@
 // Components and plain scripts. Oxlint has the same rules for TypeScript (`.oxlintrc.json`).
+// `npm run eslint` turns on the Svelte parser's hook, without which TypeScript starts over for each component.
 import svelte from "eslint-plugin-svelte";
 import tseslint from "typescript-eslint";
 

@@ -6,30 +6,45 @@ import { defineConfig } from "vitest/config";
 const isFull = process.env["LK_FULL"] === "1";
 const PACKAGE_TEST = "test/packaging/vsix.full.test.ts";
 
+/** One short scene of each real thing, for `npm test`. */
+const SMOKE = ["test/interop/consul.test.ts", "test/netns/serfIptables.test.ts", "test/e2e/demo.test.ts"];
+
 /** What a test file mentions if it needs more than this system has: all of 127.0.0.0/8, or a Unix shell. */
 const MISSING: Partial<Record<NodeJS.Platform, RegExp>> = {
   darwin: /\/loopback\.ts"/,
   win32: /\/(?:shell|user)\.ts"|"(?:sh|bash|mkfifo|npm)"/,
 };
 
-function filesThatCannotRun(): string[] {
-  const mention = MISSING[process.platform];
+function filesThatMention(mention: RegExp | undefined): string[] {
   if (mention === undefined) return [];
   return readdirSync("test", { recursive: true, encoding: "utf8" })
     .map((name) => `test/${name.replaceAll(path.sep, "/")}`)
     .filter((name) => name.endsWith(".test.ts") && mention.test(readFileSync(name, "utf8")));
 }
 
+const NOT_UNIT = [
+  "test/{netns,interop,e2e}/**",
+  PACKAGE_TEST,
+  ...filesThatMention(MISSING[process.platform]),
+];
+
+const LONG = "test/**/*.long.test.ts";
+/** Files of which the unit project runs only a part. */
+const SHORTENED = isFull ? [] : filesThatMention(/\/support\/longRun\.ts"/);
+
 const projects = [
+  { name: "unit", include: ["test/**/*.test.ts"], exclude: [...NOT_UNIT, LONG] },
+  { name: "smoke", include: SMOKE, maxWorkers: SMOKE.length },
   {
-    name: "unit",
-    include: ["test/**/*.test.ts"],
-    exclude: ["test/{netns,interop,e2e}/**", PACKAGE_TEST, ...filesThatCannotRun()],
+    name: "long",
+    include: [LONG, ...SHORTENED],
+    exclude: NOT_UNIT,
+    env: { LK_LONG: "1" },
   },
   // Real agents mostly wait for each other, so more files than cores can run at a time.
-  { name: "netns", include: ["test/netns/**/*.test.ts"], maxWorkers: 6 },
-  { name: "interop", include: ["test/interop/**/*.test.ts"], maxWorkers: 6 },
-  { name: "e2e", include: ["test/e2e/**/*.test.ts"], maxWorkers: 3 },
+  { name: "netns", include: ["test/netns/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },
+  { name: "interop", include: ["test/interop/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },
+  { name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: SMOKE, maxWorkers: 3 },
   // Comes last, because it rebuilds the `dist/` that the others run.
   { name: "package", include: [PACKAGE_TEST] },
 ];
@@ -37,11 +52,12 @@ const projects = [
 export default defineConfig({
   test: {
     maxWorkers: 2,
-    projects: projects.map(({ exclude = [], ...project }, index) => ({
+    projects: projects.map(({ exclude = [], env = {}, ...project }, index) => ({
       test: {
         ...project,
         exclude: isFull ? exclude : [...exclude, "**/*.full.test.ts"],
         env: {
+          ...env,
           // What a test confirms stays out of the developer's home.
           XDG_STATE_HOME: path.resolve("out/state"),
           // Reading these can take Node longer than a command takes. Only the full run downloads anything.

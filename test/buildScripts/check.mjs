@@ -1,31 +1,35 @@
 /**
- * `npm run check`: types, linters, format, layer rules and unused code, in two queues for two cores. Every
- * check runs even if another fails.
+ * `npm run check`: types, linters, format, layer rules and unused code, two at a time. Every
+ * check runs even if another fails. `--no-eslint` leaves out the slowest one, as `npm test` does.
  */
 import { spawn } from "node:child_process";
 import { delimiter } from "node:path";
 
-const QUEUES = [
-  [
-    "node node_modules/typescript-native/bin/tsc -b",
-    "npm run --silent lint",
-    "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings",
-  ],
-  ["oxfmt --check", "depcruise engine extension webview --config .dependency-cruiser.mjs", "knip"],
+const COMPILER = "node node_modules/typescript-native/bin/tsc -b";
+/** The slowest first, so that both cores are busy to the end. */
+const waiting = [
+  ...(process.argv.includes("--no-eslint") ? [] : ["npm run --silent eslint"]),
+  "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings",
+  "oxlint",
+  "depcruise engine extension webview --config .dependency-cruiser.mjs",
+  "knip",
+  "oxfmt --check",
 ];
 
 const env = { ...process.env, PATH: `node_modules/.bin${delimiter}${process.env.PATH}` };
 const failed = [];
-await Promise.all(
-  QUEUES.map(async (commands) => {
-    for (const command of commands) if (!(await passes(command))) failed.push(command);
-  }),
-);
+// Other checks read the declarations that it writes.
+await check(COMPILER);
+await Promise.all([checkWaiting(), checkWaiting()]);
 if (failed.length > 0) console.log(`\nfailed:\n${failed.join("\n")}`);
 process.exitCode = failed.length === 0 ? 0 : 1;
 
+async function checkWaiting() {
+  while (waiting.length > 0) await check(waiting.shift());
+}
+
 /** Runs a command; prints its output only if it fails. */
-function passes(command) {
+function check(command) {
   const started = performance.now();
   const child = spawn(command, { shell: true, env, stdio: ["ignore", "pipe", "pipe"] });
   let output = "";
@@ -35,8 +39,11 @@ function passes(command) {
     child.on("close", (code) => {
       const seconds = Math.round((performance.now() - started) / 1000);
       console.log(`${code === 0 ? "ok" : "FAILED"}  ${command.replace(/ --(?!silent).*/, "")}  ${seconds} s`);
-      if (code !== 0) console.log(output.trimEnd());
-      resolve(code === 0);
+      if (code !== 0) {
+        console.log(output.trimEnd());
+        failed.push(command);
+      }
+      resolve();
     });
   });
 }

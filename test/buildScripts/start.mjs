@@ -4,12 +4,13 @@
  *   --port N  --host H  --folder DIR  --browser  --vscode VERSION  --vsix FILE
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, lstatSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { cp, mkdtemp, realpath, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
+import { arePackagesInstalled } from "./packages.mjs";
 
 const { values: flags } = parseArgs({
   options: {
@@ -40,12 +41,8 @@ try {
   await end(1);
 }
 
-/** Installs npm's packages if they are missing or older than the lock file. */
 function install() {
-  // A linked node_modules belongs to another checkout, and npm would empty it.
-  if (lstatSync("node_modules", { throwIfNoEntry: false })?.isSymbolicLink()) return;
-  const mark = "node_modules/.package-lock.json";
-  if (existsSync(mark) && statSync(mark).mtimeMs >= statSync("package-lock.json").mtimeMs) return;
+  if (arePackagesInstalled()) return;
   say("installing packages");
   must("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], "npm ci");
 }

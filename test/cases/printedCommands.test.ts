@@ -10,6 +10,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { programFor } from "../../engine/cli/cli.ts";
 import { readCases, wordsOf } from "./case.ts";
 import { Commands } from "./commands.ts";
+import { sampleOf } from "../support/longRun.ts";
 
 const commands = new Commands();
 const copies = mkdtempSync(path.join(tmpdir(), "lk-printed-"));
@@ -119,7 +120,7 @@ async function followRun(run: string, folder: string, seen?: Set<string>): Promi
   return follow(out, copy, seen);
 }
 
-it.each(readCases())("the commands that $name prints are accepted", async ({ folder, runs }) => {
+it.each(sampleOf(readCases()))("the commands that $name prints are accepted", async ({ folder, runs }) => {
   const seen = new Set<string>();
   const refused: string[] = [];
   for (const { run } of runs) refused.push(...(await followRun(run, folder, seen)).refused);

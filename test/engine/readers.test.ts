@@ -10,6 +10,7 @@ import { explain } from "../../engine/diagnose/explain/explain.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
 import { lintFleet } from "../support/lint/lintFleet.ts";
 import { itInFullRun } from "../support/fullRun.ts";
+import { runsOf } from "../support/longRun.ts";
 
 interface Reader {
   /** What the text begins with, so that the reader goes on to the rest. */
@@ -98,7 +99,7 @@ describe.each(Object.entries(READERS))("%s", (_, reader) => {
   it("means the same with the line ends of Windows, wherever it breaks off", () => {
     const random = new SeededRandom(20_261_223);
     inTime(() => {
-      for (let i = 0; i < 100; i += 1) {
+      for (let i = 0; i < runsOf(100); i += 1) {
         let text = reader.lead;
         for (let pieces = random.below(12); pieces >= 0; pieces -= 1)
           text += PIECES[random.below(PIECES.length)] ?? "";

@@ -8,6 +8,7 @@ import { afterAll, expect, it } from "vitest";
 import { runCell, type CellSample } from "../../engine/simulate/world/experiment.ts";
 import { compare, describe as described, problemsOf } from "../bench/fidelity/comparison.ts";
 import { readCells } from "../bench/fidelity/recorded.ts";
+import { itInLongRun } from "../support/longRun.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-samples-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -33,7 +34,7 @@ function readBack(lines: readonly unknown[], warnings: string[] = []): ReturnTyp
   return readCells(folder, (warning) => warnings.push(warning));
 }
 
-it("accepts runs of one engine whatever their seeds, and not those with another setting", () => {
+itInLongRun("accepts runs of one engine whatever their seeds, and not those with another setting", () => {
   const [cell] = readBack(runs(1, 41));
   expect(cell?.name).toBe("lg46 kill n=8 C=1");
   const same = compare("same", runs(41, 81), cell?.runs ?? []);

@@ -8,8 +8,9 @@ import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Guest } from "../../engine/observe/client/guest.ts";
 import type { PacketMessage } from "../../engine/protocol/wire/messages.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
+import { runsOf } from "../support/longRun.ts";
 
-const SEEDS = 1_000;
+const SEEDS = runsOf(1_000);
 const RUN_MS = 30_000;
 const EMPTY_STATE = { kind: "pushPull", join: false, nodes: [], userState: new Uint8Array(0) };
 

@@ -9,9 +9,10 @@ import { PERFECT_LINK, type NetworkLink } from "../../engine/simulate/world/netw
 import { memberAddress, SwimPool } from "../../engine/simulate/world/swimPool.ts";
 import { lan } from "../../engine/protocol/swim/config.ts";
 import { isComplete } from "./checkers/checker.ts";
+import { seedsOf } from "../support/longRun.ts";
 
 const N = 16;
-const SEEDS = Array.from({ length: process.env["LK_FULL"] === "1" ? 40 : 5 }, (_, index) => index + 1);
+const SEEDS = seedsOf(process.env["LK_FULL"] === "1" ? 40 : 5);
 const names = (pool: SwimPool): string[] => pool.members.map(({ node }) => node.name);
 
 const near: NetworkLink = { ...PERFECT_LINK, latency: { kind: "uniform", minMs: 0.2, maxMs: 3 } };

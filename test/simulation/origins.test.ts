@@ -7,8 +7,9 @@ import { splitMembers, type Split } from "../../engine/diagnose/census/sides.ts"
 import { sidesOfClick } from "../../extension/unmix/click.ts";
 import { runAlarm, runApiMerge, runMerge, runOrdinary, runPair } from "./meetings.ts";
 import { Watched } from "./watched.ts";
+import { seedsOf } from "../support/longRun.ts";
 
-const SEEDS = [1, 2, 3, 4, 5, 6];
+const SEEDS = seedsOf(6);
 
 it.each(SEEDS)("merge %i is certain, and the two sides are known", runMerge);
 

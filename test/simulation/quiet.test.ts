@@ -9,6 +9,7 @@ import { handleGuestEvent } from "../../engine/observe/client/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
+import { itInLongRun, seedsOf } from "../support/longRun.ts";
 
 const HOUR_MS = 3_600_000;
 const SEEDS = process.env["LK_FULL"] === "1" ? [1, 2, 3] : [1];
@@ -72,7 +73,7 @@ function datacenter(dc: string, net: string, clients: number): FakeMember[] {
   return [...servers, ...Array.from({ length: clients }, (_, index) => client(index + 1, dc, net))];
 }
 
-it("raises nothing in one quiet hour", () => {
+itInLongRun("raises nothing in one quiet hour", () => {
   const watched = new Watched(datacenter("dc1", "10.1", 40), 1, 5_000);
   watched.run(HOUR_MS);
   expect(watched.observer.viewBuilder.get("reporters").length).toBeGreaterThan(30);
@@ -81,7 +82,7 @@ it("raises nothing in one quiet hour", () => {
   expect(watched.observer.viewBuilder.takeEvents().filter(({ kind }) => kind === "mixFound")).toEqual([]);
 });
 
-it.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
+itInLongRun.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) => {
   const random = new SeededRandom(seed);
   const watched = new Watched(datacenter("dc1", "10.1", 30), seed, 5_000);
   let next = 100;
@@ -132,7 +133,7 @@ function forget(members: FakeMember[]): void {
 
 describe("a foreign member of a watched pool", () => {
   it("is found within 2 s after it joins, when members are asked every second in rotation", () => {
-    for (let seed = 1; seed <= 100; seed += 1) {
+    for (const seed of seedsOf(100)) {
       const watched = new Watched(datacenter("dc1", "10.1", 7), seed, 1_000);
       const joinedAt = 30_000 + 10 * seed;
       watched.run(joinedAt);

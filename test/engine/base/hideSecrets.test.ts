@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hideSecrets, hideSecretsOf, isSecretName } from "../../../engine/base/hideSecrets.ts";
+import { itInLongRun } from "../../support/longRun.ts";
 
 const KEY = "nT2mB8Qe0yHq5o1rKX3uJA==";
 const TOKEN = "6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d";
@@ -193,7 +194,7 @@ it("a setting is secret by its name", () => {
   );
 });
 
-it("time grows with the text, not with its square", () => {
+itInLongRun("time grows with the text, not with its square", () => {
   for (const word of ["abc.def-ghi_token", "token ", "password:\n ", "tokens {", "%2B", "token = <<A\n"]) {
     const words = word.repeat(60_000);
     expect(hideSecrets(words).length).toBeLessThanOrEqual(words.length);

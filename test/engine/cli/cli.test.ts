@@ -1,25 +1,12 @@
-/** The built command line as a whole: help, examples, completion, and answers to wrong arguments. */
+/** The command line as a whole: help, examples, completion, and answers to wrong arguments. */
 import { spawnSync } from "node:child_process";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { EXAMPLES } from "../../../engine/cli/examples.ts";
+import { runInProcess as run } from "../../support/inProcess.ts";
 
-interface Run {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
-
-function run(...words: string[]): Run {
-  const { status, stdout, stderr } = spawnSync("node", ["dist/lanekeeper.mjs", ...words], {
-    encoding: "utf8",
-    input: "",
-  });
-  return { code: status, out: stdout, err: stderr };
-}
-
-it("every example names options that its command has, and stands below its help", () => {
-  const script = run("completion", "bash").out;
+it("every example names options that its command has, and stands below its help", async () => {
+  const script = (await run("completion", "bash")).stdout;
   const options = new Map(
     [...script.matchAll(/"([a-z -]+) "\*\) words="(.*)" ;;/g)].map(([, name, words]) => [name, words]),
   );
@@ -31,12 +18,12 @@ it("every example names options that its command has, and stands below its help"
         expect(options.get(command)?.split(" "), line).toContain(option);
     }
   }
-  expect(run("unmix", "next", "--help").out).toContain(EXAMPLES["unmix next"]?.[0]);
+  expect((await run("unmix", "next", "--help")).stdout).toContain(EXAMPLES["unmix next"]?.[0]);
 });
 
-it("prints its version, and completes the words of each command", () => {
-  expect(run("--version").out).toMatch(/^\d+\.\d+\.\d+\n$/);
-  const script = run("completion", "bash").out;
+it("prints its version, and completes the words of each command", async () => {
+  expect((await run("--version")).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
+  const script = (await run("completion", "bash")).stdout;
   const ask = (...words: string[]): string => {
     const line = words.map((word) => `"${word}"`).join(" ");
     const text = `${script}\nCOMP_WORDS=(lanekeeper ${line}); COMP_CWORD=${words.length}; _lanekeeper; echo "\${COMPREPLY[*]}"`;
@@ -45,10 +32,10 @@ it("prints its version, and completes the words of each command", () => {
   expect(ask("unm")).toBe("unmix");
   expect(ask("unmix", "pl")).toBe("plan");
   expect(ask("lint", ".", "--forma")).toBe("--format");
-  expect(run("completion", "csh")).toMatchObject({ code: 2, out: "" });
+  expect(await run("completion", "csh")).toMatchObject({ status: 2, stdout: "" });
 });
 
-it("ends with 2 at wrong words, and says in one line what is wrong with which", () => {
+it("ends with 2 at wrong words, and says in one line what is wrong with which", async () => {
   const wrong: readonly (readonly [words: readonly string[], saying: string])[] = [
     [["lnt"], "Did you mean lint?"],
     [["observe"], "give the gossip address of one member"],
@@ -61,10 +48,10 @@ it("ends with 2 at wrong words, and says in one line what is wrong with which", 
     [["unmix", "plan", "--a", "dc1", "--a", "dc2"], "plan takes one --a"],
   ];
   for (const [words, saying] of wrong) {
-    const { code, out, err } = run(...words);
-    expect([code, out], words.join(" ")).toEqual([2, ""]);
-    expect(err).toContain(saying);
-    expect(err.trim().split("\n").length).toBeLessThanOrEqual(3);
+    const { status, stdout, stderr } = await run(...words);
+    expect([status, stdout], words.join(" ")).toEqual([2, ""]);
+    expect(stderr).toContain(saying);
+    expect(stderr.trim().split("\n").length).toBeLessThanOrEqual(3);
   }
 });
 

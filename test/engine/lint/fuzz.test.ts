@@ -12,8 +12,9 @@ import { RULES } from "../../../engine/lint/rules/index.ts";
 import { createSession, type FleetSession } from "../../../engine/lint/session.ts";
 import { mutated, SEED_FILES } from "./parse/mutations.ts";
 import { examplesOf } from "./ruleExamples.ts";
+import { runsOf } from "../../support/longRun.ts";
 
-const FILES = Number(process.env["LINT_FUZZ_FILES"] ?? 2_000);
+const FILES = Number(process.env["LINT_FUZZ_FILES"] ?? runsOf(2_000));
 /** A whole new session for each edit would cost more than all edits together. */
 const COMPARED_EVERY = 20;
 

@@ -7,6 +7,7 @@ import { RULES } from "../../../engine/lint/rules/index.ts";
 import { FleetSession, createSession } from "../../../engine/lint/session.ts";
 import { lintFleet } from "../../support/lint/lintFleet.ts";
 import { marks, readWorkspace } from "./workspaces.ts";
+import { runsOf } from "../../support/longRun.ts";
 
 const dc1 = 'datacenter = "dc1"\nserver = true\nbind_addr = "10.1.0.10"\n';
 const dc2 = 'datacenter = "dc2"\nserver = true\nretry_join = ["10.1.0.10"]\n';
@@ -161,7 +162,7 @@ describe("after any sequence of edits", () => {
           }
         },
       ),
-      { seed: 34, numRuns: Number(process.env["LINT_EDIT_RUNS"] ?? 60) },
+      { seed: 34, numRuns: Number(process.env["LINT_EDIT_RUNS"] ?? runsOf(60)) },
     );
   });
 });

@@ -24,6 +24,7 @@ import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
 import { answersTo } from "./sources.ts";
+import { runsOf } from "../../support/longRun.ts";
 
 const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
 
@@ -175,7 +176,7 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
       const summary = toTerminal(new HealthSummary(view).document(view, ""));
       expect(summary.includes("No sick member")).toBe(truth === "well");
     }),
-    { numRuns: 300, seed: 56 },
+    { numRuns: runsOf(300), seed: 56 },
   );
   expect(met.size).toBe(4);
 });

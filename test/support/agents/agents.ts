@@ -30,19 +30,22 @@ export function findAgent(program: AgentProgram): string | undefined {
     .find((place) => existsSync(place));
 }
 
+const REAL_THINGS = {
+  interop: "real agents",
+  netns: "real firewalls and networks",
+  vscode: "VS Code",
+  platforms: "other platforms",
+};
+
 /**
  * Whether a test has to be skipped because `available` is false; throws instead where REQUIRE names the part.
  * Use as `it.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not installed"))`.
  */
-export function skip(
-  part: "interop" | "netns" | "vscode" | "platforms",
-  available: boolean,
-  reason: string,
-): boolean {
+export function skip(part: keyof typeof REAL_THINGS, available: boolean, reason: string): boolean {
   if (available) return false;
   if ((process.env["REQUIRE"] ?? "").split(",").includes(part))
     throw new Error(`${part} is required, but ${reason}`);
-  console.warn(`skipped: ${part}: ${reason}`);
+  console.warn(`skipped: tests with ${REAL_THINGS[part]} (${reason})`);
   return true;
 }
 

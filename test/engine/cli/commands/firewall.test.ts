@@ -1,12 +1,12 @@
-/** The commands as a person runs them: from the built command line, on a saved list. */
+/** The commands as a person runs them, on a saved list. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { runInProcess as run } from "../../../support/inProcess.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-cli-"));
-const cli = path.resolve("dist/lanekeeper.cjs");
 const list = path.join(folder, "members.txt");
 
 beforeAll(() => {
@@ -23,12 +23,8 @@ odd     10.3.0.1:7946    failed  unknown unknown unknown  unknown  <default>
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function run(...args: string[]): { status: number | null; stdout: string; stderr: string } {
-  return spawnSync(process.execPath, [cli, ...args], { encoding: "utf8" });
-}
-
 describe("lanekeeper firewall", () => {
-  it("exits with 1 if a network ACL has no room for the rules, and with 0 after its advice", () => {
+  it("exits with 1 if a network ACL has no room for the rules, and with 0 after its advice", async () => {
     const rows = [1, 2].flatMap((side) =>
       Array.from(
         { length: 10 },
@@ -48,12 +44,12 @@ describe("lanekeeper firewall", () => {
       "--format",
       "aws-network-acl",
     ];
-    const { status, stderr } = run(...words);
+    const { status, stderr } = await run(...words);
     expect([status, stderr]).toEqual([1, expect.stringContaining("needs 20, and has room for 18")]);
-    expect(run(...words, "--widen", "24,64").status).toBe(0);
+    expect((await run(...words, "--widen", "24,64")).status).toBe(0);
   });
 
-  it("takes two lanes of agent configs, and asks whose an address is that only join lists name", () => {
+  it("takes two lanes of agent configs, and asks whose an address is that only join lists name", async () => {
     const configs = path.join(folder, "configs");
     for (const [dc, subnet] of [
       ["dc1", 1],
@@ -65,24 +61,24 @@ describe("lanekeeper firewall", () => {
       writeFileSync(path.join(place, "server.hcl"), text);
     }
     const from = ["firewall", "--from", configs, "--b", "dc2"];
-    const asked = run(...from, "--a", "dc1");
+    const asked = await run(...from, "--a", "dc1");
     expect(asked).toMatchObject({ status: 1, stdout: "" });
     expect(asked.stderr).toContain("10.1.0.11 (joined by dc1), 10.2.0.11 (joined by dc2)");
-    const { stdout, stderr } = run(...from, "--a", "dc1,10.1.0.0/16", "--assign", "10.2.0.11=b");
+    const { stdout, stderr } = await run(...from, "--a", "dc1,10.1.0.0/16", "--assign", "10.2.0.11=b");
     expect(stdout).toContain("drop tcp+udp to port 8101 from 10.");
     expect(stdout).toContain("10.2.0.10/31");
     expect(stderr).toContain("A single missing host keeps the pools connected");
-    expect(run(...from, "--a", "dc9").stderr).toContain("there are dc1 (consul), dc2 (consul)");
+    expect((await run(...from, "--a", "dc9")).stderr).toContain("there are dc1 (consul), dc2 (consul)");
   });
 
-  it("asks for a member that has no side, and writes nothing", () => {
-    const { status, stdout, stderr } = run("firewall", "--from", list, "--a", "dc1", "--b", "dc2");
+  it("asks for a member that has no side, and writes nothing", async () => {
+    const { status, stdout, stderr } = await run("firewall", "--from", list, "--a", "dc1", "--b", "dc2");
     expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
     expect(stderr).toMatch(/No side was chosen for odd\..* For each, add --assign NAME=a/);
   });
 
-  it("prints the rules, with every member on a side", () => {
-    const { status, stdout } = run(
+  it("prints the rules, with every member on a side", async () => {
+    const { status, stdout } = await run(
       "firewall",
       "--from",
       list,
@@ -113,7 +109,7 @@ describe("lanekeeper firewall", () => {
       "-o",
       output,
     ];
-    const { status } = spawnSync(process.execPath, [cli, ...args], {
+    const { status } = spawnSync(process.execPath, ["dist/lanekeeper.cjs", ...args], {
       input: readFileSync(list),
       encoding: "utf8",
     });
@@ -127,12 +123,12 @@ describe("lanekeeper firewall", () => {
   it.each([
     ["has no address", "10.2.0.10:8301 ", "x.x.x.xx:8301  ", "no address for srv-9 (", "line 4)"],
     ["was cut off", /srv-9.*/, "srv-9   10.2", "line 4 may be a member", "srv-9 10.2"],
-  ])("names a member whose row %s, and writes nothing", (_, whole, damaged, ...said) => {
+  ])("names a member whose row %s, and writes nothing", async (_, whole, damaged, ...said) => {
     const file = path.join(folder, "damaged.txt");
     writeFileSync(file, readFileSync(list, "utf8").replace(whole, damaged));
     for (const command of [["firewall"], ["unmix", "plan", "-o", path.join(folder, "case")]]) {
       const sides = ["--from", file, "--a", "dc1", "--b", "dc2", "--assign", "odd=b"];
-      const { status, stdout, stderr } = run(...command, ...sides);
+      const { status, stdout, stderr } = await run(...command, ...sides);
       expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
       for (const words of said) expect(stderr.replace(/ +/g, " ")).toContain(words);
     }
@@ -144,13 +140,13 @@ describe("lanekeeper firewall", () => {
     [["--confirm-within", "soon"], "--confirm-within needs"],
     [["--assign", "odd=c"], "is not NAME=a"],
     [["--assign", "nobody=a"], 'no member is named "nobody"'],
-  ])("refuses %s as wrong use", (words, reason) => {
-    const { status, stderr } = run("firewall", "--from", list, "--a", "dc1", "--b", "dc2", ...words);
+  ])("refuses %s as wrong use", async (words, reason) => {
+    const { status, stderr } = await run("firewall", "--from", list, "--a", "dc1", "--b", "dc2", ...words);
     expect(status).toBe(2);
     expect(stderr).toContain(reason);
   });
 
-  it("asks whether a list is of a ring, and never advises one what is right for Serf", () => {
+  it("asks whether a list is of a ring, and never advises one what is right for Serf", async () => {
     const ring = path.join(folder, "ring.txt");
     const rows = [
       "loki-0-988c85b6  10.1.0.1",
@@ -161,25 +157,25 @@ describe("lanekeeper firewall", () => {
     const sides = ["--from", ring, "--a", "10.1.0.0/16", "--b", "10.2.0.0/16"];
     const runbook = ["unmix", "plan", "-o", path.join(folder, "ring")];
     for (const command of [["firewall"], ["force-leave"], runbook]) {
-      const asked = run(...command, ...sides);
+      const asked = await run(...command, ...sides);
       expect(asked).toMatchObject({ status: 2, stdout: "" });
       expect(asked.stderr).toContain("--ring or --no-ring");
     }
     const keys = ["firewall", ...sides, "--dialect", "gossip-keys"];
-    expect(run(...keys, "--ring").stdout).toContain("cluster_label: side-a");
-    expect(run(...keys, "--no-ring").stdout).toContain("serf keygen");
-    const refused = run("force-leave", ...sides, "--ring");
+    expect((await run(...keys, "--ring")).stdout).toContain("cluster_label: side-a");
+    expect((await run(...keys, "--no-ring")).stdout).toContain("serf keygen");
+    const refused = await run("force-leave", ...sides, "--ring");
     expect(refused).toMatchObject({ status: 1, stdout: "" });
     expect(refused.stderr).toContain("lanekeeper unmix plan");
-    expect(run("firewall", "--from", list, "--a", "dc1", "--b", "dc2", "--ring").stderr).toContain(
+    expect((await run("firewall", "--from", list, "--a", "dc1", "--b", "dc2", "--ring")).stderr).toContain(
       "lists agents of Consul",
     );
   });
 
-  it("says what is wrong with a file that is no member list", () => {
+  it("says what is wrong with a file that is no member list", async () => {
     const file = path.join(folder, "notes.txt");
     writeFileSync(file, "meeting at noon\n");
-    const { status, stderr } = run("firewall", "--from", file, "--a", "dc1", "--b", "dc2");
+    const { status, stderr } = await run("firewall", "--from", file, "--a", "dc1", "--b", "dc2");
     expect({ status, said: stderr.includes("has no list of members") }).toEqual({
       status: 2,
       said: true,
@@ -188,9 +184,9 @@ describe("lanekeeper firewall", () => {
 });
 
 describe("lanekeeper force-leave", () => {
-  it("writes one script a side, in the words of the product", () => {
+  it("writes one script a side, in the words of the product", async () => {
     const output = path.join(folder, "leave");
-    const { status, stderr } = run(
+    const { status, stderr } = await run(
       "force-leave",
       "--from",
       list,
@@ -216,10 +212,10 @@ describe("lanekeeper force-leave", () => {
     expect(script.match(/^leave '.*'$/gm)).toEqual(["leave 'srv-9'", "leave 'odd'"]);
   });
 
-  it("ends with 1 where nobody may be forced out", () => {
+  it("ends with 1 where nobody may be forced out", async () => {
     const alive = path.join(folder, "alive.txt");
     writeFileSync(alive, readFileSync(list, "utf8").replaceAll("failed", "alive "));
-    const { status, stderr } = run(
+    const { status, stderr } = await run(
       "force-leave",
       "--from",
       alive,
@@ -236,13 +232,13 @@ describe("lanekeeper force-leave", () => {
     expect(stderr).toContain("left out: srv-9: it is still alive");
   });
 
-  it("takes a mistyped file for a file, and asks no name server", () => {
-    const { status, stderr } = run("force-leave", "--from", "nothere.txt", "--a", "dc1", "--b", "dc2");
+  it("takes a mistyped file for a file, and asks no name server", async () => {
+    const { status, stderr } = await run("force-leave", "--from", "nothere.txt", "--a", "dc1", "--b", "dc2");
     expect({ status, stderr }).toEqual({ status: 2, stderr: "lanekeeper: there is no file nothere.txt\n" });
   });
 
-  it("forces nobody out because of a side that does not exist", () => {
-    const { status, stdout, stderr } = run(
+  it("forces nobody out because of a side that does not exist", async () => {
+    const { status, stdout, stderr } = await run(
       "force-leave",
       "--from",
       list,
@@ -258,7 +254,7 @@ describe("lanekeeper force-leave", () => {
     expect(stderr).toContain('side "dc7" has no members');
   });
 
-  it("wants a live pool for a filter", () => {
-    expect(run("force-leave", "--from", list, "--filter", "state:failed")).toMatchObject({ status: 2 });
+  it("wants a live pool for a filter", async () => {
+    expect(await run("force-leave", "--from", list, "--filter", "state:failed")).toMatchObject({ status: 2 });
   });
 });

@@ -5,6 +5,7 @@ import { sideChoices } from "../../../../engine/remediate/firewall/sideChoices.t
 import { splitMembers } from "../../../../engine/diagnose/census/sides.ts";
 import { member, someRoster } from "../../remediate/firewall/rosters.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 /** Members from `name=ip` words. Names that end in `s1`, `consul-1` or the like are servers. */
 function pool(words: string, datacenter = "dc1"): Member[] {
@@ -96,6 +97,6 @@ it("offers only sides that have members, and that select exactly the members sho
         expect([new Set(split.a), new Set(split.b)]).toEqual([new Set(a.members), new Set(b.members)]);
       }
     }),
-    { seed: 43, numRuns: 300 },
+    { seed: 43, numRuns: runsOf(300) },
   );
 });

@@ -7,6 +7,7 @@ import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../../engine/io/files/decodeText.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { diagnose } from "../verdict/answer.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 const LANES = ["10.1.0.0/16", "10.2.0.0/16"].flatMap((range): Lane[] => {
   const lane = parseLane(range);
@@ -109,7 +110,7 @@ function verdict(text: string): string {
   return diagnose([{ name: "x", text }], LANES).verdict;
 }
 
-const RUNS = { numRuns: 60, seed: 24 };
+const RUNS = { numRuns: runsOf(60), seed: 24 };
 
 describe.each(Object.entries(HARMLESS))("output that is %s", (_, change) => {
   it("keeps its answer", () => {

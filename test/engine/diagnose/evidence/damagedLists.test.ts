@@ -15,6 +15,7 @@ import { observeEvidence } from "../../../../engine/remediate/runbook/observatio
 import { checkAllRead, lanes } from "../../../../engine/remediate/runbook/steps/prepare.ts";
 import { allFailed } from "../../../../engine/remediate/runbook/steps/waitFailed.ts";
 import { hasLeft } from "../../../../engine/view/memberStates.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 const NOW = 1_790_000_000_000;
 const SIDES = clusterSides(["dc1"], ["dc2"]);
@@ -152,7 +153,7 @@ it("every member is in the rules, or they are refused", () => {
       const { a, b } = policy.value;
       expect([...a.ips, ...b.ips].sort(), text).toEqual(members.map(({ ip }) => ip).sort());
     }),
-    { numRuns: 500, seed: 46 },
+    { numRuns: runsOf(500), seed: 46 },
   );
 });
 
@@ -216,7 +217,7 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
           expect(isDone && ofWhole[index] !== true).toBe(false);
       },
     ),
-    { numRuns: 150, seed: 47 },
+    { numRuns: runsOf(150), seed: 47 },
   );
   expect(met).toBeGreaterThan(150);
 });

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { inOneWord } from "../verdict/answer.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 const LISTS = {
   "consul members": `Node       Address          Status  Type    Build   Protocol  DC       Partition  Segment
@@ -123,7 +124,7 @@ describe.each(
         const text = [...a, `${above} ${command}`, list, ...b, `${below}${typed}`, ""].join("\n");
         expect(answer(text), text).toEqual(plain);
       }),
-      { numRuns: 400, seed: 116 },
+      { numRuns: runsOf(400), seed: 116 },
     );
   });
 

@@ -6,6 +6,7 @@ import { explainMarkdown, explainText } from "../../../../engine/diagnose/explai
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { PasteStream } from "../../../../engine/diagnose/input/paste.ts";
 import { worded } from "../../../support/worded.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 function only(text: string): Explained {
   const { explained } = explain(text);
@@ -235,7 +236,7 @@ describe("whatever it is given", () => {
         expect(explained.reduce((sum, { count }) => sum + count, 0)).toBe(messages);
         expect(explainMarkdown(explain(given))).not.toContain("undefined");
       }),
-      { numRuns: 400 },
+      { numRuns: runsOf(400) },
     );
   });
 
@@ -245,7 +246,7 @@ describe("whatever it is given", () => {
         const [answer] = explain(`zebra ${one.example} zebra`).explained;
         expect(answer?.answer.kind).toBe("unknown");
       }),
-      { numRuns: 300 },
+      { numRuns: runsOf(300) },
     );
   });
 

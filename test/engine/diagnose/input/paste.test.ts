@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { itInLongRun, runsOf } from "../../../support/longRun.ts";
 
 const CONSUL = `Node    Address            Status  Type     Build  Protocol  DC   Segment
 s1      127.85.250.1:8301  alive   server   1.8.7  2         dc1  <all>
@@ -524,7 +525,7 @@ describe("never throws, loses no line count and stays in bounds", () => {
     '{"members":[',
     "}]",
   ];
-  const runs = Number(process.env["FUZZ_CASES"] ?? 1_000);
+  const runs = Number(process.env["FUZZ_CASES"] ?? runsOf(1_000));
 
   it("for real output cut into pieces and shuffled", () => {
     fc.assert(
@@ -566,7 +567,7 @@ describe("never throws, loses no line count and stays in bounds", () => {
     for (const line of slow) expect(readPaste(`${line}\n`.repeat(20), "x").lines).toBe(20);
   });
 
-  it("for nested lists that contain no members", () => {
+  itInLongRun("for nested lists that contain no members", () => {
     const depth = 40_000;
     const text = `${'{ "a":\n'.repeat(depth)}1\n${"}\n".repeat(depth)}`;
     expect(readPaste(text, "x").lines).toBeGreaterThan(depth);

@@ -7,6 +7,7 @@ import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText, firstAnswer } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { answerTo, inOneWord } from "./answer.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 function read(file: string): string {
   return readFileSync(`test/fixtures/${file}`, "utf8").trimEnd();
@@ -22,7 +23,7 @@ const MERGED = [
 ].map(read);
 const HEALTHY_LIST = read("cases/text/replacement-or-merge/before.txt");
 const HEALTHY_LOG = read("cases/text/start-meets-its-own-pool/consul-start.log");
-const SEEDED = { seed: 45, numRuns: 150 };
+const SEEDED = { seed: 45, numRuns: runsOf(150) };
 
 const DAMAGES: readonly ((line: string, at: number) => string)[] = [
   (line, at) => line.slice(0, at),
@@ -67,7 +68,7 @@ it("an unknown error about gossip takes the all-clear away", () => {
       error,
       (text, line) => answerTo(`${text}\n${line}`) === "unknown",
     ),
-    { ...SEEDED, numRuns: 40 },
+    { ...SEEDED, numRuns: runsOf(40) },
   );
 });
 

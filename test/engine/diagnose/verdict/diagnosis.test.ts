@@ -8,6 +8,7 @@ import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.t
 import { checksText, checkText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { worded } from "../../../support/worded.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 const LOGS = "test/fixtures/logs";
 const OUTPUTS = "test/fixtures/outputs";
@@ -226,7 +227,7 @@ ${evil} 10.0.0.2:8301 alive client 1.8.7 2 dc2`;
         const diagnosis = diagnose([{ name: "x", text: lines.join("\n") }]);
         expect(diagnosisText(diagnosis).length).toBeGreaterThan(0);
       }),
-      { numRuns: 500 },
+      { numRuns: runsOf(500) },
     );
   });
 });

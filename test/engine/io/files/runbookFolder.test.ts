@@ -6,6 +6,7 @@ import { sideKinds } from "../../../../engine/remediate/runbook/case.ts";
 import { openJournal, toStoredJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
 import { mergedMembers, ShellFolder } from "../../../support/shell.ts";
 import { caseOf, NOW } from "../../remediate/runbook/shortCure/outputs.ts";
+import { itInLongRun, runsOf } from "../../../support/longRun.ts";
 
 it("any text is a journal or refused with a reason", () => {
   const text = fc.oneof(fc.string({ unit: "binary" }), fc.json({ maxDepth: 4 }));
@@ -22,7 +23,7 @@ it("any text is a journal or refused with a reason", () => {
         if (!read.ok) expect(read.error).not.toBe("");
       },
     ),
-    { numRuns: 1_000, seed: 9 },
+    { numRuns: runsOf(1_000), seed: 9 },
   );
 });
 
@@ -58,7 +59,7 @@ function statements(shell: ShellFolder): readonly string[] {
   return journal.ok ? journal.value.said.map(({ what, member = "" }) => `${what}${member}`).sort() : [];
 }
 
-it("keeps what one command records while another waits for its input", () => {
+itInLongRun("keeps what one command records while another waits for its input", () => {
   const shell = new ShellFolder({ "members.txt": mergedMembers(4) });
   // The filler exceeds the pipe's buffer, so `next` has read the journal and is reading its input when `say`
   // starts.
@@ -69,12 +70,15 @@ it("keeps what one command records while another waits for its input", () => {
   expect(out).toContain("1 of 4 agents were read");
 });
 
-it("keeps the records of all commands that run at once, also behind the lock of a killed command", () => {
-  const shell = new ShellFolder({ "members.txt": mergedMembers(6) });
-  const all = "for n in 0 1 2 3; do lanekeeper unmix say rb down --member n$n >/dev/null & done; wait";
-  const { err } = shell.run(
-    `${PLAN}; ${all}; mkdir rb/.lock; lanekeeper unmix say rb down --member n4; ls -A rb >&2`,
-  );
-  expect(statements(shell), err).toEqual(["down0", "down1", "down2", "down3", "down4"]);
-  expect(err).not.toContain(".lock");
-});
+itInLongRun(
+  "keeps the records of all commands that run at once, also behind the lock of a killed command",
+  () => {
+    const shell = new ShellFolder({ "members.txt": mergedMembers(6) });
+    const all = "for n in 0 1 2 3; do lanekeeper unmix say rb down --member n$n >/dev/null & done; wait";
+    const { err } = shell.run(
+      `${PLAN}; ${all}; mkdir rb/.lock; lanekeeper unmix say rb down --member n4; ls -A rb >&2`,
+    );
+    expect(statements(shell), err).toEqual(["down0", "down1", "down2", "down3", "down4"]);
+    expect(err).not.toContain(".lock");
+  },
+);

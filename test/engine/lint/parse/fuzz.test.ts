@@ -7,8 +7,9 @@ import { SeededRandom } from "../../../../engine/base/random.ts";
 import { languageOf, parseConfig } from "../../../../engine/lint/parse/language.ts";
 import type { ConfigNode, ObjectNode, Span } from "../../../../engine/lint/parse/tree.ts";
 import { mutated, SEED_FILES } from "./mutations.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
-const CASES = Number(process.env["LINT_FUZZ_CASES"] ?? 100_000);
+const CASES = Number(process.env["LINT_FUZZ_CASES"] ?? runsOf(100_000));
 
 it(`${CASES} careless texts are read`, () => {
   const random = new SeededRandom(20_261_125);

@@ -3,6 +3,7 @@ import { History } from "../../../../engine/observe/recording/history.ts";
 import { applyDelta, ViewFold } from "../../../../engine/view/delta.ts";
 import { stateOf, type PoolView } from "../../../../engine/view/view.ts";
 import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
+import { itInLongRun } from "../../../support/longRun.ts";
 
 function filled(bytesMax: number): History {
   const history = new History(bytesMax);
@@ -38,7 +39,7 @@ describe("a history", () => {
     );
   });
 
-  it("lets the oldest go when its room is used up, and still shows the rest as it was", () => {
+  itInLongRun("lets the oldest go when its room is used up, and still shows the rest as it was", () => {
     const sink = new SampleRecording();
     const history = new History(600_000);
     for (const entry of sink.entries) history.handle(entry);

@@ -8,6 +8,7 @@ import { RecordingIndex, type LineSource } from "../../../../engine/observe/reco
 import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts";
 import { SampleRecording, sampleRecording, START_MS } from "./sampleRecording.ts";
+import { itInLongRun, runsOf } from "../../../support/longRun.ts";
 
 /** Lines in memory; the offset of a line is its number. */
 class Lines implements LineSource {
@@ -116,7 +117,7 @@ describe("a recording that is shown", () => {
         expect(states(shown)).toEqual(truth(START_MS + afterMs));
         expect(states(player.view)).toEqual(states(shown));
       }),
-      { numRuns: 60 },
+      { numRuns: runsOf(60) },
     );
   });
 
@@ -128,7 +129,7 @@ describe("a recording that is shown", () => {
     expect(player.moveTo(START_MS + 1_500).deltas).toBeUndefined();
   });
 
-  it("keeps no more views than it has room for, and reads little to show a moment", () => {
+  itInLongRun("keeps no more views than it has room for, and reads little to show a moment", () => {
     const texts = linesOf(flapping(1_500));
     const { player, index, lines } = opened(texts, 8_000);
     expect(index.checkpoints.length).toBeLessThanOrEqual(4);

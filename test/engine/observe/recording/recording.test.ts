@@ -13,6 +13,7 @@ import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { INFO, sampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
 import { worded } from "../../../support/worded.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 function written(entries: readonly RecordedUpdate[], salt?: Uint8Array, lengthMax = 1e9): string[] {
   const lines: string[] = [];
@@ -300,7 +301,7 @@ describe("the reader", () => {
   });
 
   it("survives any bytes in any place", () => {
-    const runs = Number(process.env["FUZZ_CASES"] ?? 3_000);
+    const runs = Number(process.env["FUZZ_CASES"] ?? runsOf(3_000));
     fc.assert(
       fc.property(fc.nat(lines.length - 1), fc.nat(), fc.string({ maxLength: 6 }), (at, place, junk) => {
         const spoilt = lines.map((line, index) => {
@@ -339,7 +340,7 @@ describe("the reader", () => {
           lastView(read(spoilt).entries);
         },
       ),
-      { numRuns: 2_000 },
+      { numRuns: runsOf(2_000) },
     );
   });
 });

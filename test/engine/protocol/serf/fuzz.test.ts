@@ -6,6 +6,7 @@ import { RING_SLOTS } from "../../../../engine/protocol/serf/lamport.ts";
 import { encodeSerfPushPull } from "../../../../engine/protocol/serf/pushPullMessage.ts";
 import { sealStream } from "../../../../engine/protocol/wire/stream.ts";
 import { SmallPool } from "./smallPool.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 const time = fc.oneof(fc.nat(600), fc.constantFrom(0, Number.MAX_SAFE_INTEGER, 2 ** 40));
 const name = fc.oneof(fc.constantFrom("a", "b", "ghost", ""), fc.string({ maxLength: 20 }));
@@ -71,7 +72,7 @@ it("takes any Serf message, whole or damaged", () => {
         expect(a.told("left")).toHaveLength(1);
       },
     ),
-    { numRuns: 60 },
+    { numRuns: runsOf(60) },
   );
 });
 
@@ -106,6 +107,6 @@ it("takes any user state in a push/pull", () => {
       pool.run(5_000);
       expect(a.node.members.find("a")?.status).toBe("alive");
     }),
-    { numRuns: 60 },
+    { numRuns: runsOf(60) },
   );
 });

@@ -14,8 +14,9 @@ import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPull
 import { decodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import { StreamOpener, StreamReader } from "../../../../engine/protocol/wire/stream.ts";
 import { loadVectors, payloadOf, securityOf } from "./vectors.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
-const cases = Number(process.env["FUZZ_CASES"] ?? 200_000);
+const cases = Number(process.env["FUZZ_CASES"] ?? runsOf(200_000));
 const SEED = 20_261_124;
 const plain = { label: "" };
 

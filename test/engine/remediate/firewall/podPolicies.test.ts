@@ -7,6 +7,7 @@ import { networkPolicy } from "../../../../engine/remediate/firewall/formats/net
 import { droppedBy, type Packet, type Policy } from "../../../../engine/remediate/firewall/policy.ts";
 import { calicoJudge, ciliumJudge, networkPolicyJudge, type Labels } from "./readPodPolicies.ts";
 import { mergedRoster, policyOf, someIp, someRoster } from "./rosters.ts";
+import { runsOf } from "../../../support/longRun.ts";
 
 const textOf = (format: FirewallFormat, policy: Policy): string => format.render(policy)[0]?.text ?? "";
 const pod = (side: string): Labels => ({ "lanekeeper-side": side });
@@ -25,7 +26,7 @@ function forAll(checkOf: (policy: Policy) => (packet: Packet) => void): void {
   const packets = fc.array(somePacket, { minLength: 20, maxLength: 40 });
   fc.assert(
     fc.property(somePolicy, packets, (policy, all) => all.forEach(checkOf(policy))),
-    { numRuns: 40 },
+    { numRuns: runsOf(40) },
   );
 }
 

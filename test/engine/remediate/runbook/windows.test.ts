@@ -4,6 +4,7 @@ import { SwimPool } from "../../../../engine/simulate/world/swimPool.ts";
 import { lan, wan } from "../../../../engine/protocol/swim/config.ts";
 import { failureWindow, quietLimitMs } from "../../../../engine/remediate/runbook/windows.ts";
 import type { PoolType } from "../../../../engine/view/view.ts";
+import { sampleOf } from "../../../support/longRun.ts";
 
 // The longest of several cuts, in seconds: memberlist 0.5.0 in virtual time, then real agents of Serf and Consul.
 it.each([
@@ -56,25 +57,24 @@ function cut([a, b]: readonly [number, number], poolType: PoolType, seed: number
   return { heardUntilMs, stillForMs };
 }
 
-it.each([
-  [[1, 3], "lan"],
-  [[3, 5], "lan"],
-  [[1, 20], "lan"],
-  [[10, 40], "lan"],
-  [[4, 60], "lan"],
-  [[1, 2], "wan"],
-  [[2, 6], "wan"],
-  [[3, 10], "wan"],
-] as const)(
-  "sides of %j in a %s pool need no longer, and something changes all the while",
-  (sizes, poolType) => {
-    const [a, b] = sizes;
-    for (const seed of [1, 2]) {
-      const { heardUntilMs, stillForMs } = cut(sizes, poolType, seed);
-      expect(heardUntilMs.a).toBeGreaterThan(0);
-      expect(heardUntilMs.a).toBeLessThan(failureWindow(a, b, poolType).toMs);
-      expect(heardUntilMs.b).toBeLessThan(failureWindow(b, a, poolType).toMs);
-      expect(stillForMs).toBeLessThan(quietLimitMs(a + b, poolType));
-    }
-  },
-);
+it.each(
+  sampleOf([
+    [[1, 3], "lan"],
+    [[3, 5], "lan"],
+    [[1, 20], "lan"],
+    [[10, 40], "lan"],
+    [[4, 60], "lan"],
+    [[1, 2], "wan"],
+    [[2, 6], "wan"],
+    [[3, 10], "wan"],
+  ] as const),
+)("sides of %j in a %s pool need no longer, and something changes all the while", (sizes, poolType) => {
+  const [a, b] = sizes;
+  for (const seed of [1, 2]) {
+    const { heardUntilMs, stillForMs } = cut(sizes, poolType, seed);
+    expect(heardUntilMs.a).toBeGreaterThan(0);
+    expect(heardUntilMs.a).toBeLessThan(failureWindow(a, b, poolType).toMs);
+    expect(heardUntilMs.b).toBeLessThan(failureWindow(b, a, poolType).toMs);
+    expect(stillForMs).toBeLessThan(quietLimitMs(a + b, poolType));
+  }
+});

@@ -6,6 +6,7 @@ import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { createSession } from "../../../../engine/lint/session.ts";
 import { rehearse } from "../../../../engine/simulate/rehearse/rehearse.ts";
 import { readWorkspace } from "../../lint/workspaces.ts";
+import { sampleOf } from "../../../support/longRun.ts";
 
 /** Another folder of such workspaces can be tried: `POOLS=DIR`. */
 const FOLDER = process.env.POOLS ?? "test/fixtures/pools";
@@ -21,7 +22,7 @@ const MEETING = /^GM(?:10[1-7]|20[1-7]|306|50[34]|607|704|80[1-3]|90[24]|100[45]
 
 describe("as real agents did", () => {
   const names = readdirSync(FOLDER, { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  it.each(names.map(({ name }) => name).sort())("%s", (name) => {
+  it.each(sampleOf(names.map(({ name }) => name).sort()))("%s", (name) => {
     const real = JSON.parse(readFileSync(path.join(FOLDER, name, "real.json"), "utf8")) as Real;
     const session = createSession(readWorkspace(path.join(FOLDER, name, "ws")), { rules: RULES });
     const found = session

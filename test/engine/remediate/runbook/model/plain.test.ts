@@ -1,3 +1,4 @@
-import { describeOrders } from "./orders.ts";
+import { describeOrders, ORDERS } from "./orders.ts";
+import { runsOf } from "../../../../support/longRun.ts";
 
-describeOrders("pools", 90, ["block", "forceLeave", "prune", "lift", "rollBack", "finished"]);
+describeOrders("pools", 90, runsOf(ORDERS), ["block", "forceLeave", "prune", "lift", "rollBack", "finished"]);

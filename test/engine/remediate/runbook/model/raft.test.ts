@@ -1,3 +1,4 @@
-import { describeOrders } from "./orders.ts";
+import { describeOrders, ORDERS } from "./orders.ts";
+import { runsOf } from "../../../../support/longRun.ts";
 
-describeOrders("raft", 180, ["block", "forceLeave", "recoverPeers", "rollBack"]);
+describeOrders("raft", 180, runsOf(ORDERS), ["block", "forceLeave", "recoverPeers", "rollBack"]);

@@ -1,0 +1,66 @@
+/**
+ * The end of a run: what failed, what was skipped, and the counts.
+ *
+ *   node test/runner/summary.mjs    sums up all parts in out/results
+ */
+import { readdirSync } from "node:fs";
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { readPart, RESULTS } from "./parts.mjs";
+
+const LOG_LINES_SHOWN = 100;
+const MESSAGE_LENGTH_SHOWN = 2_000;
+
+/** Returns the run's exit code. */
+export function printSummary(names) {
+  const parts = names.map(readPart);
+  const failedParts = parts.filter(({ isFailed }) => isFailed);
+  for (const part of failedParts) printFailures(part);
+  console.log();
+  printSkipped(parts);
+
+  const tests = distinctFiles(parts).flatMap(({ assertionResults }) => assertionResults);
+  const known = tests.filter(({ title }) => title.startsWith("known: ")).length;
+  if (known > 0) console.log(`${known} answers are known to be wrong: grep -r known: test/fixtures/cases`);
+  const count = (wanted) => tests.filter(({ status }) => status === wanted).length;
+  const skipped = tests.length - count("passed") - count("failed");
+  // A part can fail without a failed test.
+  const failed = Math.max(count("failed"), failedParts.length);
+  console.log(`${count("passed")} passed, ${failed} failed, ${skipped} skipped`);
+  return failed === 0 ? 0 : 1;
+}
+
+/** A file that ran with a few seeds and again with all of them counts once. */
+function distinctFiles(parts) {
+  const files = new Map();
+  for (const part of parts)
+    for (const file of part.files)
+      if (part.name === "long" || !files.has(file.name)) files.set(file.name, file);
+  return [...files.values()];
+}
+
+function printFailures({ name, log, files }) {
+  console.log(`\n${name} failed. Its whole output is in ${RESULTS}/${name}.log.`);
+  const failedFiles = files.filter(({ status }) => status === "failed");
+  if (failedFiles.length === 0) console.log(log.trimEnd().split("\n").slice(-LOG_LINES_SHOWN).join("\n"));
+  for (const file of failedFiles) {
+    const place = path.relative("", file.name);
+    const tests = file.assertionResults.filter(({ status }) => status === "failed");
+    if (tests.length === 0) console.log(`\n${place}: ${file.message}`);
+    for (const { fullName, failureMessages } of tests)
+      console.log(`\n${place} > ${fullName}\n${failureMessages.join("\n").slice(0, MESSAGE_LENGTH_SHOWN)}`);
+  }
+}
+
+/** `skip` of support/agents/agents.ts writes a line for each reason. */
+function printSkipped(parts) {
+  const reasons = new Set(parts.flatMap(({ log }) => log.match(/(?<=skipped: tests with ).*/g) ?? []));
+  if (reasons.size === 0) return;
+  const advice = "To get them, run this as root on Debian, or in a container with --privileged.";
+  console.log(`Skipped the tests with ${[...reasons].sort().join(", ")}. ${advice}`);
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const ended = readdirSync(RESULTS).filter((file) => file.endsWith(".exit"));
+  process.exitCode = printSummary(ended.map((file) => path.basename(file, ".exit")));
+}
