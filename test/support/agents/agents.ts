@@ -91,7 +91,7 @@ export async function eventually<T>(
       throw new Error(`waited ${timeoutMs} ms for: ${typeof what === "string" ? what : what()}`);
     }
     // A check that starts a program would otherwise keep a core busy.
-    await pause(Math.min(2_000, Math.max(50, Date.now() - began)));
+    await pause(Math.min(2_000, Math.max(50, 5 * (Date.now() - began))));
   }
 }
 
