@@ -21,8 +21,8 @@ const COMMANDS = {
   agents: `node test/support/agents/install.mjs${flags.full ? " --full" : ""}`,
   vscode: "node test/support/vscode/install.mjs",
   build: "node esbuild.mjs --notices",
-  check: "node test/buildScripts/check.mjs --no-eslint",
-  eslint: "npm run --silent eslint",
+  check: "node test/buildScripts/check.mjs code",
+  components: "node test/buildScripts/check.mjs components",
   ...Object.fromEntries(PROJECTS.map((name) => [name, vitestCommand(name)])),
 };
 
@@ -44,7 +44,7 @@ const [isBuilt] = await Promise.all([
 if (isBuilt) {
   // What computes runs beside what waits for agents.
   await Promise.all([
-    runInTurn("check", "eslint"),
+    runInTurn("check", "components"),
     runInTurn("unit", "long"),
     runInTurn("smoke", "netns", "interop"),
   ]);
@@ -54,8 +54,8 @@ if (isBuilt) {
 process.exitCode = printSummary([...chosen]);
 
 function suite() {
-  if (flags.full) return ["check", "eslint", ...PROJECTS];
-  return flags.real ? ["eslint", "long", "netns", "interop", "e2e"] : ["check", "unit", "smoke"];
+  if (flags.full) return ["check", "components", ...PROJECTS];
+  return flags.real ? ["components", "long", "netns", "interop", "e2e"] : ["check", "unit", "smoke"];
 }
 
 async function run(name) {

@@ -1,21 +1,25 @@
 /**
  * `npm run check`: types, linters, format, layer rules and unused code, two at a time. Every
- * check runs even if another fails. `--no-eslint` leaves out the slowest one, as `npm test` does.
+ * check runs even if another fails.
+ *
+ *   npm run check [code | components]
  */
 import { spawn } from "node:child_process";
 import { delimiter } from "node:path";
 
 const COMPILER = "node node_modules/typescript-native/bin/tsc -b";
 /** The slowest first, so that both cores are busy to the end. */
-const waiting = [
-  ...(process.argv.includes("--no-eslint") ? [] : ["npm run --silent eslint"]),
-  "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings",
-  "oxlint",
-  "depcruise engine extension webview --config .dependency-cruiser.mjs",
-  "knip",
-  "oxfmt --check",
-];
+const GROUPS = {
+  components: ["npm run --silent eslint", "svelte-check --tsconfig webview/tsconfig.json --fail-on-warnings"],
+  code: [
+    "oxlint",
+    "depcruise engine extension webview --config .dependency-cruiser.mjs",
+    "knip",
+    "oxfmt --check",
+  ],
+};
 
+const waiting = GROUPS[process.argv[2]] ?? Object.values(GROUPS).flat();
 const env = { ...process.env, PATH: `node_modules/.bin${delimiter}${process.env.PATH}` };
 const failed = [];
 // Other checks read the declarations that it writes.

@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { runProgram, type Invocation } from "../../../engine/io/programs.ts";
 
 const LIMITS = { timeoutMs: 20_000, stdoutBytesMax: 1_000 };
@@ -26,6 +26,9 @@ describe("a program of the user", () => {
   );
 
   it("is named when it is missing", async () => {
+    // A folder in PATH that the user may not read would give another error.
+    vi.stubEnv("PATH", process.cwd());
+    onTestFinished(() => void vi.unstubAllEnvs());
     expect(await runProgram({ program: "no-such-program", options: [], operands: [] }, LIMITS)).toEqual({
       ok: false,
       error: "no-such-program isn't installed, or isn't in PATH.",

@@ -219,5 +219,5 @@ it("no check of a runbook is met by a damaged list that the whole list does not 
     ),
     { numRuns: runsOf(150), seed: 47 },
   );
-  expect(met).toBeGreaterThan(150);
+  expect(met).toBeGreaterThan(runsOf(150));
 });

@@ -6,7 +6,7 @@ import { explainMarkdown, explainText } from "../../../../engine/diagnose/explai
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { PasteStream } from "../../../../engine/diagnose/input/paste.ts";
 import { worded } from "../../../support/worded.ts";
-import { runsOf } from "../../../support/longRun.ts";
+import { itInLongRun, runsOf } from "../../../support/longRun.ts";
 
 function only(text: string): Explained {
   const { explained } = explain(text);
@@ -109,7 +109,7 @@ it("keeps a value that newer agents write below the line", () => {
   expect(one.causes.map(({ of }) => of.id)).toEqual(["port-of-another-protocol"]);
 });
 
-it("reads a text that comes in pieces as it reads the whole, and keeps only its kinds", () => {
+itInLongRun("reads a text that comes in pieces as it reads the whole, and keeps only its kinds", () => {
   const log =
     "2026/11/23 01:36:39 [INFO] memberlist: Suspect web-3 has failed, no acks received\n" +
     "2026-11-23T01:42:08.695Z [WARN]  agent: (LAN) couldn't join: number_of_nodes=0 error=\"1 error occurred:\n" +

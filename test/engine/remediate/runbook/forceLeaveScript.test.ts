@@ -12,6 +12,7 @@ import {
   type LeaveStyle,
 } from "../../../../engine/remediate/runbook/leaveStyles.ts";
 import { itInFullRun } from "../../../support/fullRun.ts";
+import { itInLongRun } from "../../../support/longRun.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-leave-"));
 const [members, calls, canary, clock] = ["members", "calls", "canary", "clock"].map((name) =>
@@ -141,7 +142,7 @@ describe("a force-leave script", () => {
       );
     });
 
-    it("calls it a hole when nobody fails any more, long before all could have failed", () => {
+    itInLongRun("calls it a hole when nobody fails any more, long before all could have failed", () => {
       const { status, left, stderr } = onOne([
         ...found.slice(0, 5),
         ...names.slice(5).map((name) => `${name}  10.2.0.1:7946  alive`),
@@ -261,7 +262,7 @@ describe("a force-leave script", () => {
     ]);
   });
 
-  it("has no token in any style, and passes shellcheck where that is installed", () => {
+  itInLongRun("has no token in any style, and passes shellcheck where that is installed", () => {
     const set: LeaveSet = {
       on: "a",
       kind: "consul",

@@ -19,7 +19,6 @@ import type { Action } from "../../engine/remediate/runbook/step.ts";
 import { allPatterns } from "../buildScripts/words.ts";
 import { mergedRoster } from "./remediate/firewall/rosters.ts";
 import { Play } from "./remediate/runbook/model/play.ts";
-import { sampleOf } from "../support/longRun.ts";
 
 const FOREIGN = Object.fromEntries(allPatterns().map((key) => [key, key.replace(/[a-z]/gi, "ж")]));
 
@@ -43,7 +42,7 @@ const PASTES = [...textsIn("test/fixtures/outputs"), ...textsIn("test/fixtures/l
 
 it("diagnoses the same", () => {
   const answers = () =>
-    sampleOf(PASTES).map(([name, text]) => {
+    PASTES.map(([name, text]) => {
       const { verdict, sides, findings, gaps } = diagnose([{ name, text }]);
       const found = findings.map(({ id, kind, certainty, step }) => [id, kind, certainty, step]);
       return { verdict: verdict.outcome, sides, found, asked: gaps.map(({ ask }) => ask.command) };

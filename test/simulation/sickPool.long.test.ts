@@ -2,14 +2,13 @@
 import { expect, it, vi } from "vitest";
 import { GuestInPool } from "./guestInPool.ts";
 import { healthIds, liveOrdinarily, runTrouble, startPool, TROUBLES, type Trouble } from "./sickPool.ts";
-import { isLongRun, itInLongRun } from "../support/longRun.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 
 it.each(Object.keys(TROUBLES) as Trouble[])("finds %s, and blames no healthy member", (trouble) => {
   // A member must come back three times to be flapping.
   const limitMs = trouble === "flapping" || trouble === "crashLoop" ? 300_000 : 60_000;
-  for (const size of isLongRun ? [5, 6, 8] : [5]) {
+  for (const size of [5, 6, 8]) {
     const { foundAfterMs, blamingHealthy } = runTrouble(trouble, size, size, limitMs);
     expect(blamingHealthy).toEqual([]);
     expect(foundAfterMs).toBeLessThanOrEqual(limitMs);
@@ -29,6 +28,6 @@ it("ends a finding by itself once the trouble is over", () => {
   expect(healthIds(guest)).toEqual([]);
 });
 
-itInLongRun("finds nothing in ten minutes of restarts, scaling and 1 % loss", () => {
+it("finds nothing in ten minutes of restarts, scaling and 1 % loss", () => {
   expect(liveOrdinarily(8, 1, 600_000)).toEqual([]);
 });

@@ -5,7 +5,6 @@ import { SCENARIOS } from "../../../../engine/simulate/testCluster/scenarios/ind
 import { runScenario } from "../../../../engine/simulate/testCluster/scenarios/scenario.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import path from "node:path";
-import { seedsOf } from "../../../support/longRun.ts";
 
 describe.each(SCENARIOS)("$id", (scenario) => {
   it("gives the same transcript each time with the same seed", () => {
@@ -16,7 +15,7 @@ describe.each(SCENARIOS)("$id", (scenario) => {
     expect(transcript.match(/^ *[\d.]+ {2}step /gm)).toHaveLength(scenario.steps);
   });
 
-  it.each(seedsOf(3))("passes with seed %i", (seed) => {
+  it.each([1, 2, 3])("passes with seed %i", (seed) => {
     const { transcript, isPassed } = runScenario(scenario, seed);
     expect(isPassed, transcript).toBe(true);
   });

@@ -1,0 +1,3 @@
+import { describeOrders } from "./orders.ts";
+
+describeOrders("raft", 180, ["block", "forceLeave", "recoverPeers", "rollBack"]);
