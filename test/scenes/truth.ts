@@ -81,7 +81,7 @@ export async function awaitGossip(cluster: Cluster, limitMs = GOSSIP_MS_MAX): Pr
   const up = cluster.pool.filter(({ isUp }) => isUp);
   const expected = up.map((agent) => cluster.ip(agent)).sort();
   const deadlineMs = Date.now() + limitMs;
-  for (const agent of up.filter(({ site, blocked }) => site === "own" && !blocked.has("udp"))) {
+  for (const agent of up.filter(({ site, blocked }) => site !== "remote" && !blocked.has("udp"))) {
     let listed: string[] = [];
     const agrees = await holdsWithin(deadlineMs - Date.now(), async () => {
       listed = await cluster.product.aliveIps(cluster, agent);
