@@ -42,4 +42,4 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 20
-      - run: node test/run.mjs install build unit
+      - run: node test/run.mjs install build unit long
