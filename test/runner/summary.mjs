@@ -8,8 +8,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { readPart, RESULTS } from "./parts.mjs";
 
-const LOG_LINES_SHOWN = 100;
-const MESSAGE_LENGTH_SHOWN = 2_000;
+const LOG_LINES_SHOWN = 300;
 
 /** Returns the run's exit code. */
 export function printSummary(names) {
@@ -41,15 +40,10 @@ function distinctFiles(parts) {
 
 function printFailures({ name, log, files }) {
   console.log(`\n${name} failed. Its whole output is in ${RESULTS}/${name}.log.`);
-  const failedFiles = files.filter(({ status }) => status === "failed");
-  if (failedFiles.length === 0) console.log(log.trimEnd().split("\n").slice(-LOG_LINES_SHOWN).join("\n"));
-  for (const file of failedFiles) {
-    const place = path.relative("", file.name);
-    const tests = file.assertionResults.filter(({ status }) => status === "failed");
-    if (tests.length === 0) console.log(`\n${place}: ${file.message}`);
-    for (const { fullName, failureMessages } of tests)
-      console.log(`\n${place} > ${fullName}\n${failureMessages.join("\n").slice(0, MESSAGE_LENGTH_SHOWN)}`);
-  }
+  for (const file of files) if (file.status === "failed") console.log(`  ${path.relative("", file.name)}`);
+  // Vitest repeats its failures at the end, below a ruled line.
+  const failures = log.slice(Math.max(0, log.indexOf("⎯⎯⎯")));
+  console.log(failures.trimEnd().split("\n").slice(-LOG_LINES_SHOWN).join("\n"));
 }
 
 /** `skip` of support/agents/agents.ts writes a line for each reason. */
