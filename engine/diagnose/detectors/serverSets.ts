@@ -249,16 +249,10 @@ function toDetection(
   const beganMs = firstSeen(pool.members) ?? Infinity;
   const arrived = foreign.filter(({ firstSeenMs = 0 }) => firstSeenMs > beganMs);
   const [question = "lanes"] = askStartTime(pool.product, arrived);
-  const sets =
-    pool.product === "nomad"
-      ? msg`Two server sets are in region ${name} of one Nomad pool.`
-      : name === ""
-        ? msg`Two server sets are in the LAN pool.`
-        : msg`Two server sets are in the LAN pool of ${name}.`;
   return {
     ...merge(state === "apart" ? "pools" : "raft", name),
     certainty: certainty === "certain" && isRaftUnread ? "likely" : certainty,
-    sentence: joinMessages([sets, RAFT_STATES[state]]),
+    sentence: joinMessages([whatIsThere({ name, servers }, pool), RAFT_STATES[state]]),
     evidence: [
       ...signs.map(({ evidence }) => evidence),
       msg`${pool.from}: servers ${namedAll(servers)}`,
@@ -269,4 +263,13 @@ function toDetection(
     // If both sets were there when observing began, nothing shows which of them is the foreign one.
     members: state === "unread" && pool.isWatched && arrived.length === 0 ? servers : foreign,
   };
+}
+
+function whatIsThere({ name, servers }: RaftGroup, { product }: Pool): Message {
+  if (servers.length > 2 && servers.every(({ agent }) => agent.isBootstrap))
+    return msg`${namesOf(servers)} are in one pool, but each has probably elected itself.`;
+  if (product === "nomad") return msg`Two server sets are in region ${name} of one Nomad pool.`;
+  return name === ""
+    ? msg`Two server sets are in the LAN pool.`
+    : msg`Two server sets are in the LAN pool of ${name}.`;
 }

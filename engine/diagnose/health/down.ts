@@ -87,7 +87,9 @@ export function quorumLost(tally: Tally): Found[] {
           ...found,
           kind: "quorumLost",
           toBeCertain: joinMessages([
-            found.toBeCertain ?? "",
+            found.missing === "majority" && network === undefined
+              ? msg`That command also shows which servers vote.`
+              : (found.toBeCertain ?? ""),
             states.members.filter(isPresent).length > 1
               ? ""
               : msg`The member that was asked may instead be cut off.`,

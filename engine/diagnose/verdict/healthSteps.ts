@@ -58,7 +58,7 @@ export const HEALTH_STEPS = {
   ),
   startIfLeaderless: withCaution(
     (situation) =>
-      msg`Run \`${term(raftProductOf(poolKindOf(situation.program)).raft.listPeers)} -stale\` on ${situation.host ?? ""}. Only if there is no leader, ${startWithData(situation)}. If there is one, add empty servers instead.`,
+      msg`Run \`${term(raftProductOf(poolKindOf(situation.program)).raft.listPeers)} -stale\` on ${situation.host ?? ""}. Only if there is no leader, ${startWithData(situation)}. If there is one, add empty servers instead, without \`bootstrap_expect\`.`,
   ),
   addEmptyServers: ({ who = "" }) =>
     msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`. ${NEVER_RETURN}`,
