@@ -47,7 +47,9 @@ function answer(
   const path = (request.url ?? "").split("?")[0];
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cache-control", "no-store");
-  if (isLocal && !LOCAL_HOST.test(request.headers.host ?? "")) {
+  // A page can't keep a browser from sending this header. Scrapers send none, and may come through a proxy with any name.
+  const isBrowser = request.headers["accept-language"] !== undefined;
+  if (isLocal && isBrowser && !LOCAL_HOST.test(request.headers.host ?? "")) {
     response.writeHead(403, { "content-type": "text/plain; charset=utf-8" });
     response.end("Ask for these metrics by IP address, or as localhost.\n");
   } else if (path !== "/metrics") {

@@ -222,15 +222,16 @@ describe("where metrics are served", () => {
     await expect(fetch(served.value)).rejects.toThrow();
   });
 
-  it("on loopback, refuses a name that a web site could point there", async () => {
+  it("on loopback, refuses a browser a name that a web site could point there", async () => {
     const served = await serveMetrics({ host: "127.0.0.1", port: 0 }, () => "");
     if (!served.ok) throw new Error(served.error);
-    const statusFor = (host: string) =>
+    const statusFor = (host: string, headers: object = { "accept-language": "en" }) =>
       new Promise((resolve) =>
-        get(served.value.url, { headers: { host } }, ({ statusCode }) => resolve(statusCode)),
+        get(served.value.url, { headers: { host, ...headers } }, ({ statusCode }) => resolve(statusCode)),
       );
     const hosts = ["site.example:9461", "localhost:9461", "host.docker.internal", "[::1]:9461"];
-    expect(await Promise.all(hosts.map(statusFor))).toEqual([403, 200, 200, 200]);
+    expect(await Promise.all(hosts.map((host) => statusFor(host)))).toEqual([403, 200, 200, 200]);
+    expect(await statusFor("metrics.example", {})).toBe(200);
     await served.value.end();
   });
 
