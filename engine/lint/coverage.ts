@@ -6,7 +6,7 @@ import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
 import { settingsIn } from "./changes/ways.ts";
 import { folderOf } from "./fileNames.ts";
-import { hasTemplateMarks } from "./parse/template.ts";
+import { hasTemplateMarks, isTemplateName } from "./parse/template.ts";
 import { withoutCommentLines } from "./sources/shell.ts";
 import { fileKind } from "./sources/readFacts.ts";
 import { NOT_DEPLOYED } from "./sources/programCode.ts";
@@ -92,11 +92,15 @@ export function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolea
   );
 }
 
+/** The output of `helm template` or `kubectl get`. Tags that are left in it belong to alerts and dashboards. */
+const RENDERED = /^---\n# Source: |^ +"?resourceVersion"?: "\d+"/m;
+
 /** A file that Ansible's evaluation has replaced describes no agent any more. */
-const isTemplate = memoize(
-  ({ source, fragments, launches }: FileFacts): boolean =>
-    fragments.length + launches.length > 0 && hasTemplateMarks(source.path, withoutCommentLines(source.text)),
-);
+const isTemplate = memoize(({ source: { path, text }, fragments, launches }: FileFacts): boolean => {
+  if (fragments.length + launches.length === 0) return false;
+  const isRendered = RENDERED.test(text) && !isTemplateName(path) && !path.includes("templates/");
+  return !isRendered && hasTemplateMarks(path, withoutCommentLines(text));
+});
 
 /** A template may add joins, and may give the same ones to several clusters. */
 function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {

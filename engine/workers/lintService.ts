@@ -8,12 +8,13 @@ import { readFile, stat } from "node:fs/promises";
 import { pageTitle, paragraph } from "../base/document.ts";
 import { toMarkdown } from "../base/markdown.ts";
 import { unreachable } from "../base/assert.ts";
+import { hideSecrets } from "../base/hideSecrets.ts";
 import { t } from "../base/message.ts";
 import { parseJournal } from "../io/files/runbookFolder.ts";
 import { reasonOf } from "../io/files/fileReason.ts";
 import { areSame } from "../base/collections.ts";
 import { BaseCommit } from "../io/files/baseCommit.ts";
-import { CopiedValues } from "../lint/changes/copiedValues.ts";
+import { ChangedValues } from "../lint/changes/changedValues.ts";
 import { readBaseline, writeBaseline, type BaselineEntry } from "../lint/config/baseline.ts";
 import { DEFAULT_CONFIG, readConfig, type LintConfig } from "../lint/config/config.ts";
 import {
@@ -81,7 +82,8 @@ export class LintService implements LintQuestions {
   private session = this.openSession();
   private livePools: readonly LivePool[] = [];
   private readonly head = new BaseCommit("HEAD");
-  private copiedValues = new CopiedValues(new Map());
+  private changedValues = new ChangedValues(new Map());
+  private baseFailure: string | undefined;
   private baseTimer: NodeJS.Timeout | undefined;
   private shown = new Map<string, string>();
   private timer: NodeJS.Timeout | undefined;
@@ -186,11 +188,14 @@ export class LintService implements LintQuestions {
 
   /** Whether the committed texts have changed. */
   private async readBase(): Promise<boolean> {
-    const { texts } = await this.head.read(this.start.isTrusted ? this.texts : new Map(), (name) =>
+    const { texts, failure } = await this.head.read(this.start.isTrusted ? this.texts : new Map(), (name) =>
       this.fileOf(name),
     );
-    if (areSame([...texts].flat(), [...this.copiedValues.base].flat())) return false;
-    this.copiedValues = new CopiedValues(texts);
+    if (failure !== undefined && failure !== this.baseFailure)
+      this.reply({ kind: "trouble", message: t`Changes since HEAD aren't checked: ${hideSecrets(failure)}` });
+    this.baseFailure = failure;
+    if (areSame([...texts].flat(), [...this.changedValues.base].flat())) return false;
+    this.changedValues = new ChangedValues(texts);
     return true;
   }
 
@@ -280,7 +285,7 @@ export class LintService implements LintQuestions {
     this.session.update();
     const live = liveFindings(this.session.fleet, this.livePools, this.session.sourceOf, Date.now());
     return filterFindings(this.session, live, {
-      changes: this.copiedValues,
+      changes: this.changedValues,
       refine: this.refine,
       baseline: this.baseline,
     });

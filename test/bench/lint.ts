@@ -14,7 +14,7 @@ import { parseTree } from "jsonc-parser";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { discover } from "../../engine/io/files/workspaceFiles.ts";
 import { RULE_NAMES } from "../../engine/io/files/rulePages.ts";
-import { CopiedValues } from "../../engine/lint/changes/copiedValues.ts";
+import { ChangedValues } from "../../engine/lint/changes/changedValues.ts";
 import { DEFAULT_CONFIG } from "../../engine/lint/config/config.ts";
 import { filterFindings, createRefiner } from "../../engine/lint/config/filterFindings.ts";
 import { fleetSummary } from "../../engine/lint/editor/fleetSummary.ts";
@@ -293,7 +293,7 @@ function changedValue(): void {
     (_, i) => [`dc${i % 5}/server-${i}.hcl`, hclOf(40, i)] as const,
   );
   const session = createSession(files, options);
-  const copied = new CopiedValues(new Map(files));
+  const copied = new ChangedValues(new Map(files));
   const refine = createRefiner(DEFAULT_CONFIG, RULE_NAMES);
   let turn = 0;
   const edit = (hasBase: boolean) => (): unknown => {

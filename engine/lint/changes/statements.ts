@@ -32,9 +32,9 @@ export interface StatedValue {
   readonly lead: string;
 }
 
-/** Flags that name what to join, a label or a datacenter. */
+/** Flags and commands that name what to join, a label or a datacenter. */
 export const FLAG =
-  /(?<![\w-])--?(?:(?:retry-)?join(?:-wan)?|datacenter|dc|memberlist\.(?:join|cluster-label)|cluster\.(?:peer|label|join-addresses)|cluster-tag-value)(?![\w.-])/;
+  /(?<![\w-])--?(?:(?:retry-)?join(?:-wan)?|datacenter|dc|memberlist\.(?:join|cluster-label)|cluster\.(?:peer|label|join-addresses)|cluster-tag-value)(?![\w.-])|(?<![\w/.-])(?:[\w/.]*\/)?(?:consul|serf|nomad server) join(?: -wan)?\b/;
 
 /** Tags of templates. They may have blanks and quotes, so they are masked before a line is split. */
 const TAG =

@@ -1,5 +1,5 @@
 /** Follows names back from every join, label and datacenter setting, through all files. Nothing is evaluated. */
-import { flattened, memoize } from "../../base/collections.ts";
+import { addTo, flattened, memoize } from "../../base/collections.ts";
 import type { Source } from "../model/source.ts";
 import { FLAG, statementsOf, type Statement } from "./statements.ts";
 
@@ -58,19 +58,22 @@ export function findWays(all: readonly Source[]): ReadonlyMap<Statement, Step> {
       sources
         .filter((source) => wordsOf(source).has(name.replace("[]", "")))
         .flatMap((source) =>
-          statementsOf(source)
-            .filter((statement) => defines(statement, name))
-            .map((statement) => ({ source, statement, name, goal: next.goal, next })),
+          (definitionsIn(source).get(name) ?? []).map((statement) => ({
+            source,
+            statement,
+            name,
+            goal: next.goal,
+            next,
+          })),
         ),
     );
   }
   return ways;
 }
 
-/** The files that have a join, or a value that leads to one. */
-export function filesLeadingToJoins(sources: readonly Source[]): ReadonlySet<string> {
-  const steps = [...findWays(sources).values()].filter(({ goal }) => goal === "join");
-  return new Set(steps.map(({ source }) => source.path));
+/** Whether `findWays` starts at a join in this file. */
+export function hasFollowedJoin(source: Source): boolean {
+  return !DOCUMENTATION.test(source.path) && settingsIn(source).some(({ goal }) => goal === "join");
 }
 
 const wordsOf = memoize(
@@ -107,7 +110,14 @@ function goalOf({ name, within, values }: Statement, written: string): Goal | un
   return isJoin || values.some(({ text }) => /^provider=\w+ /.test(text)) ? "join" : undefined;
 }
 
-function defines({ name, within }: Statement, wanted: string): boolean {
-  if (name !== wanted) return wanted === `${within.at(-1)}[]`;
-  return !COMMON.test(name) || within.length === 0 || within.slice(-2).some((key) => OF_VARIABLES.test(key));
-}
+/** The statements of a file, by the names that lead to them. */
+const definitionsIn = memoize((source: Source): ReadonlyMap<string, readonly Statement[]> => {
+  const definitions = new Map<string, Statement[]>();
+  for (const statement of statementsOf(source)) {
+    const { name, within } = statement;
+    if (within.length > 0) addTo(definitions, `${within.at(-1)}[]`, statement);
+    if (!COMMON.test(name) || within.length === 0 || within.slice(-2).some((key) => OF_VARIABLES.test(key)))
+      addTo(definitions, name, statement);
+  }
+  return definitions;
+});

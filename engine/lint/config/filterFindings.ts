@@ -13,7 +13,7 @@ import {
   type ResolvedFix,
   type Severity,
 } from "../finding.ts";
-import type { CopiedValues } from "../changes/copiedValues.ts";
+import type { ChangedValues } from "../changes/changedValues.ts";
 import type { AgentCluster } from "../model/clusters.ts";
 import { addTo, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -37,7 +37,7 @@ export interface FilteredFindings extends Baselined {
 interface Filters {
   readonly refine: Refine;
   readonly baseline: readonly BaselineEntry[];
-  readonly changes?: CopiedValues;
+  readonly changes?: ChangedValues;
 }
 
 /** Applies severities and comments, then the baseline. `live` are the findings about live pools. */

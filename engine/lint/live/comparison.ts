@@ -132,8 +132,8 @@ function keyFacts(
         at,
         severity: "warning",
         message: isBoth
-          ? t`This is also the gossip key of ${foreign.name} (${key.fingerprint}) and of ${own.name}, so it doesn't keep lane "${lane.name}" separate. Give each pool its own key.`
-          : t`This is also the gossip key of ${foreign.name} (${key.fingerprint}), so it doesn't keep lane "${lane.name}" separate. Give each pool its own key.`,
+          ? t`This is also the gossip key of ${foreign.name} (${key.fingerprint}) and of ${own.name}, so it doesn't keep lane "${lane.name}" separate. Unless they are federated, give each pool its own key.`
+          : t`This is also the gossip key of ${foreign.name} (${key.fingerprint}), so it doesn't keep lane "${lane.name}" separate. Unless they are federated, give each pool its own key.`,
       },
     ];
   }

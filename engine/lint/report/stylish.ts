@@ -51,9 +51,10 @@ function fileBlock(path: string, findings: readonly LintFinding[], paint: Paint,
 function summary(report: LintReport): string[] {
   const { findings, files, agents, verdict, notChecked, listsPlaces, minor = 0, advice = [] } = report;
   const read = `${files} ${files === 1 ? "file" : "files"}`;
+  if (files === 0)
+    return [notChecked.length === 0 ? "No agent config was found there." : "Nothing could be read."];
   const isEmpty = agents + notChecked.length + minor + findings.length === 0 && verdict.reasons.length === 1;
-  if (isEmpty)
-    return [files === 0 ? "No agent config was found there." : `${read} read: no agent config among them.`];
+  if (isEmpty) return [`${read} read: no agent config among them.`];
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   const headline = [
     worst === undefined

@@ -32,7 +32,7 @@ export const lanJoinSharedSeed: Rule = {
         const noun = PRODUCTS[agent.product].clusterNoun;
         yield {
           at: join.at,
-          message: t`\`${join.text}\` is in the LAN join lists of ${noun} "${cluster}" here and of ${noun} "${other.cluster}" in ${fleet.describe(other.join.at)}. It belongs to only one of them. Remove it from the other.`,
+          message: t`\`${join.text}\` is in the LAN join lists of ${noun} "${cluster}" here and of ${noun} "${other.cluster}" in ${fleet.describe(other.join.at)}. It belongs to only one of them. Remove it where it doesn't belong.`,
           related: others.map((use) => ({
             at: use.join.at,
             message: t`also a join address of ${noun} "${use.cluster}"`,

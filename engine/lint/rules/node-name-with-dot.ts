@@ -15,6 +15,8 @@ export const nodeNameWithDot: Rule = {
     const datacenters = new Set(
       fleet.lanes.filter(({ product }) => hasWanPool(product)).map(({ name }) => name),
     );
+    // Renaming a node is only worth it where several datacenters may share a WAN pool.
+    const usual = datacenters.size > 1 ? "warning" : "information";
     for (const { nodeName } of fleet.index.filter(hasDot)) {
       if (nodeName?.known !== true) continue;
       const name = nodeName.value;
@@ -22,7 +24,7 @@ export const nodeNameWithDot: Rule = {
       const isDatacenter = datacenters.has(last);
       yield {
         at: nodeName.at,
-        severity: isDatacenter ? "error" : "warning",
+        severity: isDatacenter ? "error" : usual,
         message: isDatacenter
           ? t`Node name "${name}" looks like a member of the WAN pool, which has names such as "node.datacenter", and "${last}" is a datacenter. Use dashes.`
           : t`Node name "${name}" looks like a member of the WAN pool, which has names such as "node.datacenter". Use dashes.`,

@@ -1,5 +1,4 @@
 /** What the Helm charts of Loki, Mimir and Tempo take from their values, and what they ignore. */
-import { folderOf, resolvePath } from "../fileNames.ts";
 import type { Assignment, Document } from "../model/assignments.ts";
 import type { Location, Source } from "../model/source.ts";
 import {
@@ -24,17 +23,17 @@ const COMPONENTS = ["ingester", "distributor", "deploymentMode", "singleBinary",
 /** Keys below `loki` or `mimir` that only a chart's values have. */
 const CHART_KEYS = ["structuredConfig", "commonConfig", "schemaConfig", "auth_enabled"];
 
-const SAMPLE_FOLDERS = ["ci", "tests", "example", "examples", "docs"];
+const CHART_SAMPLES = ["ci/", "tests/", "example/", "examples/", "scenarios/", "docs/", "Makefile"];
 
-/** For a `Chart.yaml`: the folders with the chart's tests and examples, and with the charts that it downloaded. */
-export function foldersNotDeployed({ path, text }: Source): string[] {
+/** For a `Chart.yaml`: the paths of the chart's tests and examples, and of the charts that it downloaded. */
+export function pathsNotDeployed({ path, text }: Source): string[] {
   const downloaded = itemsOf(nodeAt(parseYaml(text).root, "dependencies"))
     .filter((chart) => /^(?:https?|oci):/.test(stringOf(nodeAt(chart, "repository")) ?? ""))
-    .map((chart) => `charts/${stringOf(nodeAt(chart, "name")) ?? ""}`);
+    .map((chart) => `charts/${stringOf(nodeAt(chart, "name")) ?? ""}/`);
   // In a project's own chart, `ci` may be an environment.
   const isPublished = /^(?:home|sources|maintainers):/m.test(text);
-  return [...(isPublished ? SAMPLE_FOLDERS : []), ...downloaded].map(
-    (name) => `${resolvePath(folderOf(path), name)}/`,
+  return [...(isPublished ? CHART_SAMPLES : []), ...downloaded].map(
+    (name) => path.slice(0, -"Chart.yaml".length) + name,
   );
 }
 

@@ -6,7 +6,7 @@ import { folderOf } from "../fileNames.ts";
 import { memoize } from "../../base/collections.ts";
 import { environmentWord } from "../model/site.ts";
 import type { Source } from "../model/source.ts";
-import { foldersNotDeployed } from "./charts.ts";
+import { pathsNotDeployed } from "./charts.ts";
 import { carriedScriptOf } from "./shell.ts";
 
 type Values = ReadonlyMap<string, Source | undefined>;
@@ -21,7 +21,7 @@ export interface Influence {
   readonly settings: readonly string[];
   /** Whether these are a chart's values that say nothing of a ring. */
   readonly isWithoutRing: boolean;
-  /** Folders that it shows to be no part of the deployment. */
+  /** Folders and files that it shows to be no part of the deployment. */
   readonly notDeployed?: readonly string[];
 }
 
@@ -47,8 +47,7 @@ export const ALONE: FileContext = {
 export const LEFT_OUT: FileContext = { ...ALONE, key: "left out" };
 
 export function readInfluence(source: Source): Influence {
-  if (/(?:^|\/)Chart\.yaml$/.test(source.path))
-    return { ...NOTHING, notDeployed: foldersNotDeployed(source) };
+  if (/(?:^|\/)Chart\.yaml$/.test(source.path)) return { ...NOTHING, notDeployed: pathsNotDeployed(source) };
   if (isValues(source.path)) return { ...NOTHING, values: valuesOf(source) };
   if (/(?:values[^/]*|(?:^|\/)values\/[^/]+)\.ya?ml(?:\.(?:tf)?tm?pl)?$/.test(source.path))
     return { ...NOTHING, isWithoutRing: !/memberlist|cluster_label/i.test(source.text) };

@@ -129,6 +129,12 @@ it.each([
   expect(check({ [path]: text })).toMatchObject({ gaps: [`${path}:${line}`], isClear: false });
 });
 
+it("doesn't take the tags of an alert in rendered output for a template", () => {
+  const text = `---\n# Source: logs/templates/map.yaml\n${LOKI}  alert: "{{ $labels.job }} is down"\n`;
+  expect(check({ "stdin.yaml": text }).gaps).toEqual([]);
+  expect(check({ "templates/map.yaml": text }).gaps).toHaveLength(1);
+});
+
 it("doesn't take an address that the agent looks up itself for a template", () => {
   expect(check({ "a.hcl": `${consul('"10.1.0.1"')}bind_addr = "{{ GetPrivateIP }}"\n` }).gaps).toEqual([]);
 });

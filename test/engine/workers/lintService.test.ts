@@ -76,6 +76,16 @@ it("compares an edit with HEAD only in a trusted workspace, and until it is comm
   await eventually("the warning's end", () => Promise.resolve(rulesOf(STAGING).length === 0), 20_000);
 });
 
+it("marks an edit once, on its own line, and offers the committed value there", async () => {
+  const site = (name: string, seed: string): string => `datacenter = "${name}"\nretry_join = ["${seed}"]\n`;
+  commit(folder, { "alpha.hcl": site("alpha", "10.7.1.9"), "omega.hcl": site("omega", "10.7.2.9") });
+  write("omega.hcl", site("omega", "10.7.1.9"));
+  await start();
+  expect(["alpha.hcl", "omega.hcl"].map(rulesOf)).toEqual([[], ["lan-join-shared-seed"]]);
+  const fixes = await service.fixes("omega.hcl", shown().get("omega.hcl")?.findings);
+  expect(fixes?.[0]?.fix.edits).toMatchObject([{ line: 2, text: "10.7.2.9" }]);
+});
+
 it("reads the workspace and places each finding on its value", () => {
   expect(rulesOf("dc2/b.hcl")).toContain("lan-join-other-datacenter");
   const finding = shown()

@@ -7,7 +7,7 @@ import { writeFiles } from "../../../io/files/writeFiles.ts";
 import type { Readable, Writable } from "node:stream";
 import path from "node:path";
 import { BaseCommit } from "../../../io/files/baseCommit.ts";
-import { CopiedValues } from "../../../lint/changes/copiedValues.ts";
+import { ChangedValues } from "../../../lint/changes/changedValues.ts";
 import { hideSecrets, hideSecretsOf } from "../../../base/hideSecrets.ts";
 import { ok, type Result } from "../../../base/result.ts";
 import { t } from "../../../base/message.ts";
@@ -21,7 +21,7 @@ import {
 import { isErrorOrWarning, type LintFinding, type Severity } from "../../../lint/finding.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
 import { groupBy } from "../../../base/collections.ts";
-import { filesLeadingToJoins } from "../../../lint/changes/ways.ts";
+import { hasFollowedJoin } from "../../../lint/changes/ways.ts";
 import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
 import { lintVerdict, type LintFacts, type UncheckedPlace } from "../../../lint/report/verdict.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
@@ -56,7 +56,7 @@ export async function runLint(args: LintArguments, streams: LintStreams = proces
     if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
     const session = createSession(run.workspace.texts, run.options);
     const base = await readBase(run.workspace, args.since);
-    const changes = new CopiedValues(base.texts, shownPath);
+    const changes = new ChangedValues(base.texts, shownPath);
     const judged = filterFindings(session, live.value, { ...run, changes });
     const code = await report({ ...judged, base }, session, run, args, streams);
     return hasFailed ? 2 : code;
@@ -203,17 +203,18 @@ function uncheckedPlaces(
   { unreadable }: Workspace,
   base: Base,
 ): UncheckedPlace[] {
-  const gaps = gapsOf(coverage);
-  const committed = session.files().filter(({ path }) => base.texts.has(path));
-  const followed = filesLeadingToJoins(gaps.length === 0 ? [] : committed.map(({ source }) => source));
   const places = [
-    ...gaps.map(({ at, what, join }) => ({
-      path: at.path,
-      line: session.sourceOf(at.path)?.position(at.span.start).line ?? 1,
-      reason: what,
-      holdsJoin: join !== undefined,
-      isWatched: join === "computed" && followed.has(at.path) && base.baseProblem === undefined,
-    })),
+    ...gapsOf(coverage).map(({ at, what, join }) => {
+      const source = session.sourceOf(at.path);
+      const isCompared = source !== undefined && base.texts.has(at.path) && base.baseProblem === undefined;
+      return {
+        path: at.path,
+        line: source?.position(at.span.start).line ?? 1,
+        reason: what,
+        holdsJoin: join !== undefined,
+        isWatched: join === "computed" && isCompared && hasFollowedJoin(source),
+      };
+    }),
     ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false })),
   ];
   return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()]

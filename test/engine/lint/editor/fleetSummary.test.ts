@@ -35,6 +35,14 @@ it("two lanes that could merge name each other, with both places", () => {
   });
 });
 
+it("two lanes of one name are called by their environments", () => {
+  const { lanes } = summaryOf({
+    "prod/a.hcl": agent("dc1", "10.1.0.1", "10.1.0.2"),
+    "staging/a.hcl": agent("dc1", "10.2.0.1", "10.2.0.2"),
+  });
+  expect(lanes.map(({ conflicts }) => conflicts[0]?.otherName)).toEqual(["dc1 of staging", "dc1 of prod"]);
+});
+
 it("lanes of their own have no conflicts, and no key leaves", () => {
   const summary = summaryOf({
     "dc1/a.hcl": agent("dc1", "10.1.0.1", "10.1.0.2"),

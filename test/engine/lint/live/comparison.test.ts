@@ -118,7 +118,7 @@ describe("a key", () => {
     const other = pool("dc2 LAN", DC2.members, { keyFingerprints: [PRINT] });
     expect(facts("10.1.0.1", [DC1, other], `encrypt = "${KEY}"\n`)).toContainEqual({
       severity: "warning",
-      message: `This is also the gossip key of dc2 LAN (${PRINT}), so it doesn't keep lane "dc1" separate. Give each pool its own key.`,
+      message: `This is also the gossip key of dc2 LAN (${PRINT}), so it doesn't keep lane "dc1" separate. Unless they are federated, give each pool its own key.`,
     });
   });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { CopiedValues } from "../../../../engine/lint/changes/copiedValues.ts";
+import { ChangedValues } from "../../../../engine/lint/changes/changedValues.ts";
 import type { LintFinding } from "../../../../engine/lint/finding.ts";
 import { applyEdits } from "../../../../engine/lint/fixes/edits.ts";
 import { Source } from "../../../../engine/lint/model/source.ts";
@@ -13,7 +13,7 @@ function versions(files: Files, side: "$1" | "$2"): [string, string][] {
 
 function find(files: Files): LintFinding[] {
   const sources = versions(files, "$2").map(([path, text]) => new Source(path, text));
-  return new CopiedValues(new Map(versions(files, "$1"))).find(sources);
+  return new ChangedValues(new Map(versions(files, "$1"))).find(sources);
 }
 
 const JOIN = { "boot.sh.tftpl": 'retry_join = ["provider=aws tag_key=mesh tag_value=${fleet}"]\n' };
@@ -67,6 +67,7 @@ const CAUGHT: Record<string, Files> = {
     ...twice("ENV/patch.yaml", "env:\n  - name: RING\n    value: VALUE\n"),
   },
   "a flag and its value as two items": twice("ENV.json", '{ "command": ["-retry-join", "VALUE"] }'),
+  "a join command": twice("ENV/boot.sh", "/usr/bin/consul join -wan VALUE\n"),
   "a label": twice("ENV/values.yaml", "memberlist:\n  cluster_label: VALUE\n"),
   "a datacenter": { "consul.j2": 'datacenter = "{{ site }}"\n', ...twice(".env.ENV", "SITE=VALUE\n") },
   "environments of any name": {

@@ -1,8 +1,8 @@
 /**
- * Finds the edit that gives one environment another's value, where that value leads to a join. It compares
- * texts with those of a base commit. It can only add a warning: what it doesn't find proves nothing.
+ * Compares the values that lead to a join with those of a base commit. It finds the edit that gives one
+ * environment another's value, or all environments the same one. What it doesn't find proves nothing.
  */
-import { changeBetween, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
+import { addTo, changeBetween, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { findingAt, JOIN_HARD_CODED, VALUE_COPIED } from "../config/ruleNames.ts";
 import type { FindingLocation, LintFinding, ResolvedFix } from "../finding.ts";
@@ -31,7 +31,7 @@ const NOT_OF_ENVIRONMENT = /(?:^|\/)(?:host_vars|playbooks|tasks|handlers|bin|sc
 /** Within one file, such a reference means one value. */
 const REFERENCE = /^(?:var|local|module|data)\.[\w.-]+$/;
 
-export class CopiedValues {
+export class ChangedValues {
   private readonly edits = memoize((source: Source): ReadonlyMap<Statement, Edited> => {
     const before = this.sourceBefore(source.path);
     return before === undefined
@@ -52,17 +52,13 @@ export class CopiedValues {
       .flatMap((source) => [...this.edits(source).values()])
       .filter((edited) => addedBy(edited).length > 0);
     const ways = changed.length === 0 ? new Map<Statement, Step>() : findWays(sources);
-    const byName = groupBy([...ways.values()], ({ name }) => withoutEnvironment(name));
-    const byFile = groupBy([...ways.values()], ({ source }) => source);
+    const byValue = new Map<string, Step[]>();
+    for (const step of ways.values())
+      for (const { text } of step.statement.values) addTo(byValue, text, step);
     return changed.flatMap((own) => {
       const way = ways.get(own.statement);
       if (way === undefined) return [];
-      const namesakes = byName.get(withoutEnvironment(way.name)) ?? [];
-      const counterparts = [
-        ...namesakes.filter((other) => areTwoEnvironments(way, other)),
-        ...(byFile.get(own.source) ?? []).filter((other) => goToTwoEnvironments(way, other)),
-      ];
-      return this.firstCopy(own, way, counterparts) ?? hardCodedJoin(own, way) ?? [];
+      return this.firstCopy(own, way, byValue) ?? hardCodedJoin(own, way) ?? [];
     });
   }
 
@@ -74,9 +70,15 @@ export class CopiedValues {
     return !before.startsWith(upToEnd) && !`\n${before}`.endsWith(`\n${fromStart}`);
   }
 
-  private firstCopy(own: Edited, way: Step, counterparts: readonly Step[]): LintFinding | undefined {
+  private firstCopy(
+    own: Edited,
+    way: Step,
+    byValue: ReadonlyMap<string, readonly Step[]>,
+  ): LintFinding | undefined {
     for (const value of addedBy(own))
-      for (const { source, statement } of counterparts) {
+      for (const step of byValue.get(value.text) ?? []) {
+        if (!areCounterparts(way, step)) continue;
+        const { source, statement } = step;
         const theirs = statement.values.find(({ text }) => text === value.text);
         const other = theirs && this.edits(source).get(statement);
         if (!theirs || !other || !differed(own, other)) continue;
@@ -138,10 +140,11 @@ function differed(one: Edited, other: Edited): boolean {
   );
 }
 
-/** Values of any names are counterparts if they go into the same setting of two environments. */
-function goToTwoEnvironments({ next: one }: Step, { next: other }: Step): boolean {
-  if (one === undefined || other === undefined) return false;
-  return one.name === other.name && areTwoEnvironments(one, other);
+/** Whether they are one variable of two environments. In one file, their names may differ if they go into one. */
+function areCounterparts(one: Step, other: Step): boolean {
+  if (withoutEnvironment(one.name) === withoutEnvironment(other.name)) return areTwoEnvironments(one, other);
+  if (one.source !== other.source || one.next === undefined || other.next === undefined) return false;
+  return one.next.name === other.next.name && areTwoEnvironments(one.next, other.next);
 }
 
 function areTwoEnvironments(one: Placed, other: Placed): boolean {
