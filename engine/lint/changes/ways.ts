@@ -37,7 +37,7 @@ const STEPS_MAX = 6;
 
 /** The shortest way of each statement that leads to such a setting. */
 export function findWays(all: readonly Source[]): ReadonlyMap<Statement, Step> {
-  const sources = all.filter(({ path }) => !DOCUMENTATION.test(path));
+  const sources = all.filter((source) => !isDocumentation(source));
   const ways = new Map<Statement, Step>();
   const seen = new Set([...NO_NAME].flatMap((name) => [name, `${name}[]`]));
   const settings = flattened(sources, settingsIn);
@@ -73,8 +73,14 @@ export function findWays(all: readonly Source[]): ReadonlyMap<Statement, Step> {
 
 /** Whether `findWays` starts at a join in this file. */
 export function hasFollowedJoin(source: Source): boolean {
-  return !DOCUMENTATION.test(source.path) && settingsIn(source).some(({ goal }) => goal === "join");
+  return !isDocumentation(source) && settingsIn(source).some(({ goal }) => goal === "join");
 }
+
+/** The schemas of Kubernetes only describe settings too. They mention every name, and fill megabytes. */
+const isDocumentation = memoize(({ path, text }: Source): boolean => {
+  const isSchema = text.match(/^kind: .*/gm)?.every((line) => line === "kind: CustomResourceDefinition");
+  return isSchema === true || DOCUMENTATION.test(path);
+});
 
 const wordsOf = memoize(
   ({ text }: Source) =>

@@ -162,6 +162,7 @@ it.each<[string, Files]>([
     { "prod/a.tpl": 'retry_join = ["«${stage}→prod».example.net"]\n' },
   ],
   ["a renamed variable", { "a.tpl": 'retry_join = ["«${seed}→${first}»"]\n' }],
+  ["a schema", twice("ENV.yml", "kind: CustomResourceDefinition\nadditionalPeers: VALUE\n")],
   ["a comment", { ...JOIN, ...twice("ENV.yml", "fleet: a # VALUE\n# fleet: VALUE\n") }],
   ["words of a command", { ...JOIN, ...twice("ENV.yml", "fleet: |\n  echo VALUE again\n") }],
   ["two scripts", { ...JOIN, "bin/up.sh": "FLEET=b\n", "bin/down.sh": "FLEET=«a→b»\n" }],
