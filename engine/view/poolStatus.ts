@@ -200,6 +200,11 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
 }
 
 /** The view without the doubts that end once the user says that all members are meant to share the pool. */
-export function asOnePool({ census: _, ...view }: PoolView): PoolView {
-  return { ...view, findings: view.findings.filter((finding) => !mayBeOnePool(finding)) };
+export function asOnePool(view: PoolView): PoolView {
+  const { by = [], groups = [] } = view.census ?? {};
+  return {
+    ...view,
+    census: { by, groups },
+    findings: view.findings.filter((finding) => !mayBeOnePool(finding)),
+  };
 }

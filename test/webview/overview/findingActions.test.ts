@@ -20,7 +20,8 @@ it("offers to include the other side's members until one of them is asked", () =
 });
 
 it("offers no firewall rules while Raft is shared, or unread with servers on the other side", () => {
-  const { mayCut: _, ...notYet } = merge;
+  const notYet = { ...merge };
+  delete notYet.mayCut;
   for (const finding of [{ ...notYet, kind: "raft" }, notYet])
     expect(actionsOf({ ...view, findings: [finding] }, finding, live)).not.toContain("rules");
 });
