@@ -87,7 +87,8 @@ export class Watch {
   /** Waits for a finding of that kind. */
   async finding(kind: string, timeoutMs = 120_000): Promise<FindingRow> {
     return eventually(
-      `a finding of kind ${kind}; there are ${JSON.stringify(this.view.findings)}`,
+      () =>
+        `a finding of kind ${kind} among ${this.names().join()}; there are ${JSON.stringify(this.view.findings)}`,
       () => Promise.resolve(this.view.findings.find((finding) => finding.kind === kind)),
       timeoutMs,
     );
