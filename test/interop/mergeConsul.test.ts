@@ -25,16 +25,15 @@ describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacen
   it("mingles LAN and WAN: kind M, and nothing that cuts is offered", async () => {
     const net = `${LOOPBACK}.21`;
     const shared = { datacenter: "dc1", server: true, bootstrapExpect: 2 };
-    await Promise.all([
+    const [s11, s12] = await Promise.all([
       start({ ...shared, name: "s11", ip: `${net}.11` }),
       start({ ...shared, name: "s12", ip: `${net}.12`, join: `${net}.11` }),
     ]);
-    const [s11, s12] = lab.agents.slice(-2);
-    if (s11 === undefined || s12 === undefined) throw new Error("no servers");
     const c11 = await start({ datacenter: "dc1", name: "c11", ip: `${net}.21`, join: `${net}.11` });
     await lists(s12, "c11");
     await lists(s11, "s12.dc1", true);
-    const watch = await lab.watch(`${net}.11`, 8301, "lan");
+    // A server may miss the gossip about the WAN members, and then never lists them. The client always does.
+    const watch = await lab.watch(c11.ip, 8301, "lan");
     await c11.command("join", `${net}.11:8302`);
     const finding = await watch.finding("lan-wan");
     noteTime("M: from first sight to finding", watch.delayMs(finding));
