@@ -130,20 +130,13 @@ function fixDiff({ texts }: FixedWorkspace, before: ReadonlyMap<string, string>)
 }
 
 async function report(
-  {
-    all,
-    fresh,
-    stale,
-    fingerprints: prints,
-    known,
-    suppressed,
-    base,
-  }: FilteredFindings & { readonly base: Base },
+  judged: FilteredFindings & { readonly base: Base },
   session: FleetSession,
   run: LintRun,
   args: LintArguments,
   { stdout, stderr }: LintStreams,
 ): Promise<number> {
+  const { all, fresh, stale, fingerprints: prints, known, suppressed, base } = judged;
   const { workspace } = run;
   const causes = mergeDuplicates(
     fresh.filter(({ severity }) => SEVERITY_RANK[severity] >= SEVERITY_RANK[args.show]),
