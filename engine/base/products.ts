@@ -102,6 +102,8 @@ interface ServerFiles {
   readonly keyring: string;
   /** Has the members that it joins when it starts. */
   readonly serfSnapshot: string;
+  /** The folder with the keys that decrypt the secrets in Raft. */
+  readonly keystore?: string;
 }
 
 interface Raft {
@@ -206,7 +208,12 @@ export const NOMAD: RaftProduct = {
     tokenVariable: "NOMAD_TOKEN",
     loginVariable: "NOMAD_HTTP_AUTH",
   },
-  files: { subfolder: "/server", keyring: "serf.keyring", serfSnapshot: "serf/snapshot" },
+  files: {
+    subfolder: "/server",
+    keyring: "serf.keyring",
+    serfSnapshot: "serf/snapshot",
+    keystore: "keystore",
+  },
   raft: {
     port: 4647,
     listPeers: "nomad operator raft list-peers",

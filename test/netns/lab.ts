@@ -183,6 +183,11 @@ export class Lab {
     return this.logs.get(name) ?? "";
   }
 
+  runs(name: string): boolean {
+    const child = this.children.get(name);
+    return child?.exitCode === null && child.signalCode === null;
+  }
+
   /** Resolves when the program has ended. */
   async ended(name: string): Promise<void> {
     const child = this.children.get(name);

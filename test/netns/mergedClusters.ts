@@ -3,7 +3,7 @@
  * wrong join merges them. Hosts `a1`… and `b1`… are servers, `a9` and `b9` clients, and `a8` a client that may be down.
  */
 import { randomBytes, randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { eventually, findAgent } from "../support/agents/agents.ts";
@@ -32,10 +32,13 @@ export interface Scene {
   readonly isSupervised?: boolean;
   /** Further hosts: clients, or with a number from 20 on, a server of the datacenter `dc2`. */
   readonly more?: readonly string[];
+  /** Nomad servers that run tasks too. */
+  readonly alsoClients?: readonly string[];
 }
 
 /** With this many keys, Consul ages by itself. Smaller clusters are told to take a snapshot, and keep a short log. */
 export const AGED_BY_DEFAULT = 16_500;
+const NOBODY = 65_534;
 const TLS_PORT = 18_501;
 
 export const siteOf = (host: string): Site => (host.startsWith("a") ? "a" : "b");
@@ -236,6 +239,12 @@ export class MergedClusters {
 
   async remove(): Promise<void> {
     this.units.close();
+    // Tasks outlive their agent.
+    for (const host of this.hosts.filter((each) => this.runsTasks(each)))
+      await this.lab.exec("rt", "sh", [
+        "-c",
+        `ip netns pids ${this.lab.namespace(host)} | xargs -r kill -KILL`,
+      ]);
     await this.lab.remove();
   }
 
@@ -268,7 +277,7 @@ export class MergedClusters {
       : ["-XPUT", "-d", site, `${this.url}/kv/${key}`];
   }
 
-  private async put(site: Site, host: string, key: string): Promise<boolean> {
+  async put(site: Site, host: string, key: string): Promise<boolean> {
     return (
       (await this.lab.exec(host, "curl", [...this.curlWords(site), ...this.writeWords(site, key)])).code === 0
     );
@@ -311,13 +320,37 @@ export class MergedClusters {
       "config/agent.json",
       JSON.stringify(this.isNomad ? this.nomad(host) : this.consul(host)),
     );
-    this.lab.start(host, host, this.binary, ["agent", `-config${this.isNomad ? "" : "-dir"}=${config}`]);
+    const words = ["agent", `-config${this.isNomad ? "" : "-dir"}=${config}`];
+    if (this.runsTasks(host)) this.startUnprivileged(host, words);
+    else this.lab.start(host, host, this.binary, words);
     // Any answer will do: without a leader, no token works.
     const ask = ["-sk", "--max-time", "2", `${this.url}/agent/none`];
     await eventually(
       () => `${host} to answer: ${this.lab.log(host).slice(-900)}`,
       async () => (await this.lab.exec(host, "curl", ask)).code === 0,
     );
+  }
+
+  private runsTasks(host: string): boolean {
+    return this.isNomad && (this.isClient(host) || this.scene.alsoClients?.includes(host) === true);
+  }
+
+  /** As root, a Nomad client would change the machine's cgroups, and find its sockets in /run. */
+  private startUnprivileged(host: string, words: readonly string[]): void {
+    const data = this.folder(host, "data");
+    chmodSync(this.lab.folder, 0o711);
+    mkdirSync(data, { recursive: true });
+    for (const folder of [path.dirname(data), data]) chownSync(folder, NOBODY, NOBODY);
+    const docker = `plugin "docker" { config { endpoint = "unix://${data}/no-docker.sock" } }`;
+    this.lab.write(
+      host,
+      "config/drivers.hcl",
+      `plugin "raw_exec" { config { enabled = true } }\n${docker}\n`,
+    );
+    // The program's own folder may be closed to that user.
+    const mounts = 'mount -t tmpfs none /run && touch /run/nomad && mount --bind "$0" /run/nomad';
+    const start = `HOME=${data} exec setpriv --reuid=${NOBODY} --regid=${NOBODY} --clear-groups /run/nomad "$@"`;
+    this.lab.start(host, host, "unshare", ["-m", "sh", "-c", `${mounts} && ${start}`, this.binary, ...words]);
   }
 
   private raftSettings(): object {
@@ -374,9 +407,10 @@ export class MergedClusters {
       disable_update_check: true,
       consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
       acl: { enabled: this.scene.hasAcls === true },
-      ...(this.isClient(host)
-        ? { client: { enabled: true, servers: joins, options: NO_FINGERPRINTS } }
-        : { server }),
+      ...(!this.isClient(host) && { server }),
+      ...(this.runsTasks(host) && {
+        client: { enabled: true, servers: joins, cpu_total_compute: 4_000, options: NO_FINGERPRINTS },
+      }),
     };
   }
 }

@@ -32,12 +32,13 @@ export class Operator {
     driven.lab.write(host, "lanekeeper", program);
   }
 
-  /** Runs the command, and all that it leads to, until the runbook is done. */
-  async follow(first: string, commandsMax: number): Promise<void> {
+  /** Runs the command, and all that it leads to, until the runbook is done, or shows the step `until`. */
+  async follow(first: string, commandsMax: number, until?: string): Promise<void> {
     for (let command = first; ;) {
       const { stdout } = await this.type(command);
       if (/^ {2}STOP /m.test(stdout)) throw new Error(`the runbook stopped:\n${stdout}`);
       await this.read(stdout);
+      if (until !== undefined && stdout.startsWith(until)) return;
       for (const section of stdout.split("\n\n")) {
         if (section.startsWith("To run:")) await this.runOnHosts(section);
         if (section.startsWith("Save what this prints")) await this.collectOutput(section);

@@ -34,7 +34,7 @@ export class CureUser {
   /** The runbook's letter for each site. */
   private letters = { a: "A", b: "B" };
 
-  constructor(private readonly clusters: MergedClusters) {}
+  constructor(protected readonly clusters: MergedClusters) {}
 
   get stays(): Site {
     return siteNamed(/(\S+) stays, because/.exec(this.text)?.[1] ?? "");

@@ -68,6 +68,9 @@ export class Units {
     switch (verb) {
       case "start":
         return this.start(host);
+      case "restart":
+        await this.lab.stop(host, "SIGTERM");
+        return this.start(host);
       case "stop":
         return this.lab.stop(host, "SIGTERM");
       case "kill":
@@ -80,7 +83,7 @@ export class Units {
   private async start(host: string): Promise<void> {
     const run = Symbol(host);
     this.wanted.set(host, run);
-    await this.unit.start(host);
+    if (!this.lab.runs(host)) await this.unit.start(host);
     if (this.isSupervising) void this.supervise(host, run);
   }
 

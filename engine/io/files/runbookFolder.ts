@@ -215,6 +215,9 @@ const report = v.object({
   datacenters: names,
   hasNewKey: v.boolean(),
   isRestored: v.boolean(),
+  replicas: v.exactOptional(v.array(whole)),
+  isAlsoClient: v.exactOptional(v.boolean()),
+  isClientPaused: v.exactOptional(v.boolean()),
 });
 
 const decision = v.object({
@@ -224,6 +227,8 @@ const decision = v.object({
   order: v.array(whole),
   cleanIndex: v.object({ a: whole, b: whole }),
   datacenters: names,
+  replicas: v.exactOptional(v.array(whole)),
+  alsoClients: v.exactOptional(v.array(whole)),
 });
 
 const journal = v.object({

@@ -40,6 +40,15 @@ export function serverFolder(kind: PoolKind): string {
   return `"\${${DATA_DIR}:?}${raftProductOf(kind).files.subfolder}`;
 }
 
+/** Goes with each copy of Raft: before Nomad 1.9, its variables can't be read without these keys. */
+export function copyKeystore(kind: PoolKind): string[] {
+  const { keystore } = raftProductOf(kind).files;
+  if (keystore === undefined) return [];
+  const folder = `${serverFolder(kind)}/${keystore}`;
+  // Stays English: it is a command.
+  return [`[ ! -d ${folder}" ] || cp -a ${folder}" ${folder}.copy-$(date +%s)"`];
+}
+
 /** The port that the server advertises, or else its product's usual one. */
 export function rpcPortOf(server: CaseMember | undefined, kind: PoolKind): number {
   return server?.agent.rpcPort || raftProductOf(kind).raft.port;

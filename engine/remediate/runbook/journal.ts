@@ -154,6 +154,10 @@ export interface Decision {
   readonly cleanIndex: Readonly<Record<SideKey, number>>;
   /** Other datacenters or regions. The leaving side's new key would cut it off from them. */
   readonly datacenters: readonly string[];
+  /** Servers that never vote. */
+  readonly replicas?: readonly number[];
+  /** Leaving servers that are Nomad clients too. */
+  readonly alsoClients?: readonly number[];
 }
 
 export interface Journal {

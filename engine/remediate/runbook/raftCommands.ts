@@ -11,6 +11,7 @@ import { copyRaft } from "../../diagnose/verdict/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import {
+  copyKeystore,
   DATA_DIR_NOTE,
   hostNames,
   onEach,
@@ -40,6 +41,7 @@ export function saveCommands(journal: Journal): ActionCommands {
         t`first all of them`,
       ),
       copyRaft(poolKind),
+      ...copyKeystore(poolKind),
       ...sides.flatMap((side) => {
         const file = snapshotName(journal.case, side);
         return [

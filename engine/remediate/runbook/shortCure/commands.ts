@@ -3,11 +3,11 @@ import { t } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/verdict/steps.ts";
-import { onEach, startLine, stopLine } from "../agentText.ts";
+import { copyKeystore, onEach, startLine, stopLine } from "../agentText.ts";
 import { otherSide, type CaseMember } from "../case.ts";
 import type { Decision, Journal } from "../journal.ts";
 import type { ActionCommands, CureTask } from "../step.ts";
-import { runningMembers, runningServers, stoppedMembers } from "./members.ts";
+import { isLoneLeaver, runningMembers, runningServers, serversToCheck, stoppedMembers } from "./members.ts";
 import { cureFiles } from "./script.ts";
 
 /** Lines for some hosts. `when` says in which order. */
@@ -15,7 +15,7 @@ type Block = readonly [hosts: readonly CaseMember[], when: string, ...lines: str
 
 export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
   const { decision } = journal;
-  const needsScript = task === "save" || task === "reset";
+  const needsScript = task !== "copy" && task !== "check" && task !== "review";
   const blocks =
     task === "copy" || task === "save" || decision === undefined
       ? savingBlocks(journal, task)
@@ -23,7 +23,7 @@ export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
   return {
     title: task === "review" ? t`List the data to review` : "",
     where: "",
-    files: needsScript ? cureFiles(journal.case) : [],
+    files: needsScript ? cureFiles(journal) : [],
     lines: blocks.flatMap(([hosts, when, ...lines]) =>
       hosts.length === 0 ? [] : [...onEach(hosts, when), ...lines],
     ),
@@ -32,15 +32,39 @@ export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
 }
 
 function savingBlocks(journal: Journal, task: CureTask): Block[] {
-  const line = task === "copy" ? copyRaft(journal.case.poolKind) : 'sh cure.sh save "$MARK_A" "$MARK_B"';
-  return [[runningServers(journal), "", line]];
+  const { poolKind } = journal.case;
+  const lines =
+    task === "copy"
+      ? [copyRaft(poolKind), ...copyKeystore(poolKind)]
+      : ['sh cure.sh save "$MARK_A" "$MARK_B"'];
+  return [[runningServers(journal), "", ...lines]];
+}
+
+export function leaveLine(journal: Journal, decision: Decision): string {
+  const stop = stopLine(journal.case.poolKind);
+  return isLoneLeaver(journal, decision) ? stop : `sh cure.sh leave ${otherSide(decision.stays)} && ${stop}`;
+}
+
+/** Starts a server that was stopped before it had left Raft. */
+export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: Decision): string {
+  const start = startLine(journal.case.poolKind);
+  return alsoClients.length === 0 ? start : `sh cure.sh pause ${otherSide(stays)} && ${start}`;
+}
+
+export function restoreLine({ stays, file }: Decision): string {
+  return `sh cure.sh restore ${otherSide(stays)} ${quoteIfNeeded(file.path)}`;
+}
+
+export function resumeLine({ stays }: Decision): string {
+  return `sh cure.sh resume ${otherSide(stays)} && systemctl restart nomad`;
 }
 
 function curingBlocks(
   journal: Journal,
-  { stays, file, order, cleanIndex }: Decision,
+  decision: Decision,
   task: Exclude<CureTask, "copy" | "save">,
 ): Block[] {
+  const { stays, file, order, cleanIndex, alsoClients = [] } = decision;
   const { members, poolKind } = journal.case;
   const leaves = otherSide(stays);
   const staying = runningServers(journal, stays);
@@ -52,13 +76,10 @@ function curingBlocks(
     case "stop": {
       // A server that is down still counts for the quorum, until it is forced out.
       const isAnyDown = stoppedMembers(journal, leaves).some(isServer);
-      // A lone server that Raft has removed would elect itself. The quorum holds without it.
-      const isJustStopped = servers.length === 1 && staying.length > 1;
-      const leave = isJustStopped ? "" : `sh cure.sh leave ${leaves} && `;
       return [
         [isAnyDown ? one : [], "", `sh cure.sh drop ${leaves}`],
         [clients, "", stopLine(poolKind)],
-        [servers, t`one at a time, in this order`, leave + stopLine(poolKind)],
+        [servers, t`one at a time, in this order`, leaveLine(journal, decision)],
       ];
     }
     case "remove":
@@ -68,11 +89,12 @@ function curingBlocks(
     case "restore":
       return [
         [servers, "", startLine(poolKind)],
-        [withFile, "", `sh cure.sh restore ${leaves} ${quoteIfNeeded(file.path)}`],
+        [withFile, "", restoreLine(decision)],
+        [servers.filter(({ id }) => alsoClients.includes(id)), t`one at a time`, resumeLine(decision)],
         [clients, "", startLine(poolKind)],
       ];
     case "check":
-      return [[[...one, ...withFile], "", "sh cure.sh check"]];
+      return [[[...one, ...serversToCheck(journal, decision)], "", "sh cure.sh check"]];
     case "review":
       return [
         [one, "", `sh cure.sh review ${cleanIndex[stays]}`],

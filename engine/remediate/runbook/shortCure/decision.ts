@@ -1,6 +1,6 @@
 /**
  * Decides from the servers' reports which side stays, and from which file the other side is restored. A side
- * stays if all its servers are voters and hold its own data; if both do, the leader's.
+ * stays if all its servers hold its own data, and all but read replicas vote; if both do, the leader's.
  */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -10,7 +10,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Decision, Journal } from "../journal.ts";
-import { runningServers } from "./members.ts";
+import { runningServers, runningVoters } from "./members.ts";
 import type { Report, SavedFile } from "./report.ts";
 
 const SIDES = ["a", "b"] as const;
@@ -38,6 +38,11 @@ export function decide(journal: Journal, reports: readonly Report[]): Result<Dec
     order: sides.leavingOrder(leaves),
     cleanIndex: { a: cleanIndex("a"), b: cleanIndex("b") },
     datacenters: [...new Set(reports.flatMap(({ datacenters }) => datacenters))],
+    replicas: sides.replicas,
+    alsoClients: sides
+      .of(leaves)
+      .filter(({ isAlsoClient }) => isAlsoClient)
+      .map(({ agent }) => agent),
   });
 }
 
@@ -68,6 +73,7 @@ function isOverwritten(report: Report, side: SideKey): boolean {
 class Sides {
   /** The leader, if all servers that name one agree. */
   readonly leader: CaseMember | undefined;
+  readonly replicas: readonly number[];
   private readonly members: readonly CaseMember[];
   private readonly names: Readonly<Record<SideKey, string>>;
 
@@ -77,6 +83,7 @@ class Sides {
   ) {
     this.members = journal.case.members;
     this.names = journal.case.names;
+    this.replicas = [...new Set(reports.flatMap(({ replicas = [] }) => replicas))];
     const named = reports.flatMap(({ peers }) => peers.filter(({ leader }) => leader));
     const [id = -1, ...others] = new Set(named.map((peer) => peer.id));
     this.leader = others.length === 0 ? this.members[id] : undefined;
@@ -88,6 +95,8 @@ class Sides {
 
   /** Why the reports prove nothing. */
   doubt(): Message | undefined {
+    if (SIDES.every((side) => this.hasOnlyOtherMark(side)))
+      return msg`The marks look swapped. Set MARK_A to a name in the data of ${this.names.a}, and MARK_B to one of ${this.names.b}. Then run cure.sh again on every server.`;
     const refused = SIDES.flatMap((side) =>
       this.of(side).filter((report) => report.isRefused && !isOverwritten(report, side)),
     );
@@ -105,17 +114,21 @@ class Sides {
 
   whyNotStay(side: SideKey): Message | undefined {
     const reports = this.of(side);
-    if (reports.length === 0) return msg`No server of ${this.names[side]} runs.`;
+    if (this.voters(side).length === 0) return msg`No voting server of ${this.names[side]} runs.`;
     const without = reports.filter((report) => currentFile(report)?.marks.includes(side) !== true);
     if (without.length > 0)
       return msg`The data of ${this.names[side]} wasn't found in a new snapshot of ${this.namesOf(without)}.`;
     // A server whose log has stalled keeps an old configuration, in which the leader doesn't vote.
     const following = reports.filter(({ peers }) => peers.some(({ leader, voter }) => leader && voter));
-    const isVoter = ({ agent }: Report): boolean =>
-      following.every(({ peers }) => peers.some(({ id, voter }) => id === agent && voter));
-    const behind = reports.filter((report) => !following.includes(report) || !isVoter(report));
+    const hasItsPlace = ({ agent }: Report): boolean =>
+      following.every(({ peers }) =>
+        peers.some(({ id, voter }) => id === agent && (voter || this.replicas.includes(agent))),
+      );
+    const behind = reports.filter((report) => !following.includes(report) || !hasItsPlace(report));
     if (behind.length > 0) return msg`Not yet voters under the leader: ${this.namesOf(behind)}.`;
-    const silent = this.peersOn(side).filter(({ id }) => !reports.some(({ agent }) => agent === id));
+    const silent = this.peersOn(side).filter(
+      ({ id }) => !this.replicas.includes(id) && !reports.some(({ agent }) => agent === id),
+    );
     return silent.length === 0
       ? undefined
       : msg`The quorum of ${this.names[side]} may need ${memberNames(silent)}: start it, or remove it from Raft.`;
@@ -129,7 +142,7 @@ class Sides {
     if (regions.length > 0)
       return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(clusterName))])}.`;
     // It must run until Raft has removed it, and could elect itself meanwhile.
-    const isOneOnOne = SIDES.every((each) => runningServers(this.journal, each).length === 1);
+    const isOneOnOne = SIDES.every((each) => this.voters(each).length === 1);
     const hasOwnRaft = this.of(side).some(
       ({ isRefused, peers }) => !isRefused && !peers.some(({ leader, voter }) => leader && voter),
     );
@@ -156,7 +169,7 @@ class Sides {
     const stalled = this.of(side).filter((report) => !report.isRefused && currentFile(report) === undefined);
     return stalled.length > 0
       ? msg`${this.namesOf(stalled)} can't take a snapshot, and no file holds the data of ${name}. It may be only in memory and in Raft's log, so don't stop those servers. The firewall runbook keeps them running until it is saved.`
-      : msg`No snapshot holds the data of ${name}, so all of it may be lost: keys, tokens, jobs. Check its mark. If you have a backup, put it on one of its servers, and add its path to the command there. Keep the copies of Raft: single values may still be in their log. Without a file, ${name} can only get the other side's data.`;
+      : msg`No snapshot holds the data of ${name}, so all of it may be lost: keys, tokens, jobs. Check that the marks are right, and not swapped. If you have a backup, put it on one of its servers, and add its path to the command there. Keep the copies of Raft: single values may still be in their log. Without a file, ${name} can only get the other side's data.`;
   }
 
   leavingOrder(side: SideKey): number[] {
@@ -164,6 +177,17 @@ class Sides {
     const inRaft = this.peersOn(side).flatMap(({ id }) => (running.includes(id) ? [id] : []));
     const isLast = (id: number): number => Number(id === this.leader?.id);
     return [...new Set([...inRaft, ...running])].sort((one, other) => isLast(one) - isLast(other));
+  }
+
+  private voters(side: SideKey): CaseMember[] {
+    return runningVoters(this.journal, side, this.replicas);
+  }
+
+  /** A leader overwrites one side, never both. */
+  private hasOnlyOtherMark(side: SideKey): boolean {
+    return this.of(side).some(({ files }) =>
+      files.some(({ marks, servers }) => marks.join() === otherSide(side) && servers.includes(side)),
+    );
   }
 
   /** The side's servers in the leader's Raft, in the order of `list-peers`. */

@@ -1,7 +1,7 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, type CaseMember, type RunbookCase } from "../case.ts";
-import { downMembers, type Journal } from "../journal.ts";
+import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../case.ts";
+import { downMembers, type Decision, type Journal } from "../journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 
@@ -25,6 +25,27 @@ export function runningMembers(journal: Journal, side?: SideKey): CaseMember[] {
 
 export function runningServers(journal: Journal, side?: SideKey): CaseMember[] {
   return runningMembers(journal, side).filter(isServer);
+}
+
+export function runningVoters(
+  journal: Journal,
+  side: SideKey,
+  replicas = journal.decision?.replicas ?? [],
+): CaseMember[] {
+  return runningServers(journal, side).filter(({ id }) => !replicas.includes(id));
+}
+
+/** A lone server that Raft has removed would elect itself. It is only stopped, if the quorum holds without it. */
+export function isLoneLeaver(journal: Journal, { stays }: Decision): boolean {
+  return runningVoters(journal, otherSide(stays)).length === 1 && runningVoters(journal, stays).length > 1;
+}
+
+/** The servers of the side that left whose report the last step needs. */
+export function serversToCheck(journal: Journal, { file, alsoClients = [] }: Decision): CaseMember[] {
+  const running = runningServers(journal);
+  return journal.case.members.filter(
+    (member) => member.id === file.agent || (alsoClients.includes(member.id) && running.includes(member)),
+  );
 }
 
 /** Those that may start again, with the other side in their files. Autopilot marks a crashed server as left. */

@@ -47,6 +47,11 @@ export interface Report {
   readonly datacenters: readonly string[];
   readonly hasNewKey: boolean;
   readonly isRestored: boolean;
+  /** Servers whose tags say that they never vote. */
+  readonly replicas?: readonly number[];
+  /** Whether this Nomad server runs tasks too. */
+  readonly isAlsoClient?: boolean;
+  readonly isClientPaused?: boolean;
 }
 
 const BEGIN = /^== (save|check) report (\w+)\/(\d+) .*$/gm;
@@ -69,6 +74,11 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Repo
       return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
     const [body = "", after] = rest.split(END);
     const report = readBody(body, server.id, task === "save" ? "save" : "check", runbookCase);
+    // The script of an earlier release ends at the agent's error.
+    if (after === undefined && task === "check" && body.includes("No cluster leader"))
+      return fail(
+        t`${lineText(server.name, 40)} has no leader. Start the servers that were stopped without \`cure.sh leave\`, and repeat step 4 there.`,
+      );
     if (after === undefined || report === undefined)
       return fail(
         t`The output of ${lineText(server.name, 40)} is incomplete. Run cure.sh there again, and take all of it, up to \`== end\`.`,
@@ -87,6 +97,7 @@ function readBody(
   const [facts = "", tables = ""] = body.split(/^== lists$/m);
   const lines = facts.split("\n");
   const isRefused = lines.includes("token refused");
+  const isLeaderless = task === "check" && lines.includes("no leader");
   const { lists, raft } = readPaste(tables, "cure.sh").evidence;
   const members = readMembers(lists, runbookCase);
   // Every server lists itself. An empty answer must not pass for one without the other side.
@@ -95,7 +106,7 @@ function readBody(
     lists.length === (task === "check" && hasWanPool(runbookCase.poolKind) ? 2 : 1) &&
     (task === "save" ? members.listed : members.alive).includes(agent) &&
     [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
-  if (!isWhole && !(isRefused && task === "save")) return undefined;
+  if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
   return {
     agent,
     task,
@@ -108,10 +119,16 @@ function readBody(
       marks: sidesIn(marks),
       servers: sidesIn(servers),
     })),
-    peers: raftMembers(runbookCase, raft[0]?.peers ?? []),
+    peers: raftMembers(runbookCase, raft[0]?.peers ?? []).map((peer) => ({
+      ...peer,
+      leader: peer.leader && !isLeaderless,
+    })),
     ...members,
     hasNewKey: lines.includes("new gossip key"),
     isRestored: lines.includes("restored"),
+    replicas: runbookCase.members.filter(({ name }) => lines.includes(`replica ${name}`)).map(({ id }) => id),
+    isAlsoClient: lines.includes("also a client"),
+    isClientPaused: lines.includes("client paused"),
   };
 }
 

@@ -20,10 +20,21 @@ import { hasStatement, type Decision, type Journal, type StepId } from "../journ
 import { confirmationCheck, type Check, type CureTask, type Runbook, type Step } from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand } from "../steps/productText.ts";
-import { cureCommands } from "./commands.ts";
+import { cureCommands, restoreLine } from "./commands.ts";
 import { decide } from "./decision.ts";
-import { runningMembers, runningServers, stoppedMembers } from "./members.ts";
+import {
+  cureMembers,
+  isLoneLeaver,
+  runningMembers,
+  runningServers,
+  runningVoters,
+  serversToCheck,
+  stoppedMembers,
+} from "./members.ts";
+import { serverProblems, sideProblems } from "./problems.ts";
 import type { Report } from "./report.ts";
+import { PAUSE_FILE } from "./tasks/nomadClient.ts";
+import { KEY_FILE } from "./tasks/restore.ts";
 
 export function shortCure(runbookCase: RunbookCase): Runbook {
   return {
@@ -31,7 +42,7 @@ export function shortCure(runbookCase: RunbookCase): Runbook {
       copy,
       save(runbookCase),
       removeJoins(runbookCase),
-      stop,
+      stop(runbookCase),
       remove,
       reset(runbookCase),
       restore,
@@ -83,7 +94,11 @@ const copy: Step = {
   ...confirmed("copy", msg`Confirm that every server has its copy.`),
   ...running("copy"),
   title: msg`Copy Raft, now`,
-  instruction: msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, keep that copy and make another.`,
+  instruction: (journal) =>
+    joinMessages([
+      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, keep that copy and make another.`,
+      journal.case.poolKind === "nomad" ? msg`Also copy \`alloc\` on clients: the merge can delete it.` : "",
+    ]),
   why: msg`The leader replaces the other side's data with its own. Raft keeps two snapshots, and takes a new one every few minutes.`,
   doneWhen: msg`every server has a folder raft.copy-TIME, also those that are down.`,
   otherwise: msg`The copy takes as much space as \`raft\`. If the disk is too full for that, copy it to another disk, and link it there under that name.`,
@@ -159,60 +174,61 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
   },
 });
 
+// Stays English: it is a command. With -x, it skips what is mounted into the tasks' folders.
+const COPY_DISKS = 'cp -ax "${DATA_DIR:?}/alloc" "$DATA_DIR/alloc.copy-$(date +%s)"';
+
+/** A Nomad client removes every allocation that its servers don't know. */
+function taskLossText(journal: Journal): Message | undefined {
+  if (journal.case.poolKind !== "nomad" || journal.decision === undefined) return undefined;
+  const { leaving, file } = decided(journal);
+  return msg`${leaving} will end its allocations newer than ${utcText(file.takenAtMs)}, and delete their disks. Copy them now, on each of its clients: \`${COPY_DISKS}\``;
+}
+
 const removeJoins = (runbookCase: RunbookCase): Step => ({
   ...freeze(runbookCase),
   ...confirmed("freeze", msg`Confirm that no config names the other side.`),
   instruction: msg`Remove the other side's addresses from the configs of both sides, and pause deployments of agents. Restart nothing. To find the joins: \`${findJoinsCommand(runbookCase)}\``,
+  outage: taskLossText,
   why: msg`An agent that starts with such an entry tries to join the other side. Start scripts, auto-join tags, and DNS names can lead there too.`,
   otherwise: msg`If the join was typed by hand, there is nothing to remove.`,
 });
 
-function lossText(decision: Decision, { case: { names } }: Journal): Message {
+function lossText(decision: Decision, { case: { names, poolKind } }: Journal): Message {
   const leaving = names[otherSide(decision.stays)];
   const loss = msg`Its newest snapshot is from ${utcText(decision.file.takenAtMs)}: it loses everything that it wrote after that, and its sessions.`;
   return joinMessages([
     decision.isOverwritten
       ? msg`${leaving} is already down: its servers hold the other side's data. It returns in step 7.`
-      : msg`${leaving} is down from now until step 7.`,
+      : msg`${leaving} is down until step 7; its writes may already fail.`,
     loss,
+    poolKind === "nomad" ? msg`Newer allocations end, and lose their disks: copy \`alloc\` first.` : "",
     msg`${names[decision.stays]} stays up, except for one election at most.`,
   ]);
 }
 
-const stop: Step = {
+const stop = ({ poolKind }: RunbookCase): Step => ({
   ...confirmed("stopAll", msg`Confirm that all of them are stopped.`),
   ...running("stop"),
   title: msg`Stop the side that leaves`,
   instruction: onceDecided(msg`Stop all its agents, the servers one at a time.`, (journal) => {
     const { stays, staying, leaving } = decided(journal);
     return joinMessages([
-      msg`${staying} stays, because its servers vote and hold its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too.`,
-      journal.case.poolKind === "nomad"
-        ? msg`First stop Nomad on its clients, which gossip doesn't list. Their tasks keep running.`
-        : "",
+      msg`${staying} stays, because its servers vote and hold its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too. Copy cure.sh again: it now knows who leaves.`,
+      isLoneLeaver(journal, decided(journal))
+        ? ""
+        : msg`Stopping servers without \`leave\` can cost ${staying} its quorum.`,
+      poolKind === "nomad" ? msg`First stop Nomad on its clients that aren't servers.` : "",
     ]);
   }),
   outage: (journal) => journal.decision && lossText(journal.decision, journal),
   why: msg`Each server leaves Raft before it stops, so the quorum holds however many servers each side has.`,
   doneWhen: msg`no agent of that side runs.`,
   otherwise: msg`If it still has its data, you can lose less of it: pause its writers, repeat step 2 on all servers, and add that output. If the agents don't run under systemd, use your own commands to stop and start them.`,
-  goBack: msg`Start the agents, and join them to the other side.`,
-};
-
-/** What a server shows of the other side. */
-function traces({ case: { members } }: Journal, { agent, peers, listed: ids }: Report): Message[] {
-  const side = members[agent]?.side;
-  const name = memberNames(members.filter(({ id }) => id === agent));
-  const foreign = members.filter((member) => member.side !== side && member.side !== "apart");
-  const inRaft = foreign.filter((member) => peers.some(({ id }) => id === member.id));
-  const inGossip = foreign.filter(({ id }) => ids.includes(id));
-  return [
-    ...(peers.some(({ leader }) => leader) ? [] : [msg`${name} has no leader.`]),
-    ...(inRaft.length === 0 ? [] : [msg`The Raft of ${name} still has ${memberNames(inRaft)}.`]),
-    ...(peers.some(({ id }) => id === undefined) ? [msg`The Raft of ${name} has an unknown server.`] : []),
-    ...(inGossip.length === 0 ? [] : [msg`${name} still lists ${memberNames(inGossip)}.`]),
-  ];
-}
+  goBack: joinMessages([
+    poolKind === "nomad" ? msg`Delete any ${PAUSE_FILE}.` : "",
+    msg`Start the agents, and join them to the other side.`,
+  ]),
+});
 
 function checkReportsOn(journal: Journal, side: SideKey): Report[] {
   return reportsOf(journal, "check").filter(({ agent }) => journal.case.members[agent]?.side === side);
@@ -232,7 +248,7 @@ const remove: Step = {
     const { stays } = decided(journal);
     const reports = checkReportsOn(journal, stays);
     if (reports.length === 0) return awaiting(runningServers(journal, stays).slice(0, 1));
-    const missing = reports.flatMap((report) => traces(journal, report));
+    const missing = reports.flatMap((report) => serverProblems(journal, decided(journal), report));
     return missing.length > 0 ? failing(missing) : { isDone: true, progress: msg`it is gone`, missing };
   },
   record: () => ({ reports: [] }),
@@ -245,12 +261,12 @@ const reset = ({ poolKind }: RunbookCase): Step => ({
   instruction: onceDecided(
     msg`Set its old state aside, and give it a key that you make.`,
     (journal) =>
-      msg`Make one key with \`${raftProductOf(poolKind).commands.keygen}\`, and export it as NEW_KEY on each host. Put it into your config management too. The servers need \`bootstrap_expect = ${runningServers(journal, decided(journal).leaves).length}\`.`,
+      msg`Copy cure.sh again. Make one key with \`${raftProductOf(poolKind).commands.keygen}\`, and export it as NEW_KEY on each host. Put it into your config management too. The servers need \`bootstrap_expect = ${runningVoters(journal, decided(journal).leaves).length}\`.`,
   ),
   why: msg`With the old key, one agent that was down merges the pools again when it starts. An agent ignores a new key until its old keyring is gone.`,
   doneWhen: msg`the old state of every agent is set aside, and its config folder has zz-gossip-key.hcl.`,
   otherwise: msg`Export CONFIG_DIR if the config folder isn't the usual one. An \`-encrypt\` flag overrides the file, and \`encrypt_verify_incoming = false\` defeats the key: remove both.`,
-  goBack: msg`Move the files back from lanekeeper-*/old-*, and delete zz-gossip-key.hcl.`,
+  goBack: msg`Move the files back from lanekeeper-*/old-*, and delete ${poolKind === "nomad" ? listed([KEY_FILE, PAUSE_FILE]) : KEY_FILE}.`,
 });
 
 const restore: Step = {
@@ -258,13 +274,19 @@ const restore: Step = {
   ...running("restore"),
   title: msg`Start it, and restore its data`,
   instruction: (journal) =>
-    journal.case.poolKind === "nomad" && journal.decision?.file.isClean === false
-      ? msg`Its old tokens work again after the restore. Stop the other side's jobs in it, and only then start its clients.`
-      : msg`Its old tokens work again after the restore. Start its clients last.`,
+    joinMessages([
+      msg`The restore erases earlier writes, and brings back its old tokens.`,
+      journal.case.poolKind === "nomad" && journal.decision?.file.isClean === false
+        ? msg`Then stop the other side's jobs in it.`
+        : "",
+      journal.case.poolKind === "nomad"
+        ? msg`Start its clients within 5 minutes after it. Earlier or later, they lose all tasks.`
+        : msg`Start its clients last.`,
+    ]),
   why: msg`The servers elect a leader with an empty Raft. The restore replaces all its data with that of the file.`,
   doneWhen: msg`the script says that the snapshot was restored.`,
-  otherwise: msg`Without a leader, check bootstrap_expect. If the token is refused and the config has an initial management token, give the script that one. A backup can take the file's place.`,
-  goBack: msg`Stop its agents, and repeat step 6.`,
+  otherwise: msg`Without a leader, check bootstrap_expect. If the token is refused and the config has an initial management token, give the script that one. To restore another file, name it and add --backup.`,
+  goBack: msg`Stop its agents, and repeat step 6. That loses all new writes.`,
 };
 
 const check: Step = {
@@ -274,23 +296,30 @@ const check: Step = {
   title: msg`Check both sides`,
   instruction: msg`Wait until the clients have joined.`,
   why: msg`An agent that kept the old key can't join its own side, and may join the other one.`,
-  doneWhen: msg`each side has a leader and only its own members, and the side that left has its data and a new key.`,
+  doneWhen: msg`each side has a leader, all its voters, and only its own members, and the side that left has its data and a new key.`,
   otherwise: msg`For an agent that is missing or on the wrong side: stop it, and repeat steps 5 to 7 for it, without the restore.`,
   goBack: msg`Nothing was changed.`,
   check: ({ journal }) => {
     const { stays, leaves, leaving, file } = decided(journal);
+    const unreported = serversToCheck(journal, decided(journal)).filter(
+      ({ id }) => !reportsOf(journal, "check").some(({ agent }) => agent === id),
+    );
     const [ofStaying] = checkReportsOn(journal, stays);
     const ofFile = checkReportsOn(journal, leaves).find(({ agent }) => agent === file.agent);
-    if (ofStaying === undefined || ofFile === undefined)
+    if (ofStaying === undefined || ofFile === undefined || unreported.length > 0)
       return awaiting([
         ...(ofStaying === undefined ? runningServers(journal, stays).slice(0, 1) : []),
-        ...journal.case.members.filter(({ id }) => ofFile === undefined && id === file.agent),
+        ...unreported,
       ]);
-    const absent = runningMembers(journal, leaves).filter(({ id }) => !ofFile.alive.includes(id));
     const missing = [
-      ...reportsOf(journal, "check").flatMap((report) => traces(journal, report)),
-      ...(absent.length === 0 ? [] : [msg`Not back in ${leaving}: ${memberNames(absent)}.`]),
-      ...(ofFile.isRestored ? [] : [msg`The restore of step 7 hasn't passed.`]),
+      ...reportsOf(journal, "check").flatMap((report) => serverProblems(journal, decided(journal), report)),
+      ...sideProblems(journal, stays, ofStaying),
+      ...sideProblems(journal, leaves, ofFile),
+      ...(ofFile.isRestored
+        ? []
+        : [
+            msg`The restore of step 7 hasn't passed. It erases what ${leaving} wrote since it started. Run on ${memberNames(journal.case.members.filter(({ id }) => id === file.agent))}: \`${restoreLine(decided(journal))}\``,
+          ]),
     ];
     if (missing.length > 0) return failing(missing);
     return ofFile.hasNewKey
@@ -304,12 +333,25 @@ const check: Step = {
 
 const NAMED_MAX = 20;
 
+/** How many of a side's servers its last report shows, and which members are gone. */
+function countText(journal: Journal, side: SideKey): Message {
+  const alive = new Set(checkReportsOn(journal, side).flatMap((report) => report.alive));
+  const servers = cureMembers(journal.case, side).filter(isServer);
+  const running = servers.filter(({ id }) => alive.has(id));
+  const gone = runningMembers(journal, side).filter(({ id }) => !alive.has(id));
+  return joinMessages([
+    msg`${journal.case.names[side]} has ${running.length} of ${servers.length}{one server|# servers}.`,
+    gone.length === 0 ? "" : msg`It has lost ${namesText(gone, NAMED_MAX)}.`,
+  ]);
+}
+
 function remainingNotes(journal: Journal): Message[] {
   const { stays, leaves, staying, leaving, file, isOverwritten } = decided(journal);
   const down = stoppedMembers(journal, leaves);
   const downServers = stoppedMembers(journal, stays).filter(isServer);
   const unknown = checkReportsOn(journal, stays).flatMap(({ unknownMembers }) => unknownMembers);
   return [
+    joinMessages([countText(journal, stays), countText(journal, leaves)]),
     isOverwritten
       ? msg`${staying} keeps what ${leaving} wrote while they were merged. Values may have been overwritten or deleted.`
       : msg`${staying} keeps what ${leaving} wrote while they were merged, and maybe older data. Values may have been overwritten or deleted.`,
@@ -325,6 +367,6 @@ function remainingNotes(journal: Journal): Message[] {
     unknown.length === 0
       ? ""
       : msg`Not in this runbook, and now in ${staying}: ${listed(unknown, Infinity)}. If one belongs to ${leaving}, give it the new key and delete its folder \`serf\`.`,
-    msg`Each side may have seen the other's secrets. Keep raft.copy-* and lanekeeper-* until you have reviewed the data; then delete them.`,
+    msg`Each side may have seen the other's secrets. Keep *.copy-* and lanekeeper-* until you have reviewed the data; then delete them.`,
   ].filter((note) => note !== "");
 }

@@ -60,6 +60,38 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     );
   });
 
+  it("isn't done while a side lacks a server or a voter, and names the clients that are gone", async () => {
+    await atStep5();
+    await user.paste(checkOutput(runbookCase, "a1", A_ALONE));
+    await user.answer("done");
+    await user.answer("done");
+    await user.paste(
+      checkOutput(runbookCase, "a1", { peers: ["a1", "a3"], members: ["a1", "a2=left", "a3"] }),
+    );
+    await user.paste(checkOutput(runbookCase, "b1", { ...B_CURED, peers: ["b1", "b2"] }));
+    expect(await user.screen()).toMatch(/Step 8 of 8.*Not back in a\*: a2\..*Not voting in b\*: b3/);
+    await user.paste(
+      checkOutput(runbookCase, "a1", { peers: A, members: A }) + checkOutput(runbookCase, "b1", B_CURED),
+    );
+    expect(await user.screen()).toContain("a* has 3 of 3 servers. It has lost a9. b* has 3 of 3 servers.");
+  });
+
+  it("counts no read replica as a voter", async () => {
+    const replicas = ["a3", "b3"];
+    await atStep2();
+    await user.paste(
+      saveOutputs(
+        runbookCase,
+        { ...WINNER, replicas, raft: { peers: SERVERS, leader: "a1", nonVoters: replicas } },
+        OVERWRITTEN,
+      ),
+    );
+    await user.answer("done");
+    await user.answer("done");
+    await user.paste(checkOutput(runbookCase, "a1", A_ALONE));
+    expect(await user.screen()).toMatch(/Step 6 of 8.*bootstrap_expect = 2/);
+  });
+
   it("takes no word for the data, and stops nobody without a file", async () => {
     await atStep2();
     await user.answer("done");

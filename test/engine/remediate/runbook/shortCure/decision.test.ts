@@ -120,7 +120,7 @@ describe("no agent is stopped", () => {
       "if the marks were swapped",
       { holds: "b", files: ["b/a"] },
       { holds: "b", files: ["a/b"] },
-      /No snapshot holds/,
+      /marks look swapped/,
     ],
     ["if the marks are mistyped", { holds: "" }, { holds: "" }, /Neither side can stay/],
     ["with two leaders", WINNER, { holds: "b", ...ledBy("b1") }, /don't agree on one leader/],

@@ -40,7 +40,21 @@ export function peersTable({ peers, leader, nonVoters = [] }: Raft): string {
 }
 
 export function caseOf(agents: readonly string[] = AGENTS): RunbookCase {
-  const { roster } = rosterOfEvidence(readPaste(membersTable(agents), "list").evidence, "list") ?? {};
+  return caseOfList(membersTable(agents));
+}
+
+export function nomadCase(servers: readonly string[] = SERVERS): RunbookCase {
+  const rows = servers.map((entry) => {
+    const [name = "", status = "alive"] = entry.split("=");
+    return `${name}.global  ${ipOf(name)}  4648  ${status}  ${name === "a1"}  3  1.11.3  dc1  global\n`;
+  });
+  return caseOfList(
+    `Name  Address  Port  Status  Leader  Raft Version  Build  Datacenter  Region\n${rows.join("")}`,
+  );
+}
+
+function caseOfList(list: string): RunbookCase {
+  const { roster } = rosterOfEvidence(readPaste(list, "list").evidence, "list") ?? {};
   const sides = roster && parseSides(roster.members, "a*", "b*");
   if (roster === undefined || sides?.ok !== true) throw new Error("the list has two sides");
   const opened = openCase(roster, sides.value, { firewallFormat: "nftables", findings: [], nowMs: NOW });
@@ -55,6 +69,7 @@ export interface Saved {
   /** Older snapshots, oldest first, each as `marks/servers`. */
   readonly files?: readonly string[];
   readonly raft?: Raft;
+  readonly replicas?: readonly string[];
   readonly wan?: readonly string[];
 }
 
@@ -72,8 +87,9 @@ export function saveOutput(runbookCase: RunbookCase, name: string, saved: Saved)
   });
   const now =
     holds === undefined ? "" : `now 3-900-${NOW} marks=${holds} servers=ab /data/${name}-now.snap\n`;
+  const replicas = (saved.replicas ?? []).map((replica) => `replica ${replica}\n`).join("");
   const lists = isRefused ? "token refused\n" : `== lists\n${peersTable(raft)}${membersTable(wan, "wan")}`;
-  return `${begin(runbookCase, "save", name)}${older.join("")}${now}${lists}== end\n`;
+  return `${begin(runbookCase, "save", name)}${older.join("")}${now}${replicas}${lists}== end\n`;
 }
 
 /** The output of all servers. `others` replaces that of single ones. */

@@ -38,6 +38,16 @@ it.each([
   });
 });
 
+it("names the lost leader at which the script of an earlier release has ended", () => {
+  const text = checked.replace(
+    /Node .*/s,
+    "Error getting peers: Unexpected response code: 500 (No cluster leader)\n",
+  );
+  expect(readReports(text, runbookCase)).toMatchObject({
+    error: expect.stringContaining("a1 has no leader. Start the servers") as string,
+  });
+});
+
 it("refuses the output of another runbook's script", () => {
   expect(readReports(saved, { ...runbookCase, id: "unmix_0000" })).toMatchObject({ ok: false });
 });

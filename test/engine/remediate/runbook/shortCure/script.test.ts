@@ -7,8 +7,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
+import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
 import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
-import { B, caseOf, peersTable, SERVERS, type Raft } from "./outputs.ts";
+import { B, caseOf, membersTable, NOW, peersTable, SERVERS, type Raft } from "./outputs.ts";
 
 const OLD_KEY = Buffer.alloc(32, 1).toString("base64");
 const NEW_KEY = Buffer.alloc(32, 2).toString("base64");
@@ -19,9 +20,13 @@ beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), "lanekeeper-cure-"));
   for (const name of ["data/raft", "data/serf", "config"]) mkdirSync(at(name), { recursive: true });
   writeFileSync(at("data/serf/local.keyring"), JSON.stringify([OLD_KEY]));
-  const consul = `#!/bin/sh\necho "$*" >>asked\ncase $* in *list-peers*) tail -n +2 peers ;; esac\n`;
+  const consul = `#!/bin/sh\necho "$*" >>asked\ncase $* in *list-peers*) tail -n +2 peers ;; members) cat members ;; esac\n`;
   writeFileSync(at("consul"), consul, { mode: 0o755 });
   writeFileSync(at("sleep"), "#!/bin/sh\n", { mode: 0o755 });
+  // Five seconds pass with each question to the agent.
+  writeFileSync(at("date"), "#!/bin/sh\necho $(($(wc -l <asked) * 5))\n", { mode: 0o755 });
+  writeFileSync(at("members"), membersTable(SERVERS));
+  writeFileSync(at("file.snap"), "data");
   writeFileSync(at("asked"), "");
 });
 afterEach(() => rmSync(folder, { recursive: true }));
@@ -32,8 +37,25 @@ function onPort(port: number): RunbookCase {
   return { ...runbookCase, members: runbookCase.members.map((member) => ({ ...member, port })) };
 }
 
+function atStep6(runbookCase: RunbookCase): Journal {
+  const agent = runbookCase.members.findIndex(({ name }) => name === "b1");
+  const file = { agent, path: "file.snap", takenAtMs: NOW, isClean: true };
+  return {
+    ...openJournal(runbookCase, NOW),
+    verified: { forceLeave: NOW },
+    decision: {
+      stays: "a",
+      file,
+      isOverwritten: true,
+      order: [],
+      cleanIndex: { a: 0, b: 0 },
+      datacenters: [],
+    },
+  };
+}
+
 function run(host: string, words: string, variables = {}, runbookCase = onPort(9)) {
-  writeFileSync(at("cure.sh"), cureFiles(runbookCase)[0]?.text ?? "");
+  writeFileSync(at("cure.sh"), cureFiles(atStep6(runbookCase))[0]?.text ?? "");
   const env = {
     PATH: `${folder}:${process.env["PATH"] ?? ""}`,
     DATA_DIR: "data",
@@ -53,7 +75,7 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
   it.each(["leave b", "reset b", "restore b file.snap"])("refuses `%s` on the side that stays", (words) => {
     expect(run("a1", words, { NEW_KEY })).toEqual({
       status: 1,
-      said: expect.stringContaining("a1 is on side a") as string,
+      said: expect.stringContaining("a1 stays") as string,
       asked: "",
     });
     expect(existsSync(at("data/raft"))).toBe(true);
@@ -67,7 +89,8 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
 
   it("waits for an election before a server leaves", () => {
     withRaft({ peers: SERVERS, leader: "b1" });
-    const electing = '[ "$(wc -l <asked)" -gt 2 ] || { echo "No cluster leader" >&2; exit 1; }\ncase';
+    const electing =
+      '[ "$(wc -l <asked)" -gt 2 ] || { echo "Unexpected response code: 500 (No cluster leader)" >&2; exit 1; }\ncase';
     writeFileSync(at("consul"), readFileSync(at("consul"), "utf8").replace("case", electing));
     expect(run("b2", "leave b").asked).toMatch(/^leave$/m);
   });
@@ -127,7 +150,7 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
 it.skipIf(spawnSync("shellcheck", ["--version"]).status !== 0).each(["consul", "nomad"] as const)(
   "the script for %s passes ShellCheck, and its bare commands fit on one screen",
   (poolKind) => {
-    const [script, bare] = cureFiles({ ...caseOf(), poolKind });
+    const [script, bare] = cureFiles(atStep6({ ...caseOf(), poolKind }));
     const checked = spawnSync("shellcheck", ["-"], { input: script?.text, encoding: "utf8" });
     expect([checked.status, checked.stdout]).toEqual([0, ""]);
     expect(bare?.text.split("\n").length).toBeLessThan(24);

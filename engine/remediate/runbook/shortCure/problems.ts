@@ -1,0 +1,58 @@
+/** What the reports of steps 5 and 8 show to be wrong, and what to do about it. */
+import { msg, type Message } from "../../../base/message.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { memberNames } from "../checks.ts";
+import type { Decision, Journal } from "../journal.ts";
+import { leaveLine, resumeLine, startAgainLine } from "./commands.ts";
+import { runningMembers, runningServers, runningVoters } from "./members.ts";
+import type { Report } from "./report.ts";
+
+/** A lost leader; or else what the server shows of the other side, and a client that is still paused. */
+export function serverProblems(journal: Journal, decision: Decision, report: Report): Message[] {
+  const { members } = journal.case;
+  const { agent, peers, listed, isClientPaused = false } = report;
+  const side = members[agent]?.side;
+  const name = memberNames(members.filter(({ id }) => id === agent));
+  const foreign = members.filter((member) => member.side !== side && member.side !== "apart");
+  const inRaft = foreign.filter((member) => peers.some(({ id }) => id === member.id));
+  const inGossip = foreign.filter(({ id }) => listed.includes(id));
+  if (!hasLeader(report)) {
+    if (inRaft.length === 0)
+      return [msg`${name} has no leader. Reset no server, and do what cure.sh said there.`];
+    return [
+      msg`${name} has no leader, and its Raft still counts ${memberNames(inRaft)}. Start them again: \`${startAgainLine(journal, decision)}\`. Then run on each in turn: \`${leaveLine(journal, decision)}\``,
+    ];
+  }
+  return [
+    ...(inRaft.length === 0 ? [] : [msg`The Raft of ${name} still has ${memberNames(inRaft)}.`]),
+    ...(peers.some(({ id }) => id === undefined) ? [msg`The Raft of ${name} has an unknown server.`] : []),
+    ...(inGossip.length === 0 ? [] : [msg`${name} still lists ${memberNames(inGossip)}.`]),
+    ...(isClientPaused
+      ? [msg`The client of ${name} is still paused. Run there: \`${resumeLine(decision)}\``]
+      : []),
+  ];
+}
+
+/** The members and voters that a side has lost. Clients of the side that stays may come and go. */
+export function sideProblems(journal: Journal, side: SideKey, report: Report): Message[] {
+  if (!hasLeader(report)) return [];
+  const name = journal.case.names[side];
+  const expected =
+    side === journal.decision?.stays ? runningServers(journal, side) : runningMembers(journal, side);
+  const absent = expected.filter(({ id }) => !report.alive.includes(id));
+  const withoutVote = runningVoters(journal, side).filter(
+    (server) => !absent.includes(server) && !report.peers.some(({ id, voter }) => id === server.id && voter),
+  );
+  return [
+    ...(absent.length === 0
+      ? []
+      : [msg`Not back in ${name}: ${memberNames(absent)}. Start what is stopped, and check again.`]),
+    ...(withoutVote.length === 0
+      ? []
+      : [msg`Not voting in ${name}: ${memberNames(withoutVote)}. Check again in a minute.`]),
+  ];
+}
+
+function hasLeader({ peers }: Report): boolean {
+  return peers.some(({ leader }) => leader);
+}

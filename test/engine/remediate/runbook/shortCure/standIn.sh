@@ -1,0 +1,81 @@
+#!/bin/sh
+# Stands in for consul, nomad and systemctl on the hosts of `hosts.ts`, and contacts nothing. It runs in a host's folder.
+# ../agents has "name ip port rpcPort type side", and ../shared the servers of the merged Raft.
+program=${0##*/} me=${PWD##*/} data=data
+[ -d data/server ] && data=data/server
+
+die() { echo "$1" >&2; exit 1; }
+runs() { [ -s "../$1/udp" ]; }
+is_new() { [ -e "../$1/config/zz-gossip-key.hcl" ]; }
+unlist() { grep -vx "$1" ../shared >../shared.new; cat ../shared.new >../shared; }
+
+# The agents in this agent's pool, and the servers in its Raft.
+pool() { if is_new "$me"; then grep ' b$' ../agents; else cat ../agents; fi; }
+raft() { if is_new "$me"; then grep ' server b$' ../agents; else grep -wFf ../shared ../agents; fi; }
+
+leader() {
+  raft | {
+    lead=0 first=
+    while read -r name _; do
+      if runs "$name"; then lead=$((lead + 1)) first=${first:-$name}; else lead=$((lead - 1)); fi
+    done
+    [ $lead -gt 0 ] && echo "$first"
+  }
+}
+
+list_peers() {
+  first=$(leader) || [ "$1" = -stale ] || die "Unexpected response code: 500 (No cluster leader)"
+  echo "Node  ID  Address  State  Voter  RaftProtocol"
+  raft | awk -v first="$first" '{ print $1 "  " $2 ":" $4 "  " $2 ":" $4 "  " ($1 == first ? "leader" : "follower") "  true  3" }'
+}
+
+list_members() {
+  if [ "$program" = nomad ]; then
+    echo "Name  Address  Port  Status  Leader  Raft Version  Build  Datacenter  Region"
+  else
+    echo "Node  Address  Status  Type  Build  Protocol  DC  Segment"
+  fi
+  pool | while read -r name ip port _ type _; do
+    state=failed
+    runs "$name" && state=alive
+    [ -e "../$name/left" ] && ! is_new "$me" && state=left
+    case $program$1$type in
+      nomad*) echo "$name  $ip  $port  $state  false  3  1.11.3  dc1  global" ;;
+      *-wanserver) echo "$name.dc1  $ip:8302  $state  $type  1.8.7  2  dc1  <all>" ;;
+      *-wanclient) ;;
+      *) echo "$name  $ip:$port  $state  $type  1.8.7  2  dc1  <all>" ;;
+    esac
+  done
+}
+
+for last; do :; done
+[ "$program" = systemctl ] || runs "$me" || case $* in *inspect*) ;; *) die "connect: connection refused" ;; esac
+token=${CONSUL_HTTP_TOKEN:-${NOMAD_TOKEN:-}}
+case $* in
+  stop*) : >udp ;;
+  start* | restart*)
+    awk -v me="$me" '$1 == me { printf "1: 00000000:%04X \n", $3 }' ../agents >udp
+    mkdir -p $data/raft/snapshots
+    if is_new "$me"; then
+      case $last in nomad) echo new >$data/serf.keyring ;; *) echo new >$data/serf/local.keyring ;; esac
+      [ ! -d data/client ] || [ -e config/zz-paused-client.hcl ] || [ -s ../restores ] || echo "the tasks of $me" >>../lost
+    fi ;;
+  *list-peers*)
+    is_new "$me" || [ "$last" = -stale ] || [ "$token" = token-a ] || die "Unexpected response code: 403 (ACL not found)"
+    list_peers "$last" ;;
+  *members*) list_members "$last" ;;
+  leave) unlist "$me"; : >udp; : >left ;;
+  *remove-peer*) unlist "$me" ;;
+  *force-leave*) : >"../$last/left"; if leader >/dev/null; then unlist "$last"; fi ;;
+  *"snapshot save"*) tar czf "$last" meta.json state.bin ;;
+  *"snapshot inspect"*) gzip -t <"$last" ;;
+  *"snapshot restore"*)
+    [ "$token" = 0000-1111 ] || [ -s ../restores ] || die "Unexpected response code: 403 (ACL not found)"
+    [ ! -s ../restores ] || echo "the writes since the first restore" >>../lost
+    tar xzOf "$last" state.bin >>../restores
+    raft | while read -r name _; do
+      mkdir -p "../$name/$data/raft/snapshots/1"
+      tar xzf "$last" -C "../$name/$data/raft/snapshots/1"
+    done ;;
+  "acl bootstrap") { leader >/dev/null && [ ! -e ../bootstrapped ]; } || exit 1; : >../bootstrapped; echo "SecretID:  0000-1111" ;;
+esac
