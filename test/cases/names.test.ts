@@ -150,7 +150,7 @@ it("what files and datacenters are called is text in every report", async () => 
   ).toEqual(new Set(places.map(escapeControlChars)));
   JSON.parse(await report("sarif"));
   await report("stylish");
-  const annotation = /^::(?:error|warning|notice) file=[^,:]*,line=\d+,[^:]*::/;
+  const annotation = /^::(?:(?:error|warning|notice) file=[^,:]*,line=\d+,|notice title=)[^:]*::/;
   expect(
     (await report("github")).split("\n").filter((line) => line !== "" && !annotation.test(line)),
   ).toEqual([]);
