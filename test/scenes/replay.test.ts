@@ -35,6 +35,51 @@ const KNOWN: Record<string, Record<string, Need>> = {
     "worseWithMore members+log": "the reading of logs",
     "worseWithMore members+detailed+peers+log+targetLog": "the reading of logs",
   },
+  "serf-separated": {
+    "falseAlarm log": "the reading of logs",
+    "falseAlarm targetLog": "the reading of logs",
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+log+targetLog": "the reading of logs",
+  },
+  "consul-udp-reopened": {
+    "falseAlarm targetLog": "the reading of logs",
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
+  },
+  "serf-udp-reopened": {
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+log+targetLog": "the reading of logs",
+  },
+  "nomad-recovered": {
+    "falseAlarm log": "the reading of logs",
+    "falseAlarm targetLog": "the reading of logs",
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+peers+log+targetLog": "the reading of logs",
+  },
+  "nomad-wiped": {
+    "falseAlarm log": "the reading of logs",
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+peers+log+targetLog": "the reading of logs",
+  },
+  "consul-client-reconnected": {
+    "falseAlarm log": "the reading of logs",
+    "falseAlarm targetLog": "the reading of logs",
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
+  },
+  "serf-thawed": {
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+log+targetLog": "the reading of logs",
+  },
+  "consul-port-reopened": {
+    "falseAlarm log": "the reading of logs",
+    "falseAlarm targetLog": "the reading of logs",
+    "worseWithMore members+log": "the reading of logs",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
+  },
+  "consul-new": {
+    "worseWithMore members+log": "the reading of logs",
+  },
 };
 
 describe("the capture of a real cluster", () => {
