@@ -39,7 +39,10 @@ export function copyIfSo(kind: PoolKind): Sentence {
 }
 
 function howAndWhy(kind: PoolKind): Sentence {
-  return msg`\`${copyRaft(kind)}\` (DATA_DIR is the agent's data_dir). Minutes count: one side's data may be left only there, and the next snapshot deletes it.`;
+  const copy = msg`\`${copyRaft(kind)}\` (DATA_DIR is the agent's data_dir). Minutes count: one side's data may be left only there, and the next snapshot deletes it.`;
+  return raftProductOf(kind).files.keystore === undefined
+    ? copy
+    : msg`${copy} Also copy server/keystore, and alloc on the clients: a merge can delete the disks of tasks.`;
 }
 
 /**
