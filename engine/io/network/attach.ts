@@ -6,7 +6,7 @@ import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, t } from "../../base/message.ts";
-import { CONSUL, NOMAD, productOfRole, RAFT_KINDS } from "../../base/products.ts";
+import { CONSUL, NOMAD, productOfRole, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
@@ -85,14 +85,7 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
   switch (api.kind) {
     case "consulHttp": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
-      if (wrong !== undefined) return fail(wrong);
-      const agent = await attachAgent(request, api, tunnel);
-      if (agent.ok || agent.error.kind !== "notAgent") return agent;
-      // It may be Alertmanager, Loki, Tempo or Mimir.
-      const ring = await sourceOrProblem(
-        startPolling({ ...request, kind: "ring" }, RingAgent.at({ ...api, kind: "ringPage" }, tunnel)),
-      );
-      return ring.ok ? ring : agent;
+      return wrong === undefined ? attachHttp(request, api, tunnel) : fail(wrong);
     }
     case "ringPage": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
@@ -116,14 +109,30 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
   }
 }
 
-async function attachAgent(
+type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
+
+/** An agent of Consul or Nomad, or else Alertmanager, Loki, Tempo or Mimir. */
+async function attachHttp(
   request: AttachRequest,
-  api: Extract<ApiAccess, { kind: "consulHttp" }>,
+  api: HttpAccess,
   tunnel: Tunnel | undefined,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const login = await loginFor(api, tunnel);
-  if (!login.ok) return login;
-  const { token, basicAuth, product } = login.value;
+  const agent = login.ok ? await attachAgent(request, api, login.value, tunnel) : login;
+  if (agent.ok || agent.error.kind !== "notAgent") return agent;
+  const page = RingAgent.at({ ...api, kind: "ringPage" }, tunnel);
+  const ring = await sourceOrProblem(startPolling({ ...request, kind: "ring" }, page));
+  if (ring.ok) return ring;
+  // A gateway may hide an agent from requests without a token.
+  return login.ok ? agent : attachAgent(request, api, loginOf(api, undefined), tunnel);
+}
+
+async function attachAgent(
+  request: AttachRequest,
+  api: HttpAccess,
+  { token, basicAuth, product }: HttpLogin,
+  tunnel: Tunnel | undefined,
+): Promise<Result<PoolSource, PoolProblem>> {
   const open = (): ConsulHttp =>
     new ConsulHttp(new URL(api.url), secretOf(token), api.tls, {
       basicAuth: secretOf(basicAuth),
@@ -141,24 +150,24 @@ async function attachAgent(
   );
 }
 
-/**
- * Detects the product first, so that Consul never gets Nomad's credentials or the reverse. If that fails, the
- * port decides.
- */
+/** Detects the product first, so that Consul never gets Nomad's credentials or the reverse. */
 async function loginFor(
-  api: Extract<ApiAccess, { kind: "consulHttp" }>,
+  api: HttpAccess,
   tunnel: Tunnel | undefined,
 ): Promise<Result<HttpLogin, PoolProblem>> {
   const { logins, url, tls, basicAuth } = api;
   if (logins === undefined) return ok(api);
-  const forAnyone = basicAuth === undefined ? {} : { basicAuth };
-  if (Object.keys({ ...logins.consul, ...logins.nomad }).length === 0) return ok(forAnyone);
+  if (Object.keys({ ...logins.consul, ...logins.nomad }).length === 0) return ok(loginOf(api, undefined));
   const http = new ConsulHttp(new URL(url), undefined, tls, { basicAuth: secretOf(basicAuth), tunnel });
   const product = await http.product();
   http.end();
-  if (!product.ok) return product;
+  return product.ok ? ok(loginOf(api, product.value)) : product;
+}
+
+/** If the product is unknown, the port decides. */
+function loginOf({ logins, url, basicAuth }: HttpAccess, product: RaftKind | undefined): HttpLogin {
   const usual = Number(new URL(url).port) === NOMAD.api.ports.http ? "nomad" : "consul";
-  return ok({ ...logins[product.value ?? usual], ...forAnyone });
+  return { ...logins?.[product ?? usual], ...(basicAuth && { basicAuth }) };
 }
 
 async function sourceOrProblem(
