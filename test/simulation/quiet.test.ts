@@ -105,8 +105,9 @@ itInLongRun.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) =
     } else if (kind === 4 && chosen !== undefined) members[index] = { ...chosen, state: "suspect" };
     else if (random.below(20) === 0) {
       members.push(server((next += 1) % 250, "dc1", "10.1"));
-      const old = members.find((member, at) => at > 0 && isServer(member) && member.state !== "dead");
-      if (old !== undefined) members[members.indexOf(old)] = { ...old, state: "dead" };
+      const old = members.find((member, at) => at > 0 && isServer(member) && member.state !== "left");
+      // Until a server is listed as left, it may still be a voter.
+      if (old !== undefined) members[members.indexOf(old)] = { ...old, state: "left" };
     }
     watched.run(atMs);
     for (const { sentence } of watched.observer.viewBuilder.get("findings")) told.add(textOf(sentence));
@@ -127,7 +128,7 @@ function refuted(member: FakeMember): FakeMember {
 
 /** memberlist drops the dead after half a minute; until then they are listed as such. */
 function forget(members: FakeMember[]): void {
-  const dead = members.findIndex(({ state }) => state === "dead");
+  const dead = members.findIndex(({ state }) => state === "dead" || state === "left");
   if (dead >= 0) members.splice(dead, 1);
 }
 
