@@ -23,6 +23,8 @@ describe("the rules of a scene", () => {
     [["noLeader"], "members", { outcome: "well", unchecked: ["logs"] }, ["silentAllClear"]],
     [["quorumLost", "serverDown"], "gossip", { outcome: "trouble", reasons: ["quorumLost"] }, []],
     [["quorumLost", "serverDown"], "gossip", { outcome: "trouble", reasons: ["serversDown"] }, ["notNamed"]],
+    [["peerGone"], "gossip", { outcome: "well", unchecked: ["forgotten"] }, []],
+    [["peerGone"], "gossip", { outcome: "well", unchecked: ["probes", "logs"] }, ["silentAllClear"]],
     [["serverDown"], "gossip", { outcome: "trouble", reasons: ["quorumLost", "failed"] }, ["falseAlarm"]],
   ])("with the troubles %j, %s saying %j breaks %j", (troubles, source, said, rules) => {
     expect(broken(troubles, answer([source], said))).toEqual(rules);

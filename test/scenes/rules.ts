@@ -42,7 +42,7 @@ const TROUBLES = {
   tcpBlocked: { shownBy: ["check"], names: ["tcpBlocked"], excuses: ["probes"] },
   // Alertmanager has no tags, and forgets a failed peer. One that is alone may be meant to be.
   peersMerged: { shownBy: [], names: MERGE, excuses: ["logs", "probes"] },
-  peerGone: { shownBy: [], names: DOWN, excuses: ["logs", "probes"] },
+  peerGone: { shownBy: [], names: DOWN, excuses: ["members", "forgotten"] },
   alone: { shownBy: [], names: DOWN, excuses: ["members"] },
 } satisfies Record<string, Row>;
 
