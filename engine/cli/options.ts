@@ -25,8 +25,9 @@ export class RenamedOption extends Option {
   }
 }
 
-export const POOL_FORMS =
-  "HOST:PORT of a member's gossip port, the URL of an HTTP API, or rpc://HOST:PORT of a Serf agent (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)";
+const DEFAULT_POOL = "(default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)";
+export const POOL_FORMS = `HOST:PORT of a member's gossip port, the URL of an HTTP API, or rpc://HOST:PORT of a Serf agent ${DEFAULT_POOL}`;
+export const SAME_AS_FROM = `the same as --from ${DEFAULT_POOL}`;
 
 export const LINT_FORMATS = ["stylish", "json", "sarif", "github", "junit"] as const;
 

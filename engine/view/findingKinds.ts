@@ -450,7 +450,6 @@ const ROWS: ReadonlyMap<string, KindRow<FindingKind>> = new Map(Object.entries(K
 export const FINDING_KINDS = [...ROWS.keys()];
 const EACH_KIND = FINDING_KINDS.map((kind) => ({ kind }));
 export const MERGE_KINDS = EACH_KIND.filter(isMerge).map(({ kind }) => kind);
-export const HEALTH_KINDS = EACH_KIND.filter(isAboutHealth).map(({ kind }) => kind);
 
 export function isMerge<Found extends { readonly kind: string }>(
   finding: Found,

@@ -277,7 +277,8 @@ export class LintService implements LintQuestions {
     const gaps = gapsOf(this.session.coverage()).length + this.unreadable.size;
     const summary = fleetSummary(fleet, findings, sourceOf, live, known, gaps);
     this.reply({ kind: "fleet", fleet: summary });
-    this.watchBase(all.some(isAboutChange) || fresh.length + known < all.length);
+    const hidesUntouchedLines = fresh.length + known < all.length;
+    this.watchBase(all.some(isAboutChange) || hidesUntouchedLines);
     this.lastRoundMs = performance.now() - started;
   }
 

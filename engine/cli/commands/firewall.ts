@@ -27,7 +27,7 @@ import type { GossipProduct } from "../../lint/model/agent.ts";
 import { VERSION } from "../../base/version.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
-import { RenamedOption, apiOptions, kubeOptions, rosterOptions } from "../options.ts";
+import { RenamedOption, apiOptions, kubeOptions, rosterOptions, SAME_AS_FROM } from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
 
 export interface FirewallOptions extends RosterOptions, SideOptions {
@@ -47,7 +47,7 @@ export interface FirewallOptions extends RosterOptions, SideOptions {
 export function addCommand(program: Command): void {
   kubeOptions(apiOptions(rosterOptions(program.command("firewall"), "a folder of agent configs")))
     .description("write firewall rules that separate two sides of a pool; applies none")
-    .argument("[source...]", "the same as --from (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)")
+    .argument("[source...]", SAME_AS_FROM)
     .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .addOption(

@@ -33,7 +33,7 @@ import {
 } from "../input/rosterSource.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
-import { apiOptions, bothSidesOptions } from "../options.ts";
+import { apiOptions, bothSidesOptions, SAME_AS_FROM } from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
 import { forceLeaveMember } from "./forceLeaveMember.ts";
 
@@ -56,7 +56,7 @@ export function addCommand(program: Command): void {
       "print the command that removes a failed member, or a script for each of two sides; runs none",
     )
     .argument("[name]", "the failed member; leave it out with --a and --b, or --filter")
-    .argument("[source...]", "the same as --from (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)")
+    .argument("[source...]", SAME_AS_FROM)
     .option("--a <side>", "side A: a datacenter, IP ranges, or names such as 'dev-*'")
     .option("--b <side>", "side B, in the same way")
     .option(

@@ -11,6 +11,7 @@ import {
   repeatable,
   rosterOptions,
   viaOption,
+  SAME_AS_FROM,
 } from "../../options.ts";
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
@@ -43,7 +44,7 @@ function addRunbook(unmix: Command): void {
     .requiredOption("-o, --output <folder>", "folder of the runbook")
     .addOption(firewallFormatOption())
     .addOption(kindOption())
-    .argument("[source...]", "the same as --from (default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)")
+    .argument("[source...]", SAME_AS_FROM)
     .action(async (sources: string[], options: PlanOptions) => {
       const { withSources } = await import("../../input/rosterSource.ts");
       const { unmixPlan } = await import("./plan.ts");

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
-import { HEALTH_KINDS, KINDS } from "../../../../engine/view/findingKinds.ts";
+import { FINDING_KINDS, isAboutHealth, KINDS } from "../../../../engine/view/findingKinds.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
 import { readOpenMetrics } from "./readOpenMetrics.ts";
 
@@ -33,6 +33,10 @@ const reading = { name: "dc1 LAN", id: "dc1", view, counters: new PoolMeter() };
 const served = [...readOpenMetrics(expositionText(poolFamilies([reading]))).values()].flatMap(
   ({ samples }) => samples,
 );
+
+const HEALTH_KINDS = FINDING_KINDS.map((kind) => ({ kind }))
+  .filter(isAboutHealth)
+  .map(({ kind }) => kind);
 
 it.each(HEALTH_KINDS.filter((kind) => KINDS[kind].severity === "trouble" && !ONLY_IN_CHECKS.includes(kind)))(
   "an alert fires on %s",
