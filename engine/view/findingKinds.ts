@@ -463,6 +463,19 @@ export function isAboutHealth<Found extends { readonly kind: string }>(
   return ROWS.get(finding.kind)?.isAboutHealth === true;
 }
 
+/** The kinds with which a whole datacenter or ring stops serving, once they are likely. */
+const OUTAGES: readonly FindingKind[] = ["quorumLost", "noLeader", "wanUnreachable", "ringUnusable"];
+const SERVER_COUNTS: readonly FindingKind[] = ["quorumLost", "noLeader", "serversDown"];
+
+export function isOutage({ kind }: { readonly kind: string }): boolean {
+  return OUTAGES.some((each) => each === kind);
+}
+
+/** Whether it says how many servers of a datacenter run, and names those that don't. */
+export function countsServers({ kind }: { readonly kind: string }): boolean {
+  return SERVER_COUNTS.some((each) => each === kind);
+}
+
 export function forbidsCut({ kind }: { readonly kind: string }): boolean {
   return ROWS.get(kind)?.forbidsCut === true;
 }

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { datacenterLine, shownDatacenter } from "../../../engine/view/datacenters.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { idsOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";
+
+const lineOf = (view: PoolView): string => datacenterLine({ view, ids: idsOf(view, /./) });
+
+it.each([
+  ["lan", "a-s1 a-s2:suspect a-s3:failed a-c1 a-c2:failed", "2 of 3 servers · 2 clients, 1 failed"],
+  ["lan", "a-s1 a-s2:left", "1 of 1 server"],
+  ["lan", "web-1 web-2:left", "2 members, 1 left"],
+  ["wan", "a-s1 a-s2", "2 of 2 servers · only servers seen"],
+] as const)("sums up the %s pool of %s", (poolType, members, line) => {
+  expect(lineOf(poolOf(poolType, { a: members }))).toBe(line);
+});
+
+it("counts the servers that a finding misses, although they have left or lost their tags", () => {
+  const pool = poolOf("lan", { a: "a-s1 a-s2:left", "": "a-s3:failed" });
+  pool.columns.ip[2] = 0;
+  pool.columns.tags[2] = pool.tagSets.length;
+  expect(lineOf(withFinding(pool, "quorumLost", /s[23]/))).toBe("1 of 3 servers");
+  expect(shownDatacenter(pool, 2)).toBe("a");
+});
