@@ -34,6 +34,7 @@ export interface Facts {
     | "otherNames" // not read, but no datacenter name has servers on both sides
     | "unread"
     | "oneSide" //    read on one side only
+    | "strayPeer" //  each side has its own, but with a peer that may be the other side's
     | "split" //      several, whose servers may be of one cluster
     | "merged"
     | undefined;

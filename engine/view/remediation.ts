@@ -376,14 +376,13 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
       ? t`${memberName(view, first)} is still alive. Stop or isolate it first.`
       : t`${running.length} members are still alive. Isolate them first.`;
   const hasServers = members.some((id) => roleOf(view, id) === "server");
-  if (!hasServers || !view.findings.some(forbidsCut)) return "";
-  return textOf(
-    joinMessages([
-      t`Force-leaving a server now can cost the quorum.`,
-      copyNotice(view),
-      t`Follow the runbook.`,
-    ]),
-  );
+  const risk = hasServers ? serverLeaveRisk(view.findings) : "";
+  return risk === "" ? "" : textOf(joinMessages([risk, copyNotice(view), t`Follow the runbook.`]));
+}
+
+/** Why no server may be force-left beside these findings, live or pasted; "" if one may. */
+export function serverLeaveRisk(findings: readonly Pick<FindingRow, "kind">[]): string {
+  return findings.some(forbidsCut) ? t`Force-leaving a server now can cost the quorum.` : "";
 }
 
 /** The first advice in short, for where a command has no room; "" unless the servers may share Raft. */

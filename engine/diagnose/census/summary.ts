@@ -6,7 +6,7 @@ import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
-import { stateBetween } from "../evidence/raft.ts";
+import { stateBetween } from "./raftBetween.ts";
 import { areInOneLane, type Lane } from "./sides.ts";
 import { isRing, type Pool } from "../verdict/pools.ts";
 import { copyAdvice } from "../verdict/raftGroups.ts";
@@ -76,7 +76,7 @@ function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftC
   if (isRing(pool)) return msg`Two installations stay separate only if each has its own cluster label.`;
   const [a = [], ...others] = clusters.map(({ members }) => members);
   const b = others.flat();
-  if (stateBetween(a, b, raft) === "merged")
+  if (stateBetween({ a, b }, raft) === "merged")
     return msg`One Raft cluster has servers of both groups. ${stepForMergedRaft(pool.product)}`;
   const copy = copyAdvice(pool, a, b, raft);
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;

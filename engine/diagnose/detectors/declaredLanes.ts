@@ -2,12 +2,13 @@
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
 import type { PoolType } from "../../view/view.ts";
+import { areTwoRafts, stateBetween } from "../census/raftBetween.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
-import { ipOf, isSafeToIsolate, mayShareRaft, type RaftState } from "../evidence/raft.ts";
+import { ipOf, mayShareRaft } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
+import { isInLane, type Lane, type Placed } from "../census/sides.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
@@ -39,22 +40,19 @@ function sidesOf<Item extends Placed>(lanes: readonly Lane[], all: readonly Item
 }
 
 function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools): Detection {
-  const raft = raftBetween(own, other, all);
+  const [a = [], b = []] = sidesOf([own.lane, other.lane], pool.members).map(({ members }) => members);
+  const raft = stateBetween({ a, b, lanes: { a: own.lane, b: other.lane } }, all.evidence.raft);
   const mayShare = mayShareRaft({ ...pool, kind: pool.product }, { a: own.members, b: other.members });
   const isFederation = pool.poolType === "wan" && !mayShare;
-  const kind = isFederation
-    ? "federation"
-    : raft === "merged" || (mayShare && raft !== "apart")
-      ? "raft"
-      : "pools";
+  const inOnePool = raft === "merged" || (mayShare && !areTwoRafts(raft)) ? "raft" : "pools";
+  const kind = isFederation ? "federation" : inOnePool;
   const isRaftUnread = kind === "raft" && raft !== "merged";
   // Where tags are truncated, only the port shows that the members are Consul agents.
   const mayBeConsul =
     pool.product === "consul" || pool.members.some(({ port }) => port === CONSUL.gossipPort);
-  const sides = sidesOf(all.lanes, pool.members).map(({ members }) => members);
-  const isRaftAtRisk = kind === "raft" || (mayBeConsul && !isSafeToIsolate(sides, all.evidence.raft));
+  const mayHaveRaft = kind === "raft" || mayShare || mayBeConsul;
   const areRolesKnown = pool.present.every(({ agent }) => agent.role !== "unknown");
-  const haveOtherNames = raft === "unread" && !mayShare && areRolesKnown;
+  const haveOtherNames = (raft === "unread" || raft === "oneSide") && !mayShare && areRolesKnown;
   return {
     ...merge(kind, own.lane.name, other.lane.name),
     certainty: isRaftUnread ? "likely" : "certain",
@@ -68,24 +66,9 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
       raft === "apart" ? msg`each side's Raft names its own servers only` : "",
     ],
     checks: ["raftBothSides"],
-    raft: isFederation || !isRaftAtRisk ? "apart" : haveOtherNames ? "otherNames" : raft,
+    raft: isFederation || !mayHaveRaft ? "apart" : haveOtherNames ? "otherNames" : raft,
     members: other.members,
   };
-}
-
-/** By the peers' addresses, so that peers count too that no list names. */
-function raftBetween(own: Side<Member>, other: Side<Member>, { evidence }: Pools): RaftState {
-  const [ofOwn = [], ofOther = []] = [own, other].map(({ lane, members }) =>
-    evidence.raft.filter(({ peers }) =>
-      peers
-        .map(peerPlace)
-        .some(
-          ({ ip }) => ip !== "" && (isInLane(lane, { ip }) || members.some((member) => member.ip === ip)),
-        ),
-    ),
-  );
-  if (ofOwn.some((configuration) => ofOther.includes(configuration))) return "merged";
-  return ofOwn.length > 0 && ofOther.length > 0 ? "apart" : "unread";
 }
 
 /** The side of the agent that wrote the log comes first, else the side that the log names first. */

@@ -1,9 +1,9 @@
 /** Members of two datacenters in one LAN pool, by their tags or by a log. */
 import { listed, msg } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
+import { stateBetween } from "../census/raftBetween.ts";
 import { isPresent, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
-import { isSafeToIsolate, stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { byDatacenter, hasSerfCluster, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
@@ -19,14 +19,10 @@ export const foreignDatacenter: Detector = {
     for (const [datacenter, members] of groups) {
       const both = [...ownMembers, ...members];
       const isIntended = pool.product === "serf" && (isBeingRenamed(both) || areInOneLane(lanes, both));
-      const state = stateBetween(ownMembers, members, raft);
+      const state = stateBetween({ a: ownMembers, b: members }, raft);
       // A Raft with servers of both is a merge of another kind.
       if (datacenter === own || isIntended || state === "merged") continue;
-      const isRaftSafe =
-        !hasRaft(pool.product) ||
-        hasSerfCluster(pool) ||
-        state === "apart" ||
-        isSafeToIsolate([...groups.values()], raft);
+      const isRaftSafe = !hasRaft(pool.product) || hasSerfCluster(pool) || state === "apart";
       yield inList(pool, own, datacenter, members, isRaftSafe);
     }
   },

@@ -1,9 +1,9 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
 import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
+import { stateBetween } from "../census/raftBetween.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
-import { stateBetween } from "../evidence/raft.ts";
 import { areTwoViews, counterparts, membersByName, missingFrom } from "../verdict/comparison.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
@@ -73,7 +73,7 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
   const [refusal] = refusals;
   if (refusal === undefined && !areTwoViews(larger, smaller)) return;
   // Servers that share a Raft see each other.
-  if (stateBetween(shared, missing, evidence.raft) === "merged") return;
+  if (stateBetween({ a: shared, b: missing }, evidence.raft) === "merged") return;
   const isRefused = refusals.length >= REFUSALS_MIN && !smaller.isLoose;
   const lacksReporter = missing.some(({ name }) => name === larger.reporter);
   yield {

@@ -1,9 +1,9 @@
 /** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { areTwoRafts, stateBetween } from "../census/raftBetween.ts";
 import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
-import { stateBetween } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { byCluster, type Pool, type Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/checks.ts";
@@ -95,6 +95,7 @@ function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { ev
   // Clients that found each other before they found a server weren't a cluster.
   if (name === undefined || (!PRODUCTS[pool.product].onlyServersGossip && hasOwnServer && !hasOtherServer))
     return undefined;
-  const raft = hasOwnServer && hasOtherServer ? stateBetween(own, came, evidence.raft) : "apart";
-  return { ...merge(raft === "apart" ? "pools" : "raft", name), raft, name };
+  const state = came.some(isServer) ? stateBetween({ a: own, b: came }, evidence.raft) : "unread";
+  const raft = hasOwnServer && hasOtherServer ? state : "apart";
+  return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), raft, name };
 }

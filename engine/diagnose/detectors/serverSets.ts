@@ -7,10 +7,11 @@ import { joinMessages, listed, msg, type Message, type Sentence } from "../../ba
 import { PRODUCTS } from "../../base/products.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
+import { areTwoRafts, stateBetween, type RaftState } from "../census/raftBetween.ts";
 import { firstSeen, joinedHere, largestWave } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
-import { isPeer, isSameServer, stateBetween, type RaftState } from "../evidence/raft.ts";
+import { isPeer, isSameServer } from "../evidence/raft.ts";
 import { tagsOf } from "../census/traits.ts";
 import { counterparts, missingFrom } from "../verdict/comparison.ts";
 import type { Certainty } from "../../view/findingKinds.ts";
@@ -193,7 +194,7 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
   if (sets.length < 2 || !sets.every(isSet)) return undefined;
   const [own = [], ...others] = sets.map(([, set]) => set.filter(isPresent));
   return {
-    certainty: stateBetween(own, others.flat(), evidence.raft) === "merged" ? "certain" : "likely",
+    certainty: stateBetween({ a: own, b: others.flat() }, evidence.raft) === "merged" ? "certain" : "likely",
     evidence: msg`${listed(sets.map(([word, set]) => msg`${set.length}{one server|# servers} of ${word}`))}, by name: each may be a whole set`,
     foreign: others.flat(),
   };
@@ -230,6 +231,7 @@ function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined 
 const RAFT_STATES: Readonly<Record<RaftState, Sentence>> = {
   unread: msg`They may share one Raft cluster.`,
   oneSide: msg`One side's Raft names only its own servers, and the other side's was not read.`,
+  strayPeer: msg`Their Raft clusters look separate, but one has a peer whose side is unknown.`,
   apart: msg`Their Raft clusters are separate, as of these lists.`,
   merged: msg`One Raft configuration names servers of both.`,
 };
@@ -242,15 +244,15 @@ function toDetection(
   raft: readonly RaftConfiguration[],
 ): Detection {
   const own = servers.filter((server) => !foreign.includes(server));
-  const state = stateBetween(own, foreign, raft);
+  const state = stateBetween({ a: own, b: foreign }, raft);
   const isRaftUnread = state === "unread" || state === "oneSide";
   // Two servers with a Raft each may also be one cluster whose servers elected themselves.
-  const isDoubtful = state === "apart" && (certainty === "possible" || servers.length === 2);
+  const isDoubtful = areTwoRafts(state) && (certainty === "possible" || servers.length === 2);
   const beganMs = firstSeen(pool.members) ?? Infinity;
   const arrived = foreign.filter(({ firstSeenMs = 0 }) => firstSeenMs > beganMs);
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
-    ...merge(state === "apart" ? "pools" : "raft", name),
+    ...merge(areTwoRafts(state) ? "pools" : "raft", name),
     certainty: certainty === "certain" && isRaftUnread ? "likely" : certainty,
     sentence: joinMessages([whatIsThere({ name, servers }, pool), RAFT_STATES[state]]),
     evidence: [

@@ -1,15 +1,11 @@
-/** Matches Raft's peers with members, and finds out whether two groups of servers share a Raft. */
+/** Matches Raft's peers with members, and finds out whether two groups of servers can share a Raft. */
 import { hasRaft, isWanPool, NOMAD, type PoolKind, type PoolType } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration } from "./evidence.ts";
 import { clusterName, isServer, type Member } from "./member.ts";
 
-/** Whether two server sets share a Raft, as far as Raft configurations were read. */
-export type RaftState = "unread" | "oneSide" | "apart" | "merged";
-
 type Peers = Pick<RaftConfiguration, "peers">;
-type Reading = Pick<RaftConfiguration, "peers" | "coverage">;
 
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
@@ -48,42 +44,10 @@ export function sharedCluster({ a, b }: Sides): string | undefined {
     .find((name) => ofA.has(name));
 }
 
-/** The answer is only `apart` if each side's own configuration was read completely. */
-export function stateBetween(
-  own: readonly Member[],
-  foreign: readonly Member[],
-  raft: readonly RaftConfiguration[],
-): RaftState {
-  const [ofOwn = [], ofForeign = []] = [own, foreign].map((side) =>
-    raft.filter((configuration) => side.some((member) => isPeer(member, configuration))),
-  );
-  if (ofOwn.some((configuration) => ofForeign.includes(configuration))) return "merged";
-  if (ofOwn.length > 0 && ofForeign.length > 0 && raft.every(isComplete)) return "apart";
-  return ofOwn.length + ofForeign.length > 0 ? "oneSide" : "unread";
-}
-
-/**
- * Whether firewall rules between the sides leave every Raft its quorum: all peers of each configuration are
- * on one side, and each side with servers has a configuration. An unread row may be a peer of the other side.
- */
-export function isSafeToIsolate(sides: readonly (readonly Member[])[], raft: readonly Reading[]): boolean {
-  const read = raft.filter(({ peers }) => peers.length > 0);
-  const isOnOneSide = ({ peers }: Peers): boolean =>
-    sides.some((side) => peers.every((peer) => side.some((member) => isSameServer(peer, member))));
-  const isRead = (side: readonly Member[]): boolean =>
-    side.every(({ agent }) => agent.role !== "server") ||
-    side.some((member) => read.some((configuration) => isPeer(member, configuration)));
-  return read.length > 0 && raft.every(isComplete) && read.every(isOnOneSide) && sides.every(isRead);
-}
-
 /** Each Raft once, however many of its servers were asked. */
 export function distinctRafts(raft: readonly RaftConfiguration[]): RaftConfiguration[] {
   const keyOf = ({ peers }: Peers): string => String(peers.map(({ id, address }) => id + address).sort());
   return [...new Map(raft.filter(({ peers }) => peers.length > 0).map((one) => [keyOf(one), one])).values()];
-}
-
-function isComplete({ coverage }: Reading): boolean {
-  return coverage.unread.length === 0;
 }
 
 /** Only the forms that name the servers say which of them leads. */

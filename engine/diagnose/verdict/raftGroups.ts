@@ -3,9 +3,10 @@ import type { Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import { environmentOf } from "../census/names.ts";
+import { stateBetween } from "../census/raftBetween.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isLanSelf, isServer, type Member } from "../evidence/member.ts";
-import { distinctRafts, ipOf, isPeer, mayShareRaft, stateBetween } from "../evidence/raft.ts";
+import { distinctRafts, ipOf, isPeer, mayShareRaft } from "../evidence/raft.ts";
 import { isInLane } from "../census/sides.ts";
 import { byCluster, grouped, type Pool, type Pools } from "./pools.ts";
 import { isRaftAtRisk } from "./finding.ts";
@@ -33,7 +34,7 @@ export function raftBetween(
   b: readonly Member[],
   raft: readonly RaftConfiguration[],
 ): Facts["raft"] {
-  return mayShareRaft({ kind, poolType }, { a, b }) ? stateBetween(a, b, raft) : "otherNames";
+  return mayShareRaft({ kind, poolType }, { a, b }) ? stateBetween({ a, b }, raft) : "otherNames";
 }
 
 /** The advice to copy Raft's folder; "" if these sides can't share a Raft, or were read and don't. */

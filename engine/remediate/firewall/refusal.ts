@@ -1,21 +1,21 @@
 /**
  * The reasons to refuse firewall rules, each with what to do instead. The first one that applies is returned.
  */
-import { cidrContains, parseIp } from "../../base/address.ts";
 import { msg, series, type Message } from "../../base/message.ts";
+import { sharedRaft, stateBetween, type SidedRaft } from "../../diagnose/census/raftBetween.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { tornBy } from "../../diagnose/census/oneCluster.ts";
-import { ipOf, isSafeToIsolate, mayShareRaft } from "../../diagnose/evidence/raft.ts";
+import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
 import { stepForMergedRaft } from "../../diagnose/verdict/firstStep.ts";
 import { copyFirst } from "../../diagnose/verdict/steps.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { Roster } from "./roster.ts";
-import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import { hasRaft, hasWanPool, isWanPool, PRODUCTS } from "../../base/products.ts";
 import { lineText } from "./plainText.ts";
 import { sideChoices } from "./sideChoices.ts";
-import type { SideKey, SideRule, SidesRule, Split } from "../../diagnose/census/sides.ts";
+import type { SidesRule, Split } from "../../diagnose/census/sides.ts";
 import { CLI } from "../../view/commandWords.ts";
 import type { PolicyOptions } from "./policy.ts";
 
@@ -230,60 +230,17 @@ export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boo
   return isOfServers && !mayShareRaft(roster, split);
 }
 
-/**
- * A Raft configuration with servers of both sides. It proves that Raft is merged, and outranks `isRaftChecked`.
- */
-export interface SharedRaft {
-  readonly from: string;
-  /** Names, or addresses of servers that are in no member list. */
-  readonly servers: Readonly<Record<SideKey, readonly string[]>>;
-}
-
-type NamedSides = Readonly<Record<SideKey, Pick<SideRule, "name" | "ranges">>>;
-
-export function sharedRaft({ raft = [] }: Roster, split: Split, sides: NamedSides): SharedRaft | undefined {
-  for (const { from, peers } of raft) {
-    const on = (side: SideKey): string[] =>
-      peers
-        .filter((peer) => sideOf(peer, split, sides) === side)
-        .map(({ node, address }) => (isNamed(node) ? node : address));
-    const servers = { a: on("a"), b: on("b") };
-    if (servers.a.length > 0 && servers.b.length > 0) return { from, servers };
-  }
-  return undefined;
-}
-
-/**
- * The side of a Raft peer: by name if only one side has that name, because Raft may keep an old address.
- * Otherwise by address.
- */
-function sideOf({ node, address }: RaftPeer, split: Split, sides: NamedSides): SideKey | undefined {
-  const ip = parseIp(ipOf(address));
-  const sidesWith = (has: (side: SideKey) => boolean): SideKey[] => (["a", "b"] as const).filter(has);
-  const answers = [
-    sidesWith((side) => isNamed(node) && split[side].some(({ name }) => name === node)),
-    ip.ok ? sidesWith((side) => split[side].some((member) => member.ip === ip.value)) : [],
-    ip.ok ? sidesWith((side) => sides[side].ranges.some((range) => cidrContains(range, ip.value))) : [],
-  ];
-  return answers.find(({ length }) => length === 1)?.[0];
-}
-
-function isNamed(node: string): boolean {
-  return node !== "" && node !== "(unknown)";
-}
-
-/** Names the servers and the list that shows it. */
-export function sharedRaftText({ from, servers }: SharedRaft, { a, b }: NamedSides): Message {
-  const named = (names: readonly string[]): Message =>
-    series(
-      names.map((name) => lineText(name, 40)),
-      5,
+/** Names the servers, or the addresses of those that are in no member list, and the list that shows it. */
+export function sharedRaftText(shared: SidedRaft, { a, b }: SidesRule): Message {
+  const named = (peers: readonly RaftPeer[]): Message =>
+    namesText(
+      peers.map(({ node, address }) => ({ name: ["", "(unknown)"].includes(node) ? address : node })),
     );
-  return msg`One Raft cluster has servers of both sides: ${named(servers.a)} of ${lineText(a.name, 40)}, and ${named(servers.b)} of ${lineText(b.name, 40)} (${lineText(from)}).`;
+  return msg`One Raft cluster has servers of both sides: ${named(shared.a)} of ${lineText(a.name, 40)}, and ${named(shared.b)} of ${lineText(b.name, 40)} (${lineText(shared.from)}).`;
 }
 
 function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRefusal | undefined {
-  const shared = sharedRaft(roster, split, rule);
+  const shared = sharedRaft({ ...split, lanes: rule }, roster.raft);
   if (shared === undefined) return undefined;
   return {
     kind: "raftHoldsBoth",
@@ -294,8 +251,7 @@ function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRef
 }
 
 function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
-  const sides = [split.a.filter(isServer), split.b.filter(isServer)];
-  if (!mayShareRaft(roster, split) || isSafeToIsolate(sides, roster.raft ?? [])) return undefined;
+  if (!mayShareRaft(roster, split) || stateBetween(split, roster.raft ?? []) === "apart") return undefined;
   return {
     kind: "raftUnread",
     message:

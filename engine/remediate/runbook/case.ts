@@ -2,6 +2,7 @@
 import type { Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
+import { sharedRaft } from "../../diagnose/census/raftBetween.ts";
 import type { FirewallFormatId } from "../firewall/format.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
@@ -12,7 +13,6 @@ import {
   lanWanMerge,
   namesText,
   oneCluster,
-  sharedRaft,
   sharedRaftText,
   unreadRows,
 } from "../firewall/refusal.ts";
@@ -81,7 +81,8 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   const isLanWanMerged = lanWanMerge(roster) !== undefined;
   const refused = kindRefusal(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
-  const isShared = sharedRaft(roster, split, rule) !== undefined && options.kind !== "lan-wan";
+  const isShared =
+    sharedRaft({ ...split, lanes: rule }, roster.raft) !== undefined && options.kind !== "lan-wan";
   const detected = isLanWanMerged
     ? { kind: "lan-wan" as const, certainty: "certain" as const }
     : isShared
@@ -145,7 +146,7 @@ function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
  * Why a runbook of this kind is refused: its rules would split a Raft cluster that has servers of both sides.
  */
 export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
-  const shared = sharedRaft(roster, splitMembers(roster.members, rule), rule);
+  const shared = sharedRaft({ ...splitMembers(roster.members, rule), lanes: rule }, roster.raft);
   if (shared === undefined || kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined)
     return undefined;
   return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;

@@ -4,9 +4,10 @@ import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersAgainstRest } from "../../diagnose/census/sides.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import { withListsSince } from "../../view/remediation.ts";
-import type { FindingRow, MemberId, PoolView } from "../../view/view.ts";
+import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
+import type { MemberId, PoolView } from "../../view/view.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { knowsWanFlag, LEAVE_DEFAULTS } from "./forceLeave.ts";
@@ -36,19 +37,14 @@ export function leaveOne(view: PoolView, id: MemberId): Result<OneLeave, LeaveRe
 export function leavePasted(
   source: LeaveSource,
   member: RosterMember,
-  findings: readonly PastedFinding[],
+  findings: readonly Finding[],
 ): Result<OneLeave, LeaveRefusal> {
-  if (isServer(member) && findings.some(({ kind }) => kind === "raft"))
-    return refuse(t`Force-leaving a server now can cost the quorum: two clusters may share Raft.`, true);
+  const risk = isServer(member) ? serverLeaveRisk(findings) : "";
+  if (risk !== "") return refuse(risk, true);
   const hasNamesake = findings.some(
     ({ kind, members }) => kind === "nameConflict" && members.some(({ name }) => name === member.name),
   );
   return leaveMember(source, member.id, hasNamesake);
-}
-
-interface PastedFinding {
-  readonly kind: FindingRow["kind"];
-  readonly members: readonly { readonly name: string }[];
 }
 
 function refuse(text: string, needsRunbook = false): Result<never, LeaveRefusal> {

@@ -1,0 +1,67 @@
+/** May two sides be cut apart? Findings, firewall rules and runbooks all take Raft's answer from here. */
+import type { RaftPeer } from "../../view/view.ts";
+import type { RaftConfiguration } from "../evidence/evidence.ts";
+import { isServer, type Member } from "../evidence/member.ts";
+import { isSameServer } from "../evidence/raft.ts";
+import { isInLane, peerPlace, type Lane, type SideKey } from "./sides.ts";
+
+/** Only `apart` shows that a cut leaves each Raft its quorum. `Facts` of view/findingKinds.ts explains the others. */
+export type RaftState = "unread" | "oneSide" | "strayPeer" | "apart" | "merged";
+
+interface Sides extends Readonly<Record<SideKey, readonly Member[]>> {
+  /** All other members. If they are given, a configuration that fits none may have the old addresses of either side. */
+  readonly apart?: readonly Member[];
+  /** Only if a user has declared the sides. */
+  readonly lanes?: Readonly<Record<SideKey, Lane>>;
+}
+
+/** A configuration, with those of its peers that are on each side. */
+export type SidedRaft = RaftConfiguration & Readonly<Record<SideKey, readonly RaftPeer[]>>;
+
+const KEYS = ["a", "b"] as const;
+
+export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): RaftState {
+  if (sharedRaft(sides, raft) !== undefined) return "merged";
+  const read = withSides(sides, raft).filter(({ a, b }) => a.length + b.length > 0);
+  if (read.length === 0) return "unread";
+  const isUnread = (key: SideKey): boolean =>
+    sides[key].some(isServer) && read.every((each) => each[key].length === 0);
+  // An unread row may be a peer of the other side.
+  if (KEYS.some(isUnread) || raft.some(({ coverage }) => coverage.unread.length > 0)) return "oneSide";
+  const groups = [sides.a, sides.b, sides.apart ?? []];
+  const isInOneGroup = ({ peers }: RaftConfiguration): boolean =>
+    groups.some((group) => peers.every((peer) => group.some((member) => isSameServer(peer, member))));
+  return (sides.apart === undefined ? read : raft).every(isInOneGroup) ? "apart" : "strayPeer";
+}
+
+export function areTwoRafts(state: RaftState): boolean {
+  return state === "apart" || state === "strayPeer";
+}
+
+/** A configuration with servers of both sides. It outranks a user's word that Raft is apart. */
+export function sharedRaft(sides: Sides, raft: readonly RaftConfiguration[] = []): SidedRaft | undefined {
+  return withSides(sides, raft).find(({ a, b }) => a.length > 0 && b.length > 0);
+}
+
+function withSides(sides: Sides, raft: readonly RaftConfiguration[]): SidedRaft[] {
+  return raft.map((each) => {
+    const on = (key: SideKey): RaftPeer[] => each.peers.filter((peer) => sideOf(peer, sides) === key);
+    return { ...each, a: on("a"), b: on("b") };
+  });
+}
+
+/**
+ * The first sign that fits only one side decides. Declared sides also take in peers that no list has as they are
+ * in Raft: by name first, because Raft may keep an old address.
+ */
+function sideOf(peer: RaftPeer, { lanes, ...members }: Sides): SideKey | undefined {
+  const { name, ip } = peerPlace(peer);
+  const signs = [(key: SideKey) => members[key].some((member) => isSameServer(peer, member))];
+  if (lanes !== undefined)
+    signs.push(
+      (key) => name !== "" && members[key].some((member) => member.name === name),
+      (key) => ip !== "" && members[key].some((member) => member.ip === ip),
+      (key) => ip !== "" && isInLane(lanes[key], { ip }),
+    );
+  return signs.map((fits) => KEYS.filter(fits)).find(({ length }) => length === 1)?.[0];
+}
