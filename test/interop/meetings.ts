@@ -26,10 +26,19 @@ export class MeetingLab extends Lab {
     return this.agent(startSerf({ name, ip, args, ...(join === undefined ? {} : { join: join.ip }) }));
   }
 
-  /** Agents that joined one after the other. */
+  /**
+   * Agents that joined one after the other, each with a tick of its own on the pool's clock. Two that join at once
+   * share a tick, and then the last member of an equally large pool looks as if it had joined this one.
+   */
   async serfPool(place: string, name: string, size: number): Promise<RunningAgent[]> {
     const pool: RunningAgent[] = [];
-    for (let i = 1; i <= size; i += 1) pool.push(await this.serf(`${name}${i}`, `${place}${i}`, pool[0]));
+    for (let i = 1; i <= size; i += 1) {
+      pool.push(await this.serf(`${name}${i}`, `${place}${i}`, pool[0]));
+      await eventually(`the join of ${name}${i} to be announced`, async () => {
+        const info = (await pool[0]?.command("info")) ?? "";
+        return Number(/member_time = (\d+)/.exec(info)?.[1]) >= i;
+      });
+    }
     return pool;
   }
 
