@@ -12,6 +12,7 @@ import {
   type MemberColumns,
   type Numbers,
 } from "./columns.ts";
+import type { RaftAnswer, ServerSummary } from "./servers.ts";
 import type {
   Accusation,
   Coordinate,
@@ -55,6 +56,8 @@ export interface ViewDelta {
   readonly traffic?: OwnTraffic;
   readonly vitals?: Vitals;
   readonly raft?: readonly ReportedRaft[];
+  readonly raftAnswers?: readonly RaftAnswer[];
+  readonly servers?: readonly ServerSummary[];
   readonly lastElected?: MemberId;
 }
 
@@ -66,29 +69,14 @@ export function follows(view: PoolView, delta: ViewDelta): boolean {
 /** The view after `delta`, which must be the next one; the old view is not changed. */
 export function applyDelta(view: PoolView, delta: ViewDelta): PoolView {
   assert(follows(view, delta), "a delta is applied to the view that it continues");
-  const raft = delta.raft ?? view.raft;
-  const census = delta.census ?? view.census;
-  const lastElected = delta.lastElected ?? view.lastElected;
-  const vitals = delta.vitals ?? view.vitals;
+  const { rows: _, strings, tagSets, coordinates, ...replaced } = delta;
   return {
-    revision: delta.revision,
-    atMs: delta.atMs,
-    count: delta.count,
-    info: delta.info ?? view.info,
-    strings: delta.strings.length === 0 ? view.strings : [...view.strings, ...delta.strings],
-    tagSets: delta.tagSets.length === 0 ? view.tagSets : [...view.tagSets, ...delta.tagSets],
+    ...view,
+    ...replaced,
+    strings: strings.length === 0 ? view.strings : [...view.strings, ...strings],
+    tagSets: tagSets.length === 0 ? view.tagSets : [...view.tagSets, ...tagSets],
     columns: changedColumns(view.columns, delta),
-    coordinates: changedCoordinates(view.coordinates, delta.coordinates),
-    accusations: delta.accusations ?? view.accusations,
-    reporters: delta.reporters ?? view.reporters,
-    edges: delta.edges ?? view.edges,
-    findings: delta.findings ?? view.findings,
-    problems: delta.problems ?? view.problems,
-    traffic: delta.traffic ?? view.traffic,
-    ...(raft === undefined ? {} : { raft }),
-    ...(lastElected === undefined ? {} : { lastElected }),
-    ...(census === undefined ? {} : { census }),
-    ...(vitals === undefined ? {} : { vitals }),
+    coordinates: changedCoordinates(view.coordinates, coordinates),
   };
 }
 

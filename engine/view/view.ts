@@ -8,6 +8,7 @@ import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
+import type { RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Vitals } from "./vitals.ts";
 
 /** Serf's states, as on screen; the position is the code in the `state` column. */
@@ -29,7 +30,7 @@ export type MemberId = number;
 /** Index into `PoolView.strings`. */
 export type StringId = number;
 
-export type { PoolKind, PoolType };
+export type { PoolKind, PoolType, RaftPeer };
 export type Attach = "shadow" | "api" | "member" | "cluster" | "simulation" | "recording" | "evidence";
 
 /** What the pool is and how it is watched. */
@@ -93,18 +94,6 @@ export interface ReportedRaft {
   /** ms since 1970. */
   readonly readAtMs: number;
   readonly peers: readonly RaftPeer[];
-}
-
-/** Source: consul /v1/operator/raft/configuration. */
-export interface RaftPeer {
-  /** Node id (a UUID), or the address with Raft protocol 2. */
-  readonly id: string;
-  /** Node name; "(unknown)" when no member has that id. */
-  readonly node: string;
-  /** `ip:port` of the server's RPC port. */
-  readonly address: string;
-  readonly voter: boolean;
-  readonly leader: boolean;
 }
 
 /**
@@ -231,6 +220,9 @@ export interface PoolView {
   readonly vitals?: Vitals;
   /** One entry per API that was asked, also for a guest beside it; absent or empty with gossip alone. */
   readonly raft?: readonly ReportedRaft[];
+  /** The latest answers of the servers and APIs, and what they add up to. Recordings have neither. */
+  readonly raftAnswers?: readonly RaftAnswer[];
+  readonly servers?: readonly ServerSummary[];
   /**
    * The last server whose election Consul announced by gossip; absent in recordings. No announcement says that a
    * leader is lost, so this never shows that there is one now.

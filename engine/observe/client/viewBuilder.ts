@@ -24,7 +24,7 @@ type Lists = Pick<
   PoolView,
   "accusations" | "reporters" | "edges" | "findings" | "problems" | "traffic" | "info"
 > &
-  Pick<PoolView, "raft" | "vitals" | "census" | "lastElected">;
+  Pick<PoolView, "raft" | "raftAnswers" | "servers" | "vitals" | "census" | "lastElected">;
 
 export class ViewBuilder {
   readonly table = new ViewTable();

@@ -23,6 +23,15 @@ import type { Redactor } from "./redact.ts";
 import { timeOf, mapMessages, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";
 
+/** Undefined fields are not printed. The reader counts revisions itself. */
+const NOT_RECORDED = {
+  revision: undefined,
+  census: undefined,
+  lastElected: undefined,
+  raftAnswers: undefined,
+  servers: undefined,
+};
+
 export interface WriterOptions {
   /** The program that writes, such as "lanekeeper 0.1.0". */
   readonly tool: string;
@@ -122,12 +131,9 @@ export class LineEncoder {
 
   private view({ atMs, count, columns, reporters, coordinates, ...rest }: PoolView): ViewLine {
     this.answers = new Map();
-    // The reader counts revisions itself; undefined fields are not printed.
     const lists = editable({
       ...rest,
-      revision: undefined,
-      census: undefined,
-      lastElected: undefined,
+      ...NOT_RECORDED,
       info: toPublicFields(rest.info),
       edges: rest.edges.map(toPublicFields),
       findings: rest.findings.map(encodeFinding),
@@ -156,9 +162,7 @@ export class LineEncoder {
       columns: lineColumns(columns, ids.length, atMs),
       ...editable({
         ...rest,
-        revision: undefined,
-        census: undefined,
-        lastElected: undefined,
+        ...NOT_RECORDED,
         info: rest.info && toPublicFields(rest.info),
         edges: rest.edges?.map(toPublicFields),
         findings: rest.findings?.map(encodeFinding),

@@ -1,0 +1,44 @@
+/** What the servers of Consul and Nomad say about Raft. `diagnose/health/servers.ts` makes the summaries. */
+
+/** Source: consul /v1/operator/raft/configuration. */
+export interface RaftPeer {
+  /** Node id (a UUID), or the address with Raft protocol 2. */
+  readonly id: string;
+  /** Node name; "(unknown)" when no member has that id. */
+  readonly node: string;
+  /** `ip:port` of the server's RPC port. */
+  readonly address: string;
+  readonly voter: boolean;
+  readonly leader: boolean;
+}
+
+/** What one agent says about Raft. Pasted text has only the peers, and sometimes the leader. */
+export interface RaftAnswer {
+  readonly from: string;
+  /** None if the server has never been part of a Raft cluster. */
+  readonly peers: readonly RaftPeer[];
+  /** The leader's `ip:port`, or "" if the agent knows none. Absent if only `peers` can tell. */
+  readonly leader?: string | undefined;
+  /** The member that has just given this answer, or "" if that is unknown. Absent in pasted text. */
+  readonly member?: string;
+  /** Only the addresses of the peers were read. Their IDs, names and votes come from the members' tags. */
+  readonly hasOnlyAddresses?: boolean;
+  /** The agent gave another answer less than `SETTLED_MS` ago. */
+  readonly isRecent?: boolean;
+  /** Autopilot's view of each peer, by address. A peer that has only just become unhealthy is left out. */
+  readonly health?: readonly { readonly address: string; readonly isHealthy: boolean }[] | undefined;
+}
+
+/** The servers of one datacenter of Consul, or one region of Nomad. */
+export interface ServerSummary {
+  readonly cluster: string;
+  /** How many servers there should be and how many run, as the findings count them. */
+  readonly size: number;
+  readonly running: number;
+  /** The leader's name, or "" if there is none now. Undefined if no server has said. */
+  readonly leader: string | undefined;
+  /** How many more servers may fail. Undefined without a leader, or if the voters weren't read. */
+  readonly mayFail: number | undefined;
+  /** Whether it is known of each running server if it follows the leader. */
+  readonly areFollowersRead: boolean;
+}
