@@ -53,7 +53,7 @@
   const { pool, moment, selection, remedy, announcer } = dashboard;
   const { nowMs, pools, cluster } = $derived(dashboard);
   const page = $derived(dashboard.page ?? "overview");
-  const view = $derived(dashboard.whole?.view);
+  const view = $derived(dashboard.isDamaged ? undefined : dashboard.whole?.view);
 
   /** Of the moment that is shown, so also of a recording. */
   const status = $derived.by(() => {

@@ -7,6 +7,7 @@ import * as v from "valibot";
 import { copyColumns } from "../engine/view/columns.ts";
 import type { PoolView } from "../engine/view/view.ts";
 import {
+  checksumOf,
   packCoordinates,
   packLists,
   packTexts,
@@ -104,6 +105,7 @@ export class PageChannel {
   constructor(
     private readonly post: (message: RequestMessage) => void,
     private readonly onPush: (push: PostedPush) => void,
+    private readonly onDamaged: () => void,
   ) {}
 
   /** The answer's type is not checked at run time: `Handlers` types the extension's handlers too. */
@@ -124,7 +126,10 @@ export class PageChannel {
     // A message that a script of the page dispatches has no origin.
     if (origin !== "" && origin !== ownOrigin) return;
     const message = data as FromExtension;
-    if (message.kind === "push") return this.onPush(message.push);
+    if (message.kind === "push") {
+      const { push, checksum } = message;
+      return checksum === undefined || checksum === checksumOf(push) ? this.onPush(push) : this.onDamaged();
+    }
     const asked = this.waiting.get(message.id);
     this.waiting.delete(message.id);
     if (message.kind === "reply") asked?.resolve(message.result);

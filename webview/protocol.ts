@@ -339,6 +339,7 @@ export interface RequestMessage {
 
 /** To the page: a push, or the answer to a numbered request. */
 export type FromExtension =
-  | { readonly kind: "push"; readonly push: PostedPush }
+  /** `checksum`: of the typed arrays in `push`, where they travel apart from its JSON, as in VS Code. */
+  | { readonly kind: "push"; readonly push: PostedPush; readonly checksum?: number }
   | { readonly kind: "reply"; readonly id: number; readonly result: unknown }
   | { readonly kind: "error"; readonly id: number; readonly message: string };

@@ -14,6 +14,7 @@ import type { CheckResult } from "../../engine/view/checkResult.ts";
 import { isUrgent, worstText } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
+import { checksumOf } from "../../webview/packing.ts";
 import { ALL_POOLS, type FromExtension, pageOf, type PageTarget, type Push } from "../../webview/protocol.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
@@ -302,8 +303,9 @@ export class DashboardPanel {
   }
 
   private push(push: Push): void {
-    if (this.state !== "closed" && this.panel.visible)
-      void this.post({ kind: "push", push: encodePush(push) });
+    if (this.state === "closed" || !this.panel.visible) return;
+    const posted = encodePush(push);
+    void this.post({ kind: "push", push: posted, checksum: checksumOf(posted) });
   }
 
   private async post(message: FromExtension): Promise<void> {

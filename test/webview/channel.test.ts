@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { NO_EVENTS } from "../../engine/view/event.ts";
-import { answerRequest, decodeView, encodePush, PageChannel } from "../../webview/channel.ts";
+import { answerRequest, decodeView, encodePush, encodeView, PageChannel } from "../../webview/channel.ts";
+import { checksumOf } from "../../webview/packing.ts";
 import {
   requestSchemas,
   type Handlers,
@@ -73,6 +74,7 @@ it("ties each answer on the page to its question", async () => {
   const channel = new PageChannel(
     (message) => posted.push(message),
     () => undefined,
+    expect.unreachable,
   );
   const answer = { kind: "unknown", reason: "no API" };
   const first = channel.ask("agentMetrics", {});
@@ -90,6 +92,7 @@ it("carries a view with its coordinates over a channel that knows no maps", () =
   const channel = new PageChannel(
     () => undefined,
     (push) => pushes.push(push),
+    expect.unreachable,
   );
   deliver(channel, {
     kind: "push",
@@ -112,8 +115,31 @@ it("takes no notice of what another site posts to the page", () => {
   const channel = new PageChannel(
     () => undefined,
     (push) => pushes.push(push),
+    expect.unreachable,
   );
   const data = { kind: "push", push: { kind: "page", page: "members" } };
   for (const origin of ["http://127.0.0.1:1", "null", OWN]) channel.receive({ data, origin }, OWN);
   expect(pushes).toEqual([data.push]);
+});
+
+it.each<[string, (states: Uint8Array) => unknown]>([
+  ["empty", () => new Uint8Array()],
+  ["cut short", (states) => states.subarray(0, -1)],
+  ["as zeros", (states) => new Uint8Array(states.length)],
+  ["with one changed", (states) => states.map((code, id) => (id === 3 ? code + 1 : code))],
+  ["as plain JSON", (states): unknown => JSON.parse(JSON.stringify(states))],
+])("reports a push as damaged if its members' states arrive %s", (_, damage) => {
+  const heard: string[] = [];
+  const channel = new PageChannel(
+    () => undefined,
+    ({ kind }) => heard.push(kind),
+    () => heard.push("damaged"),
+  );
+  const view = encodeView(samplePool(10));
+  const checksum = checksumOf(view);
+  for (const state of [view.columns.state, damage(view.columns.state)]) {
+    const changed = [{ ...view, columns: { ...view.columns, state } }];
+    deliver(channel, { kind: "push", push: { kind: "federation", ids: [], changed }, checksum });
+  }
+  expect(heard).toEqual(["federation", "damaged"]);
 });

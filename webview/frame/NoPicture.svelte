@@ -25,7 +25,12 @@
 <!-- A pool can be checked without being observed. -->
 {#if dashboard.result !== undefined}<Result result={dashboard.result} />{/if}
 <div class="notice">
-  {#if lack?.kind === "detached"}
+  {#if dashboard.isDamaged}
+    <p role="alert">
+      ⚠ {t`This page received damaged data, so it shows no members. The Pools view isn't affected.`}
+    </p>
+    <Button label={t`Load Again`} look="primary" onclick={() => dashboard.loadAgain()} />
+  {:else if lack?.kind === "detached"}
     <p role="status">⚠ {lack.reason}</p>
     <p class="offers-row">
       {#if playback === undefined}

@@ -24,7 +24,11 @@ import { FederationState } from "./federation.svelte.ts";
 import { MomentState, PoolState } from "./pool.svelte.ts";
 
 class Dashboard {
-  private readonly channel = new PageChannel(postMessage, (push) => this.handle(push));
+  private readonly channel = new PageChannel(
+    postMessage,
+    (push) => this.handle(push),
+    () => (this.isDamaged = true),
+  );
   readonly ask = this.channel.ask.bind(this.channel);
   readonly pool = new PoolState(() => this.send("snapshot", {}));
   readonly moment = new MomentState(
@@ -51,6 +55,8 @@ class Dashboard {
   nowMs = $state(Date.now());
   /** Why the last request failed. */
   error = $state("");
+  /** A message arrived damaged, so what the page knows of the members is incomplete. */
+  isDamaged = $state(false);
   /** All observed pools, this one among them. */
   pools = $state.raw<readonly PoolStatus[]>([]);
   /** The test cluster that the pool is in, if this page can steer it. */
@@ -102,6 +108,11 @@ class Dashboard {
         clearInterval(clock);
       };
     });
+  }
+
+  loadAgain(): void {
+    this.isDamaged = false;
+    this.send("snapshot", {});
   }
 
   /** A request whose answer only matters if it is an error. */
