@@ -20,8 +20,10 @@ export interface RulesView {
   /** Why the rules must not be applied yet; "" if isolating is the next step. */
   readonly caution: string;
   readonly warnings: readonly string[];
-  /** Absent if the rules are refused. `ruleLine` is where the first rule is, counted from 0. */
-  readonly file?: { readonly name: string; readonly text: string; readonly ruleLine: number };
+  /** The file to apply; absent if the rules are refused. `bare`: its rules without the script around them. */
+  readonly file?: { readonly name: string; readonly text: string; readonly bare: string };
+  /** How to apply the file, in order. */
+  readonly steps: readonly string[];
   readonly refusal?: RulesQuestion;
 }
 

@@ -17,36 +17,28 @@
   }
   let { view, subject, onclose }: Props = $props();
 
-  /** Longer files are shown only in the editor. */
-  const LINES_MAX = 600;
-  /** Lines that are visible above the first rule. */
-  const LINES_BEFORE = 4;
-
-  /** Compared as text, because each update of the pool may bring an equal subject in a new object. */
-  const subjectText = $derived(JSON.stringify(subject));
-  /** The subject, with what the user has chosen for it. */
-  let request = $derived(JSON.parse(subjectText) as Params<"previewRules">);
-  /** What the rules depend on, of all that changes in a pool. */
-  const basis = $derived(
+  /** As text, so that an equal subject in a new object doesn't reset what the user has chosen. */
+  const subjectJson = $derived(JSON.stringify(subject));
+  /** The subject, with the user's choices. */
+  let request = $derived(JSON.parse(subjectJson) as Params<"previewRules">);
+  /** Changes only with those updates of the pool that can change the rules. */
+  const poolKey = $derived(
     [view.count, view.raft?.length, ...view.findings.map(({ id, certainty }) => id + certainty)].join(),
   );
   let rules = $state.raw<RulesView | undefined>();
   let error = $state("");
 
-  $effect(() => {
-    const asked = basis;
-    let isCurrent = true;
-    const show = (answer: RulesView | undefined, why: string): void => {
-      if (isCurrent && asked === basis) [rules, error] = [answer, why];
-    };
-    dashboard.ask("previewRules", request).then(
-      (answer) => show(answer, ""),
-      (cause: unknown) => show(undefined, cause instanceof Error ? cause.message : String(cause)),
-    );
-    return () => (isCurrent = false);
-  });
+  $effect(() => void load(request, poolKey));
 
-  function choose(change: Params<"previewRules">): void {
+  async function load(asked: typeof request, askedKey: string): Promise<void> {
+    const reply = await dashboard.ask("previewRules", asked).catch((cause: unknown) => cause as Error);
+    const isOutdated = asked !== request || askedKey !== poolKey;
+    if (isOutdated) return;
+    rules = reply instanceof Error ? undefined : reply;
+    error = reply instanceof Error ? reply.message : "";
+  }
+
+  function choose(change: typeof request): void {
     request = { ...request, ...change };
   }
 
@@ -54,7 +46,7 @@
     choose({ placed: [...(request.placed ?? []), ...placed], raftIsApart });
   }
 
-  function write({ format }: RulesView, to: Params<"writeRules">["to"]): void {
+  function write(format: string, to: Params<"writeRules">["to"]): void {
     dashboard.send("writeRules", { ...request, format, to });
   }
 </script>
@@ -70,8 +62,7 @@
   </header>
   {#if error !== ""}<p class="outage" role="alert">{error}</p>{/if}
   {#if rules !== undefined}
-    {@const shown = rules}
-    {@const { sides, caution, warnings, refusal, file } = rules}
+    {@const { sides, caution, warnings, refusal, format, scope, file, steps } = rules}
     {#if caution !== ""}<p class="alarm" role="note">⚠ <Sentence text={caution} /></p>{/if}
     <div class="rules-sides">
       {#each sides as { name, count, members, drops }, index (index)}
@@ -86,17 +77,16 @@
       <div class="outage">
         <p role="status"><Sentence text={refusal.text} /></p>
         <p class="offers-row">
-          {#each refusal.answers as each, at (at)}<Button
-              label={each.label}
-              onclick={() => answer(each)}
-            />{/each}
+          {#each refusal.answers as each, at (at)}
+            <Button label={each.label} onclick={() => answer(each)} />
+          {/each}
         </p>
       </div>
     {/if}
     <p class="offers-row">
       <select
         aria-label={t`Firewall format`}
-        bind:value={() => shown.format, (format: string) => choose({ format })}
+        bind:value={() => format, (chosen: string) => choose({ format: chosen })}
       >
         {#each rules.formats as { id, title, isTested } (id)}
           <option value={id}>{isTested ? title : t`${title} (not tested)`}</option>
@@ -104,35 +94,29 @@
       </select>
       <select
         aria-label={t`What is blocked`}
-        title={SCOPE_TEXTS[rules.scope].detail}
-        bind:value={() => shown.scope, (scope: RuleScope) => choose({ scope })}
+        title={SCOPE_TEXTS[scope].detail}
+        bind:value={() => scope, (chosen: RuleScope) => choose({ scope: chosen })}
       >
-        {#each RULE_SCOPES as scope (scope)}<option value={scope}>{SCOPE_TEXTS[scope].label}</option>{/each}
+        {#each RULE_SCOPES as each (each)}<option value={each}>{SCOPE_TEXTS[each].label}</option>{/each}
       </select>
       {#if file !== undefined}
         <Button
           label={t`Save in Workspace`}
           needsPool
           look={caution === "" ? "primary" : "secondary"}
-          onclick={() => write(shown, "workspace")}
+          onclick={() => write(format, "workspace")}
         />
-        <Button label={t`Open ${file.name}`} needsPool onclick={() => write(shown, "document")} />
+        <Button label={t`Open ${file.name}`} needsPool onclick={() => write(format, "document")} />
         <Button label={t`Copy ${file.name}`} onclick={() => dashboard.copy(file.text)} />
       {/if}
     </p>
     {#if file !== undefined}
-      {@const lines = file.text.split("\n", LINES_MAX + 1)}
-      {@const first = Math.max(0, file.ruleLine - LINES_BEFORE)}
-      <!-- svelte-ignore a11y_no_noninteractive_tabindex (it scrolls, so the keyboard must reach it) -->
-      <pre
-        tabindex="0"
-        role="group"
-        aria-label={file.name}
-        {@attach (pre: HTMLElement) =>
-          void (pre.scrollTop = (pre.scrollHeight * first) / lines.length)}>{lines
-          .slice(0, LINES_MAX)
-          .join("\n")}</pre>
-      {#if lines.length > LINES_MAX}<p class="quiet">{t`Open ${file.name} to read all of it.`}</p>{/if}
+      <h3>{t`How to apply them`}</h3>
+      <ol>
+        {#each steps as step (step)}<li><Sentence text={step} /></li>{/each}
+      </ol>
+      <h3>{t`The rules in ${file.name}`}</h3>
+      <pre>{file.bare}</pre>
     {/if}
   {/if}
 </section>

@@ -1,5 +1,5 @@
 /** A firewall format turns a policy into files that the user applies. Lanekeeper never runs them. */
-import type { Message } from "../../base/message.ts";
+import { t, type Message } from "../../base/message.ts";
 import type { Policy } from "./policy.ts";
 
 export const FIREWALL_FORMAT_IDS = [
@@ -48,4 +48,25 @@ export interface FirewallFormat {
 export function setWarnings(policy: Policy, format: FirewallFormat): readonly string[] {
   const shortcoming = format.shortcoming?.(policy);
   return shortcoming === undefined ? policy.warnings : [shortcoming, ...policy.warnings];
+}
+
+export function stepsToApply(
+  { confirmWithinSeconds }: Policy,
+  { isScript, group }: FirewallFormat,
+): string[] {
+  if (!isScript) return [t`The header of the file says where it belongs and what it can't do.`];
+  return [
+    group === "Router"
+      ? t`Copy \`rules.sh\` to every router between the two sides. A single missing router, or another path between the sides, keeps the pools connected.`
+      : t`Copy \`rules.sh\` to every host of both sides. It finds its side by itself.`,
+    t`As root on each, run \`sh rules.sh check\`, which loads nothing, and then \`sh rules.sh apply\`.`,
+    t`Check that your shell still works, and that an agent of each side still lists its own members as alive.`,
+    ...(confirmWithinSeconds > 0
+      ? [
+          t`Within ${confirmWithinSeconds} s, run \`sh rules.sh confirm\` on each, or the rules are removed again. \`apply --confirm-within 600\` gives you longer.`,
+        ]
+      : []),
+    t`\`sh rules.sh verify\` shows whether the rules are in place and drop packets.`,
+    t`When the pools are separate for good, or if anything looks wrong, run \`sh rules.sh undo\`.`,
+  ];
 }

@@ -9,7 +9,7 @@ import type { RuleScope, RulesAnswers, RulesQuestion, RulesSide, RulesView } fro
 import { isMerge } from "../../view/findingKinds.ts";
 import type { MemberId, PoolView } from "../../view/view.ts";
 import { buildPolicy } from "./buildPolicy.ts";
-import { setWarnings, type FirewallFormat } from "./format.ts";
+import { setWarnings, stepsToApply, type FirewallFormat } from "./format.ts";
 import { FIREWALL_FORMATS } from "./formats/index.ts";
 import { lineText } from "./plainText.ts";
 import type { Policy, PolicyOptions } from "./policy.ts";
@@ -72,20 +72,17 @@ export function previewRules(
     // A refusal because of Raft has the first step itself.
     caution: !built.ok && built.error.kind.startsWith("raft") ? "" : cautionOf(view),
     warnings: policy === undefined ? [] : setWarnings(policy, format),
+    steps: policy === undefined ? [] : stepsToApply(policy, format),
     ...(built.ok ? firstFile(built.value, format) : { refusal: questionOf(built.error, rule) }),
   };
   return { preview, policy };
 }
 
 function firstFile(policy: Policy, format: FirewallFormat): Pick<RulesView, "file"> {
-  const [file] = format.render(policy);
-  if (file === undefined) return {};
-  const ranges = policy.statements.flatMap(({ from }) => from.slice(0, 1).map(formatCidr));
-  const marks = [" drop ", ...ranges];
-  const ruleLine = file.text
-    .split("\n")
-    .findIndex((line) => !line.startsWith("#") && marks.some((mark) => line.includes(mark)));
-  return { file: { name: file.name, text: file.text, ruleLine: Math.max(0, ruleLine) } };
+  const files = format.render(policy);
+  const [file] = files;
+  const bare = files.find(({ name }) => name === "rules.txt");
+  return file === undefined ? {} : { file: { name: file.name, text: file.text, bare: (bare ?? file).text } };
 }
 
 function cautionOf(view: PoolView): string {

@@ -123,9 +123,6 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
     files: [...files, ...(ports === "gossip" ? [] : firstRuleFiles(journal))],
     ...(format.isScript ? { lines: run("check", "apply"), afterwards } : { lines: [] }),
     notes: [
-      hasRpc
-        ? t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, with the servers' RPC port.`
-        : t`Set ${policy.id}, revision ${policy.revision}: ${policy.statements.length} rules, gossip ports only.`,
       ...(format.isTested ? [] : [t`${format.title} was not tested on real clusters. Verify the isolation.`]),
       ...setWarnings(policy, format),
     ],

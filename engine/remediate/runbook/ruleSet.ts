@@ -15,7 +15,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, msg, t, textOf } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
 import { buildPolicy, CAREFUL } from "../firewall/buildPolicy.ts";
-import { setWarnings, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
+import { setWarnings, stepsToApply, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
 import { firewallFormatOf } from "../firewall/formats/index.ts";
 import { lineText } from "../firewall/plainText.ts";
 import type { Policy, Side } from "../firewall/policy.ts";
@@ -99,9 +99,7 @@ export function setReadme(policy: Policy, format: FirewallFormat): string {
   return toMarkdown([
     pageTitle(t`Rule set \`${id}\``),
     paragraph(literal(summary)),
-    format.isScript
-      ? steps(format, policy.confirmWithinSeconds)
-      : paragraph(t`The header of the file says where it belongs and what it can't do.`),
+    steps(policy, format),
     table(["#", t`on the hosts of`, t`incoming packets that are dropped`, t`why`], statements),
     section(
       title(t`Know before you apply`),
@@ -137,25 +135,14 @@ function failureText({ a, b, kind, poolType }: Policy): string {
       );
 }
 
-function steps({ group }: FirewallFormat, confirmWithinSeconds: number): Block[] {
-  const isTimed = confirmWithinSeconds > 0;
+function steps(policy: Policy, format: FirewallFormat): Block[] {
+  const all = stepsToApply(policy, format);
+  if (!format.isScript) return [paragraph(...all)];
   return [
+    paragraph(...all.map((step, index) => `${index + 1}. ${step}`)),
     paragraph(
-      group === "Router"
-        ? t`The same file goes to every router between the two sides. A single missing router, or another path between the sides, keeps the pools connected:`
-        : t`The same file goes to every host of both sides, and finds its side by itself:`,
+      t`The \`.txt\` file beside the script has the bare rules that it loads, for a quick review. \`sh undo.sh\` removes them without the script.`,
     ),
-    paragraph(
-      t`1. \`sh rules.sh check\` on all of them: dry run, loads nothing.`,
-      isTimed
-        ? t`2. \`sh rules.sh apply\` on all of them: in force for ${confirmWithinSeconds} s, then undone unless confirmed (\`--confirm-within 600\` gives you longer).`
-        : t`2. \`sh rules.sh apply\` on all of them.`,
-      t`3. Check that your shell still works, and that an agent of each side still lists its own members as \`alive\`.`,
-      t`4. \`sh rules.sh confirm\` on all of them: keeps the rules.`,
-      t`5. \`sh rules.sh verify\` on all of them: shows whether the rules are in place and drop packets.`,
-      t`6. When the pools are separate for good, or if anything looks wrong, run \`sh undo.sh\`. It works without any files from \`apply\`.`,
-    ),
-    paragraph(t`The \`.txt\` file beside the script has the bare rules that it loads, for a quick review.`),
     paragraph(
       t`With most tools, the rules are gone after a reboot (the header says which). Apply them again before the agent starts.`,
     ),

@@ -25,15 +25,24 @@ function preview(view: PoolView, answers: RulesAnswers = {}, scope: RuleScope = 
   return previewRules(view, sides, { format: nftables, scope, ...answers }, CAREFUL).preview;
 }
 
-it("says what each side drops, and points at the first rule of the file", () => {
+it("says what each side drops, and has the bare rules and how to apply them", () => {
   const view = merged({ east: "east-c1 east-c2", west: "west-c1" });
   const findings = view.findings.map((finding) => ({ ...finding, mayCut: true as const }));
-  const { sides, file, caution } = preview({ ...view, findings });
+  const { sides, file, caution, steps } = preview({ ...view, findings });
   expect(sides).toEqual([
     { name: "east", count: 2, members: "east-c1, east-c2", drops: ["tcp+udp to port 8301 from 10.1.0.2/32"] },
     { name: "west", count: 1, members: "west-c1", drops: ["tcp+udp to port 8301 from 10.1.0.0/31"] },
   ]);
-  expect(file?.text.split("\n")[file.ruleLine]?.trim()).toMatch(/^ip saddr @side_b_ipv4 .* counter drop /);
+  expect(file?.bare.match(/ip saddr @side_._ipv4 .* counter drop /g)).toHaveLength(2);
+  expect(file?.bare).not.toContain("#!/bin/sh");
+  expect(file?.text).toContain("#!/bin/sh");
+  expect(steps.join().match(/(?<=sh rules\.sh )\w+/g)).toEqual([
+    "check",
+    "apply",
+    "confirm",
+    "verify",
+    "undo",
+  ]);
   expect(caution).toBe("");
 });
 
