@@ -22,3 +22,10 @@ export function beliefsOf(view: PoolView, id: MemberId): ReporterBelief[] {
     return [{ by, state, incarnation: incarnations[id] ?? 0, answeredAtMs }];
   });
 }
+
+/** The members that still answer, and whose last answer listed member `id` as suspect. */
+export function suspectingIds({ reporters }: PoolView, id: MemberId): MemberId[] {
+  return reporters
+    .filter(({ states, problem }) => problem === undefined && stateOf(states[id]) === "suspect")
+    .flatMap(({ member }) => member ?? []);
+}

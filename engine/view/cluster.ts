@@ -169,6 +169,8 @@ export type ClusterCommand =
   /** Plays the rest of a scenario's step as fast as possible. */
   | { readonly kind: "nextStep" }
   | { readonly kind: "cancel" }
+  /** Plays the next suspicion of this member slowly. */
+  | { readonly kind: "slowMotion"; readonly agent: string }
   /** What one member believes about all others of its LAN pool. */
   | { readonly kind: "table"; readonly agent: string }
   /** Joins one member over the LAN to a member of any pool, which can merge pools. It can't be undone. */

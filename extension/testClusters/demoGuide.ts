@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as vscode from "vscode";
 import { canPractice, rosterOfView, type Fault, type MemberState } from "../../engine/index.ts";
+import { suspectingIds } from "../../engine/view/beliefs.ts";
 import { findMember, stateOf } from "../../engine/view/view.ts";
 import { t } from "../../webview/l10n.ts";
 import { CLUSTER_COMMANDS, COMMANDS, REMEDY_COMMANDS } from "../contributions.ts";
@@ -18,8 +19,8 @@ export const EAST = `${DEMO_NAME}/lan/east`;
 const WEST = `${DEMO_NAME}/lan/west`;
 /** The member whose config is shown. */
 const JOINER = "cache-3";
-/** A suspected member fails after 4 s at the earliest, so the paused one wakes up before. */
-const SUSPECTED_MS = 2_500;
+/** In slow motion, a suspicion reaches one more member about every 2 s. After a longer time, it has stopped spreading. */
+const SPREAD_MS = 2_800;
 
 const { executeCommand } = vscode.commands;
 
@@ -84,6 +85,7 @@ export class DemoGuide implements vscode.Disposable {
     return {
       ownFault: faults.map(({ id }) => id).find(isOwn),
       isPaused: has(PAUSED, "paused"),
+      suspecting: this.faults.has(cluster) ? this.suspecting : 0,
       // On a busy machine, a member may be suspected before the user has done anything.
       wasSuspected:
         this.faults.has(cluster) &&
@@ -110,6 +112,11 @@ export class DemoGuide implements vscode.Disposable {
   private get runbook(): OpenRunbook | undefined {
     const all = this.services.runbooks.list();
     return all.find(({ poolId, isAttached }) => isAttached && poolId.startsWith(`${DEMO_NAME}/`));
+  }
+
+  private get suspecting(): number {
+    const view = this.services.sessions.get(EAST)?.view;
+    return view === undefined ? 0 : suspectingIds(view, findMember(view, PAUSED) ?? -1).length;
   }
 
   private stateIn(poolId: string, name: string): MemberState {
@@ -143,10 +150,17 @@ export class DemoGuide implements vscode.Disposable {
   }
 
   private async pauseUntilSuspected(cluster: TestCluster): Promise<void> {
+    await cluster.order({ kind: "slowMotion", agent: PAUSED });
     const id = await this.inject(cluster, { kind: "pause", targets: [PAUSED] });
     const isActive = () => cluster.status?.faults.some((fault) => fault.id === id) === true;
     while (isActive() && this.stateIn(EAST, PAUSED) === "alive") await sleep(100);
-    await sleep(SUSPECTED_MS);
+    let reached = 0;
+    let untilMs = Date.now() + SPREAD_MS;
+    while (Date.now() < untilMs) {
+      if (this.suspecting > reached) untilMs = Date.now() + SPREAD_MS;
+      reached = this.suspecting;
+      await sleep(100);
+    }
     await cluster.send({ kind: "undo", id });
   }
 

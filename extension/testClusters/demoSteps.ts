@@ -15,6 +15,8 @@ export interface Seen {
   /** The id of a fault that the user injected. */
   readonly ownFault: number | undefined;
   readonly isPaused: boolean;
+  /** How many members suspect the paused one now. */
+  readonly suspecting: number;
   readonly wasSuspected: boolean;
   readonly isStopped: boolean;
   /** What west says of the member that is to be stopped. */
@@ -81,8 +83,13 @@ const STEPS: readonly Step[] = [
   },
   {
     number: 1,
+    when: ({ suspecting }) => suspecting > 0,
+    sentence: t`Watch the arrows go: ${PAUSED} has woken up and says that it is alive, and that news spreads in the same way.`,
+  },
+  {
+    number: 1,
     when: ({ isPaused }) => isPaused,
-    sentence: t`Watch ${PAUSED}: it doesn't answer, so the others suspect it and tell each other, which is called gossip.`,
+    sentence: t`Watch ${PAUSED} in slow motion: one member gets no answer, suspects it, and tells others, who pass it on. That is gossip.`,
   },
   {
     number: 2,

@@ -194,7 +194,7 @@ describe.skipIf(isSkipped)("members that are selected in the dashboard", () => {
     await sideA.fill("*-web-1");
     await workbench.choice("dc1-web-1, dc2-web-1 | ").click();
     await workbench.choice("All other members").click();
-    const dashboard = await workbench.webview(".rules pre:has-text('-web-1 (side A)')");
+    const dashboard = await workbench.webview(".rules pre:has-text('side A, *-web-1')");
     await dashboard.getByLabel("Firewall format").selectOption("iptables");
     await dashboard.locator("pre", { hasText: /revision \w+, iptables/ }).waitFor();
     await dashboard.getByRole("tab", { name: "Members" }).click();

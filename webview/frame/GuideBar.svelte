@@ -14,8 +14,10 @@
 </script>
 
 <div class="cluster-bar guide" role="group" aria-label={t`Demo`}>
+  <!-- No number, because the runbook below counts steps of its own. -->
+  <progress aria-label={t`Progress of the demo`} value={number ?? 0} max={count}></progress>
   <p role="status">
-    <strong>{number === undefined ? t`Demo:` : t`Demo, ${number} of ${count}:`}</strong>
+    <strong>{t`Demo:`}</strong>
     {sentence}
   </p>
   <!-- One element for all steps, so that it keeps the focus. -->

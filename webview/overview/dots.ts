@@ -1,8 +1,9 @@
 /** The members of a group that the picture draws with their names, and what it says about each. */
+import { suspectingIds } from "../../engine/view/beliefs.ts";
 import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
-import { isDown } from "../../engine/view/memberStates.ts";
+import { isActive, isDown } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { returnedIds } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf, roleOf } from "../../engine/view/role.ts";
@@ -82,7 +83,7 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
         isServer: roleOf(view, id) === "server",
         leader: leaderOf(view, id, state),
         warning: warnings.get(id) ?? "",
-        accusers: state === "suspect" ? accusersOf(view, id) : [],
+        accusers: isActive(state) ? accusersOf(view, id) : [],
         sinceMs: group.states[id] === view.columns.state[id] ? (view.columns.stateSinceMs[id] ?? 0) : 0,
       };
     })
@@ -120,8 +121,12 @@ function firstOf(ids: readonly MemberId[], most: number, isWanted: (id: MemberId
   return found;
 }
 
-function accusersOf({ accusations }: PoolView, id: MemberId): MemberId[] {
-  return accusations.filter(({ accused }) => accused === id).map(({ accuser }) => accuser);
+/** Only a test cluster's lists are fresh enough to stand in for accusations. */
+function accusersOf(view: PoolView, id: MemberId): MemberId[] {
+  const isSuspect = stateOf(view.columns.state[id]) === "suspect";
+  const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
+  const isTestCluster = view.info.attach === "cluster" || view.info.attach === "simulation";
+  return heard.length === 0 && isTestCluster ? suspectingIds(view, id) : heard.map(({ accuser }) => accuser);
 }
 
 /** Adds to the servers of a LAN pool what the WAN pool holds against them. `wanDots`: of the same datacenter. */

@@ -50,7 +50,7 @@ export interface Picture {
 const CARDS_MAX = 40;
 const BRIEF_FROM = 5;
 /** More would hide the members. Those who suspected first are drawn first. */
-const ARROWS_MAX = 3;
+const ARROWS_MAX = 5;
 
 /** The first of the pools is the page's own. */
 export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]): Picture {

@@ -57,8 +57,8 @@ export function stepsToApply(
   if (!isScript) return [t`The header of the file says where it belongs and what it can't do.`];
   return [
     group === "Router"
-      ? t`Copy \`rules.sh\` to every router between the two sides. A single missing router, or another path between the sides, keeps the pools connected.`
-      : t`Copy \`rules.sh\` to every host of both sides. It finds its side by itself.`,
+      ? t`Copy the script to every router between the two sides. A single missing router, or another path between the sides, keeps the pools connected.`
+      : t`Copy the script to every host of both sides. It finds its side by itself.`,
     t`As root on each, run \`sh rules.sh check\`, which loads nothing, and then \`sh rules.sh apply\`.`,
     t`Check that your shell still works, and that an agent of each side still lists its own members as alive.`,
     ...(confirmWithinSeconds > 0

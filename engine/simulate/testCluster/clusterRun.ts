@@ -17,6 +17,7 @@ import { attachCommands, keyFileText, addressingNotes, statusOf, type AttachComm
 import { isConverged, isDepartureKnown, isSomebodySuspect, throttleCondition } from "./conditions.ts";
 import { sizeOf } from "./topology.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { followSuspicion } from "./slowMotion.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type {
   ClusterAnswer,
@@ -170,6 +171,12 @@ export class ClusterRun {
         if (own === undefined) return fail(t`no running member is named ${agent}`);
         for (const node of members) own.command({ kind: "forceLeave", node, prune });
         return ok("sent");
+      }
+      case "slowMotion": {
+        const suspect = cluster.agent(command.agent);
+        if (suspect === undefined) return fail(t`no member is named ${command.agent}`);
+        followSuspicion(cluster, suspect);
+        return ok("");
       }
       case "nextStep":
         return this.nextStep();

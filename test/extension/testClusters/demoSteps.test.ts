@@ -5,6 +5,7 @@ import { currentStep, WRONG_ADDRESS, type Seen } from "../../../extension/testCl
 const START: Seen = {
   ownFault: undefined,
   isPaused: false,
+  suspecting: 0,
   wasSuspected: false,
   isStopped: false,
   stoppedState: "alive",
@@ -22,8 +23,9 @@ it("leads from the first pause to separate pools, and never counts backwards", (
   const story: readonly (readonly [Partial<Seen>, string | undefined])[] = [
     [{}, "pause"],
     [{ isPaused: true }, undefined],
-    [{ wasSuspected: true }, undefined],
-    [{ isPaused: false }, "stop"],
+    [{ wasSuspected: true, suspecting: 5 }, undefined],
+    [{ isPaused: false }, undefined],
+    [{ suspecting: 0 }, "stop"],
     [{ isStopped: true, stoppedState: "suspect" }, undefined],
     [{ stoppedState: "failed" }, "forceLeave"],
     [{ stoppedState: "left" }, "deploy"],

@@ -1,8 +1,10 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
+import { followSuspicion } from "../../../../engine/simulate/testCluster/slowMotion.ts";
+import { suspectingIds } from "../../../../engine/view/beliefs.ts";
 import { USUAL_TURNS, type ClusterSpec } from "../../../../engine/view/cluster.ts";
-import { stateOf } from "../../../../engine/view/view.ts";
+import { findMember, stateOf } from "../../../../engine/view/view.ts";
 import { specOf } from "./clusters.ts";
 
 function start(more: Partial<ClusterSpec> = {}) {
@@ -52,3 +54,25 @@ it.each([
   for (let turn = 0; turn < 100 && !isSuspected(); turn++) runtime.run(runtime.now + 200, () => false);
   expect([isSuspected(), view()?.accusations.length !== 0]).toEqual([true, hasAccusers]);
 });
+
+it.each([1, 2, 3, 4, 5])(
+  "in slow motion, a suspicion and its refutation reach one member at a time (seed %i)",
+  (seed) => {
+    const { cluster, runtime, findingsAfter } = start({ seed, hidesAccusers: true });
+    const suspect = cluster.agent("dc1-client-2");
+    const pool = cluster.pools.get("lan/dc1");
+    if (suspect === undefined || pool === undefined) throw new Error("no such member");
+    followSuspicion(cluster, suspect);
+    cluster.inject({ fault: { kind: "pause", targets: [suspect.name] } });
+    const counts: number[] = [];
+    for (let second = 0; second < 40; second++) {
+      runtime.run(runtime.now + 1_000, () => false);
+      const view = pool.snapshot();
+      const { length } = suspectingIds(view, findMember(view, suspect.name) ?? -1);
+      if (length !== (counts.at(-1) ?? 0)) counts.push(length);
+      if (length === 5) cluster.faults.undoAll();
+    }
+    expect(counts).toEqual([1, 2, 3, 4, 5, 4, 3, 2, 1, 0]);
+    expect(findingsAfter(5)).toEqual([]);
+  },
+);
