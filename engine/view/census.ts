@@ -7,6 +7,8 @@ export interface CensusView {
   readonly groups: readonly CensusGroup[];
   /** Present if several groups could each be a cluster, and the user hasn't said that they are one pool. */
   readonly question?: CensusQuestion;
+  /** The two sides that rules and runbooks propose; only in an observed pool that has merged with another. */
+  readonly proposed?: readonly { readonly label: Message; readonly ids: readonly number[] }[];
 }
 
 export interface CensusGroup {

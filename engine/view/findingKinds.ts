@@ -494,3 +494,8 @@ export function severityOf(finding: { readonly kind: string; readonly certainty:
   const milder = finding.certainty === "possible" ? row?.severityIfPossible : undefined;
   return milder ?? row?.severity ?? "trouble";
 }
+
+/** Whether two pools, each with members of its own, became one. Other kinds of merge are about single members. */
+export function hasTwoSides({ kind }: { readonly kind: string }): boolean {
+  return kind === "pools" || kind === "raft";
+}

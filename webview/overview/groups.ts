@@ -1,19 +1,16 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
-import { groupNames } from "../../engine/view/groupNames.ts";
+import { groupBy } from "../../engine/base/collections.ts";
+import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { opposingReporters } from "../../engine/view/poolVerdict.ts";
-import { roleOf } from "../../engine/view/role.ts";
-import { ORIGINS } from "../../engine/view/columns.ts";
+import { sidesIn, type ShownSide } from "../../engine/view/sides.ts";
 import {
   MEMBER_STATES,
-  memberDatacenter,
-  memberName,
   stateCode,
   type MemberId,
   type PoolView,
   type StateCounts,
 } from "../../engine/view/view.ts";
-import { t, textOf } from "../l10n.ts";
+import { t } from "../l10n.ts";
 import { datacenterText } from "../words.ts";
 
 export interface Group {
@@ -21,38 +18,33 @@ export interface Group {
   readonly key: string;
   readonly datacenter: string;
   /** Why its datacenter has several groups; `unplaced` for the members that belong to neither side. */
-  readonly by: "datacenter" | "origin" | "census" | "split" | "unplaced";
+  readonly by: "datacenter" | ShownSide["by"] | "unplaced";
   readonly title: string;
   readonly view: PoolView;
   readonly ids: readonly MemberId[];
   readonly servers: readonly MemberId[];
-  /** State codes by member. A half of a split has its own side's, because the other lists it as failed. */
+  /** State codes by member. */
   readonly states: Uint8Array;
 }
 
 type Side = Pick<Group, "by" | "title" | "ids"> & Partial<Pick<Group, "states">>;
 
-const [ALIVE, SUSPECT, LEFT, REAPED] = (["alive", "suspect", "left", "reaped"] as const).map(stateCode);
-
-function isRunning(code: number | undefined): boolean {
-  return code === ALIVE || code === SUSPECT;
-}
+const LEFT = stateCode("left");
+const REAPED = stateCode("reaped");
 
 /** The pool's own datacenter first, then the others by name. `meant`: questions that the user answered. */
 export function groupsOf(view: PoolView, meant: readonly string[]): Group[] {
-  const isAsked = view.census?.question !== undefined && !meant.includes(view.census.question.id);
-  const halves = halvesOf(view);
   const datacenters = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids]) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
-    const sides: readonly Side[] = byOrigin(view, datacenter, ids) ??
-      withUnplaced(ids, halves) ??
-      withUnplaced(ids, isAsked ? censusSides(view) : []) ?? [{ by: "datacenter", title: name, ids }];
+    const sides: readonly Side[] = withUnplaced(ids, sidesIn(view, datacenter, meant)) ?? [
+      { by: "datacenter", title: name, ids },
+    ];
     return sides.map((side, index) => ({
       key: index === 0 ? datacenter : `${datacenter}\n${index}`,
       datacenter,
       view,
-      servers: side.ids.filter((id) => roleOf(view, id) === "server"),
+      servers: side.ids.filter((id) => isServer(view, id)),
       states: view.columns.state,
       ...side,
     }));
@@ -60,72 +52,11 @@ export function groupsOf(view: PoolView, meant: readonly string[]): Group[] {
 }
 
 function datacentersOf(view: PoolView): (readonly [string, MemberId[]])[] {
-  const { state, datacenter } = view.columns;
-  const byString = new Map<number, MemberId[]>();
-  for (let id = 0; id < view.count; id += 1) {
-    if (state[id] === REAPED) continue;
-    const ids = byString.get(datacenter[id] ?? 0);
-    if (ids === undefined) byString.set(datacenter[id] ?? 0, [id]);
-    else ids.push(id);
-  }
+  const listed = [...Array(view.count).keys()].filter((id) => view.columns.state[id] !== REAPED);
   const own = ownDatacenter(view);
-  return [...byString]
-    .map(([string, ids]) => [view.strings[string] ?? "", ids] as const)
-    .sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
-}
-
-/** The one from which the pool is seen. */
-function ownDatacenter(view: PoolView): string {
-  const { edges, reporters, info, columns } = view;
-  if (info.poolType === "lan" && edges[0] !== undefined) return edges[0].from;
-  const running = reporters.find(({ member = -1 }) => isRunning(columns.state[member]));
-  return memberDatacenter(view, running?.member ?? Math.max(0, columns.state.findIndex(isRunning)));
-}
-
-/** Two pools of one name that have merged: the pool's clock shows which members came from the other. */
-function byOrigin(view: PoolView, datacenter: string, ids: readonly MemberId[]): Side[] | undefined {
-  const edge = view.edges.find(({ from, to }) => from === datacenter && to === datacenter);
-  if (edge === undefined) return undefined;
-  const came = new Set(edge.members);
-  const isPlaced = (id: MemberId): boolean =>
-    !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");
-  const own = ids.filter((id) => !came.has(id) && isPlaced(id));
-  const [first = t`this pool`, second = t`the other pool`] = titlesOf(view, [own, edge.members]);
-  return withUnplaced(ids, [
-    { by: "origin", title: first, ids: own },
-    { by: "origin", title: second, ids: edge.members },
-  ]);
-}
-
-function censusSides({ census }: PoolView): Side[] {
-  return (census?.groups ?? []).flatMap(({ label, ids }) =>
-    ids === undefined ? [] : [{ by: "census", title: textOf(label), ids }],
+  return [...groupBy(listed, (id) => shownDatacenter(view, id))].sort(
+    ([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b),
   );
-}
-
-/** The labels of the census groups that have the sides' members, or else what their names have in common; or none. */
-function titlesOf(view: PoolView, sides: readonly (readonly MemberId[])[]): readonly string[] {
-  const groups = censusSides(view).map(({ title, ids }) => ({ title, ids: new Set(ids) }));
-  const titles = new Set(
-    sides.flatMap((side) => groups.find(({ ids }) => side.every((id) => ids.has(id)))?.title ?? []),
-  );
-  if (titles.size === sides.length) return [...titles];
-  return groupNames(sides.map((side) => side.map((id) => memberName(view, id)))) ?? [];
-}
-
-function halvesOf(view: PoolView): Side[] {
-  const reporters = opposingReporters(view, view.atMs);
-  if (reporters === undefined) return [];
-  const halves = reporters.map(({ states }, index) => {
-    const other = reporters[1 - index]?.states ?? [];
-    // While the failures spread, both sides still list some members as running: their side is unknown.
-    return [...states.keys()].filter((id) => isRunning(states[id]) && !isRunning(other[id]));
-  });
-  const titles = titlesOf(view, halves);
-  return reporters.map(({ member = 0, states }, index) => {
-    const title = titles[index] ?? t`side of ${memberName(view, member)}`;
-    return { by: "split", title, ids: halves[index] ?? [], states };
-  });
 }
 
 /** The sides' members that are among `ids`, and a last group for the rest; undefined unless two have some. */

@@ -1,6 +1,6 @@
 /** The links between the groups of one pool, and how each is doing. */
 import { clockText } from "../../engine/view/formatting.ts";
-import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
+import { hasTwoSides, isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { isOver, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
 import { hasReason, mergesOf } from "../../engine/view/verdict.ts";
 import { edgeOfFinding, mergeStart } from "../../engine/view/remediation.ts";
@@ -69,7 +69,7 @@ export function linksOf(view: PoolView, groups: readonly Group[], verdict: PoolV
 export function sidesOf({ from, to }: Link): RulesSubject {
   const ends = [from.datacenter, to.datacenter].sort().join("\n");
   const edge = to.view.edges.find((each) => [each.from, each.to].sort().join("\n") === ends);
-  return edge === undefined ? { members: to.ids } : { edge: edge.id };
+  return edge === undefined || edge.from === edge.to ? { members: to.ids } : { edge: edge.id };
 }
 
 function splitLink(from: Group, to: Group): Described {
@@ -91,8 +91,7 @@ function mergeAbout({ ids }: Group, merges: readonly FindingRow[]): FindingRow |
 }
 
 function sidesLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
-  // Other kinds of merge are about single members, not about two sides.
-  const ofSides = merges.filter(({ kind }) => kind === "pools" || kind === "raft");
+  const ofSides = merges.filter(hasTwoSides);
   return mergeLink(from, to, mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides));
 }
 

@@ -13,6 +13,7 @@ import { copyAdvice } from "../verdict/raftGroups.ts";
 import { stepForMergedRaft } from "../verdict/firstStep.ts";
 import { takeCensus, type Group } from "./census.ts";
 import { findClusters, type Clusters } from "./clusters.ts";
+import { sidesOfMerge } from "./sidePairs.ts";
 import { networkOf, PREFIXES, tagsOf } from "./traits.ts";
 
 const SHOWN_MAX = 5;
@@ -39,7 +40,7 @@ export function summarizeCensus(
   const placed = new Set(shown.flatMap((group) => group.members));
   const others = members.filter((member) => !placed.has(member));
   const rest = describe("", shown.length === 0 ? msg`all` : msg`others`, others);
-  const labelOf = by.includes("release") ? releaseLabel : nameLabel;
+  const labelOf = labelerFor(by);
   return {
     by,
     groups: [
@@ -80,6 +81,23 @@ function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftC
     return msg`One Raft cluster has servers of both groups. ${stepForMergedRaft(pool.product)}`;
   const copy = copyAdvice(pool, a, b, raft);
   return copy === "" ? "" : msg`If they are two clusters, they may share Raft. ${copy}`;
+}
+
+/** `named`: the members that the finding of the merge names. */
+export function proposeSides(
+  pool: Pool,
+  raft: readonly RaftConfiguration[],
+  named: ReadonlySet<Member["id"]>,
+): Pick<CensusView, "proposed"> {
+  const pair = sidesOfMerge(pool.members, raft, ({ id }) => named.has(id));
+  if (pair === undefined) return {};
+  const labelOf = labelerFor(pair.by);
+  const idsOf = ({ members }: Group): number[] => members.flatMap(({ id }) => id ?? []);
+  return { proposed: [pair.a, pair.b].map((side) => ({ label: labelOf(side), ids: idsOf(side) })) };
+}
+
+function labelerFor(by: readonly string[]): (group: Group) => Message {
+  return by.includes("release") ? releaseLabel : nameLabel;
 }
 
 function releaseLabel(group: Group): Message {

@@ -1,11 +1,12 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { ALL_READ, NO_EVIDENCE, type MemberList, type SeenStore } from "../../diagnose/evidence/evidence.ts";
-import { summarizeCensus } from "../../diagnose/census/summary.ts";
+import { proposeSides, summarizeCensus } from "../../diagnose/census/summary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
 import type { PoolSignals } from "../../diagnose/evidence/signals.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
+import { hasTwoSides } from "../../view/findingKinds.ts";
 import type { MemberId, PoolView } from "../../view/view.ts";
 import { LiveSignals } from "./liveSignals.ts";
 import { ShownFindings } from "./shownFindings.ts";
@@ -163,7 +164,10 @@ export class LiveFindings {
     this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
     this.show("edges", pool === undefined ? [] : edgesOf(pool));
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
-      this.show("census", withMemberIds(summarizeCensus(pool, evidence.raft), pool));
+      const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
+      const merge = this.viewBuilder.get("findings").find(hasTwoSides);
+      const sides = merge && proposeSides(pool, evidence.raft, new Set(merge.members));
+      this.show("census", { ...census, ...sides });
       this.isCensusStale = false;
       this.censusDueAtMs = nowMs + 2 * count;
     }

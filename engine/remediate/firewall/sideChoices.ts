@@ -1,7 +1,7 @@
 /** The pairs of sides that people can choose from: the groups of the census. */
 import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
 import { parseSides, type SidesRule } from "../../diagnose/census/sides.ts";
-import { isMerge } from "../../view/findingKinds.ts";
+import { hasTwoSides, isMerge } from "../../view/findingKinds.ts";
 import type { PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster } from "./roster.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
@@ -15,13 +15,10 @@ export function sideChoices(roster: Roster): SideChoice[] {
   return sidePairs(roster.members, roster.raft).flatMap((pair) => toChoice(roster, pair) ?? []);
 }
 
-/** Kinds of merge in which two pools, each with members of its own, became one. */
-const TWO_POOLS: readonly string[] = ["pools", "raft"];
-
 /** The sides of the pool's merge. Without a finding, two groups that could each be a cluster, if there are such. */
 export function likelySides(view: PoolView): SideChoice | undefined {
   const merges = view.findings.filter(isMerge);
-  const merge = merges.find(({ kind }) => TWO_POOLS.includes(kind));
+  const merge = merges.find(hasTwoSides);
   const roster = rosterOfView(view);
   // Datacenters and regions are meant to share a WAN pool.
   if (merge === undefined && (merges.length > 0 || roster.poolType === "wan")) return undefined;

@@ -236,6 +236,18 @@ describe("a merge", () => {
     expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
   });
 
+  it("has the sides that the engine proposes, and asks for rules between those", () => {
+    const proposed = [
+      { label: "old", ids: [0] },
+      { label: "new", ids: [2, 3] },
+    ];
+    const { picture } = read(
+      withMerge({ ...asked, census: { ...asked.census, proposed } }, "dc1", "dc1", /stage-s/),
+    );
+    expect(picture.cards.map(({ title }) => title)).toEqual(["old", "new", "side unknown"]);
+    expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
+  });
+
   it("leaves a member that joined later on neither side", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3 a-4" }), "dc1", "dc1", /3/);
     view.columns.origin[3] = ORIGINS.indexOf("either");

@@ -1,5 +1,6 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
+import { likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { followSuspicion } from "../../../../engine/simulate/testCluster/slowMotion.ts";
 import { suspectingIds } from "../../../../engine/view/beliefs.ts";
@@ -33,6 +34,11 @@ it("merges its Serf cluster with a Consul datacenter, and both report merged poo
   if (joiner === undefined || server === undefined) throw new Error("no such members");
   cluster.joinThrough(joiner, server);
   expect([findingsAfter(5), findingsAfter(5, "lan/cache")]).toEqual([["pools"], ["pools"]]);
+  const view = cluster.pools.get("lan/dc1")?.snapshot();
+  const { a, b } = (view && likelySides(view)) ?? {};
+  expect(view?.census?.proposed?.map(({ label, ids }) => [label, new Set(ids)])).toEqual(
+    [a, b].map((side) => [side?.name, new Set(side?.members.map(({ id }) => id))]),
+  );
 });
 
 it("ends the finding of a flapping member within 40 s after the fault is undone", () => {

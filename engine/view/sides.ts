@@ -1,0 +1,70 @@
+/** The sides that a pool is shown in: those of a merge, the halves of a split, or the groups of an open question. */
+import { t, textOf } from "../base/message.ts";
+import { ORIGINS } from "./columns.ts";
+import { groupNames } from "./groupNames.ts";
+import { isActive } from "./memberStates.ts";
+import { opposingReporters } from "./poolVerdict.ts";
+import { memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
+
+export interface ShownSide {
+  readonly by: "merge" | "split";
+  readonly title: string;
+  readonly ids: readonly MemberId[];
+  /** State codes by member. A half of a split has its own, because the other half lists it as failed. */
+  readonly states?: Uint8Array;
+}
+
+/** Empty if the datacenter is one. They may have members of other datacenters too. `meant`: the answered questions. */
+export function sidesIn(view: PoolView, datacenter: string, meant: readonly string[]): ShownSide[] {
+  const { proposed, question } = view.census ?? {};
+  const ofMerge = proposed?.map(({ label, ids }): ShownSide => ({ by: "merge", title: textOf(label), ids }));
+  const edge = view.edges.find(({ from, to }) => from === datacenter && to === datacenter);
+  if (edge !== undefined) return ofMerge ?? endsOf(view, edge);
+  const halves = halvesOf(view);
+  if (halves.length > 0 || question === undefined || meant.includes(question.id)) return halves;
+  return ofMerge ?? censusGroups(view);
+}
+
+/** For a view without proposed sides, such as a recorded one. */
+function endsOf(view: PoolView, { members }: EdgeRow): ShownSide[] {
+  const came = new Set(members);
+  const isPlaced = (id: MemberId): boolean =>
+    !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");
+  const own = [...Array(view.count).keys()].filter((id) => !came.has(id) && isPlaced(id));
+  const [first = t`this pool`, second = t`the other pool`] = titlesOf(view, [own, members]);
+  return [
+    { by: "merge", title: first, ids: own },
+    { by: "merge", title: second, ids: members },
+  ];
+}
+
+function censusGroups({ census }: PoolView): ShownSide[] {
+  return (census?.groups ?? []).flatMap(({ label, ids }) =>
+    ids === undefined ? [] : [{ by: "merge", title: textOf(label), ids }],
+  );
+}
+
+/** The labels of the census groups that have the sides' members, or else what their names have in common; or none. */
+function titlesOf(view: PoolView, sides: readonly (readonly MemberId[])[]): readonly string[] {
+  const groups = censusGroups(view).map(({ title, ids }) => ({ title, ids: new Set(ids) }));
+  const titles = new Set(
+    sides.flatMap((side) => groups.find(({ ids }) => side.every((id) => ids.has(id)))?.title ?? []),
+  );
+  if (titles.size === sides.length) return [...titles];
+  return groupNames(sides.map((side) => side.map((id) => memberName(view, id)))) ?? [];
+}
+
+function halvesOf(view: PoolView): ShownSide[] {
+  const reporters = opposingReporters(view, view.atMs);
+  if (reporters === undefined) return [];
+  const halves = reporters.map(({ states }, index) => {
+    const other = reporters[1 - index]?.states ?? [];
+    // While the failures spread, both sides still list some members as running: their side is unknown.
+    return [...states.keys()].filter((id) => isActive(stateOf(states[id])) && !isActive(stateOf(other[id])));
+  });
+  const titles = titlesOf(view, halves);
+  return reporters.map(({ member = 0, states }, index) => {
+    const title = titles[index] ?? t`side of ${memberName(view, member)}`;
+    return { by: "split", title, ids: halves[index] ?? [], states };
+  });
+}
