@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** All members of a large group as small dots. The pointer names one, and a click opens it. */
+  /** The unnamed members of a group as small dots. The pointer names one, and a click opens it. */
   import { memberName, stateOf, type MemberId } from "../../engine/view/view.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { STATE_WORDS } from "../words.ts";
@@ -11,14 +11,14 @@
   let widthPx = $state(0);
   let pointed = $state<MemberId | undefined>();
   const { filter } = $derived(dashboard.filter);
-  const grid = $derived(gridFor(card.ids.length, widthPx, heightPx));
+  const grid = $derived(gridFor(card.crowd.length, widthPx, heightPx));
 
   function isShown(id: MemberId): boolean {
     return filter.isEmpty || filter.matches(card.view, id);
   }
 
   function memberAt({ offsetX, offsetY }: MouseEvent): MemberId | undefined {
-    return card.ids[indexAt(grid, offsetX, offsetY)];
+    return card.crowd[indexAt(grid, offsetX, offsetY)];
   }
 
   function onclick(event: MouseEvent): void {
@@ -34,7 +34,6 @@
   title={pointed === undefined
     ? undefined
     : `${memberName(card.view, pointed)}: ${STATE_WORDS[stateOf(card.states[pointed])]}`}
-  style:--count={card.ids.length}
   bind:clientWidth={widthPx}
   onmousemove={(event) => (pointed = memberAt(event))}
   {onclick}

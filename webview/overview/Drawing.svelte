@@ -7,7 +7,7 @@
   import { arrowPath, cardPx, linkPath, type Box } from "./layout.ts";
   import LinkLabel from "./LinkLabel.svelte";
   import type { Link } from "./links.ts";
-  import type { Picture } from "./picture.ts";
+  import type { Card, Picture } from "./picture.ts";
 
   let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: Link) => void } =
     $props();
@@ -16,12 +16,18 @@
   const TWO_SIDES_PX = 940;
   /** The height that the small dots of all groups share, px. */
   const CROWDS_PX = 260;
+  /** Below this width, px, the groups stand one under another, and those with a link in trouble come first. */
+  const NARROW_PX = 650;
+  const NARROW_CROWD_PX = 40;
   const LINKS_PX = 250;
 
   let element: HTMLElement;
   let widthPx = $state(0);
   let lines = $state.raw<readonly { readonly look: string[]; readonly d: string }[]>([]);
-  const [home, ...others] = $derived(picture.cards);
+  const isNarrow = $derived(widthPx < NARROW_PX);
+  const [home, ...rest] = $derived(picture.cards);
+  const others = $derived(isNarrow ? [...rest].sort((a, b) => urgency(b) - urgency(a)) : rest);
+  const crowdsPx = $derived(isNarrow ? NARROW_CROWD_PX : CROWDS_PX);
   const leftCount = $derived(picture.isBrief && widthPx >= TWO_SIDES_PX ? Math.floor(others.length / 2) : 0);
   const rows = $derived(Math.max(1, others.length - leftCount));
   const homePx = $derived(home === undefined ? 0 : cardPx(home, others.length === 0 ? 6 : 4));
@@ -30,6 +36,10 @@
   /** The group beside which a link's label stands. */
   function outerKey({ from, to }: Link): string {
     return to.key === home?.key ? from.key : to.key;
+  }
+
+  function urgency({ key }: Card): number {
+    return picture.links.filter((link) => outerKey(link) === key && link.kind !== "well").length;
   }
 
   /** The boxes of groups, labels and members, from the picture's top left corner. */
@@ -92,7 +102,7 @@
   bind:this={element}
 >
   {#if home !== undefined}
-    <div class="home"><GroupCard card={home} crowdPx={CROWDS_PX} {nowMs} /></div>
+    <div class="home"><GroupCard card={home} crowdPx={crowdsPx} {nowMs} /></div>
   {/if}
   {#each others as card, index (card.key)}
     {@const isLeft = index < leftCount}
@@ -102,7 +112,7 @@
           <LinkLabel {link} {onrules} />
         {/each}
       </div>
-      <GroupCard {card} crowdPx={CROWDS_PX / rows} {nowMs} />
+      <GroupCard {card} crowdPx={Math.min(crowdsPx, CROWDS_PX / rows)} {nowMs} />
     </div>
   {/each}
   <svg class="lines" aria-hidden="true">

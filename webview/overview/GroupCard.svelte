@@ -19,8 +19,6 @@
   let { card, crowdPx, nowMs }: Props = $props();
 
   const STEPS: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
-  /** So many small dots can be counted at a glance, and fit beside the title. */
-  const FEW_MAX = 5;
   const { filter } = $derived(dashboard.filter);
 
   function onkeydown(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
@@ -39,7 +37,6 @@
     {
       "is-down": card.isDown,
       "is-old": card.isStale,
-      "is-few": card.ids.length <= FEW_MAX && card.dots.length === 0,
       "is-unplaced": card.by === "unplaced",
     },
   ]}
@@ -68,15 +65,16 @@
           <Glyph {state} isServer={dot.isServer} leader={dot.leader} anchor={dot.key} />
           <span class="unseen">{text}</span>
           <span class={["dot-name", { "is-troubled": isTroubled(dot) }]} aria-hidden="true">{name}</span>
-          {#if warning !== ""}<span class="dot-note state-suspect" aria-hidden="true">⚠ {warning}</span>{/if}
           {#if state !== "alive"}
             <span class="dot-note state-{state}" aria-hidden="true">{stateText(dot, nowMs)}</span>
+          {:else if warning !== ""}
+            <span class="dot-note state-suspect" aria-hidden="true">⚠ {warning}</span>
           {/if}
         </button>
       {/each}
     </div>
   {/if}
-  {#if card.hasCrowd}<Later>
+  {#if card.crowd.length > 0}<Later>
       <Crowd {card} heightPx={crowdPx} onopen={(id: number) => openMember(card.view, id)} />
     </Later>{/if}
 </div>

@@ -6,7 +6,7 @@ import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { isActive, isDown } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { returnedIds } from "../../engine/view/poolVerdict.ts";
-import { isLastElected, raftRoleOf, roleOf } from "../../engine/view/role.ts";
+import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
 import {
   memberDatacenter,
   memberRow,
@@ -80,7 +80,7 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
         id,
         name: shortName(view, id),
         state,
-        isServer: roleOf(view, id) === "server",
+        isServer: group.servers.includes(id),
         leader: leaderOf(view, id, state),
         warning: warnings.get(id) ?? "",
         accusers: isActive(state) ? accusersOf(view, id) : [],
@@ -88,6 +88,13 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
       };
     })
     .sort((a, b) => Number(b.isServer) - Number(a.isServer) || compareNames(a.name, b.name));
+}
+
+/** The members that have no dot with a name, servers first. */
+export function crowdOf({ ids, servers }: Group, dots: readonly Dot[]): MemberId[] {
+  const crowd = new Set([...servers, ...ids]);
+  for (const { id } of dots) crowd.delete(id);
+  return [...crowd];
 }
 
 function leaderOf(view: PoolView, id: MemberId, state: MemberState): Dot["leader"] {
@@ -146,11 +153,11 @@ export function isTroubled({ state, warning }: Dot): boolean {
   return warning !== "" || isDown(state);
 }
 
-/** `failed for 4 min`, `suspect for 3 s`. The time left depends on how many members agree, which a guest doesn't know. */
+/** `failed 4 min`, `suspect 3 s`. The time left depends on how many members agree, which a guest doesn't know. */
 export function stateText({ state, sinceMs }: Dot, nowMs: number): string {
   const word = STATE_WORDS[state];
   if (sinceMs === 0 || state === "alive") return word;
-  return t`${word} for ${unbroken(durationText(nowMs - sinceMs))}`;
+  return `${word} ${unbroken(durationText(nowMs - sinceMs))}`;
 }
 
 function unbroken(text: string): string {

@@ -3,14 +3,14 @@ import type { Card } from "./picture.ts";
 
 /** The room for one member with its name, px. Longer names wrap. */
 export function namePx({ dots }: Card): number {
-  return Math.min(150, Math.max(84, ...dots.map(({ name }) => 6.5 * name.length + 8)));
+  return Math.min(220, Math.max(96, ...dots.map(({ name }) => 7 * name.length + 10)));
 }
 
 /** Room for up to `perRow` names in a row, and more for thousands of small dots, px. */
 export function cardPx(card: Card, perRow: number): number {
   const { dots, ids } = card;
   const columns = Math.ceil(dots.length / Math.max(1, Math.ceil(dots.length / perRow)));
-  return 32 + Math.max(170, columns * (namePx(card) + 10), Math.min(1_000, 12 * Math.sqrt(ids.length)));
+  return 32 + Math.max(230, columns * (namePx(card) + 10), Math.min(1_000, 12 * Math.sqrt(ids.length)));
 }
 
 export interface Box {

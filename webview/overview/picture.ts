@@ -1,12 +1,10 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
-import { isWanPool } from "../../engine/base/products.ts";
-import { wholeText } from "../../engine/view/formatting.ts";
+import { datacenterLine } from "../../engine/view/datacenters.ts";
 import { poolVerdict, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
-import { MEMBER_STATES, type MemberId, type PoolView, type StateCounts } from "../../engine/view/view.ts";
+import type { MemberId, PoolView, StateCounts } from "../../engine/view/view.ts";
 import { WholeCluster, type OtherPool } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
-import { STATE_WORDS } from "../words.ts";
-import { dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
+import { crowdOf, dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
@@ -24,8 +22,8 @@ export interface Card extends Group {
   readonly counts: StateCounts;
   /** The members that have their names in the picture. */
   readonly dots: readonly Dot[];
-  /** Whether there are others, so that all members are drawn as small dots too. */
-  readonly hasCrowd: boolean;
+  /** The others, which are small dots; servers first. */
+  readonly crowd: readonly MemberId[];
   /** No member is running, and some have failed. */
   readonly isDown: boolean;
   readonly warnings: ReadonlyMap<MemberId, string>;
@@ -70,7 +68,7 @@ export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]
       counts,
       isDown,
       dots: twin && wan?.isStale === false ? withWanTroubles(dots, dotsOf(twin, wan.warnings, true)) : dots,
-      hasCrowd: dots.length < group.ids.length,
+      crowd: crowdOf(group, dots),
       warnings,
       isStale,
     };
@@ -132,12 +130,8 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
     .sort((a, b) => (places.get(a.datacenter) ?? 0) - (places.get(b.datacenter) ?? 0));
 }
 
-/** `3 alive, 1 failed`. A WAN pool has only the servers of a datacenter. */
-export function countsText({ counts, view, isStale }: Card): string {
-  const states = MEMBER_STATES.filter((state) => counts[state] > 0);
-  const text = states.map((state) => `${wholeText(counts[state])} ${STATE_WORDS[state]}`).join(", ");
-  if (isStale) return t`last known: ${text}`;
-  return isWanPool(view.info.kind, view.info.poolType) ? t`servers: ${text}` : text;
+export function countsText(card: Card): string {
+  return card.isStale ? t`last known: ${datacenterLine(card)}` : datacenterLine(card);
 }
 
 function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {

@@ -41,7 +41,7 @@ const TROUBLED_RADIUS_MIN = 3;
  * shorter than a circle for each. `server` and `warning` are frames around members.
  */
 export function crowdPaths(
-  { ids, servers, states, warnings }: Pick<Card, "ids" | "servers" | "states" | "warnings">,
+  { crowd: ids, servers, states, warnings }: Pick<Card, "crowd" | "servers" | "states" | "warnings">,
   { pitch, columns }: Grid,
   isShown: (id: MemberId) => boolean,
 ): Map<MemberState | "hidden" | "server" | "warning", string> {

@@ -50,7 +50,7 @@ describe("a federation", () => {
     ] as const)
       expect(read(pools[0], pools[1])).toMatchObject({
         headlines: ["well: No problems seen: 4 members are alive in the federation of east and west."],
-        cards: ["east: 3 alive", "west: servers: 1 alive"],
+        cards: ["east: 1 of 1 server · 2 clients", "west: 1 of 1 server · only servers seen"],
         links: ["east west well"],
       });
   });
@@ -90,7 +90,7 @@ describe("a federation", () => {
 
   it("shows a datacenter from its own pool once its members have left this one", () => {
     const { cards, links } = read(poolOf("lan", { east: "east-s1", west: "west-c1:left" }), WAN);
-    expect(cards).toEqual(["east: 1 alive", "west: servers: 1 alive"]);
+    expect(cards).toEqual(["east: 1 of 1 server", "west: 1 of 1 server · only servers seen"]);
     expect(links).toEqual(["east west well"]);
   });
 
@@ -120,7 +120,7 @@ describe("a federation", () => {
     const { picture, dots } = read(wan);
     expect(picture.cards.map(({ title }) => title)).toEqual(names);
     expect(picture.links).toHaveLength(19);
-    expect(dots).toEqual(["dc7-s2: server, failed for 6 s"]);
+    expect(dots).toEqual(["dc7-s2: server, failed 6 s"]);
   });
 });
 
@@ -165,7 +165,7 @@ describe("members", () => {
       ...view,
       accusations: [{ accused: 1, accuser: 0, sinceMs: 0, incarnation: 1 }],
     });
-    expect(dots.slice(1)).toEqual(["east-c2: suspect for 6 s, suspected by east-c1", "east-c3: suspect"]);
+    expect(dots.slice(1)).toEqual(["east-c2: suspect 6 s, suspected by east-c1", "east-c3: suspect"]);
     expect(picture.suspicions).toEqual([{ from: "0 east LAN", to: "1 east LAN" }]);
   });
 
@@ -177,11 +177,23 @@ describe("members", () => {
     );
   });
 
+  it("are each drawn once, with a name or as a small dot", () => {
+    const [card] = read(poolOf("lan", { east: `${numbered("web-", 30)} east-s1 db-1:failed` })).picture.cards;
+    expect(card?.dots.map(({ id }) => id)).toEqual([30, 31]);
+    expect(card?.crowd).toEqual([...Array(30).keys()]);
+  });
+
+  it("of which only the name is known stay in the box of their LAN pool", () => {
+    const view = poolOf("lan", { east: "east-s1 east-c1", "": "east-c2:failed" });
+    view.columns.ip[2] = 0;
+    expect(read(view)).toMatchObject({ cards: ["east: 1 of 1 server · 2 clients, 1 failed"], links: [] });
+  });
+
   it("of a large pool are named if they are servers or in trouble", () => {
     const view = poolOf("lan", { east: `east-s1 ${numbered("web-", 500)} db-1:failed` });
     expect(read(withFinding(view, "slowMember", /^web-77$/)).dots).toEqual([
       "east-s1: server, alive",
-      "db-1: failed for 6 s",
+      "db-1: failed 6 s",
       "web-77: alive, Slow member",
     ]);
   });
@@ -191,7 +203,7 @@ it("a split is two groups whose members are alive, with a broken link", () => {
   const view = withSplit(poolOf("lan", { east: "a-1 a-2 a-3 b-1:failed b-2:failed" }));
   expect(read(view)).toMatchObject({
     headlines: ["broken: east is split in two: both sides are running, but don't reach each other."],
-    cards: ["a-*: 3 alive", "b-*: 2 alive"],
+    cards: ["a-*: 3 members", "b-*: 2 members"],
     links: ["a-* b-* broken each lists the other as failed"],
   });
 });
@@ -252,9 +264,9 @@ describe("a merge", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3 a-4" }), "dc1", "dc1", /3/);
     view.columns.origin[3] = ORIGINS.indexOf("either");
     expect(read(view).cards).toEqual([
-      "this pool: 2 alive",
-      "the other pool: 1 alive",
-      "side unknown: 1 alive",
+      "this pool: 2 members",
+      "the other pool: 1 member",
+      "side unknown: 1 member",
     ]);
   });
 
@@ -267,7 +279,9 @@ describe("a merge", () => {
 
   it("is only a question without a finding, until the user has answered it", () => {
     expect(read(asked).links).toEqual(["prod-* stage-* question"]);
-    expect(read({ view: asked, meant: [{ finding: "q" }] }).cards).toEqual(["dc1: 4 alive"]);
+    expect(read({ view: asked, meant: [{ finding: "q" }] }).cards).toEqual([
+      "dc1: 2 of 2 servers · 2 clients",
+    ]);
   });
 });
 

@@ -17,7 +17,7 @@ it("alive, suspect, failed and leaving members differ in shape", () => {
 it("a row of alive members is one line, which ends at a member in trouble or one that the filter hides", () => {
   const view = poolOf("lan", { east: "a-1 a-2 a-3:failed a-4 a-5 a-6" });
   const card = {
-    ids: [0, 1, 2, 3, 4, 5],
+    crowd: [0, 1, 2, 3, 4, 5],
     servers: [1],
     states: view.columns.state,
     warnings: new Map([[4, "Slow"]]),
