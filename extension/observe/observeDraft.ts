@@ -142,7 +142,7 @@ function nameOf(
   known: KnownPool | undefined,
   location: Parameters<typeof poolName>[2],
 ): string {
-  const isNamed = known !== undefined && known.name !== poolName(choice, undefined, location);
+  const isNamed = known !== undefined && !known.name.includes(seedText(location));
   return isNamed ? known.name : poolName(choice, report, location);
 }
 

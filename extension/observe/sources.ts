@@ -51,14 +51,15 @@ export function guessPool(port: number): PoolChoice {
   return POOL_CHOICES.find(({ kind, poolType }) => gossipPortOf(kind, poolType) === port) ?? POOL_CHOICES[3];
 }
 
-/** Such as `dc1 LAN`, after the first datacenter in the answer; with the address until there is an answer. */
+/** Such as `dc1 LAN`, after the first datacenter in the answer; without one, `Serf at 10.1.0.4:7946`. */
 export function poolName(
   choice: PoolChoice,
   report: PreflightReport | undefined,
   seed: { readonly host: string; readonly port: number },
 ): string {
   const own = report?.datacenters[0]?.name ?? "";
-  return `${own === "" ? seedText(seed) : own} ${choice.poolType.toUpperCase()}`;
+  if (own === "") return `${PRODUCTS[choice.kind].name} at ${seedText(seed)}`;
+  return `${own} ${choice.poolType.toUpperCase()}`;
 }
 
 export type SourceKind = "gossip" | "consulHttp" | "serfRpc";

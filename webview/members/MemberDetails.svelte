@@ -122,12 +122,8 @@
     <dd>{momentText(member.lastSeenMs, view.atMs)}</dd>
   </dl>
   {#if events.length > 0}
-    <h3>
-      {t`Events`}{#if refutes > 0}
-        <span class="quiet">
-          {refutes === 1 ? t`refuted 1 suspicion` : t`refuted ${refutes} suspicions`}
-        </span>{/if}
-    </h3>
+    <h3>{t`Events`}</h3>
+    {#if refutes > 0}<p class="quiet">{t`It refuted ${refutes}{1 suspicion|# suspicions}.`}</p>{/if}
     <ul class="latest">
       {#each events as event, index (events.length - index)}
         <li>
@@ -165,7 +161,8 @@
     <dl>
       {#each tags as { key, value, others } (key)}<dt>{key}</dt>
         <dd>
-          {value === "" ? "–" : value}{#if others !== ""}
+          {value === "" ? "–" : value}
+          {#if others !== ""}
             <span class="differs">≠ {others}</span>
             <span class="quiet">{t`most other members`}</span>{/if}
         </dd>{/each}

@@ -88,6 +88,16 @@ export function buildOf(view: PoolView, id: MemberId): string {
   return (tagRecord(view, id)["build"] ?? "").split(":")[0] ?? "";
 }
 
+/** Names may differ anywhere, so their column is as wide as the longest needs. */
+export function withRoomForNames(view: PoolView, columns: readonly TableColumn[]): TableColumn[] {
+  let longest = 0;
+  for (let id = 0; id < view.count; id += 1) longest = Math.max(longest, cellText(view, id, "name").length);
+  const minPx = Math.max(130, 26 + 8 * Math.min(longest, NAME_LENGTH_MAX));
+  return columns.map((column) => (column.key === "name" ? { ...column, minPx } : column));
+}
+
+const NAME_LENGTH_MAX = 80;
+
 /** The columns as `grid-template-columns`, and their least total width, px. */
 export function gridOf(columns: readonly Pick<TableColumn, "minPx" | "share">[]): {
   readonly template: string;

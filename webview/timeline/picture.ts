@@ -22,9 +22,10 @@ export interface Picture {
   readonly lanes: readonly Swimlane[];
 }
 
-/** Width of the names, px: 180, or about a third of a narrow panel. */
-function labelWidth(widthPx: number): number {
-  return Math.round(Math.min(180, 0.34 * widthPx));
+/** Room for the longest label, but for less than half of the picture, px. */
+function labelWidth(widthPx: number, labels: readonly string[]): number {
+  const longest = Math.max(0, ...labels.map(({ length }) => length));
+  return Math.round(Math.min(Math.max(180, 7 * longest + 20), 0.4 * widthPx));
 }
 
 export function layoutPicture(
@@ -33,7 +34,10 @@ export function layoutPicture(
   marks: readonly Mark[],
   lanes: readonly Swimlane[],
 ): Picture {
-  const labelPx = labelWidth(widthPx);
+  const labelPx = labelWidth(widthPx, [
+    ...marks.map(({ text }) => text),
+    ...lanes.map(({ member }) => member),
+  ]);
   const rows = marks.length + lanes.length;
   const heightPx = AXIS_PX + rows * ROW_PX + (marks.length > 0 && lanes.length > 0 ? GAP_PX : 0) + 4;
   return { widthPx, heightPx, labelPx, window, marks, lanes };
@@ -107,7 +111,7 @@ function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mar
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
   context.fillStyle = foreground;
-  context.fillText(fitted(context, text, Math.min(from, widthPx) - 10), 2, middle);
+  context.fillText(fitted(context, text, labelPx - 10), 2, middle);
   const toMs = Math.min(mark.toMs ?? window.toMs, window.toMs);
   if (toMs < window.fromMs || mark.fromMs > window.toMs) return;
   const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, toMs)));
@@ -126,8 +130,8 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
   const { widthPx, labelPx, window } = picture;
   const middle = rowTop(picture, row) + ROW_PX / 2;
   context.fillStyle = foreground;
-  // The names of a pool differ at their ends.
-  context.fillText(fitted(context, lane.member, picture.labelPx - 10, 3), 2, middle);
+  // Names may differ anywhere, so a long one is condensed instead of cut.
+  context.fillText(lane.member, 2, middle, labelPx - 10);
   for (const span of lane.spans) {
     if (span.toMs < window.fromMs || span.fromMs > window.toMs) continue;
     const from = Math.max(labelPx, xOf(picture, span.fromMs));
@@ -212,16 +216,11 @@ function paintCursor({ context, picture, focus, foreground }: Painter, { row, at
   line(context, x, AXIS_PX - 4, x, picture.heightPx);
 }
 
-/** Shortens a text to that width. `endLength` characters of its end stay. */
-function fitted(context: CanvasRenderingContext2D, text: string, roomPx: number, endLength = 0): string {
-  const end = text.slice(text.length - endLength);
+/** Shortens a text to that width. */
+function fitted(context: CanvasRenderingContext2D, text: string, roomPx: number): string {
   let shown = text;
-  for (
-    let kept = text.length - endLength - 2;
-    kept > 0 && context.measureText(shown).width > roomPx;
-    kept -= 1
-  )
-    shown = `${text.slice(0, kept)}…${end}`;
+  for (let kept = text.length - 2; kept > 0 && context.measureText(shown).width > roomPx; kept -= 1)
+    shown = `${text.slice(0, kept)}…`;
   return shown;
 }
 

@@ -74,7 +74,9 @@ it.each([
 });
 
 it("names a pool after its address before anything answered", () => {
-  expect(poolName(guessPool(8301), undefined, { host: "10.1.0.1", port: 8301 })).toBe("10.1.0.1:8301 LAN");
+  expect(poolName(guessPool(8301), undefined, { host: "10.1.0.1", port: 8301 })).toBe(
+    "Consul at 10.1.0.1:8301",
+  );
 });
 
 it("allows, without a question, only the network of an address that was typed", () => {
