@@ -96,16 +96,3 @@ export function unpackCoordinates({ ids, width, numbers }: PackedCoordinates): M
   }
   return coordinates;
 }
-
-/** Of the bytes of all typed arrays in a value, in their order. */
-export function checksumOf(value: unknown, before = 0): number {
-  if (typeof value !== "object" || value === null) return before;
-  let sum = before;
-  if (ArrayBuffer.isView(value)) {
-    const bytes = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
-    for (let at = 0; at < bytes.length; at += 1) sum = Math.imul(sum + (bytes[at] ?? 0) + 1, 31);
-  } else {
-    for (const field of Object.values(value)) sum = checksumOf(field, sum);
-  }
-  return sum;
-}

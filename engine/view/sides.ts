@@ -4,7 +4,7 @@ import { ORIGINS } from "./columns.ts";
 import { groupNames } from "./groupNames.ts";
 import { isActive } from "./memberStates.ts";
 import { opposingReporters } from "./poolVerdict.ts";
-import { memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
+import { memberDatacenter, memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
 
 export interface ShownSide {
   readonly by: "merge" | "split";
@@ -26,11 +26,13 @@ export function sidesIn(view: PoolView, datacenter: string, meant: readonly stri
 }
 
 /** For a view without proposed sides, such as a recorded one. */
-function endsOf(view: PoolView, { members }: EdgeRow): ShownSide[] {
+function endsOf(view: PoolView, { members, to }: EdgeRow): ShownSide[] {
   const came = new Set(members);
   const isPlaced = (id: MemberId): boolean =>
     !["either", "unheard"].includes(ORIGINS[view.columns.origin[id] ?? 0] ?? "");
-  const own = [...Array(view.count).keys()].filter((id) => !came.has(id) && isPlaced(id));
+  const own = [...Array(view.count).keys()].filter(
+    (id) => !came.has(id) && memberDatacenter(view, id) === to && isPlaced(id),
+  );
   const [first = t`this pool`, second = t`the other pool`] = titlesOf(view, [own, members]);
   return [
     { by: "merge", title: first, ids: own },

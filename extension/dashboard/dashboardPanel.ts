@@ -12,9 +12,8 @@ import type {
 } from "../../engine/index.ts";
 import type { CheckResult } from "../../engine/view/checkResult.ts";
 import { isUrgent, worstText } from "../../engine/view/poolStatus.ts";
-import { answerRequest, encodePush } from "../../webview/channel.ts";
+import { answerRequest, checksumOf, encodePush } from "../../webview/channel.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
-import { checksumOf } from "../../webview/packing.ts";
 import { ALL_POOLS, type FromExtension, pageOf, type PageTarget, type Push } from "../../webview/protocol.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";

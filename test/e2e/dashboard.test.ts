@@ -42,7 +42,7 @@ describe.skipIf(isSkipped)("at the dashboard a person", () => {
     await dashboard.getByRole("button", { name: "Clear Selection" }).click();
     await dashboard.getByRole("tab", { name: "Overview" }).click();
     await dashboard.getByRole("button", { name: "Show as Table" }).click();
-    await dashboard.getByRole("cell", { name: "3 alive" }).waitFor();
+    await dashboard.getByRole("cell", { name: "3 members" }).waitFor();
     await dashboard.getByRole("button", { name: "Show as Picture" }).click();
   });
 

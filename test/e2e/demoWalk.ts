@@ -11,6 +11,7 @@ export const UNWANTED =
 const STORY: readonly { says: string; shows?: string; name?: string }[] = [
   { says: "Each box is", shows: "15 members are alive", name: "start" },
   { says: "Watch east-client-2", shows: "east-client-2 is suspected", name: "suspected" },
+  { says: "Watch the arrows go", name: "refuting" },
   { says: "refuted the suspicion", shows: "No problems seen", name: "refuted" },
   { says: "get the command", shows: "west-client-3 has failed", name: "failed" },
   { says: "the underlined address", shows: "14 members are alive", name: "config" },
@@ -39,7 +40,11 @@ export async function walkDemo(
 
   for (const [index, { says, shows = says, name }] of STORY.entries()) {
     await guide.getByText(says).waitFor({ timeout: LONGEST_STEP_MS });
+    // At once, because a wrong headline would end by itself.
+    if (name === "apart")
+      expect(await dashboard.locator(".headline").innerText()).toContain("No problems seen");
     await dashboard.getByText(shows).first().waitFor();
+    if (name === "suspected") await dashboard.locator(".arrow").nth(1).waitFor({ state: "attached" });
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
     if (says.startsWith("Watch")) continue;

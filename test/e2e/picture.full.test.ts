@@ -165,7 +165,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
         await workbench.row("Include").first().click();
         await serf.lab.exec("rt", "sysctl", ["-qw", "net.ipv4.ip_forward=0"]);
         await headline(page, "east is split in two");
-        await page.locator(".group", { hasText: /2 alive.*b1: alive.*b2: alive/s }).waitFor();
+        await page.locator(".group", { hasText: /2 members.*b1: alive.*b2: alive/s }).waitFor();
         await page.locator(".findings", { hasText: "split in two" }).waitFor();
         await look(page, "split");
       } finally {

@@ -126,16 +126,39 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await bar.waitFor({ state: "detached" });
   });
 
-  it("shows all of 300 members in three datacenters", async () => {
+  it("shows all of 1,000 members in ten datacenters, and the three of the Serf cluster", async () => {
+    const clients = [88, 90, 92, 94, 96, 98, 100, 102, 104, 106];
+    const sizes = clients.map((count, at) => `site${at}=3+${count}`).join();
     await workbench.run("View: Close All Editors");
     await workbench.run("Lanekeeper: Start Test Cluster…");
     await workbench.choice("Custom…").click();
     await workbench.quickInput.getByText("NAME=SERVERS+CLIENTS").waitFor();
-    await workbench.quickInput.locator("input.input").first().fill("east=5+135,west=3+87,north=3+64");
+    await workbench.quickInput.locator("input.input").first().fill(sizes);
     await workbench.answer();
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Not encrypted").click();
-    await (await workbench.webview(".drawing")).getByText("300 members are alive").waitFor();
-    await workbench.screenshot("cluster-300");
+    const dashboard = await workbench.webview(".drawing");
+    await dashboard.getByText("1,003 members are alive").waitFor();
+    for (const [at, count] of clients.entries()) {
+      const box = dashboard.getByRole("group", { name: `site${at}`, exact: true });
+      await box.getByText(`3 of 3 servers · ${count} clients`, { exact: true }).waitFor();
+    }
+    expect(await dashboard.locator(".link-label.kind-well").count()).toBe(9);
+    await dashboard.locator(".foot", { hasText: "1,003 alive · 0 suspect · 0 failed · 0 left" }).waitFor();
+    await workbench.screenshot("cluster-1000");
+    await dashboard.getByRole("tab", { name: "Members" }).click();
+    expect(await dashboard.getByRole("grid").getAttribute("aria-rowcount")).toBe("1004");
+  });
+
+  it("shows an error and no members after a damaged message, until it is loaded again", async () => {
+    const dashboard = await workbench.webview(".foot");
+    await dashboard.evaluate(() => {
+      const data = { kind: "push", push: { kind: "federation", ids: [], changed: [] }, checksum: 1 };
+      window.dispatchEvent(new MessageEvent("message", { data }));
+    });
+    await dashboard.getByRole("alert").getByText("damaged data").waitFor();
+    expect(await dashboard.locator(".frame").innerText()).not.toMatch(/alive|failed/);
+    await dashboard.getByRole("button", { name: "Load Again" }).click();
+    await dashboard.locator(".foot", { hasText: "1,003 alive" }).waitFor();
   });
 });

@@ -1,8 +1,14 @@
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { NO_EVENTS } from "../../engine/view/event.ts";
-import { answerRequest, decodeView, encodePush, encodeView, PageChannel } from "../../webview/channel.ts";
-import { checksumOf } from "../../webview/packing.ts";
+import {
+  answerRequest,
+  checksumOf,
+  decodeView,
+  encodePush,
+  encodeView,
+  PageChannel,
+} from "../../webview/channel.ts";
 import {
   requestSchemas,
   type Handlers,

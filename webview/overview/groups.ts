@@ -1,5 +1,4 @@
 /** Divides one pool into the groups that the picture draws: datacenters, merged sides, halves of a split. */
-import { groupBy } from "../../engine/base/collections.ts";
 import { isServer, ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
 import { sidesIn, type ShownSide } from "../../engine/view/sides.ts";
@@ -52,11 +51,15 @@ export function groupsOf(view: PoolView, meant: readonly string[]): Group[] {
 }
 
 function datacentersOf(view: PoolView): (readonly [string, MemberId[]])[] {
-  const listed = [...Array(view.count).keys()].filter((id) => view.columns.state[id] !== REAPED);
+  const byName = new Map<string, MemberId[]>();
+  for (let id = 0; id < view.count; id += 1) {
+    if (view.columns.state[id] === REAPED) continue;
+    const name = shownDatacenter(view, id);
+    if (!byName.has(name)) byName.set(name, []);
+    byName.get(name)?.push(id);
+  }
   const own = ownDatacenter(view);
-  return [...groupBy(listed, (id) => shownDatacenter(view, id))].sort(
-    ([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b),
-  );
+  return [...byName].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
 }
 
 /** The sides' members that are among `ids`, and a last group for the rest; undefined unless two have some. */
