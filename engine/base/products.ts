@@ -12,15 +12,21 @@ export type Product = (typeof AGENT_KINDS)[number];
 /** Those whose servers keep data in Raft. */
 export const RAFT_KINDS = ["consul", "nomad"] as const;
 export type RaftKind = (typeof RAFT_KINDS)[number];
+/** A row of `PRODUCTS`. `serfOrRing`: the members have no tags, and names like those of a ring. */
+export type ProductId = PoolKind | RingProduct | "alertmanager" | "swarm" | "metallb" | "serfOrRing";
+export const RING_PRODUCTS = ["loki", "mimir", "tempo"] as const;
+type RingProduct = (typeof RING_PRODUCTS)[number];
 export type PoolType = "lan" | "wan";
 
 // Names and commands have literal types, so that `term` accepts them as texts that need no redaction.
-type Name = "Consul" | "Nomad" | "Serf" | "memberlist" | "Loki, Tempo, or Mimir";
+type Name = Capitalize<Product | RingProduct | "alertmanager"> | "memberlist" | "Loki, Tempo, or Mimir";
 type Command = `${Product} ${string}`;
 type Service = "RPC" | "server RPC" | "HTTP" | "HTTPS" | "gRPC" | "gRPC TLS" | "DNS";
 
+/** A fact that isn't known is absent, and advice does without it. */
 interface ProductFacts {
   readonly name: Name;
+  readonly poolKind: PoolKind;
   /** What it calls one cluster. Where there is Raft, each has its own. */
   readonly clusterNoun: "datacenter" | "region" | "cluster";
   /** The default, like every port here. */
@@ -36,6 +42,16 @@ interface ProductFacts {
   /** The values of the tag `role`, if the product sets it. */
   readonly roles?: Roles;
   readonly settings: Settings;
+  /** Every key of a config that sets these addresses, the strongest first. */
+  readonly addressKeys: { readonly advertise: readonly string[]; readonly bind: readonly string[] };
+  /** Shows its members, if it has no `commands`. */
+  readonly showMembers?: string;
+  /** Of the pages below, as its Helm chart sets it. */
+  readonly httpPort?: number;
+  readonly membersPage?: string;
+  readonly ingestersPage?: string;
+  /** The default replication factor, where a write needs a majority of the replicas. */
+  readonly replicas?: number;
   /** Absent for a library, which has no command line. */
   readonly commands?: Commands;
   readonly raft?: Raft;
@@ -64,10 +80,14 @@ interface Roles {
   readonly client?: string;
 }
 
-/** The names of settings, with a dot after a block's name. In a list, the strongest comes first. */
+/** The settings that advice names, with a dot after a block's name. */
 interface Settings {
-  readonly advertise: readonly string[];
-  readonly bind: readonly string[];
+  readonly join?: string;
+  readonly bind?: string;
+  readonly advertise?: string;
+  /** The address that an ingester enters in the ring, for requests. */
+  readonly ingesterAddress?: string;
+  readonly label?: string;
 }
 
 interface AgentSettings extends Settings {
@@ -126,6 +146,7 @@ interface Raft {
 /** Source: consul agent/config/default.go, agent/consul/{server,client}_serf.go, api/api.go, command/. */
 export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   name: "Consul",
+  poolKind: "consul",
   program: "consul",
   configFolder: "/etc/consul.d",
   keptHours: 72,
@@ -137,9 +158,16 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   onlyServersGossip: false,
   isTcpOnly: false,
   roles: { server: "consul", client: "node" },
-  settings: {
+  httpPort: 8500,
+  membersPage: "/v1/agent/members",
+  addressKeys: {
     advertise: ["advertise_addr", "advertise_addr_ipv4", "advertise_addr_ipv6", "advertise_addrs.serf_lan"],
     bind: ["bind_addr", "serf_lan", "serf_lan_bind"],
+  },
+  settings: {
+    join: "retry_join",
+    bind: "bind_addr",
+    advertise: "advertise_addr",
     gossipKey: "encrypt",
     rejoin: "rejoin_after_leave",
     state: "data_dir",
@@ -176,6 +204,7 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
 /** Source: nomad command/agent/config.go, nomad/config.go, nomad/server.go, api/api.go, command/. */
 export const NOMAD: RaftProduct = {
   name: "Nomad",
+  poolKind: "nomad",
   program: "nomad",
   configFolder: "/etc/nomad.d",
   keptHours: 72,
@@ -185,9 +214,12 @@ export const NOMAD: RaftProduct = {
   onlyServersGossip: true,
   isTcpOnly: false,
   roles: { server: "nomad" },
+  addressKeys: { advertise: ["advertise.serf"], bind: ["addresses.serf", "bind_addr"] },
   settings: {
-    advertise: ["advertise.serf"],
-    bind: ["addresses.serf", "bind_addr"],
+    join: "server_join",
+    bind: "bind_addr",
+    // Stays English: it is a block of a config.
+    advertise: "advertise { serf = IP, rpc = IP }",
     gossipKey: "server.encrypt",
     rejoin: "server.rejoin_after_leave",
     state: "data_dir",
@@ -229,6 +261,7 @@ export const NOMAD: RaftProduct = {
 /** Source: serf cmd/serf/command/agent/config.go, cmd/serf/command/. */
 export const SERF: AgentProduct & { readonly rpcPort: number } = {
   name: "Serf",
+  poolKind: "serf",
   program: "serf",
   configFolder: "/etc/serf",
   keptHours: 24,
@@ -238,9 +271,11 @@ export const SERF: AgentProduct & { readonly rpcPort: number } = {
   services: { 7373: "RPC" },
   onlyServersGossip: false,
   isTcpOnly: false,
+  addressKeys: { advertise: ["advertise"], bind: ["bind"] },
   settings: {
-    advertise: ["advertise"],
-    bind: ["bind"],
+    join: "retry_join",
+    bind: "-bind",
+    advertise: "-advertise",
     gossipKey: "encrypt_key",
     rejoin: "rejoin_after_leave",
     state: "snapshot_path",
@@ -256,29 +291,116 @@ export const SERF: AgentProduct & { readonly rpcPort: number } = {
   },
 };
 
-/** Source: memberlist config.go; the settings are those of dskit kv/memberlist/memberlist_client.go. */
+/** Source: memberlist config.go; the keys are those of dskit kv/memberlist/memberlist_client.go. */
 const MEMBERLIST: ProductFacts = {
   name: "memberlist",
+  poolKind: "memberlist",
   clusterNoun: "cluster",
   gossipPort: 7946,
   services: {},
   onlyServersGossip: false,
   isTcpOnly: false,
-  settings: { advertise: ["advertise_addr"], bind: ["bind_addr"] },
+  settings: {},
+  addressKeys: { advertise: ["advertise_addr"], bind: ["bind_addr"] },
 };
 
-/** The name stays English, like the others. Source: dskit kv/memberlist/tcp_transport.go. */
-const RING: ProductFacts = { ...MEMBERLIST, name: "Loki, Tempo, or Mimir", isTcpOnly: true };
+/** What the three have in common. The name stays English, like the others. Source: dskit kv/memberlist. */
+const RING: ProductFacts = {
+  ...MEMBERLIST,
+  name: "Loki, Tempo, or Mimir",
+  poolKind: "ring",
+  isTcpOnly: true,
+  settings: {
+    join: "join_members",
+    bind: "memberlist.bind_addr",
+    advertise: "memberlist.advertise_addr",
+    label: "cluster_label",
+  },
+  showMembers: "curl http://MEMBER/memberlist",
+  membersPage: "/memberlist",
+};
 
-export const PRODUCTS: Readonly<Record<PoolKind, ProductFacts>> = {
+/** Source: loki pkg/loki/common/common.go, pkg/loki/modules.go. */
+const LOKI: ProductFacts = {
+  ...RING,
+  name: "Loki",
+  settings: { ...RING.settings, ingesterAddress: "common.ring.instance_addr" },
+  httpPort: 3100,
+  ingestersPage: "/ring",
+  replicas: 3,
+};
+
+/** Source: mimir pkg/ingester/ingester_ring.go, pkg/api/api.go. */
+const MIMIR: ProductFacts = {
+  ...RING,
+  name: "Mimir",
+  settings: { ...RING.settings, ingesterAddress: "ingester.ring.instance_addr" },
+  httpPort: 8080,
+  ingestersPage: "/ingester/ring",
+  replicas: 3,
+};
+
+/**
+ * It has no `replicas`: the default is 1, of 2 a write needs only one, and no metric shows the factor.
+ * Source: tempo modules/ingester/config.go, pkg/ring/ring.go.
+ */
+const TEMPO: ProductFacts = {
+  ...RING,
+  name: "Tempo",
+  settings: { ...RING.settings, ingesterAddress: "ingester.lifecycler.address" },
+  httpPort: 3200,
+  ingestersPage: "/ingester/ring",
+};
+
+/** Source: alertmanager cmd/alertmanager/main.go. */
+const ALERTMANAGER: ProductFacts = {
+  ...MEMBERLIST,
+  name: "Alertmanager",
+  poolKind: "ring",
+  gossipPort: 9094,
+  settings: {
+    join: "--cluster.peer",
+    bind: "--cluster.listen-address",
+    advertise: "--cluster.advertise-address",
+    label: "--cluster.label",
+  },
+  showMembers: "curl http://MEMBER:9093/api/v2/status",
+  httpPort: 9093,
+  membersPage: "/api/v2/status",
+};
+
+export const PRODUCTS: Readonly<Record<ProductId, ProductFacts>> = {
   consul: CONSUL,
   nomad: NOMAD,
   serf: SERF,
   memberlist: MEMBERLIST,
   ring: RING,
+  loki: LOKI,
+  mimir: MIMIR,
+  tempo: TEMPO,
+  alertmanager: ALERTMANAGER,
+  serfOrRing: { ...RING, isTcpOnly: false, settings: {} },
+  // No command lists their members, but their logs do, from the start.
+  swarm: { ...MEMBERLIST, poolKind: "ring", showMembers: "journalctl -u docker --no-pager" },
+  metallb: { ...MEMBERLIST, poolKind: "ring", showMembers: "kubectl -n metallb-system logs SPEAKER" },
 };
 
-export function hasRaft(kind: PoolKind): kind is RaftKind {
+export function poolKindOf(product: ProductId): PoolKind {
+  return PRODUCTS[product].poolKind;
+}
+
+/** `ring` for Loki, Mimir and Tempo, whose pools can merge with each other; otherwise the product itself. */
+export function familyOf(product: ProductId): ProductId {
+  return RING_PRODUCTS.some((each) => each === product) ? "ring" : product;
+}
+
+/** The row for what pods or members are said to run; `ring` for several products, or one such as Cortex. */
+export function productNamed(...names: readonly string[]): ProductId {
+  const [name = "", ...others] = new Set(names.filter((each) => each !== ""));
+  return others.length === 0 && Object.hasOwn(PRODUCTS, name) ? (name as ProductId) : "ring";
+}
+
+export function hasRaft(kind: ProductId): kind is RaftKind {
   return PRODUCTS[kind].raft !== undefined;
 }
 
@@ -286,7 +408,7 @@ export function hasWanPool(kind: PoolKind): boolean {
   return PRODUCTS[kind].wanPort !== undefined;
 }
 
-export function hasForceLeave(kind: PoolKind): boolean {
+export function hasForceLeave(kind: ProductId): boolean {
   return PRODUCTS[kind].commands !== undefined;
 }
 
@@ -325,7 +447,7 @@ export function productOfRole(role: string | undefined): RaftKind | undefined {
 }
 
 /** Whose commands to print about Raft. Servers that show no sign of their product are taken for Consul's. */
-export function raftProductOf(kind: PoolKind): RaftProduct {
+export function raftProductOf(kind: ProductId): RaftProduct {
   return kind === "nomad" ? NOMAD : CONSUL;
 }
 

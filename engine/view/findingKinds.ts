@@ -4,6 +4,7 @@
  * has its words.
  */
 import { msg, type Message, type Sentence } from "../base/message.ts";
+import type { ProductId } from "../base/products.ts";
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
@@ -11,22 +12,11 @@ export type Certainty = (typeof CERTAINTIES)[number];
 
 export type Severity = "merge" | "trouble" | "information";
 
-/** What runs on the members. `serfOrRing`: they have no tags, and names like those of a ring. */
-export type Program =
-  | "consul"
-  | "nomad"
-  | "serf"
-  | "ring"
-  | "serfOrRing"
-  | "alertmanager"
-  | "swarm"
-  | "metallb"
-  | "unknown";
-
 /** All that a first step may depend on. */
 export interface Facts {
   readonly certainty: Certainty;
-  readonly program: Program;
+  /** In `when`, `ring` stands for Loki, Mimir and Tempo too. */
+  readonly program: ProductId;
   readonly platform: "kubernetes" | "docker" | "unknown";
   /** What is known of Raft between the two sides. */
   readonly raft?:
@@ -63,6 +53,7 @@ export interface Facts {
     | "wrongJoin"
     | "wrongPort"
     | "notJoined"
+    | "noConsul"
     | undefined;
 }
 
@@ -131,6 +122,7 @@ const LAYER = { severity: "trouble", isLayer: true } as const;
 const VAGUE_LAYER = { ...LAYER, isLastResort: true } as const;
 const FIND_PODS = { platform: "kubernetes", step: "findPods" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
+const START_CONSUL = { mayBe: "noConsul", step: "startConsul" } as const;
 const PUBLISH_PORT = { platform: "docker", step: "publishPort" } as const;
 
 export const KINDS = {
@@ -420,7 +412,7 @@ export const KINDS = {
     when: [{ platform: "kubernetes", step: "checkSidecar" }],
     step: "readOtherLog",
   },
-  joinFailed: { ...VAGUE_LAYER, title: msg`Not joined`, step: "checkJoinList" },
+  joinFailed: { ...VAGUE_LAYER, title: msg`Not joined`, when: [START_CONSUL], step: "checkJoinList" },
   ringUnusable: {
     ...LAYER,
     title: msg`Ring unusable`,
@@ -432,7 +424,7 @@ export const KINDS = {
     ...VAGUE_LAYER,
     title: msg`API not reached`,
     severity: "information",
-    when: [{ program: "ring", step: "chooseStore" }],
+    when: [START_CONSUL, { program: "ring", step: "chooseStore" }],
     step: "findApi",
   },
 } as const satisfies Readonly<Record<string, KindRow>>;

@@ -2,11 +2,14 @@
  * The rings of Loki, Tempo and Mimir, and the pool of Alertmanager: what keys and names reveal about a
  * member.
  */
+import { PRODUCTS, RING_PRODUCTS } from "../base/products.ts";
 import type { MemberId, PoolView } from "./view.ts";
 
 /** Programs that keep their rings in memberlist pools, as they are written in members' names. */
-export const RING_SYSTEMS: readonly string[] = ["loki", "tempo", "mimir", "cortex", "pyroscope"];
+export const RING_SYSTEMS: readonly string[] = [...RING_PRODUCTS, "cortex", "pyroscope"];
 export const ALERTMANAGER = "alertmanager";
+
+const INGESTER_PAGES = RING_PRODUCTS.flatMap((product) => PRODUCTS[product].ingestersPage ?? []);
 
 interface Ring {
   /** The end of its key; users choose the prefix. The first ring that matches counts. */
@@ -26,7 +29,7 @@ const RINGS: readonly Ring[] = [
   // Alertmanager has no ring, but every peer has the silences.
   { key: "sil", role: "", system: ALERTMANAGER, pages: [] },
   { key: "rulers/ring", role: "ruler", pages: ["/ruler/ring"] },
-  { key: "ring", role: "ingester", pages: ["/ring", "/ingester/ring"] },
+  { key: "ring", role: "ingester", pages: [...new Set(INGESTER_PAGES)] },
   { key: "distributor", role: "distributor", pages: ["/distributor/ring"] },
   { key: "compactor", role: "compactor", pages: ["/compactor/ring"] },
   { key: "rulers", role: "ruler", system: "loki", pages: ["/ruler/ring"] },
@@ -64,6 +67,12 @@ function ringsIn(bits: number): Ring[] {
 export function ringsOfKeys(keys: readonly string[]): Pick<Ring, "role" | "pages">[] {
   const rings = ringsIn(keys.reduce((bits, key) => bits | ringBit(key), 0));
   return [...new Map(rings.map((ring) => [ring.role, ring])).values()];
+}
+
+/** The page of the ring that a log message names. Other parts, such as rulers, also ask the ingesters' ring. */
+export function ringPageIn(message: string): string | undefined {
+  const [named] = /compactor|(?:store|index)-gateway|metrics-generator|live-store/.exec(message) ?? [];
+  return RINGS.find(({ role }) => role === named)?.pages[0];
 }
 
 /** `ingester,distributor`. */

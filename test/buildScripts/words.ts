@@ -38,7 +38,7 @@ export function shownSources(): ReturnType<typeof wordsIn> {
 /** The keys of a translation. */
 export function allPatterns(): string[] {
   const explained = [...CATALOG, ...CAUSES]
-    .flatMap(({ means, todo, todoInRing = "" }) => [means, todo, todoInRing])
+    .flatMap(({ means, todo }) => [means, todo])
     .map((text) => sentenceOf(text))
     .flatMap((sentence) => [sentence, ...sentence.args.filter(isSentence)]);
   const written = shownSources().flatMap(({ keys }) => keys.map(({ text }) => text));

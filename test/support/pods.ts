@@ -1,6 +1,7 @@
 /** Pods with the labels and ports that the products' Helm charts give them. */
 
 export interface PodOptions {
+  readonly isReady?: boolean;
   readonly release?: string;
   readonly node?: string;
   readonly phase?: string;
@@ -70,7 +71,12 @@ export function pod(chart: Chart, path: string, ip: string, options: PodOptions 
       hostNetwork: options.isHostNetwork === true,
       containers: [{ name: "main", args, ...container }],
     },
-    status: { phase, podIP: ip, podIPs: [{ ip }], conditions: [{ type: "Ready", status: "True" }] },
+    status: {
+      phase,
+      podIP: ip,
+      podIPs: [{ ip }],
+      conditions: [{ type: "Ready", status: options.isReady === false ? "False" : "True" }],
+    },
   };
 }
 

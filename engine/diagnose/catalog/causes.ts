@@ -1,5 +1,5 @@
 /** Reasons inside lines: what the other side or the network reported. */
-import { FIND_SENDER, type Cause } from "./entry.ts";
+import type { Cause } from "./entry.ts";
 
 export const CAUSES: readonly Cause[] = [
   {
@@ -18,7 +18,7 @@ export const CAUSES: readonly Cause[] = [
     example: "No installed keys could decrypt the message",
     means: "The two agents have different gossip keys, or the packet isn't gossip.",
     todo: "If the two belong to one pool, one of them has an outdated key. {replaceKey}",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist security.go, decryptPayload",
   },
   {
@@ -27,7 +27,7 @@ export const CAUSES: readonly Cause[] = [
     example: "Remote state is encrypted and encryption is not configured",
     means: "The other side has a gossip key, and this agent has none.",
     todo: "If this agent belongs to that pool, give it the key. If not, remove the address from its join list.",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist net.go, readStream",
   },
   {
@@ -37,7 +37,7 @@ export const CAUSES: readonly Cause[] = [
     means:
       "This agent has a gossip key, and the connection wasn't encrypted. The other end is an agent without the key, or a health check or scraper.",
     todo: "Find out which program connects. Give it the key only if it is an agent of this pool.",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist net.go, readStream",
   },
   {
@@ -293,7 +293,7 @@ export const CAUSES: readonly Cause[] = [
     example: "rpc error: code = Unimplemented desc = unknown service logproto.Pusher",
     means:
       "The ring gave an address for {service}, but the program there doesn't have that service. Either members of another system are in this ring, or an instance entered it with a wrong address, such as 127.0.0.1.",
-    todo: "Open the pages /ring and /memberlist of this member and look for instances of another system, and at each instance's address. To keep the systems apart, give each one its own `cluster_label`. This command has the steps: `lanekeeper unmix plan --ring --a RANGE --b RANGE --from MEMBER:7946 -o unmix`.",
+    todo: "Open the pages {ringPage} and /memberlist of this member and look for instances of another system, and at each instance's address. To keep the systems apart, give each one its own `cluster_label`. This command has the steps: `lanekeeper unmix plan --ring --a RANGE --b RANGE --from MEMBER:7946 -o unmix`.",
     source: "grpc-go server.go, handleStream",
     fact: ({ service = "" }, message) => {
       // At a loopback address, the caller has reached itself.
@@ -308,7 +308,7 @@ export const CAUSES: readonly Cause[] = [
       /at least \d+ (?:live|healthy) replicas? required, could only find \d+(?: - unhealthy instances: [\w.:,[\]-]+)?|too many (?:unhealthy instances in the ring|failed ingesters)/,
     example: "at least 2 live replicas required, could only find 1 - unhealthy instances: 10.1.0.3:9095",
     means: "The ring has too few healthy instances for this request.",
-    todo: "Open the page /ring. If no instance is unhealthy, there are fewer replicas than `replication_factor` needs (3 by default). If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
+    todo: "Open the page {ringPage}. If no instance is unhealthy, there are fewer replicas than `replication_factor` needs. If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
     fails: "tooFewInstances",
     source: "grafana/dskit ring/replication_strategy.go, Filter",
   },
@@ -317,7 +317,7 @@ export const CAUSES: readonly Cause[] = [
     words: /instance (?<instance>\S+) past heartbeat timeout/,
     example: "instance 10.1.0.3:9095 past heartbeat timeout",
     means: "{instance} has stopped its heartbeats.",
-    todo: "Start {instance} again. If it is gone for good, forget it on the page /ring.",
+    todo: "Start {instance} again. If it is gone for good, forget it on the page {ringPage}.",
     source: "grafana/dskit ring/model.go, IsReady",
   },
   {
@@ -439,7 +439,7 @@ export const CAUSES: readonly Cause[] = [
     example: "no useable address found for interfaces [eth0 en0]",
     means:
       "This member finds no address on the network interfaces that it tries, so it advertises loopback or doesn't start.",
-    todo: "Name this host's interface in `instance_interface_names`, or set `instance_addr`.",
+    todo: "Set {ringAddress}, or name this host's interface in `instance_interface_names` (in a `lifecycler` block: `interface_names`).",
     source: "grafana/dskit netutil/netutil.go, GetFirstAddressOf",
   },
   {
@@ -449,8 +449,7 @@ export const CAUSES: readonly Cause[] = [
       "Failed to get final advertise address: no private IP address found, and explicit IP not provided",
     means:
       "This host or pod has no private IP address, or several, so the agent can't choose one and doesn't start.",
-    todo: "Set {bindSetting} to the address at which the other members reach it.",
-    todoInRing: "Set `memberlist.bind_addr` or `memberlist.advertise_addr` to the pod's IP address.",
+    todo: "Set {addressSetting} to the address at which the other members reach it.",
     source: "memberlist net_transport.go, FinalAdvertiseAddr; consul agent/config/builder.go",
   },
 ];

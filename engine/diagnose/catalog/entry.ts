@@ -51,8 +51,8 @@ interface Explanation {
    */
   readonly means: string;
   readonly todo: string;
-  /** Replaces `todo` for Loki, Tempo, Mimir and Alertmanager, which have no force-leave and no keys. */
-  readonly todoInRing?: string;
+  /** `todo` is about gossip keys, which not every product has. */
+  readonly blamesKey?: true;
   /** The upstream file and symbol that writes the line. */
   readonly source: string;
   readonly fact?: FactReader;
@@ -95,10 +95,6 @@ export interface Cause extends Explanation {
   /** Any short outage or any client's mistake has this cause. The others stay until a person acts. */
   readonly isPassing?: true;
 }
-
-/** A ring's member got data that it can't read. */
-export const FIND_SENDER =
-  "Look for that address on the page /memberlist. If it is there, the sender may be a member of this ring: older versions of Tempo and Cortex write bursts of such lines during a rollout. If it isn't, find out what runs there, and remove this ring's names from its join addresses.";
 
 export const NOT_JOINED = () => ({ error: "notJoined" }) as const;
 

@@ -1,8 +1,10 @@
 /** The layers above connections, the lowest first: join, election or ring, requests. */
 import { msg } from "../../base/message.ts";
+import { CONSUL } from "../../base/products.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { failedWith, roleOf, type Failure } from "../evidence/failure.ts";
 import { aboutFailures, quoted, type Detection, type Detector } from "../verdict/finding.ts";
+import { mainProgram, type Pools } from "../verdict/pools.ts";
 
 /** Those of one kind become one finding, with the first sentence. */
 const STATES = [
@@ -26,7 +28,8 @@ function isNamedCause({ severity, shows }: LoggedWarning): boolean {
 }
 
 export const failedWork: Detector = {
-  inAll({ evidence: { failures, warnings } }) {
+  inAll(all) {
+    const { failures, warnings } = all.evidence;
     const errors = warnings.filter(({ severity }) => severity === "error");
     const effects = new Set(warnings.flatMap(({ id, shows }) => (shows === "effect" ? [id] : [])));
     const other = errors.find(({ id }) => failures.length === 0 || !effects.has(id));
@@ -41,12 +44,7 @@ export const failedWork: Detector = {
             failed("cut").filter((one) => !isOfApi(one)),
             (_, hosts) => msg`Connections to ${hosts} are accepted, and then cut.`,
           ),
-      aboutFailures(
-        "apiUnreachable",
-        failed("refused", "noAnswer", "cut").filter(isOfApi),
-        ({ to, port }) =>
-          msg`No agent answers on port ${port} of ${to}, so this says nothing about the pool.`,
-      ),
+      aboutApi(failed("refused", "noAnswer", "cut").filter(isOfApi), all),
       failed("noName", "noResolver", "refused", "noAnswer").length > 0
         ? undefined
         : aboutFailures("joinFailed", failed("notJoined"), () => msg`This agent hasn't joined its cluster.`),
@@ -63,6 +61,25 @@ export const failedWork: Detector = {
     ].filter((found) => found !== undefined);
   },
 };
+
+/** The port shows whose API was called: Nomad asks Consul for its servers. */
+function aboutApi(calls: readonly Failure[], all: Pools): Detection | undefined {
+  const isOfConsul = mainProgram(all) === "nomad" && calls.every(({ port }) => port in CONSUL.services);
+  const mayBe = isOfConsul ? "noConsul" : undefined;
+  if (isOfConsul && failedWith(all.evidence.failures, "notJoined").length > 0)
+    return aboutFailures(
+      "joinFailed",
+      calls,
+      () => msg`Nomad finds no servers, because Consul doesn't answer.`,
+      mayBe,
+    );
+  return aboutFailures(
+    "apiUnreachable",
+    calls,
+    ({ to, port }) => msg`No agent answers on port ${port} of ${to}, so this says nothing about the pool.`,
+    mayBe,
+  );
+}
 
 function logged({ id, first, count, means, todo }: LoggedWarning): Detection {
   return {

@@ -1,5 +1,6 @@
 /** Instances in the rings of Loki, Tempo and Mimir that don't work, and what that means for writes. */
-import { listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { productNamed, PRODUCTS } from "../../base/products.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
@@ -7,17 +8,15 @@ import { installationOf, isOutOfRing, podName, type RingPage } from "../evidence
 import type { Detection, Detector } from "../verdict/finding.ts";
 import type { Pools } from "../verdict/pools.ts";
 
-/** The default of all three products. */
-const USUAL_REPLICAS = 3;
 const EVIDENCE_MAX = 10;
 
 /** memberlist forgets a member that is gone, but a ring keeps its instance. */
 export const ringInstances: Detector = {
   *inAll(all) {
     yield* withoutPods(all.evidence);
-    const pages = all.evidence.pods.flatMap(({ rings = [] }) => rings);
-    yield* pages.flatMap(tooFewReplicas);
-    yield* pages.flatMap((page) => inKubernetes(page, all));
+    const rings = all.evidence.pods.flatMap((list) => list.rings ?? []).map((page) => withPods(page, all));
+    yield* rings.flatMap(tooFewReplicas);
+    yield* rings.flatMap(inKubernetes);
   },
 };
 
@@ -47,21 +46,47 @@ function withoutPods({ lists, stores }: Evidence): Detection[] {
   ];
 }
 
-function inKubernetes(page: RingPage, all: Pools): Detection[] {
+/** What the pods say of an instance. */
+interface PodState {
+  readonly isGone: boolean;
+  /** Absent if its pod wasn't seen. */
+  readonly isReady?: boolean;
+  readonly seen: Message;
+}
+
+interface Ring {
+  readonly page: RingPage;
+  /** The instances that take no writes. One that isn't down only starts or stops. */
+  readonly idle: readonly (Member & PodState & { readonly isDown: boolean })[];
+  /** The replication factor that was read, or else the product's default, if that says anything. */
+  readonly replicas: number | undefined;
+}
+
+/** The page calls a crashed instance active until its heartbeat times out, which may take ten minutes. */
+function withPods(page: RingPage, all: Pools): Ring {
   const running = new Set(
     all.pools.flatMap(({ present }) => present.flatMap(({ name, ip }) => [hostOf(name), ip])),
   );
-  const judged = page.instances
-    .filter(({ name, ip, state }) => state === "failed" || !(running.has(name) || running.has(ip)))
-    .map((instance) => ({ instance, ...podOf(instance, page, all) }))
-    // The heartbeat of a deleted pod counts for another minute.
-    .filter(({ instance, isGone }) => instance.state === "failed" || isGone);
+  const idle = page.instances.flatMap((instance) => {
+    const pod = podOf(instance, page, all);
+    const isInPool = running.has(instance.name) || running.has(instance.ip);
+    const isDown = instance.state === "failed" || (!isInPool && (pod.isGone || pod.isReady === false));
+    return isDown || isOutOfRing(instance) || pod.isReady === false ? [{ ...instance, ...pod, isDown }] : [];
+  });
+  const replicas = page.replicas ?? PRODUCTS[productNamed(page.pod.agent?.product ?? "")].replicas;
+  return { page, idle, replicas };
+}
+
+function inKubernetes(ring: Ring): Detection[] {
+  const { page, idle, replicas } = ring;
+  // With an unknown replication factor, any instance that is missing may cost writes.
+  const isNeeded = page.takesWrites && replicas === undefined;
+  const unhealthy = idle.filter(({ isDown, hasNoTokens }) => isDown || (isNeeded && !hasNoTokens));
   return [false, true].flatMap((areGone): Detection[] => {
-    const found = judged.filter(({ isGone }) => isGone === areGone);
+    const members = unhealthy.filter(({ isGone, isDown }) => (isGone && isDown) === areGone);
     // Writes that fail are a finding of their own, with the same step.
-    if (found.length === 0 || (!areGone && failsWrites(page))) return [];
+    if (members.length === 0 || (!areGone && failsWrites(ring))) return [];
     const kind = areGone ? "goneInstance" : "strayInstance";
-    const members = found.map(({ instance }) => instance);
     const names = listed(members.map(({ name }) => name));
     const state = areGone
       ? msg`The ${page.role} ring still has ${names}, with no pod in ${installationOf(page.pod)}.`
@@ -71,10 +96,8 @@ function inKubernetes(page: RingPage, all: Pools): Detection[] {
         id: `${kind}/${page.role}`,
         kind,
         certainty: "certain",
-        sentence: page.takesWrites && !failsWrites(page) ? msg`${state} ${spareReplicas(page)}` : state,
-        evidence: found
-          .slice(0, EVIDENCE_MAX)
-          .map(({ instance: { name, ip }, seen }) => msg`${name} (${ip}): ${seen}`),
+        sentence: joinMessages([state, spareReplicas(ring)]),
+        evidence: members.slice(0, EVIDENCE_MAX).map(({ name, ip, seen }) => msg`${name} (${ip}): ${seen}`),
         members,
         page,
         isOfPods: true,
@@ -84,17 +107,17 @@ function inKubernetes(page: RingPage, all: Pools): Detection[] {
 }
 
 /** It is gone if it is another release's, or if all pods were seen and none is its own. */
-function podOf(
-  { name, ip }: Member,
-  page: RingPage,
-  { evidence, pools }: Pools,
-): { isGone: boolean; seen: Message } {
+function podOf({ name, ip }: Member, page: RingPage, { evidence, pools }: Pools): PodState {
   const pods = evidence.pods.flatMap((list) => list.pods);
   const near = pods.filter(({ namespace }) => namespace === page.pod.namespace);
   const named =
     near.find((pod) => pod.name === name) ?? pods.find((pod) => pod.name === name && pod.ips.includes(ip));
   if (named !== undefined && installationOf(named) === installationOf(page.pod))
-    return { isGone: false, seen: named.isReady ? msg`its pod is ready` : msg`its pod isn't ready` };
+    return {
+      isGone: false,
+      isReady: named.isReady,
+      seen: named.isReady ? msg`its pod is ready` : msg`its pod isn't ready`,
+    };
   if (!evidence.pods.some(({ isWhole }) => isWhole))
     return { isGone: false, seen: msg`its pod may be among those that weren't seen` };
   if (named !== undefined) {
@@ -102,7 +125,11 @@ function podOf(
     const isOfRing =
       (near.includes(named) && named.agent?.product === page.pod.agent?.product) ||
       pools.some(({ present }) => present.some(({ release }) => release === installationOf(named)));
-    return { isGone: !isOfRing, seen: msg`its pod is ${podName(named)}, of ${installationOf(named)}` };
+    return {
+      isGone: !isOfRing,
+      isReady: named.isReady,
+      seen: msg`its pod is ${podName(named)}, of ${installationOf(named)}`,
+    };
   }
   return page.instances.some((each) => near.some((pod) => pod.name === each.name))
     ? { isGone: true, seen: msg`no pod in ${page.pod.namespace} has its name` }
@@ -110,42 +137,54 @@ function podOf(
 }
 
 /** Replicas go to different zones if there are zones, and else to different instances. */
-function placesOf({ instances }: RingPage): { all: number; down: number; areZones: boolean } {
+function placesOf({ page: { instances }, idle }: Ring): { all: number; down: number; areZones: boolean } {
   const zones = new Set(instances.map(({ zone = "" }) => zone));
   const areZones = zones.size > 1 && !zones.has("");
   const count = (some: readonly Member[]): number =>
-    new Set(some.map(({ name, zone }) => (areZones ? zone : name))).size;
-  return { all: count(instances), down: count(instances.filter(isOutOfRing)), areZones };
+    new Set(some.filter(({ hasNoTokens }) => !hasNoTokens).map(({ name, zone }) => (areZones ? zone : name)))
+      .size;
+  return { all: count(instances), down: count(idle), areZones };
 }
 
 /**
  * A write goes to so many places, working or not, and needs a majority of them.
  * Source: dskit ring/replication_strategy.go.
  */
-function failsWrites(page: RingPage): boolean {
-  const { all, down } = placesOf(page);
+function failsWrites(ring: Ring): boolean {
+  if (!ring.page.takesWrites) return false;
+  if (ring.replicas === undefined) return ring.idle.length === ring.page.instances.length;
+  const { all, down } = placesOf(ring);
   // A ring that is smaller than the default needs is presumably set up for its size.
-  const { replicas = Math.min(USUAL_REPLICAS, all) } = page;
-  return page.takesWrites && Math.min(all, replicas) - down < majority(replicas);
+  const { replicas = Math.min(ring.replicas, all) } = ring.page;
+  return Math.min(all, replicas) - down < majority(replicas);
 }
 
 function majority(replicas: number): number {
   return Math.floor(replicas / 2) + 1;
 }
 
-function spareReplicas(page: RingPage): Message {
-  const enough = placesOf(page).areZones
+function spareReplicas(ring: Ring): Message {
+  const { page, replicas } = ring;
+  if (!page.takesWrites || replicas === undefined || failsWrites(ring)) return "";
+  const enough = placesOf(ring).areZones
     ? msg`With zone-aware replication, writes still have enough replicas`
     : msg`Writes still have enough replicas`;
   return page.replicas === undefined
-    ? msg`${enough}, if the replication factor is ${USUAL_REPLICAS}.`
+    ? msg`${enough}, if the replication factor is ${replicas}.`
     : msg`${enough} (replication factor ${page.replicas}).`;
 }
 
-function tooFewReplicas(page: RingPage): Detection[] {
-  if (!failsWrites(page)) return [];
-  const { instances, replicas, pod, path } = page;
-  const members = instances.filter(isOutOfRing);
+function aboutFactor({ page, replicas }: Ring): Message {
+  if (replicas === undefined) return "";
+  return page.replicas === undefined
+    ? msg`The replication factor wasn't read; the default is ${replicas}.`
+    : msg`With replication factor ${replicas}, a write needs ${majority(replicas)}{one ingester|# ingesters}.`;
+}
+
+function tooFewReplicas(ring: Ring): Detection[] {
+  if (!failsWrites(ring)) return [];
+  const { page, idle: members } = ring;
+  const { instances, pod, path } = page;
   const sentence =
     members.length > 0
       ? msg`Writes fail for lack of replicas: of ${instances.length}{one ingester|# ingesters}, ${listed(members.map(({ name }) => name))} ${members.length}{takes|take} none.`
@@ -156,12 +195,7 @@ function tooFewReplicas(page: RingPage): Detection[] {
       kind: "ringUnusable",
       certainty: "likely",
       sentence,
-      evidence: [
-        msg`${podName(pod)}, page ${path}`,
-        replicas === undefined
-          ? msg`The replication factor wasn't read; the default is ${USUAL_REPLICAS}.`
-          : msg`With replication factor ${replicas}, a write needs ${majority(replicas)}{one ingester|# ingesters}.`,
-      ],
+      evidence: [msg`${podName(pod)}, page ${path}`, aboutFactor(ring)],
       checks: [msg`look for "live replicas required" or "empty ring" in the logs of the distributors`],
       members,
       page,

@@ -9,7 +9,7 @@ import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
 import { grouped, type Pools } from "../verdict/pools.ts";
-import { ASK, inWords } from "../verdict/checks.ts";
+import { RUN } from "../verdict/checks.ts";
 import { namesOf } from "../verdict/words.ts";
 
 export const ringLogs: Detector = {
@@ -35,7 +35,7 @@ function* warningsOfOtherProduct(log: AgentLog): Generator<Detection> {
     yield {
       ...sign,
       evidence: [msg`${log.from}, line ${fact.line}: the agent warns of it`],
-      checks: [msg`${inWords(ASK.ringMembers)}, and look for names of another system`],
+      checks: [msg`${RUN.members("ring")}, and look for names of another system`],
       program: "ring",
       sinceMs: fact.atMs,
     };

@@ -1,6 +1,6 @@
 /** Runs the table of causes: on the signals that a source gathered, or else on those in lists and logs. */
 import { memoize } from "../../base/collections.ts";
-import { PRODUCTS } from "../../base/products.ts";
+import { poolKindOf, PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
@@ -8,7 +8,7 @@ import { listingInLog, listingOf, onePoolHint, signalsOf, statesOf } from "../he
 import type { Signal } from "../evidence/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
-import { grouped, isComplete, mainProgram, poolKindOf, type Pool, type Pools } from "../verdict/pools.ts";
+import { grouped, isComplete, mainProgram, type Pool, type Pools } from "../verdict/pools.ts";
 
 /** The table takes about 5 µs for each member, so it runs again only when a source brings new signals. */
 const causesOf = memoize(findCauses);

@@ -21,6 +21,8 @@ export interface Failure {
   readonly port: number;
   /** What the line says was tried, whatever the port is for. */
   readonly purpose: "join" | PortRole | undefined;
+  /** The page of the ring that the line is about, unless that is the ingesters'. */
+  readonly ringPage?: string | undefined;
   /** Its first line, shortened to the error. */
   readonly first: TextLine;
   readonly count: number;

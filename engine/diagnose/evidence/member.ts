@@ -30,9 +30,11 @@ export interface Member {
   readonly system?: string;
   /** Its rings, such as `ingester,distributor`. */
   readonly roles?: string;
-  /** Only on the page of a ring: its zone, and whether it has tokens but takes no writes yet. */
+  /** Only on the page of a ring: its zone, and whether it is still pending or joining. */
   readonly zone?: string;
   readonly isJoining?: true;
+  /** It is new in the ring, so no write is meant for it yet. */
+  readonly hasNoTokens?: true;
   /** Its installation in Kubernetes, such as `prod/loki`, or `NO_POD`; "" or absent if no pods show it. */
   readonly release?: string;
   /** Such as `prod/alertmanager-0`, if its own name is random. */

@@ -1,4 +1,5 @@
 /** The pods of a Kubernetes cluster, as far as they matter for gossip pools. */
+import { productNamed, PRODUCTS } from "../../base/products.ts";
 import type { Member } from "./member.ts";
 
 export interface Pod {
@@ -105,6 +106,5 @@ export function proxyPath({ namespace, name, agent }: Pod): string {
 
 /** The path at which a product lists its members. */
 export function membersPath(product: string): string {
-  if (product === "consul") return "/v1/agent/members";
-  return product === "alertmanager" ? "/api/v2/status" : "/memberlist";
+  return PRODUCTS[productNamed(product)].membersPage ?? "/memberlist";
 }

@@ -11,7 +11,7 @@ import { timeIn } from "./logLine.ts";
 import type { Reading } from "./logMessage.ts";
 
 /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
-type Program = AgentLog["program"] | "serf";
+type Writer = AgentLog["program"] | "serf";
 
 /** A fact at one line. Repeats share their `fact`, and the time is parsed only for those that are kept. */
 interface Sighting extends Pick<LogLine, "time" | "poolType"> {
@@ -24,7 +24,7 @@ interface OpenLog {
   reporter: string;
   ip: string;
   product: AgentLog["product"];
-  program: Program;
+  program: Writer;
   facts: Sighting[];
   readonly symptoms: (Pick<LogLine, "time" | "poolType"> & { readonly symptom: BareSymptom })[];
   readonly unread: TextLine[];
@@ -194,7 +194,7 @@ function repeatsFailedJoin(facts: readonly Sighting[], fact: BareFact, line: num
 }
 
 /** What only these programs write. Docker's name alone proves nothing: it relays its containers' lines. */
-const PROGRAMS: readonly (readonly [Program, RegExp])[] = [
+const PROGRAMS: readonly (readonly [Writer, RegExp])[] = [
   ["serf", /EventMember/],
   ["swarm", /dockerd(?:\[\d+\])?: time="[^"]*" level=\w+ msg="[^"]{0,30}memberlist: /],
   ["swarm", /^time="[^"]*" level=\w+ msg="memberlist: /],
@@ -205,13 +205,13 @@ const PROGRAMS: readonly (readonly [Program, RegExp])[] = [
   ["alertmanager", /\b(?:cluster|delegate)\.go:\d+ .{0,200}?component=cluster\b/],
 ];
 
-function programOf(product: AgentLog["product"], line: string): Program {
+function programOf(product: AgentLog["product"], line: string): Writer {
   if (hasRaft(product)) return "serf";
   return PROGRAMS.find(([, words]) => words.test(line))?.[0];
 }
 
 /** A journal with Docker's lines beside those of Serf, Consul or Nomad is the agent's log. */
-function joinPrograms(before: Program, next: Program): Program {
+function joinPrograms(before: Writer, next: Writer): Writer {
   return next === "serf" ? next : (before ?? next);
 }
 

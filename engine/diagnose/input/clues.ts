@@ -1,11 +1,12 @@
 /** Words anywhere in a text that show which program wrote it, and where that runs. */
+import { productNamed } from "../../base/products.ts";
 import type { Clues } from "../evidence/evidence.ts";
 
 /** The first that fits counts. Other programs talk to Consul's API, so that says least. */
 const PROGRAMS = [
   ["consul", /:830[012]\b|\bconsul (?:members|join|agent|info)\b/],
   ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent/],
-  ["alertmanager", /:9094\b|\bamtool |\bcomponent=cluster\b/],
+  ["alertmanager", /:9094\b|\bamtool |\bcomponent=cluster\b|Starting Alertmanager|initialize gossip mesh/],
   ["ring", /\b(?:loki|tempo|mimir|ingesters?|empty ring|in the ring|live replicas?)\b/i],
   ["consul", /:8(?:400|50[01])\b|\b[Cc]onsul\b|\bagent(?:\.server\b|\.client\b|: \([LW]AN\))|\bdatacenter\b/],
   [
@@ -13,6 +14,10 @@ const PROGRAMS = [
     /\bserf (?:agent|members|join)\b|\bSerf agent|:7373\b|\bagent: (?:joining:|joined:|Received event)/,
   ],
 ] as const;
+
+/** At its start, as a source file, or in the name of a part. A bare name may be that of a tenant or a query. */
+const RING_PRODUCT =
+  /(?<=starting )(?:loki|mimir|tempo)\b|\b(?:loki|mimir|tempo)(?=\.go:|-(?:ingester|distribut|quer|compactor|write|read|backend|memberlist|gossip))/g;
 
 /** Kubernetes' own networks, and the names that charts give to pods. Docker's bridge, and its prefixes of logs. */
 const PLATFORMS = [
@@ -34,8 +39,9 @@ const CHARS_MAX = 100_000;
 
 export function cluesIn(whole: string): Clues {
   const text = whole.slice(0, CHARS_MAX);
+  const program = PROGRAMS.find(([, words]) => words.test(text))?.[0];
   return {
-    program: PROGRAMS.find(([, words]) => words.test(text))?.[0],
+    program: program === "ring" ? productNamed(...new Set(text.toLowerCase().match(RING_PRODUCT))) : program,
     platform: PLATFORMS.find(([, words]) => words.test(text))?.[0],
     namespace: NAMESPACE.exec(text)?.[1],
   };

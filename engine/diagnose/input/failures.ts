@@ -1,12 +1,13 @@
 /** Reads the failures of a text's log messages, and counts those that are alike. */
 import { detached } from "../../base/json.ts";
+import { ringPageIn } from "../../view/ring.ts";
 import type { Meaning } from "../catalog/lookup.ts";
 import { roleOf, roleOfPort, type Failure, type FailureError } from "../evidence/failure.ts";
 import type { LogLine } from "./line.ts";
 import { timeIn } from "./logLine.ts";
 import { splitMessage } from "./logMessage.ts";
 
-type Attempt = Pick<Failure, "error" | "from" | "to" | "port" | "purpose">;
+type Attempt = Pick<Failure, "error" | "from" | "to" | "port" | "purpose" | "ringPage">;
 
 const END = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?`;
 /** As Go writes them. An address that wasn't chosen yet is `<nil>`. */
@@ -32,6 +33,7 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
     (words) => PURPOSES.find(([, pattern]) => pattern.test(words))?.[0] ?? [],
   );
   const attempt = { error, from: "", to: "", port: 0, purpose };
+  if (error === "tooFewInstances") return { ...attempt, ringPage: ringPageIn(text) };
   const isTls = OF_TLS.includes(error);
   if (!isTls && error !== "noName" && !OF_CONNECTION.includes(error)) return attempt;
   const [, from = "", fromPort, ...dialed] = SOCKET.exec(line) ?? [];

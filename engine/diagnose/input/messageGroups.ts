@@ -1,6 +1,7 @@
 /** Counts a text's log messages by catalog entry and causes, for both `diagnose` and `explain`. */
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { detached } from "../../base/json.ts";
+import type { ProductId } from "../../base/products.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import { findEntry, type Match, type Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
@@ -34,6 +35,8 @@ export interface MessageGroup extends Meaning {
   readonly lastAtMs: number | undefined;
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
+  /** Whose text it is in, by the words of all its lines. */
+  readonly program?: ProductId | undefined;
 }
 
 export interface MessageSummary {

@@ -82,8 +82,13 @@ export class PasteStream {
       return { ...this.parser.end(podFile.lines, false), evidence: podFile.evidence };
     this.readPart(this.pending);
     this.pending = "";
-    const { evidence, ...rest } = this.parser.end(this.lineCount, this.isCutOff);
-    const paste = { ...rest, evidence: { ...evidence, clues: this.clues } };
+    const { evidence, messages, ...rest } = this.parser.end(this.lineCount, this.isCutOff);
+    const groups = messages.groups.map((group) => ({ ...group, program: this.clues[0]?.program }));
+    const paste = {
+      ...rest,
+      messages: { ...messages, groups },
+      evidence: { ...evidence, clues: this.clues },
+    };
     return this.secrets.isEmpty ? paste : hideInQuotes(paste, this.secrets.hide);
   }
 

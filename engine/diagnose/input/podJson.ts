@@ -6,7 +6,7 @@
  */
 import { parseIp } from "../../base/address.ts";
 import { asList, asRecord, asText, asUint, field, parseJson } from "../../base/foreignJson.ts";
-import { CONSUL, PRODUCTS } from "../../base/products.ts";
+import { CONSUL, productNamed, PRODUCTS } from "../../base/products.ts";
 import { isoMs } from "../../base/time.ts";
 import { ALERTMANAGER, RING_SYSTEMS, systemOfName } from "../../view/ring.ts";
 import { NO_EVIDENCE, type Evidence } from "../evidence/evidence.ts";
@@ -128,16 +128,9 @@ const ENTERPRISE_IMAGES = new Map([
   ["enterprise-traces", "tempo"],
   ["enterprise-metrics", "mimir"],
 ]);
-const API_PORTS = new Map([
-  ["consul", CONSUL.api.ports.http],
-  [ALERTMANAGER, 9093],
-  ["loki", 3100],
-  ["tempo", 3200],
-  ["pyroscope", 4040],
-]);
 
 export function usualPort(product: string): number {
-  return API_PORTS.get(product) ?? 8080;
+  return PRODUCTS[productNamed(product)].httpPort ?? (product === "pyroscope" ? 4040 : 8080);
 }
 
 const AGENT = { isServer: false, mayRunAlone: false, label: "" };

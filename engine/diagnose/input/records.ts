@@ -269,10 +269,15 @@ function memberOf(fields: Fields, isNamed: boolean): Member | undefined {
   };
 }
 
-function placeInRing(fields: Fields): Pick<Member, "zone" | "isJoining"> {
+function placeInRing(fields: Fields): Pick<Member, "zone" | "isJoining" | "hasNoTokens"> {
   const zone = textOf(fields, "availabilityzone", "zone");
-  const isJoining = textOf(fields, "state").toUpperCase() === "JOINING";
-  return { ...(zone === "" ? {} : { zone }), ...(isJoining ? { isJoining } : {}) };
+  const isJoining = /^(?:pending|joining)$/i.test(textOf(fields, "state"));
+  const hasNoTokens = isJoining && Number(asList(fields.get("tokens"))?.length ?? fields.get("tokens")) === 0;
+  return {
+    ...(zone === "" ? {} : { zone }),
+    ...(isJoining ? { isJoining } : {}),
+    ...(hasNoTokens ? { hasNoTokens } : {}),
+  };
 }
 
 /** Our own output names the product. */

@@ -1,21 +1,13 @@
 /** What to run to learn what a text lacks, or to make a finding certain. */
 import { msg, term, type Sentence, type Message } from "../../base/message.ts";
-import {
-  CONSUL,
-  hasRaft,
-  NOMAD,
-  raftProductOf,
-  SERF,
-  type PoolKind,
-  type Product,
-} from "../../base/products.ts";
+import { hasRaft, PRODUCTS, raftProductOf, type Product, type ProductId } from "../../base/products.ts";
 import { utcText } from "../../base/time.ts";
-import type { FindingKind, FirstStep, Program } from "../../view/findingKinds.ts";
+import type { FindingKind, FirstStep } from "../../view/findingKinds.ts";
 import type { Member } from "../evidence/member.ts";
-import { isRing, poolKindOf } from "./pools.ts";
+import { isRing } from "./pools.ts";
 
 /** Prints Raft's configuration as the asked server has it, with a leader or without. */
-export function listPeers(kind: PoolKind): string {
+export function listPeers(kind: ProductId): string {
   return `${raftProductOf(kind).raft.listPeers} -stale`;
 }
 
@@ -35,33 +27,26 @@ export const ASK = {
     command: "consul members -detailed -token-file=FILE",
     where: msg`with a token that has node_prefix "" { policy = "read" }`,
   },
-  ringMembers: { command: "curl http://MEMBER/memberlist", where: msg`for one member of each side` },
   /** The members, Raft and logs of Consul, Nomad and Serf, and what a token hides. */
   collect: { command: "lanekeeper collect | ssh HOST sh -s -- -", where: msg`for a server of each side` },
 } as const satisfies Readonly<Record<string, Ask>>;
 
-const MEMBERS: Readonly<Record<Program, Ask>> = {
-  consul: { command: CONSUL.commands.membersWithTags, where: EACH_AGENT },
-  nomad: { command: NOMAD.commands.membersWithTags, where: EACH_SERVER },
-  serf: { command: SERF.commands.membersWithTags, where: EACH_AGENT },
-  ring: ASK.ringMembers,
-  serfOrRing: ASK.ringMembers,
-  alertmanager: { command: "curl http://MEMBER:9093/api/v2/status", where: msg`for one peer of each side` },
-  // No command lists their members, but their logs do, from the start.
-  swarm: { command: "journalctl -u docker --no-pager", where: msg`on a node of each side` },
-  metallb: { command: "kubectl -n metallb-system logs SPEAKER", where: msg`for one speaker of each side` },
-  unknown: { command: "lanekeeper check-pool HOST:7946", where: "" },
-};
+export function askMembers(program: ProductId): Ask {
+  const { commands, showMembers, onlyServersGossip } = PRODUCTS[program];
+  if (commands !== undefined)
+    return { command: commands.membersWithTags, where: onlyServersGossip ? EACH_SERVER : EACH_AGENT };
+  if (showMembers !== undefined) return { command: showMembers, where: msg`for one member of each side` };
+  return { command: "lanekeeper check-pool HOST:7946", where: "" };
+}
 
 /** The commands that show a program's members, Raft and log. The first stands in for those it lacks. */
-export function askFor(program: Program): Readonly<Record<"members" | "raft" | "log", Ask>> {
-  const members = { ...MEMBERS[program], where: "" };
-  const kind = poolKindOf(program);
-  if (!hasRaft(kind)) return { members, raft: members, log: members };
+export function askFor(program: ProductId): Readonly<Record<"members" | "raft" | "log", Ask>> {
+  const members = { ...askMembers(program), where: "" };
+  if (!hasRaft(program)) return { members, raft: members, log: members };
   return {
     members,
-    raft: { command: listPeers(kind), where: EVERY_SERVER },
-    log: { command: `journalctl -u ${kind} --no-pager`, where: msg`on that host` },
+    raft: { command: listPeers(program), where: EVERY_SERVER },
+    log: { command: `journalctl -u ${program} --no-pager`, where: msg`on that host` },
   };
 }
 
@@ -78,29 +63,28 @@ export function inWords({ command, where }: Ask): Sentence {
 
 /** What answers questions that are still open, in words. */
 export const RUN = {
-  members: (program: Program) => inWords(MEMBERS[program]),
-  raftBothSides: (program: Program) =>
-    inWords({ command: listPeers(poolKindOf(program)), where: EACH_SERVER }),
-  raftEach: (program: Program) => inWords({ command: listPeers(poolKindOf(program)), where: EVERY_SERVER }),
+  members: (program: ProductId) => inWords(askMembers(program)),
+  raftBothSides: (program: ProductId) => inWords({ command: listPeers(program), where: EACH_SERVER }),
+  raftEach: (program: ProductId) => inWords({ command: listPeers(program), where: EVERY_SERVER }),
   ringLive: msg`run \`lanekeeper observe --ring --once MEMBER:7946\`, which reads the heartbeats in the rings`,
   wanLists: msg`run \`consul members -wan -detailed\` on a server of each datacenter`,
   membersDetailed: msg`run \`consul members -detailed\` and \`consul members -wan -detailed\` on one server`,
   allNames: msg`read the members with a token that has node_prefix "" { policy = "read" }, or compare their number with \`consul info\` (serf_lan: members)`,
-  oneList: (program: Program) =>
-    msg`run \`${MEMBERS[program].command}\` once, and paste the output with its command line, because rows of several agents may have run together here`,
+  oneList: (program: ProductId) =>
+    msg`run \`${askMembers(program).command}\` once, and paste the output with its command line, because rows of several agents may have run together here`,
   lanes: msg`name each pool by a datacenter, an IP range, or names, such as \`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE\``,
 } as const;
 
 /** One of these, or a check with the names of its case. */
 export type Confirmation = keyof typeof RUN | Sentence;
 
-export function checkText(check: Confirmation, program: Program): Sentence {
+export function checkText(check: Confirmation, program: ProductId): Sentence {
   const words = typeof check === "string" ? RUN[check] : check;
   return typeof words === "function" ? words(program) : words;
 }
 
 /** As JSON and views have them. */
-export function checksText(checks: readonly Confirmation[], program: Program): Message {
+export function checksText(checks: readonly Confirmation[], program: ProductId): Message {
   const [first, ...others] = checks.map((check) => checkText(check, program));
   return first === undefined ? "" : others.reduce((before, next) => msg`${before}; and ${next}`, first);
 }
@@ -121,7 +105,7 @@ export const CHECKED_BY: Readonly<Partial<Record<FirstStep, Confirmation>>> = {
 };
 
 /** Detectors name the checks for Consul and Serf. Where these don't apply, the members say most. */
-export function checkFor(program: Program, kind: FindingKind, check: Confirmation): Confirmation {
+export function checkFor(program: ProductId, kind: FindingKind, check: Confirmation): Confirmation {
   const isReplaced = isRing({ program })
     ? kind === "one-sided" || kind === "nameConflict" || check === "oneList"
     : program === "nomad" && (kind === "one-sided" || check === "wanLists");

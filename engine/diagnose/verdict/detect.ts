@@ -1,5 +1,6 @@
 /** Runs every detector on the evidence. */
 import { distinct } from "../../base/message.ts";
+import type { ProductId } from "../../base/products.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { failedConnections } from "../detectors/failedConnections.ts";
 import { failedWork, namedCause } from "../detectors/failedWork.ts";
@@ -29,8 +30,8 @@ import { isOfNomad } from "../evidence/raft.ts";
 import { checkFor } from "./checks.ts";
 import { compareCertainty, type Detection, type Detector, type Finding, type Report } from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
-import { isMerge, type Program } from "../../view/findingKinds.ts";
-import { mainProgram, placeOf, programOfLog, type Pool, type Pools } from "./pools.ts";
+import { isMerge } from "../../view/findingKinds.ts";
+import { mainProgram, placeOf, programOfLog, ringProduct, type Pool, type Pools } from "./pools.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 const DETECTORS: readonly Detector[] = [
@@ -102,7 +103,7 @@ function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool):
   return { ...found, certainty: "likely", checks: [isCatalog ? "members" : "oneList"] };
 }
 
-function complete(found: Detection, ofSource: Program, all: Pools): Report {
+function complete(found: Detection, ofSource: ProductId, all: Pools): Report {
   const {
     kind,
     certainty,
@@ -114,7 +115,7 @@ function complete(found: Detection, ofSource: Program, all: Pools): Report {
   return {
     ...placeOf(all),
     ...found,
-    program,
+    program: program === "ring" ? ringProduct(all) : program,
     evidence: found.evidence.filter((line) => line !== ""),
     checks: certainty === "certain" ? [] : checks.map((check) => checkFor(program, kind, check)),
     members,

@@ -1,5 +1,5 @@
 /** Judges pasted text from one side or both. Needs no gossip key and no network. */
-import type { Program } from "../../view/findingKinds.ts";
+import type { ProductId } from "../../base/products.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
@@ -26,7 +26,7 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
 
 export interface Diagnosis {
   readonly verdict: Verdict;
-  readonly program: Program;
+  readonly program: ProductId;
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
   readonly censuses: readonly PoolCensus[];

@@ -1,5 +1,6 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
 import type { Message } from "../../base/message.ts";
+import { poolKindOf } from "../../base/products.ts";
 import { judge, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
@@ -7,7 +8,7 @@ import type { Evidence } from "../evidence/evidence.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
-import { mainProgram, poolKindOf, poolsOf, type Pools } from "./pools.ts";
+import { mainProgram, poolsOf, type Pools } from "./pools.ts";
 
 export interface Examination {
   readonly all: Pools;

@@ -1,13 +1,24 @@
 /** Puts the names of one log message into the sentences that the catalog has for it. */
 import { msg, type Message, type Sentence } from "../../base/message.ts";
-import { CONSUL, hasRaft, NOMAD, PRODUCTS, raftProductOf, type RaftProduct } from "../../base/products.ts";
+import {
+  CONSUL,
+  hasRaft,
+  NOMAD,
+  poolKindOf,
+  PRODUCTS,
+  raftProductOf,
+  type ProductId,
+  type RaftProduct,
+} from "../../base/products.ts";
+import { ringPageIn } from "../../view/ring.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
-import type { LogMessage, MessageGroup } from "../input/messageGroups.ts";
+import { membersPath } from "../evidence/pods.ts";
+import type { MessageGroup } from "../input/messageGroups.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
 import { listPeers } from "./checks.ts";
 import { replaceKey } from "./healthSteps.ts";
-import { ownAddress, setting } from "./layerSteps.ts";
+import { ingestersPage, ownAddress, ringAddress, setting } from "./layerSteps.ts";
 import { copyIfSo } from "./steps.ts";
 
 export interface Filled<Of extends CatalogEntry | Cause> {
@@ -17,54 +28,71 @@ export interface Filled<Of extends CatalogEntry | Cause> {
 }
 
 /** What a group of messages means and what to do. A cause that the message names beats an entry's guess, but never the copy of Raft. */
-export function adviceFor({ match, causes, first }: MessageGroup): {
+export function adviceFor(group: MessageGroup): {
   readonly entry: Filled<CatalogEntry> | undefined;
   readonly causes: readonly Filled<Cause>[];
 } {
-  const filled = causes.map((cause) => fillIn(cause, first));
-  const entry = match && fillIn(match, first);
+  const filled = group.causes.map((cause) => fillIn(cause, group));
+  const entry = group.match && fillIn(group.match, group);
   const todo = /\{(?:copy|save)Raft\}/.test(entry?.of.todo ?? "") ? undefined : filled[0]?.todo;
   return { entry: entry && { ...entry, todo: todo ?? entry.todo }, causes: filled };
 }
 
 /** A line that doesn't show whether Consul or Nomad wrote it gets the words of both. */
-function ofRaft(words: (product: RaftProduct) => string | number): (kind: Writer) => Message {
+function ofRaft(words: (product: RaftProduct) => string | number): (kind: ProductId) => Message {
   return (kind) =>
     hasRaft(kind) ? String(words(raftProductOf(kind))) : msg`${words(CONSUL)} (Nomad: ${words(NOMAD)})`;
 }
 
-type Writer = LogMessage["product"];
-
 /** The placeholders that differ by product. */
-export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: Writer) => Message>>> = {
+export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line: string) => Message>>> = {
   /** The first safe step where two clusters share a Raft. `copyRaft` is its beginning, after a condition. */
   saveRaft: stepForMergedRaft,
   copyRaft: copyIfSo,
-  ownAddress: (kind) => ownAddress(kind, PRODUCTS[kind].gossipPort),
+  ownAddress: (kind) => ownAddress(kind),
   replaceKey,
   listPeers,
   removePeer: (kind) => raftProductOf(kind).raft.removePeer,
   rpcPort: ofRaft(({ raft }) => raft.port),
   httpPort: ofRaft(({ api }) => api.ports.http),
   httpsPort: ofRaft(({ api }) => api.ports.https),
-  // Any program may write the lines of Serf's library.
-  joinSetting: (kind) => setting(kind === "serf" ? "unknown" : kind, "join"),
-  bindSetting: (kind) => setting(kind === "serf" ? "unknown" : kind, "bind"),
+  joinSetting: (kind) => setting(kind, "join"),
+  bindSetting: (kind) => setting(kind, "bind"),
+  addressSetting: (kind) => setting(kind, poolKindOf(kind) === "ring" ? "advertise" : "bind"),
+  ringAddress,
+  ringPage: (kind, line) => ringPageIn(line) ?? ingestersPage(kind),
+  dropName: (kind) =>
+    poolKindOf(kind) === "ring"
+      ? msg`the line ends when the pool drops the old name`
+      : msg`force-leave the old name once it is failed`,
   gossipPort: (kind) =>
-    kind === "serf" ? msg`8301 for Consul, 4648 for Nomad, 7946 for others` : `${PRODUCTS[kind].gossipPort}`,
+    kind === "memberlist"
+      ? msg`8301 for Consul, 4648 for Nomad, 7946 for others`
+      : `${PRODUCTS[kind].gossipPort}`,
 };
 
-function fillIn<Of extends CatalogEntry | Cause>(
-  { of, names }: Match<Of>,
-  { product }: LogMessage,
-): Filled<Of> {
-  const kind = "saidBy" in of && of.saidBy === "Nomad" ? "nomad" : product;
+/** Rings and Alertmanager write alike, and any program may write the lines of Serf's library. */
+function writerOf({ first: { product }, program = "memberlist" }: MessageGroup): ProductId {
+  if (product === "serf") return program === "serf" || program === "alertmanager" ? program : "memberlist";
+  return poolKindOf(program) === product ? program : product;
+}
+
+/** For data that a member can't read, in a pool without gossip keys. */
+function findSender(kind: ProductId): Message {
+  return msg`Look for that address on the page ${membersPath(kind)}. If it is there, the sender may be a member of this ring: older versions of Tempo and Cortex write bursts of such lines during a rollout. If it isn't, find out what runs there, and remove this ring's names from its join addresses.`;
+}
+
+function fillIn<Of extends CatalogEntry | Cause>({ of, names }: Match<Of>, group: MessageGroup): Filled<Of> {
+  const kind = "saidBy" in of && of.saidBy === "Nomad" ? "nomad" : writerOf(group);
   const valueOf = (name: string): Message => {
     const found = names[name]?.trim() ?? "";
-    return OF_PRODUCT[name]?.(kind) ?? (name.startsWith("url") ? addressInUrl(found) : found);
+    return (
+      OF_PRODUCT[name]?.(kind, [group.first.text, ...group.first.more].join(" ")) ??
+      (name.startsWith("url") ? addressInUrl(found) : found)
+    );
   };
-  const todo = (product === "ring" ? of.todoInRing : undefined) ?? of.todo;
-  return { of, means: sentenceOf(of.means, valueOf), todo: sentenceOf(todo, valueOf) };
+  const todo = of.blamesKey && poolKindOf(kind) === "ring" ? findSender(kind) : sentenceOf(of.todo, valueOf);
+  return { of, means: sentenceOf(of.means, valueOf), todo };
 }
 
 /** `{from}`, `{from|A program}`, or `{member}{old}` for whichever the message has. */

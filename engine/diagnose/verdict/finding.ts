@@ -1,6 +1,7 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { listed, mapArguments, msg, type Message, type Sentence } from "../../base/message.ts";
+import type { ProductId } from "../../base/products.ts";
 import {
   CERTAINTIES,
   isMerge,
@@ -9,7 +10,6 @@ import {
   type FindingKind,
   type FirstStep,
   type MergeKind,
-  type Program,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { FindingRow } from "../../view/view.ts";
@@ -26,7 +26,7 @@ export interface Finding {
   readonly id: string;
   readonly kind: FindingKind;
   readonly certainty: Certainty;
-  readonly program: Program;
+  readonly program: ProductId;
   readonly sentence: Message;
   readonly evidence: readonly Message[];
   /** What would make the finding certain; nothing if it already is. */
@@ -53,6 +53,7 @@ export interface Situation extends Facts {
   readonly host?: string;
   readonly port?: number;
   readonly purpose?: Failure["purpose"];
+  readonly ringPage?: Failure["ringPage"];
   readonly namespace?: string | undefined;
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
@@ -121,7 +122,7 @@ export function aboutFailures(
   if (first === undefined) return undefined;
   const hosts = listed([...new Set(failures.map(({ to }) => to))]);
   const evidence = failures.slice(0, 3).map((failure) => quoted(failure.first, failure.count));
-  const { to: host, port, purpose } = first;
+  const { to: host, port, purpose, ringPage } = first;
   return {
     id: `${kind}/${host}`,
     kind,
@@ -131,6 +132,7 @@ export function aboutFailures(
     host,
     port,
     purpose,
+    ringPage,
     mayBe,
   };
 }

@@ -1,6 +1,6 @@
 /** Decides what to do first: which findings stay, the step of each, and their order. */
 import { msg, type Message } from "../../base/message.ts";
-import { hasRaft, type PoolKind } from "../../base/products.ts";
+import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
 import {
   forbidsCut,
   KINDS,
@@ -40,7 +40,7 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
 
 export function chooseStep(situation: Situation): Pick<Finding, "step" | "firstStep"> {
   const row = ROWS[situation.kind];
-  const facts = new Map(Object.entries(situation));
+  const facts = new Map(Object.entries({ ...situation, program: familyOf(situation.program) }));
   const rule = row.when?.find((each) =>
     Object.entries(each).every(([name, value]) => name === "step" || facts.get(name) === value),
   );
@@ -50,7 +50,7 @@ export function chooseStep(situation: Situation): Pick<Finding, "step" | "firstS
 }
 
 /** For texts that are no finding, but know that servers of two sides are in one Raft. */
-export function stepForMergedRaft(kind: PoolKind): Message {
+export function stepForMergedRaft(kind: ProductId): Message {
   const facts = { raft: "merged", certainty: "certain", platform: "unknown" } as const;
   return chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).firstStep;
 }

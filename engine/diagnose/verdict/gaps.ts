@@ -11,7 +11,7 @@ import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { PoolCensus } from "./poolCensus.ts";
 import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
 import { isClient, isLanSelf, isServer } from "../evidence/member.ts";
-import { ASK, askFor, type Ask } from "./checks.ts";
+import { ASK, askFor, askMembers, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
 
 /** Why there is no all-clear, and the command that may settle it. */
@@ -118,7 +118,7 @@ export function* incompleteLists(given: Case): Generator<Gap> {
     for (const { from } of pools.filter(({ ring }) => ring === "instances"))
       yield {
         what: msg`${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
-        ask: ASK.ringMembers,
+        ask: askMembers("ring"),
       };
   // An agent counts all its members, whatever a token may read.
   for (const { from, poolType, members: all } of evidence.counts.filter(

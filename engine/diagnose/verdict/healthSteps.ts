@@ -5,15 +5,15 @@ import {
   hasForceLeave,
   hasRaft,
   hasWanPool,
+  poolKindOf,
   raftProductOf,
-  type PoolKind,
+  type ProductId,
 } from "../../base/products.ts";
 import type { Situation, StepWords } from "./finding.ts";
 import { NEVER_RETURN, setting } from "./layerSteps.ts";
-import { poolKindOf } from "./pools.ts";
 
 /** A restart with another `encrypt` isn't enough. */
-export function replaceKey(kind: PoolKind): Message {
+export function replaceKey(kind: ProductId): Message {
   if (!hasRaft(kind)) return msg`To replace a key, also move the agent's keyring file away, if it has one.`;
   const { files, commands } = raftProductOf(kind);
   const file = `DATA_DIR${files.subfolder}/${files.keyring}`;
@@ -58,7 +58,7 @@ export const HEALTH_STEPS = {
   ),
   startIfLeaderless: withCaution(
     (situation) =>
-      msg`Run \`${term(raftProductOf(poolKindOf(situation.program)).raft.listPeers)} -stale\` on ${situation.host ?? ""}. Only if there is no leader, ${startWithData(situation)}. If there is one, add empty servers instead, without \`bootstrap_expect\`.`,
+      msg`Run \`${term(raftProductOf(situation.program).raft.listPeers)} -stale\` on ${situation.host ?? ""}. Only if there is no leader, ${startWithData(situation)}. If there is one, add empty servers instead, without \`bootstrap_expect\`.`,
   ),
   addEmptyServers: ({ who = "" }) =>
     msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`. ${NEVER_RETURN}`,
@@ -89,7 +89,7 @@ export const HEALTH_STEPS = {
   compareViews: ({ port }) =>
     msg`Check that the members that see fewer others reach them on ${gossipPort(port)}, and that all have the same gossip key or label. Don't force-leave or forget a member that others still see.`,
   giveKey: ({ who = "", program }) =>
-    msg`If ${who} belongs to this pool, give it the pool's key. ${replaceKey(poolKindOf(program))}`,
+    msg`If ${who} belongs to this pool, give it the pool's key. ${replaceKey(program)}`,
   readLastLog: msg`Read its log from just before its last start. Look for an error, an out-of-memory kill, or a failed health check.`,
   startAgain: msg`Start it again, unless you removed it on purpose.`,
   readUptime: ({ who = "" }) =>

@@ -1,48 +1,60 @@
 /** The words of the steps for a layer that fails, with the settings and commands of one program. */
 import { msg, type Message } from "../../base/message.ts";
-import { hasRaft, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import {
+  familyOf,
+  hasRaft,
+  PRODUCTS,
+  raftProductOf,
+  RING_PRODUCTS,
+  type ProductId,
+} from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { Program } from "../../view/findingKinds.ts";
 import { roleOfPort } from "../evidence/failure.ts";
 import { askFor, listPeers } from "./checks.ts";
 import type { Situation, StepWords } from "./finding.ts";
-import { poolKindOf } from "./pools.ts";
-
-// Stays English: the names of settings.
-const SETTINGS: Readonly<Partial<Record<Program, Readonly<Record<"join" | "bind" | "advertise", string>>>>> =
-  {
-    consul: { join: "retry_join", bind: "bind_addr", advertise: "advertise_addr" },
-    nomad: { join: "server_join", bind: "bind_addr", advertise: "advertise { serf = IP, rpc = IP }" },
-    serf: { join: "retry_join", bind: "-bind", advertise: "-advertise" },
-    ring: { join: "join_members", bind: "memberlist.bind_addr", advertise: "common.ring.instance_addr" },
-    alertmanager: {
-      join: "--cluster.peer",
-      bind: "--cluster.listen-address",
-      advertise: "--cluster.advertise-address",
-    },
-  };
 
 /** Old servers form a quorum of their own, and then rejoin without what was written since. */
 export const NEVER_RETURN = msg`After a recovery with peers.json, the missing servers must never return with their old \`raft\` folder.`;
 
+const UNNAMED_SETTINGS = {
+  join: msg`the join addresses`,
+  bind: msg`the bind address`,
+  advertise: msg`the advertised address`,
+  label: msg`the cluster label`,
+};
+
 /** A ring advertises one address for gossip and another for requests: `port` says which is meant. */
-export function setting(program: Program, which: "join" | "bind" | "advertise", port = 0): Message {
-  const isRingGossip = program === "ring" && which === "advertise" && port === PRODUCTS.ring.gossipPort;
-  const name = isRingGossip ? "memberlist.advertise_addr" : SETTINGS[program]?.[which];
-  const plain = {
-    join: msg`the join addresses`,
-    bind: msg`the bind address`,
-    advertise: msg`the advertised address`,
-  };
-  return name === undefined ? plain[which] : msg`\`${name}\``;
+export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS, port = 0): Message {
+  const { settings, gossipPort } = PRODUCTS[program];
+  if (which === "advertise" && familyOf(program) === "ring" && port !== 0 && port !== gossipPort)
+    return ringAddress(program);
+  return settings[which] === undefined ? UNNAMED_SETTINGS[which] : msg`\`${settings[which]}\``;
 }
 
-export function ownAddress(program: Program, port = 0): Message {
+/** With another product's setting, a member may not start. */
+export function ringAddress(program: ProductId): Message {
+  const name = PRODUCTS[program].settings.ingesterAddress;
+  const ofEach = RING_PRODUCTS.map(
+    (id) => `${PRODUCTS[id].name}: \`${PRODUCTS[id].settings.ingesterAddress}\``,
+  );
+  return name === undefined
+    ? msg`its ring address (for ingesters of ${ofEach.join(", ")})`
+    : msg`its ring address (for ingesters: \`${name}\`)`;
+}
+
+export function ingestersPage(program: ProductId): Message {
+  const { loki, mimir } = PRODUCTS;
+  return (
+    PRODUCTS[program].ingestersPage ?? msg`${mimir.ingestersPage ?? ""} (Loki: ${loki.ingestersPage ?? ""})`
+  );
+}
+
+export function ownAddress(program: ProductId, port = 0): Message {
   return msg`On that member, set ${setting(program, "advertise", port)} to an address that the others can reach (in a container: the host's). Then restart it.`;
 }
 
 function portOf({ program, port = 0 }: Situation): Message {
-  const isBoth = program !== "ring" && roleOfPort(port) !== "rpc";
+  const isBoth = !PRODUCTS[program].isTcpOnly && roleOfPort(port) !== "rpc";
   return isBoth ? msg`port ${port} (TCP and UDP)` : msg`port ${port} (TCP)`;
 }
 
@@ -64,10 +76,9 @@ function podAt({ host = "" }: Situation): string {
   return `kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(host)}`;
 }
 
-function readPeers(program: Program): Message {
-  const kind = poolKindOf(program);
-  return hasRaft(kind)
-    ? msg`Run \`${listPeers(kind)}\` on each server.`
+function readPeers(program: ProductId): Message {
+  return hasRaft(program)
+    ? msg`Run \`${listPeers(program)}\` on each server.`
     : msg`List Raft's peers on each server.`;
 }
 
@@ -82,7 +93,7 @@ export const LAYER_STEPS = {
     msg`Set ${setting(program, "bind")} to this host's address in the network. A development agent (\`-dev\`) binds loopback.`,
   ownAddress: ({ program, port, members }) => ownAddress(program, port ?? members?.[0]?.port),
   correctPort: ({ program, purpose }) => {
-    const { gossipPort, raft } = PRODUCTS[poolKindOf(program)];
+    const { gossipPort, raft } = PRODUCTS[program];
     return purpose === "rpc" && raft !== undefined
       ? msg`Use port ${raft.port} for the servers: in this agent's list of them, and in the RPC address that they advertise.`
       : msg`Use port ${gossipPort} in ${setting(program, "join")}.`;
@@ -93,11 +104,11 @@ export const LAYER_STEPS = {
   checkSidecar: (situation) =>
     msg`In Kubernetes, run \`${podAt(situation)}\`. If that pod has a sidecar (Istio, Linkerd), take port ${situation.port ?? 0} out of the mesh, or put the pod in a headless Service.`,
   publishPort: (situation) =>
-    msg`Check with \`docker ps\` that a container runs at ${situation.host ?? ""}. Across hosts, publish ${portOf(situation)}, and set ${setting(situation.program, "advertise")} to the host's address.`,
+    msg`Check with \`docker ps\` that a container runs at ${situation.host ?? ""}. Across hosts, publish ${portOf(situation)}, and set ${setting(situation.program, "advertise", situation.port)} to the host's address.`,
   checkThisHost: (situation) =>
     msg`If no member is there any more, the addresses are outdated. Otherwise look at this host: \`ip route get ${quoteIfNeeded(situation.host ?? "")}\` must show ${setting(situation.program, "bind")} as the source, and its firewall must allow ${portOf(situation)}.`,
   openPort: (situation) =>
-    msg`If no member is there any more, the address is outdated. Otherwise open ${portOf(situation)} to it, or correct ${setting(situation.program, "advertise")} there.`,
+    msg`If no member is there any more, the address is outdated. Otherwise open ${portOf(situation)} to it, or correct ${setting(situation.program, "advertise", situation.port)} there.`,
   startAgent: ({ program, host = "", port = 0 }) =>
     msg`On ${host}, run \`ss -ltnp 'sport = :${port}'\`. Start the agent, or set ${setting(program, "bind")} to that address.`,
   correctJoin: ({ program, host = "" }) =>
@@ -111,17 +122,19 @@ export const LAYER_STEPS = {
     msg`${readPeers(program)} If none has a leader, start those servers again, or open port ${port} to them. Don't force-leave or delete any data. If the peers run at other addresses now, copy their data directories, and recover with peers.json. ${NEVER_RETURN}`,
   readPeers: ({ program }) =>
     msg`${readPeers(program)} If none has a leader, start the peers that are down. If there are no peers, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`,
-  readRing: msg`Open the page /ring. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
+  readRing: ({ program, ringPage }) =>
+    msg`Open the page ${ringPage ?? ingestersPage(program)}. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
   readMembers: msg`Open its page /memberlist. If that lists no ingester, the join fails: check that \`join_members\` leads to them, and that no firewall or service mesh is in the way of port 7946.`,
   checkPort: ({ program, port = 0 }) =>
-    msg`Gossip is on port ${PRODUCTS[poolKindOf(program)].gossipPort} by default: check the port in ${setting(program, "join")}. If ${port} is right, start the members there.`,
+    msg`Gossip is on port ${PRODUCTS[program].gossipPort} by default: check the port in ${setting(program, "join")}. If ${port} is right, start the members there.`,
   findCaller: ({ program }) =>
     msg`If it is misspelled or was removed, correct that client. Otherwise look for its servers in \`${program === "consul" ? `${askFor(program).members.command} -wan` : askFor(program).members.command}\`.`,
-  chooseStore: msg`Rings are kept in Consul by default. Set \`kvstore.store: memberlist\` for each ring, or correct Consul's address.`,
+  chooseStore: msg`This member looks for a ring in Consul. Set \`kvstore.store: memberlist\` for each ring, or correct Consul's address.`,
+  startConsul: ({ host = "", port = 0 }) =>
+    msg`Start Consul's agent on ${host}, port ${port}, or correct \`consul { address }\` in Nomad's config. Without Consul, list Nomad's servers in \`server_join\`.`,
   findApi: ({ program, port = 0 }) => {
-    const kind = poolKindOf(program);
-    const option = hasRaft(kind)
-      ? `\`${raftProductOf(kind).api.addressVariable}\``
+    const option = hasRaft(program)
+      ? `\`${raftProductOf(program).api.addressVariable}\``
       : msg`the client's address`;
     return msg`Run \`ss -ltnp 'sport = :${port}'\` there. Start the agent, or set ${option} to where it listens. Then run \`${askFor(program).members.command}\`.`;
   },

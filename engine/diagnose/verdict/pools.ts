@@ -1,9 +1,16 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { groupBy, memoize } from "../../base/collections.ts";
-import { hasRaft, PRODUCTS, type Product } from "../../base/products.ts";
-import type { Facts, Program } from "../../view/findingKinds.ts";
-import { isAlertmanager, isNamedAtStart, startOfPeer, systemOfName } from "../../view/ring.ts";
-import type { PoolKind, PoolType } from "../../view/view.ts";
+import {
+  familyOf,
+  hasRaft,
+  productNamed,
+  PRODUCTS,
+  type Product,
+  type ProductId,
+} from "../../base/products.ts";
+import type { Facts } from "../../view/findingKinds.ts";
+import { isAlertmanager, isNamedAtStart, RING_SYSTEMS, startOfPeer, systemOfName } from "../../view/ring.ts";
+import type { PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, isWanSelf, type Member } from "../evidence/member.ts";
@@ -18,7 +25,7 @@ export interface Pool extends Omit<MemberList, "poolType"> {
   readonly poolType: PoolType;
   /** `consul` as soon as one member is a Consul agent. */
   readonly product: Product;
-  readonly program: Program;
+  readonly program: ProductId;
   /** The list comes from a live pool, so it is known when each member was first seen. */
   readonly isWatched: boolean;
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
@@ -69,7 +76,7 @@ export function toPool(list: MemberList): Pool {
   };
 }
 
-function programOfList({ ring, members }: MemberList, product: Product): Program {
+function programOfList({ ring, members }: MemberList, product: Product): ProductId {
   if (ring !== undefined) return isAlertmanager(members) ? "alertmanager" : "ring";
   if (!mayBeRing({ product, members })) return product;
   return members.every(({ name }) => isNamedAtStart(name) && systemOfName(name) !== "")
@@ -86,22 +93,17 @@ export function mayBeRing({ product, members }: Pick<Pool, "product" | "members"
   return named.length * 2 > members.length;
 }
 
-export function poolKindOf(program: Program): PoolKind {
-  if (program === "unknown") return "memberlist";
-  return program === "consul" || program === "nomad" || program === "serf" ? program : "ring";
-}
-
 /** A catalog has nodes that are no members, and the page of one ring has only some. Neither has gossip ports. */
 export function isMemberList({ isCatalog, ring }: Pool): boolean {
   return isCatalog !== true && ring !== "instances";
 }
 
 export function isRing({ program }: Pick<Pool, "program">): boolean {
-  return program === "ring" || program === "alertmanager";
+  return PRODUCTS[program].settings.label !== undefined;
 }
 
 /** Bare lines of memberlist look like Serf's. Beside the lists of a ring, they are that ring's. */
-export function programOfLog({ product, program, facts }: AgentLog, pools: readonly Pool[]): Program {
+export function programOfLog({ product, program, facts }: AgentLog, pools: readonly Pool[]): ProductId {
   if (facts.some((fact) => "name" in fact && startOfPeer(fact.name) !== undefined)) return "alertmanager";
   if (hasRaft(product)) return product;
   const isBesideRing = product === "serf" && pools.every((pool) => pool.program !== pool.product);
@@ -121,16 +123,16 @@ const PROGRAMS = [
 ] as const;
 
 /** The program that the evidence as a whole is about. */
-export const mainProgram = memoize(({ pools, evidence }: Pools): Program => {
+export const mainProgram = memoize(({ pools, evidence }: Pools): ProductId => {
   const { logs, warnings, raft, stores, clues } = evidence;
   const hinted =
-    PROGRAMS.find((program) => clues.some((clue) => clue.program === program)) ??
-    (warnings.some(({ isOfConsul }) => isOfConsul) ? "consul" : "unknown");
+    PROGRAMS.find((program) => clues.some((clue) => clue.program && familyOf(clue.program) === program)) ??
+    (warnings.some(({ isOfConsul }) => isOfConsul) ? "consul" : "memberlist");
   // Any program may write the lines of Serf's and Raft's libraries, which look like Consul's.
-  const isVague = (program: Program): boolean =>
-    program === "serf" || (program === "consul" && (hinted === "nomad" || hinted === "unknown"));
+  const isVague = (program: ProductId): boolean =>
+    program === "serf" || (program === "consul" && (hinted === "nomad" || hinted === "memberlist"));
   const ofLogs = [...logs.map((log) => programOfLog(log, pools)), ...warnings.map(({ product }) => product)];
-  const seen = new Set<Program>([
+  const seen = new Set<ProductId>([
     ...pools.flatMap(({ program, members }) => (members.length > 0 ? [program] : [])),
     ...ofLogs.filter((program) => !isVague(program)),
     ...raft.map((configuration) => (isOfNomad(configuration) ? "nomad" : "consul")),
@@ -139,7 +141,18 @@ export const mainProgram = memoize(({ pools, evidence }: Pools): Program => {
   return PROGRAMS.find((program) => seen.has(program)) ?? hinted;
 });
 
-/** Where that program runs. Rings and MetalLB are in Kubernetes, unless the text shows something else. */
+/** Loki, Mimir or Tempo, if all the evidence points to the same one. */
+export const ringProduct = memoize(({ pools, evidence: { stores, clues } }: Pools): ProductId => {
+  const members = pools.flatMap((pool) => pool.members);
+  const named = new Set([
+    ...members.map(({ name, system }) => system || systemOfName(name)),
+    ...stores.map(({ system }) => system),
+    ...clues.map(({ program = "" }) => program),
+  ]);
+  return productNamed(...RING_SYSTEMS.filter((system) => named.has(system)));
+});
+
+/** Where the main program runs. Rings and MetalLB are in Kubernetes, unless the text shows something else. */
 export function placeOf(all: Pools): Pick<Facts, "platform"> & { readonly namespace: string | undefined } {
   const { pods, clues } = all.evidence;
   const shown = pods.length > 0 ? "kubernetes" : clues.find(({ platform }) => platform)?.platform;

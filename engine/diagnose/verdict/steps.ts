@@ -3,17 +3,24 @@
  * agents.
  */
 import { joinMessages, msg, type Message, type Sentence } from "../../base/message.ts";
-import { hasRaft, NOMAD, PRODUCTS, raftProductOf, type PoolKind } from "../../base/products.ts";
+import {
+  hasRaft,
+  NOMAD,
+  PRODUCTS,
+  raftProductOf,
+  type PoolKind,
+  type ProductId,
+} from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { FirstStep, Program } from "../../view/findingKinds.ts";
+import type { FirstStep } from "../../view/findingKinds.ts";
 import { CLI } from "../../view/commandWords.ts";
 import type { Verdict } from "../../view/verdict.ts";
-import type { RingPage } from "../evidence/pods.ts";
+import { membersPath, type RingPage } from "../evidence/pods.ts";
 import { askFor, listPeers } from "./checks.ts";
 import { isRaftAtRisk, type StepWords } from "./finding.ts";
 import { HEALTH_STEPS, openUdp, replaceKey } from "./healthSteps.ts";
-import { LAYER_STEPS, setting } from "./layerSteps.ts";
-import { isRing, poolKindOf, type Pool } from "./pools.ts";
+import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
+import { isRing, type Pool } from "./pools.ts";
 
 /** No product's own, so that a request to it reaches nothing that runs on the user's machine. */
 const FORWARDED_PORT = 17_946;
@@ -22,23 +29,23 @@ const FORWARDED_PORT = 17_946;
  * Copies Raft's folder, also while the server runs. Once the other side's leader has sent its snapshot, a
  * side's own data is left only in an older snapshot there, which Raft deletes when it takes the next one.
  */
-export function copyRaft(kind: PoolKind): string {
+export function copyRaft(kind: ProductId): string {
   const folder = `${raftProductOf(kind).files.subfolder}/raft`;
   // Stays English: it is a command.
   return `cp -a "\${DATA_DIR:?}${folder}" "$DATA_DIR${folder}.copy-$(date +%s)"`;
 }
 
 /** The first advice wherever servers may share Raft. */
-export function copyFirst(kind: PoolKind): Sentence {
+export function copyFirst(kind: ProductId): Sentence {
   return msg`Copy Raft's folder on every server, now: ${howAndWhy(kind)}`;
 }
 
 /** The same after a condition, for log lines that healthy clusters write too. */
-export function copyIfSo(kind: PoolKind): Sentence {
+export function copyIfSo(kind: ProductId): Sentence {
   return msg`In that case, copy Raft's folder on every server, now: ${howAndWhy(kind)}`;
 }
 
-function howAndWhy(kind: PoolKind): Sentence {
+function howAndWhy(kind: ProductId): Sentence {
   const copy = msg`\`${copyRaft(kind)}\` (DATA_DIR is the agent's data_dir). Minutes count: one side's data may be left only there, and the next snapshot deletes it.`;
   return raftProductOf(kind).files.keystore === undefined
     ? copy
@@ -80,28 +87,29 @@ export const FIRST = {
     msg`If it should have peers, check that they run, and on each of them ${setting(program, "join")}, ${setting(program, "advertise")}, and the firewall. Until then, each sends its own notifications.`,
   checkAgents: msg`Check that its agents run, and the network between them and the machine that observes them.`,
   compareKeys: ({ program }) =>
-    msg`If the two belong to one cluster, give both the current key. If not, correct the join address. ${replaceKey(poolKindOf(program))}`,
+    msg`If the two belong to one cluster, give both the current key. If not, correct the join address. ${replaceKey(program)}`,
   findSender: msg`Find out which program connects. Give the gossip key only to an agent of this pool. Point a health check or scraper to the HTTP port, and correct the join list of another pool's agent.`,
   removeJoin: ({ program }) =>
     msg`If the two agents belong to different pools, remove the address from ${setting(program, "join")} of the agent that asks. If not, give them one gossip key and one datacenter name. No firewall rules are needed.`,
   removeRingJoin: ({ program }) =>
     program === "alertmanager"
-      ? msg`Remove the names that lead to this pool from \`--cluster.peer\` of the peer that asks. If both are one cluster, give them the same \`--cluster.label\` instead. No firewall rules are needed.`
-      : msg`Remove the names that lead to this pool from \`join_members\` of the member that asks. If both are one system, give them the same \`cluster_label\` instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
+      ? msg`Remove the names that lead to this pool from ${setting(program, "join")} of the peer that asks. If both are one cluster, give them the same ${setting(program, "label")} instead. No firewall rules are needed.`
+      : msg`Remove the names that lead to this pool from ${setting(program, "join")} of the member that asks. If both are one system, give them the same ${setting(program, "label")} instead. If labels are being rolled out, finish that with \`rejoin_interval: 20s\` on every member, or a side loses its own members. No firewall rules are needed.`,
   forgetAddress: ({ members: [member] = [] }) =>
     msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good, run \`consul force-leave ${quoteIfNeeded(member?.name ?? "NAME")}\`: agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`,
   compareLabels: ({ program }) =>
     program === "alertmanager"
-      ? msg`Check that the two releases have different labels (\`--cluster.label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label.`
-      : msg`Check that the two releases have different labels (\`cluster_label\`). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
+      ? msg`Check that the two releases have different labels (${setting(program, "label")}). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label.`
+      : msg`Check that the two releases have different labels (${setting("ring", "label")}). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
   askRaftPeer: ({ program }) =>
-    msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`${raftProductOf(poolKindOf(program)).raft.removePeer}\`.`,
+    msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`${raftProductOf(program).raft.removePeer}\`.`,
   stopTogether: msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,
-  labelRings: msg`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/ring\`), or writes keep failing. No firewall rules are needed.`,
+  labelRings: msg`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/PAGE\`), or writes keep failing. No firewall rules are needed.`,
   labelAlertmanagers: msg`Remove the other cluster's addresses from \`--cluster.peer\`. Then restart the peers one at a time with \`--cluster.label\`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,
   readRings: ({ program }) =>
-    msg`Don't change anything yet. Open the page ${program === "alertmanager" ? "/api/v2/status" : "/memberlist"} of one member of each side, and check that it lists all members of its own cluster and no others.`,
-  forgetInstances: msg`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
+    msg`Don't change anything yet. Open the page ${membersPath(program)} of one member of each side, and check that it lists all members of its own cluster and no others.`,
+  forgetInstances: ({ program }) =>
+    msg`If such an instance is yours, start it again. If it belongs to another cluster or is gone for good, forget it on the page of its ring: \`curl -d forget=NAME http://MEMBER/PAGE\`. The ingesters' page is ${ingestersPage(program)}.`,
   startPods: ({ members: [member] = [], page }) =>
     member === undefined
       ? msg`Start the ingesters, and check that they have the same \`join_members\` as the distributors. If none is missing, \`replication_factor\` is too high for this ring.`
@@ -116,7 +124,7 @@ export const FIRST = {
   labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
   correctSetting: (situation) =>
     joinMessages([
-      isRaftAtRisk(situation) ? copyFirst(poolKindOf(situation.program)) : "",
+      isRaftAtRisk(situation) ? copyFirst(situation.program) : "",
       situation.program !== "consul"
         ? msg`Correct what lets only one side in: the gossip keys, or ${setting(situation.program, "join")}. No firewall rules are needed.`
         : msg`Correct the setting that lets only one side in (serf_lan_allowed_cidrs or serf_wan_allowed_cidrs, encrypt_verify_incoming, retry_join). No firewall rules are needed.`,
@@ -135,13 +143,12 @@ export function toPublicStep(step: string): string {
 }
 
 /** What to do when nothing was found, except perhaps members that are down. */
-export function stepWithoutFinding({ reasons: [reason] }: Verdict, program: Program): Message {
+export function stepWithoutFinding({ reasons: [reason] }: Verdict, program: ProductId): Message {
   if (reason?.kind === "failed")
     return msg`${reason.sentence} Start the agents again, unless they are gone for good.`;
   if (reason !== undefined) return msg`${reason.sentence} Look again in a minute.`;
-  const kind = poolKindOf(program);
-  return hasRaft(kind)
-    ? msg`Gossip looks fine here. If requests fail, look at TLS, ACLs, the ${PRODUCTS[kind].clusterNoun}, or Raft.`
+  return hasRaft(program)
+    ? msg`Gossip looks fine here. If requests fail, look at TLS, ACLs, the ${PRODUCTS[program].clusterNoun}, or Raft.`
     : msg`Gossip looks fine here. If something still fails, compare another member's view: \`${askFor(program).members.command}\`.`;
 }
 
@@ -155,7 +162,7 @@ function kubectl(page: RingPage | undefined, ...words: readonly string[]): strin
 
 function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
   const { isTls = false, pathPrefix = "" } = page?.pod.agent?.api ?? {};
-  const url = `${isTls ? "-k https" : "http"}://127.0.0.1:${FORWARDED_PORT}${pathPrefix}${page?.path ?? "/ring"}`;
+  const url = `${isTls ? "-k https" : "http"}://127.0.0.1:${FORWARDED_PORT}${pathPrefix}${page?.path ?? "/PAGE"}`;
   return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)} ${url}`;
 }
 

@@ -1,5 +1,6 @@
 /** Finds and reads the pages of an installation's rings. Each is served by only some of its components. */
 import { groupBy } from "../../base/collections.ts";
+import type { Member } from "../../diagnose/evidence/member.ts";
 import { isOutOfRing, proxyPath, type Pod, type RingPage } from "../../diagnose/evidence/pods.ts";
 import { readInstances, readReplicas, ringNotRead } from "../../observe/client/membersPage.ts";
 import { ringsOfKeys } from "../../view/ring.ts";
@@ -24,8 +25,9 @@ export async function readRings(
     if (found === undefined) return [];
     const { pod, path, value: instances } = found;
     const takesWrites = role === "ingester" && !hasPartitions;
+    const works = (one: Member): boolean => !isOutOfRing(one) && pods.some(({ ips }) => ips.includes(one.ip));
     // Metrics are long, and three working instances are a majority of up to five replicas.
-    const isInDoubt = takesWrites && (instances.length < 3 || instances.some(isOutOfRing));
+    const isInDoubt = takesWrites && (instances.length < 3 || !instances.every(works));
     const metric = isInDoubt
       ? await findPage(kubectl, pods, "distributor", ["/metrics"], readReplicas)
       : undefined;

@@ -87,12 +87,12 @@ export function gossipAddress(agent: Agent): Located<string> | undefined {
 }
 
 export function advertisedAddress(agent: Agent): Located<string> | undefined {
-  return firstSetting(agent, PRODUCTS[agent.product].settings.advertise);
+  return firstSetting(agent, PRODUCTS[agent.product].addressKeys.advertise);
 }
 
 /** The first bound address other than 0.0.0.0 and ::, which count only if there is no other. */
 export const boundAddress = memoize((agent: Agent): Located<string> | undefined => {
-  const bound = PRODUCTS[agent.product].settings.bind.flatMap((key) => firstSetting(agent, [key]) ?? []);
+  const bound = PRODUCTS[agent.product].addressKeys.bind.flatMap((key) => firstSetting(agent, [key]) ?? []);
   return bound.find((address) => !isUnspecified(ipOfSetting(address) ?? "")) ?? bound[0];
 });
 

@@ -54,7 +54,7 @@ function rings({ kind, members }: Roster): string[] {
       t`Alertmanager reconnects to lost peers for 6 hours. Give each cluster its own \`--cluster.label\` before you remove any firewall rules.`,
     ];
   return [
-    t`When the pools are separate, each side still has instances of the other in its rings, and writes fail. Forget them on each page that shows a ring: \`curl -d forget=NAME http://MEMBER/ring\`.`,
+    t`When the pools are separate, each side still has instances of the other in its rings, and writes fail. Forget them on each page that shows a ring: \`curl -d forget=NAME http://MEMBER/PAGE\`.`,
   ];
 }
 

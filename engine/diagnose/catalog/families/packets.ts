@@ -1,5 +1,5 @@
 /** Log lines of memberlist reading packets on its UDP port. */
-import { family, FIND_SENDER } from "../entry.ts";
+import { family } from "../entry.ts";
 import { refusedHere } from "../facts.ts";
 
 export const PACKETS = family("memberlist", [
@@ -12,7 +12,7 @@ export const PACKETS = family("memberlist", [
     means:
       "{from} sends gossip that this agent can't decrypt with any of its keys: {reason}. {from} has another gossip key, or none.",
     todo: "If {from} belongs to this pool, give it the key. If it belongs to another pool, don't: the key keeps the pools apart. Look for the join list or reused address that leads it here.",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist net.go, ingestPacket",
     fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },
@@ -25,7 +25,7 @@ export const PACKETS = family("memberlist", [
     means:
       "{from} sent something that begins like gossip but isn't. If {from} has a gossip key and this agent has none, encrypted packets look like this.",
     todo: "Compare the fingerprints of both gossip keys. If they match, a program that isn't an agent sends to this port.",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist net.go, handlePing and its neighbours",
     fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },
@@ -37,7 +37,7 @@ export const PACKETS = family("memberlist", [
     means:
       "{from} sent a packet that isn't a gossip message. If {from} has a gossip key and this agent has none, encrypted packets look like this.",
     todo: "Compare the gossip keys of the two. If they match, find out what sends to this port.",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist net.go, handleCommand",
   },
   {

@@ -2,7 +2,7 @@
  * Log lines of memberlist's probes, and of the suspicions that follow. Source: SWIM §3.1, §4.2; memberlist
  * state.go.
  */
-import { family, FIND_SENDER } from "../entry.ts";
+import { family } from "../entry.ts";
 import { ringMember } from "../facts.ts";
 
 export const PROBES = family("memberlist", [
@@ -97,9 +97,7 @@ export const PROBES = family("memberlist", [
     weight: "act",
     means:
       "{from} looks for {member} at this agent's address, but this agent has another name. Either {member} had this address before, or two agents are confused with each other.",
-    todo: "If the address was reused, force-leave {member} once it is failed. If {from} belongs to another cluster, this address belonged to that cluster. Keep the two apart before they merge.",
-    todoInRing:
-      "Usually {member} was a pod whose address another pod got. The line then ends when {from} has removed it from its list. If {from} belongs to another system, the two rings have merged. Compare their pages /memberlist.",
+    todo: "If the address was reused, {dropName}. If {from} belongs to another cluster, this address belonged to that cluster. Keep the two apart before they merge.",
     source: "memberlist net.go, handlePing",
   },
   {
@@ -110,7 +108,7 @@ export const PROBES = family("memberlist", [
     means:
       "{from} sent something that reads as a request to ping no address. If {from} has a gossip key and this agent has none, a few encrypted packets look like this.",
     todo: "Compare the fingerprints of both gossip keys. If they match, a program that isn't an agent sends to this port.",
-    todoInRing: FIND_SENDER,
+    blamesKey: true,
     source: "memberlist net.go, handleIndirectPing",
     fact: ({ from = "" }) => ({ kind: "strangerHeard", from }),
   },

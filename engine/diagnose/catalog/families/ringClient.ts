@@ -117,7 +117,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     example: "error getting addresses from ring",
     weight: "watch",
     means: "A request found too few instances in the ring, or the wrong ones.",
-    todo: "Check the reason in `err`, and the instances on the page /ring.",
+    todo: "Check the reason in `err`, and the instances on the page {ringPage}.",
     source: "grafana/loki, tempo and mimir: clients of dskit's ring",
   },
   {
@@ -127,7 +127,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
       "found an existing instance(s) with a problem in the ring, this instance cannot become ready until this problem is resolved.",
     weight: "act",
     means: "Another instance in the ring is unhealthy, which keeps this one from becoming ready.",
-    todo: "Find it on the page /ring. Start it again, or forget it there if it is gone for good.",
+    todo: "Find it on the page {ringPage}. Start it again, or forget it there if it is gone for good.",
     source: "grafana/dskit ring/lifecycler.go, checkRingHealthForReadiness",
   },
   {

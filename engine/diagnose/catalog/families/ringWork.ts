@@ -44,7 +44,7 @@ export const RING_WORK = family("Loki, Tempo or Mimir", [
     example: "error contacting scheduler",
     weight: "watch",
     means: "A connection between the parts that answer queries was lost or refused.",
-    todo: "Nothing while pods restart. If it repeats, check on the page /scheduler/ring that all instances belong to this system.",
+    todo: "Nothing while pods restart. If it repeats, check on the page of the schedulers' ring that all instances belong to this system.",
     source:
       "grafana/loki pkg/scheduler, pkg/querier/worker and pkg/lokifrontend; dskit middleware/grpc_logging.go",
   },
@@ -63,7 +63,7 @@ export const RING_WORK = family("Loki, Tempo or Mimir", [
     example: "error processing request",
     weight: "watch",
     means: "A query failed and may be tried again.",
-    todo: "Check the reason in `err`. If it names the ring, look at the page /ring.",
+    todo: "Check the reason in `err`. If it names the ring, look at the page {ringPage}.",
     source: "grafana/loki pkg/querier/queryrange/queryrangebase/retry.go",
   },
   {

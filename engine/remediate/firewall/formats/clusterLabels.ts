@@ -90,7 +90,7 @@ export function clusterLabels(policy: Policy): RuleFile {
     "  On each side, open each of these pages that your product has, on any member that has it:",
     ...chunks(RING_PAGES, 5).map((pages) => `    ${pages.join("  ")}`),
     '  Press "Forget" for each instance with an address of the other side, or run, with the page and the instance\'s name:',
-    "    curl -d forget=NAME http://MEMBER:PORT/ring",
+    "    curl -d forget=NAME http://MEMBER:PORT/PAGE",
     "  Check: a minute later, no ring page of either side lists an instance of the other, and writes succeed.",
   ];
   return file(TRIED, NOTES, steps);

@@ -139,7 +139,7 @@ it.each([
   ["consul", /nomad|server_join|join_members/i],
   ["nomad", /consul|advertise_addr|retry_join|join_members/i],
   ["alertmanager", /consul|nomad|serf|_addr|join_members/i],
-  ["unknown", /consul|nomad|serf|_addr|_join|join_members/i],
+  ["memberlist", /consul|nomad|serf|_addr|_join|join_members/i],
 ] as const)("%s gets no setting or command of another product", (program, foreign) => {
   const kinds = [
     ...LAYERS.filter((kind) => kind !== "ringUnusable"),
@@ -153,6 +153,37 @@ it.each([
     ),
   );
   expect(steps.filter((step) => foreign.test(step))).toEqual([]);
+});
+
+const NO_ADDRESS = 'msg="push error" err="rpc error: dial tcp 0.0.0.0:9095: connect: connection refused"';
+const TOO_FEW = 'err="at least 2 live replicas required, could only find 1"';
+const NO_PRIVATE_IP = 'msg=failed err="Failed to get final advertise address: No private IP address found"';
+const ringLog = (first: string, error: string): string[] => [
+  `ts=2026-03-01T09:00:00Z caller=main.go:1 level=info msg="${first}"`,
+  `ts=2026-03-01T09:01:00Z caller=main.go:2 level=error ${error}`,
+];
+
+it.each([
+  ["Starting Loki", /ingesters: `common.ring.instance_addr`/],
+  ["joining mimir-gossip-ring", /ingesters: `ingester.ring.instance_addr`/],
+  ["Starting Tempo", /ingesters: `ingester.lifecycler.address`/],
+  ["query of the tenant loki", /Loki: `common.+Mimir: `ingester.ring.+Tempo: `ingester.lifecycler/],
+  ["loki-write-0 and tempo-ingester-0", /Loki: .+Mimir: .+Tempo: /],
+])("a wrong ring address in a log with `%s` is set with %s", (first, setting) => {
+  expect(textOf(diagnosed(ringLog(first, NO_ADDRESS)).findings[0]?.firstStep ?? "")).toMatch(setting);
+});
+
+it.each([
+  ["Starting Loki", "page /ring.", `msg=push ${TOO_FEW}`],
+  ["Starting Tempo", "page /ingester/ring.", `msg=push ${TOO_FEW}`],
+  ["starting", "page /ingester/ring (Loki: /ring).", `msg=push ${TOO_FEW}`],
+  ["Starting Loki", "page /compactor/ring.", `msg="who should run the compactor" ${TOO_FEW}`],
+  ["Starting Loki", "`memberlist.advertise_addr`", NO_PRIVATE_IP],
+  ["Starting Alertmanager", "`--cluster.advertise-address`", NO_PRIVATE_IP],
+])("after `%s`, both `diagnose` and `explain` name %s", (first, fact, error) => {
+  const log = ringLog(first, error);
+  expect(textOf(diagnosed(log).findings[0]?.firstStep ?? "")).toContain(fact);
+  expect(textOf(explain(log.join("\n")).explained[1]?.causes[0]?.todo ?? "")).toContain(fact);
 });
 
 it.each([
@@ -205,7 +236,7 @@ it("explains no line of a library in Nomad's log with a port, a setting or a com
 });
 
 it.each([
-  ['raft: failed to make requestVote RPC: error="dial tcp 10.1.0.2:7000: i/o timeout"', "unknown"],
+  ['raft: failed to make requestVote RPC: error="dial tcp 10.1.0.2:7000: i/o timeout"', "memberlist"],
   ['raft: failed to make requestVote RPC: error="dial tcp 10.1.0.2:8300: i/o timeout"', "consul"],
   ["agent: Coordinate update error: No cluster leader", "consul"],
 ])("the writer of `%s` is %s", (message, program) => {

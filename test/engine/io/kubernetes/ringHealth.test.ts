@@ -125,6 +125,7 @@ describe("an instance in the ring", () => {
     { states: "ACTIVE a,ACTIVE b,UNHEALTHY c,UNHEALTHY c", replicas: 3, fail: false },
     { states: "ACTIVE a,UNHEALTHY b,ACTIVE c,UNHEALTHY c", replicas: 3, fail: true },
     { states: "ACTIVE,ACTIVE,LEAVING", replicas: 3, fail: false },
+    { states: "ACTIVE,PENDING,PENDING", replicas: 3, fail: true },
     { states: "ACTIVE", replicas: 3, fail: true },
     { states: "ACTIVE", replicas: 0, fail: false },
   ])("among $states with $replicas replicas fails writes: $fail", async ({ states, replicas, fail }) => {
@@ -135,6 +136,38 @@ describe("an instance in the ring", () => {
     expect(found.includes("ringUnusable")).toBe(fail);
     expect(text.includes("still have enough replicas")).toBe(!fail && states.includes("UNHEALTHY"));
   });
+
+  it.each([
+    { running: 2, kind: "strayInstance" },
+    { running: 1, kind: "ringUnusable" },
+  ])(
+    "is down with its pod, though still active: $running of 3 running is a $kind",
+    async ({ running, kind }) => {
+      const pods = ALL.map((_, n) =>
+        pod("loki", `prod/loki-write-${n}`, `10.1.0.1${n}`, { isReady: n < running }),
+      );
+      expect((await watch(ALL.slice(0, running), { pods, ring: ALL }).round()).found).toEqual([kind]);
+    },
+  );
+
+  it("costs no write while it is new and has no tokens", async () => {
+    const added = ingesters(5)
+      .slice(3)
+      .map((each) => `${each} PENDING`);
+    const page = ringPage([...ALL, ...added]).replaceAll('"PENDING"', '"PENDING","tokens":null');
+    expect((await watch(ingesters(5), { pages: { "/ring": page } }).round()).found).toEqual([]);
+  });
+
+  it.each(["ACTIVE,UNHEALTHY", "ACTIVE,ACTIVE,UNHEALTHY", "ACTIVE,PENDING,PENDING"])(
+    "of Tempo is named among %s, without a word about writes",
+    async (states) => {
+      const instances = states.split(",").map((state, n) => `tempo-ingester-${n} 10.1.0.1${n} ${state}`);
+      const pods = instances.map((_, n) => pod("tempo", `prod/tempo-ingester-${n}`, `10.1.0.1${n}`));
+      const { found, text } = await watch(instances, { pods }, "prod/tempo").round();
+      expect(found).toEqual(["strayInstance"]);
+      expect(text).not.toMatch(/writes|replica/i);
+    },
+  );
 
   it("is missed in an empty ring", async () => {
     expect((await watch(ALL, { ring: [] }).round()).found).toEqual(["ringUnusable"]);

@@ -39,7 +39,7 @@ export function podsOf(members: readonly string[], namespace = "prod"): object[]
     .map(([name = "", ip = ""]) => pod("loki", `${namespace}/${name}`, ip));
 }
 
-export function watch(members: readonly string[], more: Partial<Cluster> = {}) {
+export function watch(members: readonly string[], more: Partial<Cluster> = {}, target = "prod/loki") {
   const usual = { views: {}, pages: {}, slices: [], mayListAll: true, down: /^$/ };
   const cluster: Cluster = { pods: podsOf(members), members, ...usual, ...more };
   const requests: string[] = [];
@@ -77,11 +77,11 @@ export function watch(members: readonly string[], more: Partial<Cluster> = {}) {
       return Promise.resolve(ok({ status: text ? 200 : 404, headers: {}, body: Buffer.from(text ?? "") }));
     },
   };
-  const [pool] = findPools(podsIn("prod"), "prod/loki");
+  const [pool] = findPools(podsIn("prod"), target);
   if (pool === undefined) throw new Error("no pool was found");
   const agent = new KubeAgent(kubectl, pool, "lan");
   const observer = new Observer({
-    ...{ id: "ring", name: "prod/loki", kind: "ring", poolType: "lan" },
+    ...{ id: "ring", name: target, kind: "ring", poolType: "lan" },
     ...{ attach: "api", environment: "unknown", encrypted: undefined },
   });
   let nowMs = 1_700_000_000_000;
