@@ -14,12 +14,12 @@
 </script>
 
 <div class="cluster-bar guide" role="group" aria-label={t`Demo`}>
-  <!-- No number, because the runbook below counts steps of its own. -->
-  <progress aria-label={t`Progress of the demo`} value={number ?? 0} max={count}></progress>
   <p role="status">
     <strong>{t`Demo:`}</strong>
     {sentence}
   </p>
+  <!-- No number, because the runbook below counts steps of its own. -->
+  <progress aria-label={t`Progress of the demo`} value={number ?? 0} max={count}></progress>
   <!-- One element for all steps, so that it keeps the focus. -->
   <Button
     label={button ?? (leftMs > 0 ? t`Wait ${durationText(leftMs)}` : t`Wait…`)}

@@ -16,18 +16,13 @@
   const TWO_SIDES_PX = 940;
   /** The height that the small dots of all groups share, px. */
   const CROWDS_PX = 260;
-  /** Below this width, px, the groups stand one under another, and those with a link in trouble come first. */
-  const NARROW_PX = 650;
-  const NARROW_CROWD_PX = 40;
   const LINKS_PX = 250;
 
   let element: HTMLElement;
   let widthPx = $state(0);
   let lines = $state.raw<readonly { readonly look: string[]; readonly d: string }[]>([]);
-  const isNarrow = $derived(widthPx < NARROW_PX);
   const [home, ...rest] = $derived(picture.cards);
-  const others = $derived(isNarrow ? [...rest].sort((a, b) => urgency(b) - urgency(a)) : rest);
-  const crowdsPx = $derived(isNarrow ? NARROW_CROWD_PX : CROWDS_PX);
+  const others = $derived([...rest].sort((a, b) => urgency(b) - urgency(a)));
   const leftCount = $derived(picture.isBrief && widthPx >= TWO_SIDES_PX ? Math.floor(others.length / 2) : 0);
   const rows = $derived(Math.max(1, others.length - leftCount));
   const homePx = $derived(home === undefined ? 0 : cardPx(home, others.length === 0 ? 6 : 4));
@@ -38,8 +33,10 @@
     return to.key === home?.key ? from.key : to.key;
   }
 
-  function urgency({ key }: Card): number {
-    return picture.links.filter((link) => outerKey(link) === key && link.kind !== "well").length;
+  /** A merge or an outage must be seen without scrolling. Lesser trouble comes and goes, and moves no box. */
+  function urgency({ key, isDown }: Card): number {
+    const isMerged = picture.links.some((link) => outerKey(link) === key && link.kind === "merge");
+    return isMerged ? 2 : Number(isDown);
   }
 
   /** The boxes of groups, labels and members, from the picture's top left corner. */
@@ -102,7 +99,7 @@
   bind:this={element}
 >
   {#if home !== undefined}
-    <div class="home"><GroupCard card={home} crowdPx={crowdsPx} {nowMs} /></div>
+    <div class="home"><GroupCard card={home} crowdPx={CROWDS_PX} {nowMs} /></div>
   {/if}
   {#each others as card, index (card.key)}
     {@const isLeft = index < leftCount}
@@ -112,7 +109,7 @@
           <LinkLabel {link} {onrules} />
         {/each}
       </div>
-      <GroupCard {card} crowdPx={Math.min(crowdsPx, CROWDS_PX / rows)} {nowMs} />
+      <GroupCard {card} crowdPx={CROWDS_PX / rows} {nowMs} />
     </div>
   {/each}
   <svg class="lines" aria-hidden="true">

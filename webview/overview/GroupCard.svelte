@@ -50,7 +50,7 @@
   </button>
   <span class="quiet group-counts">{countsText(card)}</span>
   {#if card.dots.length > 0}
-    <div class="dots">
+    <div class={["dots", { "is-list": card.crowd.length > 0 }]}>
       {#each card.dots as dot, index (dot.key)}
         {@const { view, id, name, state, warning } = dot}
         {@const text = `${name}: ${dotText(dot, nowMs)}`}

@@ -21,9 +21,9 @@ export interface Grid {
   readonly heightPx: number;
 }
 
-/** The largest dots, of 4 to 18 px, with which all members fit into about `heightPx`. */
+/** The largest dots, of 4 to 12 px, with which all members fit into about `heightPx`. */
 export function gridFor(count: number, widthPx: number, heightPx: number): Grid {
-  const pitch = Math.max(4, Math.min(18, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
+  const pitch = Math.max(4, Math.min(12, Math.floor(Math.sqrt((widthPx * heightPx) / count))));
   const columns = Math.max(1, Math.floor(widthPx / pitch));
   return { pitch, columns, heightPx: pitch * Math.ceil(count / columns) };
 }
@@ -62,7 +62,7 @@ export function crowdPaths(
     else add(layer, `M${xOf(runStart)} ${yOf(index)}H${xOf(index) + 1}`);
     runStart = index + 1;
   });
-  const edge = pitch / 2 - 1.5;
+  const edge = pitch / 2 - 0.5;
   for (const index of indexesOf(new Set(servers), ids)) {
     const [x, y] = [xOf(index), yOf(index)];
     add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);

@@ -11,6 +11,8 @@ const ROW_PX = 22;
 const GAP_PX = 8;
 /** The least width, so that a short state stays visible. */
 const SPAN_PX_MIN = 3;
+/** A sentence that is up to so many times as wide as its room is condensed. The rest is cut. */
+const CONDENSED_MAX = 1.4;
 
 export interface Picture {
   readonly widthPx: number;
@@ -111,7 +113,7 @@ function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mar
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
   context.fillStyle = foreground;
-  context.fillText(fitted(context, text, labelPx - 10), 2, middle);
+  context.fillText(fitted(context, text, CONDENSED_MAX * (labelPx - 10)), 2, middle, labelPx - 10);
   const toMs = Math.min(mark.toMs ?? window.toMs, window.toMs);
   if (toMs < window.fromMs || mark.fromMs > window.toMs) return;
   const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, toMs)));

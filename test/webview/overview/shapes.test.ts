@@ -27,7 +27,7 @@ it("a row of alive members is one line, which ends at a member in trouble or one
     alive: "M5 5H16M35 5H36M5 15H6",
     failed: shapePath("failed", 25, 5, 3),
     hidden: "M15 15H16",
-    server: "M11.5 1.5H18.5V8.5H11.5z",
+    server: "M10.5 0.5H19.5V9.5H10.5z",
     warning: shapePath("alive", 5, 15, 7),
   });
 });
