@@ -58,7 +58,7 @@ export function poolName(
   seed: { readonly host: string; readonly port: number },
 ): string {
   const own = report?.datacenters[0]?.name ?? "";
-  if (own === "") return `${PRODUCTS[choice.kind].name} at ${seedText(seed)}`;
+  if (own === "") return t`${PRODUCTS[choice.kind].name} at ${seedText(seed)}`;
   return `${own} ${choice.poolType.toUpperCase()}`;
 }
 
