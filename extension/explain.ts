@@ -11,8 +11,8 @@ export function registerExplain(reports: ReportPages): vscode.Disposable {
   const show = async (text: string | undefined): Promise<void> => {
     if (text === undefined || text.trim() === "") return;
     const { diagnose, explain, explainMarkdown, firstAnswer } = await loadTools();
-    const answer = firstAnswer(diagnose([{ name: t`selection`, text }]));
-    await reports.open(t`Explanation`, explainMarkdown(explain(text), answer));
+    const diagnosis = diagnose([{ name: t`selection`, text }]);
+    await reports.open(t`Explanation`, explainMarkdown(explain(text, diagnosis), firstAnswer(diagnosis)));
   };
   onCommand(COMMANDS.explainText, async (line?: unknown) =>
     show(typeof line === "string" ? line : (textOfEditor() ?? (await askLine()))),

@@ -6,7 +6,7 @@ import { findFailures } from "./rules.ts";
 
 const FOLDER = "test/fixtures/scenes";
 
-type Need = "Raft's own word" | "the reading of logs";
+type Need = "Raft's own word" | "the reading of logs" | "a line after the cure";
 
 /** The failures that aren't mended yet, by capture. */
 const KNOWN: Record<string, Record<string, Need>> = {
@@ -15,70 +15,11 @@ const KNOWN: Record<string, Record<string, Need>> = {
     "falseAlarm targetLog": "the reading of logs",
     "falseAlarm members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
   },
-  "consul-recovered": {
-    "falseAlarm log": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
-  },
-  "nomad-new-follower": {
-    "falseAlarm log": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log": "the reading of logs",
-  },
-  "nomad-new-leader": {
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log": "the reading of logs",
-  },
-  "nomad-port-reopened": {
-    "falseAlarm log": "the reading of logs",
-    "falseAlarm targetLog": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog": "the reading of logs",
-  },
-  "serf-separated": {
-    "falseAlarm log": "the reading of logs",
-    "falseAlarm targetLog": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+log+targetLog": "the reading of logs",
-  },
+  // The logs end with the last warning, just as they do while UDP is still blocked.
   "consul-udp-reopened": {
-    "falseAlarm targetLog": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
-  },
-  "serf-udp-reopened": {
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+log+targetLog": "the reading of logs",
-  },
-  "nomad-recovered": {
-    "falseAlarm log": "the reading of logs",
-    "falseAlarm targetLog": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog": "the reading of logs",
-  },
-  "nomad-wiped": {
-    "falseAlarm log": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog": "the reading of logs",
-  },
-  "consul-client-reconnected": {
-    "falseAlarm log": "the reading of logs",
-    "falseAlarm targetLog": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
-  },
-  "serf-thawed": {
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+log+targetLog": "the reading of logs",
-  },
-  "consul-port-reopened": {
-    "falseAlarm log": "the reading of logs",
-    "falseAlarm targetLog": "the reading of logs",
-    "worseWithMore members+log": "the reading of logs",
-    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
-  },
-  "consul-new": {
-    "worseWithMore members+log": "the reading of logs",
+    "falseAlarm targetLog": "a line after the cure",
+    "worseWithMore members+log": "a line after the cure",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "a line after the cure",
   },
 };
 

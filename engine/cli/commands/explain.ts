@@ -67,7 +67,8 @@ export async function runExplain(
     return 2;
   }
   const texts = read.value;
-  const explained = explainMessages(joinSummaries(texts.map(({ messages }) => messages)));
+  const together = diagnoseRead(texts);
+  const explained = explainMessages(joinSummaries(texts.map(({ messages }) => messages)), together);
   const { lists, raft, stores } = joinEvidence(texts.map(({ evidence }) => evidence));
   if (explained.messages + lists.length + raft.length + stores.length === 0) {
     const long = texts.find(({ isCutOff }) => isCutOff);
@@ -75,7 +76,6 @@ export async function runExplain(
     stderr.write(`lanekeeper explain: ${escapeControlChars(problem)}\n`);
     return 2;
   }
-  const together = diagnoseRead(texts);
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
     explained.unknown === explained.messages &&

@@ -333,7 +333,7 @@ export const CAUSES: readonly Cause[] = [
     id: "no-leader",
     words: /No cluster leader/,
     example: "No cluster leader",
-    endedBy: ["election"],
+    endedBy: ["election", "bootstrap"],
     isPassing: true,
     means: "The servers have no leader, so nothing can be written, and most data can't be read.",
     todo: "Check the servers' Raft log lines and list-peers.",

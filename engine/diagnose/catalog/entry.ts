@@ -35,8 +35,28 @@ export type Speaker =
  */
 export type Weight = "routine" | "watch" | "act";
 
-/** What a log shows when a trouble is over: a new leader, a successful join, or a member that has gone. */
-export type Ending = "election" | "join" | "departure";
+/** What a log shows when a trouble is over. `verdict/history.ts` looks for each. */
+export type Ending =
+  | "start"
+  | "join"
+  | "member"
+  | "departure"
+  | "leave"
+  | "bootstrap"
+  | "election"
+  | "return"
+  | "reconnection"
+  | "replication"
+  | "otherLeader"
+  | "quiet";
+
+/** What ends the failed calls of each kind. */
+export const CALL_ENDINGS = {
+  gossip: ["return", "reconnection", "quiet"],
+  raft: ["replication", "return", "otherLeader", "quiet"],
+  /** An open connection broke, as in any outage of the other end. */
+  broken: ["replication", "return", "reconnection", "otherLeader", "quiet"],
+} as const;
 
 /** What the catalog says of a line or of a cause. */
 interface Explanation {
@@ -67,6 +87,8 @@ export interface CatalogEntry extends Explanation {
   readonly weight: Weight;
   /** It is harmless in some clusters, so it rules out an all-clear but isn't reported as an error. */
   readonly mayBeHarmless?: true;
+  /** It is about a failed call to another agent. */
+  readonly call?: keyof typeof CALL_ENDINGS;
   /** What the message itself says has failed, whatever its cause. */
   readonly fails?: (names: Names) => { readonly error: FailureError; readonly to?: string } | undefined;
   /**

@@ -1,7 +1,7 @@
 /** What logs show of Raft: peers with their own history, or a foreign leader. */
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
-import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
+import { factsOf, strangersWithHistory, type FactOf } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";
@@ -28,14 +28,11 @@ function twoRafts(log: AgentLog, fact: LogFact, servers: string[]): Omit<Detecti
   };
 }
 
-/** Highest next log index of a new server. With a higher one, the server brings a Raft history of its own. */
-const FRESH_LOG_NEXT_MAX = 2;
-
 function addedWithHistory(log: AgentLog): Detection | undefined {
   const added = factsOf(log, "raftPeerAdded");
   const gone = factsOf(log, "memberLeft", "memberFailed");
-  const all = factsOf(log, "raftHistoryForced").filter(
-    ({ address, next }) => next > FRESH_LOG_NEXT_MAX && added.some((peer) => peer.address === address),
+  const all = strangersWithHistory(log).filter(({ address }) =>
+    added.some((peer) => peer.address === address),
   );
   // Servers that restart, or are replaced with their disks, come one by one, each after one has gone.
   const isRolling = all.slice(1).every(({ line, address }, index) => {

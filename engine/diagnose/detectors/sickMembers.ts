@@ -35,7 +35,8 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[]
     symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool),
   }));
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
-  const inLogs = all.lanes.length > 0 ? [] : logs.filter(({ hasStart }) => hasStart).map(listingInLog);
+  const inLogs =
+    all.lanes.length > 0 ? [] : logs.filter((log) => log.hasStart && !log.isOutdated).map(listingInLog);
   const [first = inLogs, ...others] = comparisons(lists, all);
   const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence.raft);
   return [

@@ -101,10 +101,12 @@ export interface SeenStore {
 export interface LoggedWarning {
   /** The catalog's id of the message; "" if it has none. */
   readonly id: string;
+  /** The key of its group of messages. */
+  readonly key: string;
   /** `error` needs a person, `warning` rules out an all-clear, and a `notice` is only worth knowing. */
   readonly severity: "error" | "warning" | "notice";
-  /** Later lines show that it is over. */
-  readonly hasEnded: boolean;
+  /** What ended it, such as "a leader was elected"; undefined while it is open. */
+  readonly end: Message | undefined;
   readonly product: AgentLog["product"];
   /** The catalog knows the message as one of Consul's own, and not of a library. */
   readonly isOfConsul: boolean;

@@ -26,8 +26,6 @@ export interface Failure {
   /** Its first line, shortened to the error. */
   readonly first: TextLine;
   readonly count: number;
-  readonly lastLine: number;
-  readonly lastAtMs: number | undefined;
 }
 
 export type PortRole = "gossip" | "rpc" | "api";

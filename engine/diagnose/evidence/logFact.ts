@@ -15,7 +15,7 @@ export type Refusal =
   | "unreachable"
   | "other";
 
-interface At {
+export interface At {
   /** Line number in the text, from 1. */
   readonly line: number;
   /** ms since 1970, or since the beginning of its year or day if the line has no more; undefined without a time. */
@@ -123,6 +123,8 @@ export interface Symptom extends Omit<At, "line"> {
 /** The log of one agent, or the part of it that was pasted. */
 export interface AgentLog {
   readonly from: string;
+  /** Its number among the logs of its text. */
+  readonly run: number;
   /** Name of the agent that wrote it, "" when not known. */
   readonly reporter: string;
   /** Its own address, "" when not known. */
@@ -139,6 +141,8 @@ export interface AgentLog {
   readonly mentioned: readonly { readonly name: string; readonly line: number }[];
   /** It has a line that an agent writes only when it starts. */
   readonly hasStart: boolean;
+  /** Its agent has started again since. */
+  readonly isOutdated?: true;
   /** A command picked its lines, and may have dropped some about members. */
   readonly isPartial: boolean;
   /** Its text has more starts, hosts or events than are kept: some from the middle are missing. */

@@ -39,6 +39,8 @@ export interface Member {
   readonly release?: string;
   /** Such as `prod/alertmanager-0`, if its own name is random. */
   readonly pod?: string;
+  /** The table of Nomad's servers says that it leads its region. */
+  readonly isLeader?: true;
   /** Its row in the view; undefined in pasted text. */
   readonly id?: MemberId | undefined;
 }

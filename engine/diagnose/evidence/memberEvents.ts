@@ -2,6 +2,7 @@
 import { parseIp, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import type { AgentLog, LogFact } from "./logFact.ts";
+import { ipOf } from "./raft.ts";
 
 export type FactOf<Kind extends LogFact["kind"]> = LogFact & { readonly kind: Kind };
 /** A fact that names a member and its address. */
@@ -28,6 +29,53 @@ export const memberEvents = memoize((log: AgentLog): readonly MemberEvent[] => {
   // Consul before 1.7 doesn't log the pool type, but WAN names have a dot.
   const undotted = events.filter(({ name }) => !name.includes("."));
   return log.product === "consul" && undotted.length > 0 ? undotted : events;
+});
+
+/** The agent's name in its pool, "" if unknown. An agent that starts logs its own join first. */
+export function ownName(log: AgentLog): string {
+  return (log.hasStart ? memberEvents(log)[0]?.name : undefined) ?? log.reporter;
+}
+
+/** The last event of the member that has this name, or was the last at this address. */
+export function lastEventOf(log: AgentLog, nameOrIp: string): MemberEvent | undefined {
+  const events = lastEvents(log);
+  return events.get(events.get(nameOrIp)?.name ?? "");
+}
+
+/** Only a log from the agent's last start on stands for its list. */
+export function failedAtEnd(log: AgentLog): string[] {
+  const names = log.hasStart && !log.isOutdated ? memberEvents(log).map(({ name }) => name) : [];
+  return names.filter((name) => lastEventOf(log, name)?.kind === "memberFailed");
+}
+
+const lastEvents = memoize((log: AgentLog): ReadonlyMap<string, MemberEvent> => {
+  const names = new Set(memberEvents(log).map(({ name }) => name));
+  const last = new Map<string, MemberEvent>();
+  for (const event of factsOf(log, "memberJoined", "memberFailed", "memberLeft", "memberForced"))
+    if (names.has(event.name)) last.set(event.name, event).set(event.ip, event);
+  return last;
+});
+
+/** Highest next log index of a new server. With a higher one, the server brings a Raft history. */
+const FRESH_LOG_NEXT_MAX = 2;
+
+/** Where this leader overwrote the history of a server that it didn't know as one of its own. */
+export const strangersWithHistory = memoize((log: AgentLog): FactOf<"raftHistoryForced">[] => {
+  const nameAt = (address: string): string => lastEventOf(log, ipOf(address))?.name ?? address;
+  const seen = new Set<string>();
+  const gone = new Set<string>();
+  const added = new Set<string>();
+  const found: FactOf<"raftHistoryForced">[] = [];
+  for (const fact of log.facts) {
+    if (fact.kind === "memberJoined") seen.add(fact.name);
+    if (fact.kind === "memberFailed" || fact.kind === "memberLeft") gone.add(fact.name);
+    if (fact.kind === "raftPeerAdded") added.add(nameAt(fact.address));
+    if (fact.kind !== "raftHistoryForced") continue;
+    const name = nameAt(fact.address);
+    const isOwn = gone.has(name) || (log.hasStart && seen.has(name) && !added.has(name));
+    if (fact.next > FRESH_LOG_NEXT_MAX && !isOwn) found.push(fact);
+  }
+  return found;
 });
 
 /** The region in a Nomad server's name, or the datacenter in a WAN name. */

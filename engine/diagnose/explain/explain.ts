@@ -1,8 +1,10 @@
 /** Explains each log line or error of a text. For an unknown one, names the most similar known ones. */
+import type { Message } from "../../base/message.ts";
 import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
+import type { Diagnosis } from "../verdict/diagnosis.ts";
 import { adviceFor, type Filled } from "../verdict/fillIn.ts";
 
 /** What we know of a message. Only a whole match is `known`, because a similar line may mean the contrary. */
@@ -19,6 +21,10 @@ export interface Explained {
   /** Members that only the other messages name, as many as fit into a line. */
   readonly others: readonly string[];
   readonly answer: Answer;
+  /** It is of a banner or of systemd. */
+  readonly isFrame: boolean;
+  /** What ended these messages, if a diagnosis has found them to be over. */
+  readonly end: Message | undefined;
   readonly causes: readonly Filled<Cause>[];
 }
 
@@ -28,24 +34,33 @@ export interface ExplainedText {
   readonly unknown: number;
   /** The text has more kinds of messages than we keep. */
   readonly isCutOff: boolean;
+  /** A diagnosis has found no open problem in it. */
+  readonly isWell: boolean;
 }
 
 /** Explains all messages of a text, in the order in which their kinds appear. Never throws. */
-export function explain(text: string): ExplainedText {
-  return explainMessages(readPaste(text, "").messages);
+export function explain(text: string, diagnosis?: Diagnosis): ExplainedText {
+  return explainMessages(readPaste(text, "").messages, diagnosis);
 }
 
-export function explainMessages({ groups, count, unknown, isCutOff }: MessageSummary): ExplainedText {
-  return { explained: groups.map(explainGroup), messages: count, unknown, isCutOff };
+export function explainMessages(
+  { groups, count, unknown, isCutOff }: MessageSummary,
+  diagnosis?: Diagnosis,
+): ExplainedText {
+  const ends = new Map(diagnosis?.warnings.map(({ key, end }) => [key, end]));
+  const explained = groups.map((group) => explainGroup(group, ends.get(group.key)));
+  return { explained, messages: count, unknown, isCutOff, isWell: diagnosis?.verdict.outcome === "well" };
 }
 
-function explainGroup(group: MessageGroup): Explained {
+function explainGroup(group: MessageGroup, end: Message | undefined): Explained {
   const { first, lines, count, members, match } = group;
   const { entry, causes } = adviceFor(group);
   return {
     first,
     from: lines[0]?.from ?? "",
     count,
+    end,
+    isFrame: group.isFrame,
     others: members.slice(match?.names["member"] ? 1 : 0),
     answer:
       entry === undefined

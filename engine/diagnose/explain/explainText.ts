@@ -16,15 +16,18 @@ import type { Explained, ExplainedText } from "./explain.ts";
 import { NOTHING } from "../catalog/entry.ts";
 import { WARNING_LEVEL } from "../input/messageGroups.ts";
 
-const NORMAL = 3;
+/** In the order in which they are listed. */
+const RANK = { act: 0, watch: 1, unknown: 2, ended: 3, normal: 4 };
 
-/** 0 is the worst. A line that is harmless alone counts if it is a warning, repeats, or was picked out. */
-function rankOf({ answer, causes, first: { level }, count }: Explained): number {
+/** A line that is harmless alone counts if it is a warning, repeats, or was picked out. */
+function rankOf({ answer, causes, first: { level }, count, end }: Explained, isWell: boolean): number {
   const weight = answer.kind === "known" ? answer.explanation.of.weight : undefined;
   const isLoud = level === "" || WARNING_LEVEL.test(level);
-  if (weight === "act" || causes.length > 0) return 0;
-  if (weight === "watch") return isLoud || count > 2 ? 1 : NORMAL;
-  return weight === undefined && isLoud ? 2 : NORMAL;
+  if (end !== undefined) return RANK.ended;
+  if (isWell && !isLoud) return RANK.normal;
+  if (weight === "act" || causes.length > 0) return RANK.act;
+  if (weight === "watch" && (isLoud || count > 2)) return RANK.watch;
+  return weight === undefined && isLoud ? RANK.unknown : RANK.normal;
 }
 
 const LISTED_MAX = 5;
@@ -51,20 +54,22 @@ export function explainMarkdown(text: ExplainedText, answer: Document = []): str
 }
 
 function explanations(
-  { explained, messages, isCutOff }: ExplainedText,
+  { explained, messages, isCutOff, isWell }: ExplainedText,
   all: boolean,
   answer: Document,
 ): Document {
   if (messages === 0) return [paragraph(t`Nothing to explain: the text is empty.`)];
-  const sorted = [...explained].sort((a, b) => rankOf(a) - rankOf(b));
-  const unusual = sorted.filter((one) => rankOf(one) < NORMAL);
-  const listed = all ? sorted : (unusual.length > 0 ? unusual : sorted).slice(0, LISTED_MAX);
+  const sorted = [...explained].sort((a, b) => rankOf(a, isWell) - rankOf(b, isWell));
+  const logged = sorted.filter(({ isFrame }) => !isFrame);
+  const unusual = logged.filter((one) => rankOf(one, isWell) < RANK.normal);
+  const chosen = [unusual, logged].find(({ length }) => length > 0) ?? sorted;
+  const listed = all ? sorted : chosen.slice(0, LISTED_MAX);
   const hasSeveralTexts = new Set(explained.map(({ from }) => from)).size > 1;
-  const options = { all, isAlone: messages === 1, hasSeveralTexts, hasAnswer: answer.length > 0 };
+  const layout = { all, isAlone: messages === 1, hasSeveralTexts, hasAnswer: answer.length > 0 };
   const once = withoutRepeats(toTerminal(answer));
   const rest = messages - listed.reduce((sum, { count }) => sum + count, 0);
   return [
-    ...listed.map((one) => explanation(one, options, once)),
+    ...listed.map((one) => explanation(one, layout, once)),
     paragraph(
       isCutOff ? t`Incomplete: only the first ${explained.length} kinds of messages are explained.` : "",
     ),
@@ -77,8 +82,11 @@ function explanations(
 /** Drops the sentences that the answer has, or an earlier line. */
 function withoutRepeats(answer: string): (words: Message) => string {
   const said = new Set([NOTHING]);
-  const isNew = (sentence: string): boolean =>
-    !answer.includes(sentence) && said.size < said.add(sentence).size;
+  const isNew = (sentence: string): boolean => {
+    if (answer.includes(sentence) || said.has(sentence)) return false;
+    said.add(sentence);
+    return true;
+  };
   return (words) =>
     textOf(words)
       .split(/(?<=\.) /)
@@ -86,22 +94,25 @@ function withoutRepeats(answer: string): (words: Message) => string {
       .join(" ");
 }
 
-function explanation(
-  { first, from, count, others, answer, causes }: Explained,
-  {
-    all,
-    isAlone,
-    hasSeveralTexts,
-    hasAnswer,
-  }: Readonly<Record<"all" | "isAlone" | "hasSeveralTexts" | "hasAnswer", boolean>>,
-  once: (words: Message) => string,
-): Block[] {
+interface Layout {
+  readonly all: boolean;
+  /** The text has one message. */
+  readonly isAlone: boolean;
+  readonly hasSeveralTexts: boolean;
+  readonly hasAnswer: boolean;
+}
+
+function placeOf({ first, from, count, others }: Explained, { hasSeveralTexts }: Layout): string {
   const where = hasSeveralTexts ? t`${from}, line ${first.line}` : t`line ${first.line}`;
-  const more =
-    others.length === 0
-      ? t`${where} and ${count - 1} more like it`
-      : t`${where} and ${count - 1} more like it, also about ${series(others)}`;
-  const place = isAlone ? "" : ` (${count > 1 ? more : where})`;
+  if (count === 1) return where;
+  if (others.length === 0) return t`${where} and ${count - 1} more like it`;
+  return t`${where} and ${count - 1} more like it, also about ${series(others)}`;
+}
+
+function explanation(explained: Explained, layout: Layout, once: (words: Message) => string): Block[] {
+  const { first, answer, causes, end } = explained;
+  const { all, isAlone, hasAnswer } = layout;
+  const place = isAlone ? "" : ` (${placeOf(explained, layout)})`;
   // An unknown message may say little without its error, as `module failed` does.
   const text = answer.kind === "unknown" ? [first.text, ...first.more].join(": ") : first.text;
   const line = logLine(literal(`${shown(text)}${place}`));
@@ -117,7 +128,8 @@ function explanation(
   const isAnswered =
     hasAnswer && !all && causes.length > 0 && causes.every(({ of }) => of.fails !== undefined);
   const means = row(t`Means`, joinMessages(parts.map((part) => part.means)));
-  const todo = row(t`Do`, isAnswered ? "" : joinMessages(parts.map((part) => part.todo)));
+  const advice = isAnswered ? "" : joinMessages(parts.map((part) => part.todo));
+  const todo: Row = end === undefined ? row(t`Do`, advice) : [t`Over`, literal(t`That ended when ${end}.`)];
   return [line, rows([means, todo, [t`Source`, literal(all ? (entry?.of.source ?? "") : "")]], NAME_WIDTH)];
 }
 

@@ -21,6 +21,7 @@ interface Sighting extends Pick<LogLine, "time" | "poolType"> {
 
 /** What we have read of one agent's log so far. */
 interface OpenLog {
+  readonly run: number;
   reporter: string;
   ip: string;
   product: AgentLog["product"];
@@ -36,9 +37,10 @@ interface OpenLog {
   hostLines: number;
 }
 
-function newLog(reporter: string): OpenLog {
+function newLog(reporter: string, run: number): OpenLog {
   const empty = { facts: [], symptoms: [], unread: [], mentioned: new Map<string, number>(), hostLines: 0 };
   return {
+    run,
     reporter,
     ip: "",
     product: "serf",
@@ -67,6 +69,12 @@ export class AgentLogs {
   private size = 0;
   private compactAt = COMPACT_EVERY;
   private isShortened = false;
+  private opened = 0;
+
+  /** The number of the log that was added to last, or else of the next one. */
+  get run(): number {
+    return this.last?.run ?? this.opened;
+  }
 
   /** `agent` is the one that the text named before, "" if none. `isPartial`: a command picked the lines. */
   add(message: LogLine, reading: Reading, cursor: Cursor, agent: string, isPartial: boolean): void {
@@ -125,6 +133,7 @@ export class AgentLogs {
     this.close();
     return this.logs.map((log) => ({
       from,
+      run: log.run,
       mentioned: [...log.mentioned].map(([name, line]) => ({ name, line })),
       hasStart: log.hasStart,
       isPartial: log.isPartial,
@@ -147,7 +156,7 @@ export class AgentLogs {
     const known = host === "" ? this.last : this.byHost.get(host);
     if (known !== undefined) return (this.last = known);
     const name = copyText(host);
-    this.last = newLog(name || agent);
+    this.last = newLog(name || agent, this.opened++);
     this.byHost.set(name, this.last);
     this.logs.push(this.last);
     return this.last;
@@ -230,7 +239,7 @@ function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
   if (logs.length < FALSE_HOSTS_MIN || logs.some(({ hostLines }) => hostLines > 1)) return logs;
   return [
     {
-      ...newLog(""),
+      ...newLog("", logs[0]?.run ?? 0),
       product: logs.find((log) => log.product !== "serf")?.product ?? "serf",
       program: logs.map((log) => log.program).reduce(joinPrograms),
       facts: logs.flatMap((log) => log.facts),

@@ -34,7 +34,7 @@ export class EvidenceBuilder {
   private heading: string | undefined;
   private members: OpenTable<Member> | undefined;
   private peers: OpenTable<RaftPeer> | undefined;
-  private readonly logs = new AgentLogs();
+  readonly logs = new AgentLogs();
   private readonly lists: MemberList[] = [];
   private readonly raft: RaftConfiguration[] = [];
   private readonly kept = new Set<string>();
@@ -159,8 +159,15 @@ export class EvidenceBuilder {
     const from = this.placeOfBlock(cursor, next);
     if (hasNoLeader === true) {
       const first = cursor.quote('leader_addr = ""');
-      const seen = { first, count: 1, lastLine: first.line, lastAtMs: undefined };
-      this.failures.push({ error: "noLeader", from: "", to: "", port: 0, purpose: undefined, ...seen });
+      this.failures.push({
+        error: "noLeader",
+        from: "",
+        to: "",
+        port: 0,
+        purpose: undefined,
+        first,
+        count: 1,
+      });
     }
     this.counts.push(...counts.map((count) => ({ ...count, from })));
     for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });

@@ -4,8 +4,8 @@ import { ringPageIn } from "../../view/ring.ts";
 import type { Meaning } from "../catalog/lookup.ts";
 import { roleOf, roleOfPort, type Failure, type FailureError } from "../evidence/failure.ts";
 import type { LogLine } from "./line.ts";
-import { timeIn } from "./logLine.ts";
 import { splitMessage } from "./logMessage.ts";
+import type { Place, RunRecorder } from "./runs.ts";
 
 type Attempt = Pick<Failure, "error" | "from" | "to" | "port" | "purpose" | "ringPage">;
 
@@ -24,7 +24,7 @@ const PURPOSES = [
   ["api", /^Error .*:\/\/\S+\/v1\//],
 ] as const;
 
-const OF_CONNECTION: readonly FailureError[] = ["notSent", "noAnswer", "refused", "cut"];
+export const OF_CONNECTION: readonly FailureError[] = ["notSent", "noAnswer", "refused", "cut"];
 const OF_TLS: readonly FailureError[] = ["expired", "wrongName", "untrusted", "noTls"];
 
 /** Undefined if the line's error has nothing to do with a pool, like that of a health check. */
@@ -62,19 +62,26 @@ const WHOLE_LOG = /\\n\s*\d{4}[-/]\d\d[-/]\d\d[ T]/;
 const FAILURES_MAX = 1_000;
 const QUOTED_CHARS_MAX = 110;
 
-interface OpenFailure extends Omit<Failure, "lastAtMs"> {
+export interface LoggedFailure extends Failure {
+  /** Its subject in the runs. */
+  readonly key: string;
+}
+
+interface OpenFailure extends LoggedFailure {
   count: number;
   lastLine: number;
-  lastTime: string;
 }
 
 export class FailureCounter {
   private readonly failures = new Map<string, OpenFailure>();
   private readonly errors = new Set<FailureError>();
 
-  constructor(private readonly from: string) {}
+  constructor(
+    private readonly from: string,
+    private readonly runs: RunRecorder,
+  ) {}
 
-  add(message: LogLine, { match, causes }: Meaning, number: number, hide: (text: string) => string): void {
+  add(message: LogLine, { match, causes }: Meaning, place: Place, hide: (text: string) => string): void {
     const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
     const ofEntry = match?.of.fails?.(match.names);
     if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return;
@@ -83,14 +90,15 @@ export class FailureCounter {
       const key = JSON.stringify(attempt);
       const known = this.failures.get(key);
       if (known !== undefined) {
-        known.count += Number(known.lastLine !== number);
-        [known.lastLine, known.lastTime] = [number, message.time];
+        known.count += Number(known.lastLine !== place.line);
+        known.lastLine = place.line;
       } else if (this.failures.size < FAILURES_MAX || !this.errors.has(attempt.error)) {
-        const first = { from: this.from, line: number, text: upTo(words, hide(line)) };
-        const seen = { first, count: 1, lastLine: number, lastTime: message.time };
+        const first = { from: this.from, line: place.line, text: upTo(words, hide(line)) };
+        const seen = { first, count: 1, key, lastLine: place.line };
         this.failures.set(key, detached({ ...attempt, to: hide(attempt.to), ...seen }));
         this.errors.add(attempt.error);
       }
+      if (this.failures.has(key)) this.runs.note(key, attempt.to, place);
     };
     if (ofEntry !== undefined)
       count({ from: "", to: "", port: 0, purpose: undefined, ...ofEntry }, text, /$/);
@@ -102,11 +110,8 @@ export class FailureCounter {
     }
   }
 
-  end(): Failure[] {
-    return [...this.failures.values()].map(({ lastTime, ...rest }) => ({
-      ...rest,
-      lastAtMs: timeIn(lastTime),
-    }));
+  end(): LoggedFailure[] {
+    return [...this.failures.values()];
   }
 }
 

@@ -34,6 +34,8 @@ export interface LogLine {
   readonly level: string;
   /** Such as `agent.server.memberlist.lan`; "" where the line has none. */
   readonly logger: string;
+  /** It is of a banner or of systemd, around the log itself. */
+  readonly isFrame?: boolean;
   /** The message. Its further lines, and an error that has a field of its own, follow after line breaks. */
   readonly text: string;
 }

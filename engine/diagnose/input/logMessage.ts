@@ -4,14 +4,18 @@ import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
 import { poolTypeNamed } from "../catalog/facts.ts";
 import { factOf, findCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
 import { symptomOf, type BareSymptom } from "../catalog/symptoms.ts";
+import { peerIn, turnsOf, type Turn } from "../catalog/turns.ts";
 import { openContinuation } from "./envelope.ts";
 import type { Line, LogLine } from "./line.ts";
 import { readUnknownFormat, timeIn } from "./logLine.ts";
-import { HEAD_CHARS, IPV4 } from "./tokens.ts";
+import { hasOpenQuote, HEAD_CHARS, IPV4 } from "./tokens.ts";
 
 export interface Reading extends Meaning {
   readonly facts: readonly BareFact[];
   readonly symptom: BareSymptom | undefined;
+  readonly turns: readonly Turn[];
+  /** The other agent that it is about, "" if it names none. */
+  readonly peer: string;
   /** The agent's own address and name, where the message has them; else "". */
   readonly ownIp: string;
   readonly ownName: string;
@@ -67,6 +71,8 @@ const NOTHING = {
   causes: [],
   facts: [],
   symptom: undefined,
+  turns: [],
+  peer: "",
   ownIp: "",
   ownName: "",
   isStart: false,
@@ -77,6 +83,12 @@ const NOTHING = {
 
 const countedOnly = memoize((of: CatalogEntry): Reading => ({ ...NOTHING, match: { of, names: {} } }));
 
+/** An agent writes to the catalog only through a leader. */
+const synced = memoize((of: CatalogEntry): Reading => ({
+  ...countedOnly(of),
+  turns: [{ kind: "served", peer: "" }],
+}));
+
 /** Logs repeat themselves: a pool of a few thousand members has about this many different messages. */
 const REMEMBERED_MESSAGES = 10_000;
 const REMEMBERED_CHARS_MAX = 400;
@@ -84,7 +96,7 @@ const readRemembered = memoizeByText(REMEMBERED_MESSAGES, readAnew);
 
 export function readMessage(message: string): Reading {
   const entry = message.length <= MESSAGE_CHARS_MAX ? findFrequentEntry(message) : undefined;
-  if (entry !== undefined) return countedOnly(entry);
+  if (entry !== undefined) return message.startsWith("Synced ") ? synced(entry) : countedOnly(entry);
   return message.length <= REMEMBERED_CHARS_MAX ? readRemembered(message) : readAnew(copyText(message));
 }
 
@@ -96,19 +108,25 @@ function readAnew(message: string): Reading {
   const fact = factOf(text, match);
   const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
   const own = OWN_ADDRESS.exec(text);
-  const added = facts.length === 0 ? NOMAD_ADDS.exec(text)?.[1] : undefined;
   return {
     match,
     causes,
     facts,
     symptom: symptomOf(match),
+    turns: turnsOf(text, facts),
+    peer: peerIn(text),
     ownIp: own?.[1] ?? own?.[2] ?? "",
     ownName: OWN_NAME.exec(whole)?.[1] ?? "",
     isStart: START.test(text),
-    mentioned: added !== undefined ? [added] : facts.length === 0 ? findMentions(text) : [],
-    isUnread: facts.length === 0 && added === undefined && NAMES_MEMBER.test(text),
-    looksTruncated: more.length === 0 && (TRUNCATION_MARK.test(text) || text.split('"').length % 2 === 0),
+    mentioned: facts.length === 0 ? findMentions(text) : [],
+    isUnread: facts.length === 0 && !NOMAD_ADDS.test(text) && NAMES_MEMBER.test(text),
+    looksTruncated: more.length === 0 && endsEarly(text, match?.of),
   };
+}
+
+/** Some messages end with three dots of their own. */
+function endsEarly(text: string, entry: CatalogEntry | undefined): boolean {
+  return text !== entry?.example && (TRUNCATION_MARK.test(text) || hasOpenQuote(text));
 }
 
 /** An error of a join lists each address that failed. Other errors may have a cause with a fact. */
@@ -124,6 +142,8 @@ function nestedFacts(message: string, { match, causes }: Meaning): readonly Bare
 
 /** Addresses to join, and those of other datacenters, are no members. */
 function findMentions(text: string): string[] {
+  const added = NOMAD_ADDS.exec(text)?.[1];
+  if (added !== undefined) return [added];
   if (/[Jj]oin\b|discover|\bDC\b/.test(text)) return [];
   return [...text.matchAll(MENTION)].map(([, name, ip = ""]) => name ?? ip);
 }
@@ -207,8 +227,9 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     // Before Consul 1.7 the parts of an error were not indented.
     const isItem = plain.startsWith("* ") && /\berrors?(?:\(s\))? occurred:$/.test(above);
     below.push(plain);
-    if (isItem || (plain.length < text.length ? CONTINUED_IN_ENVELOPE : CONTINUED).test(plain))
-      count = below.length;
+    const hasEnvelope = plain.length < text.length;
+    const continued = hasEnvelope ? CONTINUED_IN_ENVELOPE : CONTINUED;
+    if (isItem || continued.test(plain)) count = below.length;
     else if (plain.trim() !== "") break;
   }
   return count === below.length ? below : below.slice(0, count);

@@ -1,15 +1,15 @@
 /** Counts a text's log messages by catalog entry and causes, for both `diagnose` and `explain`. */
+import { copyText } from "../../base/collections.ts";
 import { hideSecretsOf } from "../../base/hideSecrets.ts";
 import { detached } from "../../base/json.ts";
 import type { ProductId } from "../../base/products.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import { findEntry, type Match, type Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
-import type { Failure } from "../evidence/failure.ts";
-import { FailureCounter } from "./failures.ts";
+import { FailureCounter, type LoggedFailure } from "./failures.ts";
 import type { Cursor, LogLine } from "./line.ts";
-import { timeIn } from "./logLine.ts";
-import { splitMessage } from "./logMessage.ts";
+import { splitMessage, type Reading } from "./logMessage.ts";
+import { RunRecorder, type Place, type Run } from "./runs.ts";
 
 /** One message, without its secrets. */
 export interface LogMessage extends Pick<LogLine, "host" | "level" | "logger" | "product"> {
@@ -31,10 +31,9 @@ export interface MessageGroup extends Meaning {
   readonly lines: readonly TextLine[];
   /** The first few members that the messages are about. */
   readonly members: readonly string[];
-  /** Time of the last message in the text's order; undefined without one. */
-  readonly lastAtMs: number | undefined;
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
+  readonly isFrame: boolean;
   /** Whose text it is in, by the words of all its lines. */
   readonly program?: ProductId | undefined;
 }
@@ -42,7 +41,8 @@ export interface MessageGroup extends Meaning {
 export interface MessageSummary {
   /** In the order in which they first appear. */
   readonly groups: readonly MessageGroup[];
-  readonly failures: readonly Failure[];
+  readonly failures: readonly LoggedFailure[];
+  readonly runs: readonly Run[];
   readonly count: number;
   /** Messages with neither an entry nor a cause. */
   readonly unknown: number;
@@ -66,11 +66,10 @@ const MEMBERS_MAX = 9;
 /** So much of an unknown message tells its group. */
 const KEY_CHARS = 200;
 
-interface OpenGroup extends Omit<MessageGroup, "lastAtMs"> {
+interface OpenGroup extends MessageGroup {
   count: number;
   readonly lines: TextLine[];
   readonly members: string[];
-  lastTime: string;
 }
 
 export class MessageCounter {
@@ -79,25 +78,28 @@ export class MessageCounter {
   private count = 0;
   private unknown = 0;
 
+  private readonly runs = new RunRecorder();
   private readonly failures: FailureCounter;
 
   constructor(private readonly from: string) {
-    this.failures = new FailureCounter(from);
+    this.failures = new FailureCounter(from, this.runs);
   }
 
   /** `below`: how many more lines the message has. */
-  add(message: LogLine, meaning: Meaning, cursor: Cursor, below: number): void {
-    const { match, causes } = meaning;
+  add(message: LogLine, reading: Reading, cursor: Cursor, below: number, run: number): void {
+    const { match, causes } = reading;
+    const place = placeOf(message, reading, cursor.line.number, run);
+    for (const { kind, peer } of reading.turns) this.runs.note(kind, peer, place);
     this.count += 1;
-    this.failures.add(message, meaning, cursor.line.number, (text) => hiderFor(message, cursor)(text));
+    this.failures.add(message, reading, place, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
     let key =
       match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
     for (const { of } of causes) key += `|${of.id}`;
-    const group = this.groups.get(key) ?? this.open(key, message, meaning, cursor, below);
+    const group = this.groups.get(key) ?? this.open(key, message, reading, cursor, below);
     if (group === undefined) return;
     group.count += 1;
-    group.lastTime = message.time;
+    this.runs.note(group.key, isHarmless(group) ? "" : reading.peer, place);
     if (group.lines.length < LINES_MAX) {
       const text =
         group.count === 1 ? group.first.text : hiderFor(message, cursor)(splitMessage(message.text).text);
@@ -115,13 +117,10 @@ export class MessageCounter {
   }
 
   end(): MessageSummary {
-    const groups = [...this.groups.values()].map(({ lastTime, ...group }) => ({
-      ...group,
-      lastAtMs: timeIn(lastTime),
-    }));
     const { count, unknown, room } = this;
     return {
-      groups,
+      groups: [...this.groups.values()],
+      runs: this.runs.end(),
       failures: this.failures.end(),
       count,
       unknown,
@@ -130,7 +129,7 @@ export class MessageCounter {
   }
 
   private open(key: string, message: LogLine, { match, causes }: Meaning, cursor: Cursor, below: number) {
-    const { host, level, logger, product, time } = message;
+    const { host, level, logger, product } = message;
     const { text, more } = splitMessage(message.text);
     const isAboutPool = POOL_WORDS.test([logger, text, ...more, match?.of.saidBy].join(" "));
     const room = isAboutPool && WARNING_LEVEL.test(level) ? "warnings" : "others";
@@ -162,12 +161,23 @@ export class MessageCounter {
       count: 0,
       lines: [],
       members: [],
-      lastTime: time,
       isAboutPool,
+      isFrame: message.isFrame === true && causes.length === 0,
     };
     this.groups.set(group.key, group);
     return group;
   }
+}
+
+/** Raft, RPC and yamux wait this long, so their last timeouts are logged after the cure. */
+const TIMEOUT_MS = 10_000;
+const TIMED_OUT = /dial tcp \S+ i\/o timeout|keepalive/;
+
+function placeOf({ time, text }: LogLine, { match }: Meaning, line: number, run: number): Place {
+  const { call = "gossip", isOnlyCounted } = match?.of ?? {};
+  const waitedMs = call !== "gossip" && TIMED_OUT.test(text) ? TIMEOUT_MS : 0;
+  // A part of a line would keep the whole part of the text in memory.
+  return { run, line, waitedMs, time: isOnlyCounted ? time : copyText(time) };
 }
 
 function hiderFor(message: LogLine, cursor: Cursor): (text: string) => string {
@@ -185,6 +195,7 @@ export function joinSummaries(summaries: readonly MessageSummary[]): MessageSumm
   return {
     groups: [...groups.values()],
     failures: summaries.flatMap(({ failures }) => failures),
+    runs: summaries.flatMap(({ runs }) => runs),
     count: summaries.reduce((sum, { count }) => sum + count, 0),
     unknown: summaries.reduce((sum, { unknown }) => sum + unknown, 0),
     isCutOff: summaries.some(({ isCutOff }) => isCutOff),
@@ -197,6 +208,5 @@ function joinGroups(one: MessageGroup, other: MessageGroup): MessageGroup {
     count: one.count + other.count,
     lines: [...one.lines, ...other.lines].slice(0, LINES_MAX),
     members: [...new Set([...one.members, ...other.members])].slice(0, MEMBERS_MAX),
-    lastAtMs: other.lastAtMs,
   };
 }

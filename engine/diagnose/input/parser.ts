@@ -117,7 +117,7 @@ export class Parser {
       const message = withContinuation(first, below);
       const reading = readLogMessage(message, cursor.line);
       this.builder.addMessage(message, reading, cursor);
-      this.counter.add(message, reading, cursor, below.length);
+      this.counter.add(message, reading, cursor, below.length, this.builder.logs.run);
     }
     return cursor.at + 1 + below.length;
   }
@@ -140,11 +140,23 @@ export class Parser {
       const message = withContinuation(readBareLine(opened), below);
       const reading = readMessage(message.text);
       if (isJsonPart(opened.text) || (!mayBeAnything && reading.match === undefined)) continue;
-      this.counter.add(message, reading, cursor, below.length);
+      this.counter.add(
+        { ...message, isFrame: [OF_BANNER, OF_SYSTEMD].some((frame) => frame.test(line.text)) },
+        reading,
+        cursor,
+        below.length,
+        this.builder.logs.run,
+      );
       this.uncounted = index + 1 + below.length;
     }
   }
 }
+
+const OF_SYSTEMD = /\bsystemd\[\d+\]: |^-- (?:Logs|Journal|Boot|Reboot|No entries)|^[●×○] \S+\.service\b/;
+
+/** Not every line after `==>`: an agent that can't start says why in the same way. */
+const OF_BANNER =
+  /(?:^|[:|]) {4,}[A-Z][\w .()/-]{2,40}: |==> (?:Starting|Load|Log data|View and|Newer|\w+ agent )/;
 
 function withContinuation(message: LogLine, below: readonly string[]): LogLine {
   return below.length === 0 ? message : { ...message, text: [message.text, ...below].join("\n") };

@@ -161,6 +161,7 @@ const SERVERS: Table<Member> = {
       state: listedState(state),
       agent: tags === undefined ? typed : agentFacts(tagsOf(tags)),
       known: tags === undefined ? "type" : "tags",
+      ...(whole?.["flag"] === "true" && { isLeader: true }),
     };
     return { form: "nomad", value, isTruncated: whole === undefined };
   },

@@ -51,3 +51,7 @@ export function hasPrefixLike(text: string, prefix: string): boolean {
   const shape = (part: string): string => part.replace(/\d/g, "0").trimEnd();
   return shape(text.slice(0, prefix.length)) === shape(prefix);
 }
+
+export function hasOpenQuote(text: string): boolean {
+  return text.split('"').length % 2 === 0;
+}

@@ -1,6 +1,6 @@
 /** Joins log lines that a terminal, an editor or a mail wrapped, and marks those that a screen truncated. */
 import { joinLines, type Line } from "./line.ts";
-import { isDated, SCREEN_WIDTH_MIN, startsMessage } from "./tokens.ts";
+import { hasOpenQuote, isDated, SCREEN_WIDTH_MIN, startsMessage } from "./tokens.ts";
 
 export function unwrapLogs(given: readonly Line[]): readonly Line[] {
   const lines = joinMarked(given);
@@ -72,6 +72,13 @@ const WORD_WRAP_WIDTH_MAX = 160;
 const EARLY_BREAKS_MIN = 3;
 const EARLY_SHARE_MIN = 0.25;
 
+/** The first fields of logfmt, or an item of a join's error. */
+const UNDATED_BEGINNING = /^(?:level=\w+ ts=|(?:ts|time)="?\d{4}-|\s*\* Failed to )/;
+
+function beginsLine(text: string): boolean {
+  return isDated(text) || UNDATED_BEGINNING.test(text);
+}
+
 /** Joins what was wrapped between words, where the next word had no room. Undefined if nothing was. */
 function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
   let width = SCREEN_WIDTH_MIN;
@@ -80,28 +87,41 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
   if (width > WORD_WRAP_WIDTH_MAX) return undefined;
   const wordsOf = ({ text }: Line): string => text.replace(WRAP_MARK, "").replace(/^(?: {1,8}|\t)/, "");
   const isRest = (line: Line | undefined, above: number): boolean => {
-    const word = line === undefined || isDated(line.text) ? undefined : /^\S+/.exec(wordsOf(line))?.[0];
+    const word = line === undefined || beginsLine(line.text) ? undefined : /^\S+/.exec(wordsOf(line))?.[0];
     return word !== undefined && above + 1 + word.length > width;
   };
-  let [breaks, early] = [0, 0];
+  let breaks = 0;
+  let early = 0;
+  let isProved = false;
   const joined = joinEach(
     lines,
     (line, at) => {
       let next = at + 1;
       for (
         let above = line.width;
-        isRest(lines[next], above) && isDated(line.text) && !haveOnePrefix(line, lines[next]);
+        isRest(lines[next], above) && beginsLine(line.text) && !haveOnePrefix(line, lines[next]);
         next += 1
       ) {
         breaks += 1;
         if (above < width - 1) early += 1;
         above = lines[next]?.width ?? 0;
       }
+      isProved ||= isOneMessage(lines.slice(at, next));
       return next - at;
     },
     (parts) => parts.map((part, at) => (at === 0 ? part.text : wordsOf(part))).join(" "),
   );
-  return early >= EARLY_BREAKS_MIN && early >= EARLY_SHARE_MIN * breaks ? joined : undefined;
+  // Where every line is full, a terminal may have wrapped inside of a word.
+  const isEnough = early >= (isProved ? 1 : EARLY_BREAKS_MIN) && early >= EARLY_SHARE_MIN * breaks;
+  return isEnough || (isProved && breaks === 1) ? joined : undefined;
+}
+
+/** No remark closes a quote that a line above it has opened, begins with a field, or stands inside of a join's error. */
+function isOneMessage(parts: readonly Line[]): boolean {
+  const texts = parts.map(({ text }) => text);
+  const closesQuote = texts.some(hasOpenQuote) && !hasOpenQuote(texts.join(""));
+  const rest = texts.slice(1).join(" ");
+  return closesQuote || /^\w+=|\boccurred:$/.test(rest) || (rest !== "" && /^\s*\* /.test(texts[0] ?? ""));
 }
 
 /** Docker puts the container's name before each line of a message. */

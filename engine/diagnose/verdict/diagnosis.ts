@@ -13,6 +13,7 @@ import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
 import { surestMerge, type Finding } from "./finding.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
+import { History } from "./history.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
 import { censusesOf, type PoolCensus } from "./poolCensus.ts";
 import { isMemberList, mainProgram, type Pools } from "./pools.ts";
@@ -58,14 +59,16 @@ export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = 
 export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] = []): Diagnosis {
   const evidence = joinEvidence(texts.map((text) => text.evidence));
   const messages = joinSummaries(texts.map((text) => text.messages));
-  const warnings = weighMessages(messages.groups, evidence.logs);
-  const failures = [...evidence.failures, ...openFailures(messages, evidence.logs)];
-  const examination = examine({ ...evidence, warnings, failures }, lanes);
+  const history = new History(texts, evidence);
+  const warnings = weighMessages(messages.groups, history);
+  const failures = [...evidence.failures, ...openFailures(texts, history)];
+  const logs = history.logs();
+  const examination = examine({ ...evidence, logs, warnings, failures }, lanes);
   const { all: pools, findings } = examination;
   const censuses = censusesOf(pools);
   const lists = pools.pools.filter(isMemberList);
   return {
-    ...judgeText({ ...pools, texts, censuses }, examination),
+    ...judgeText({ ...pools, texts, censuses, history }, examination),
     program: mainProgram(pools),
     findings,
     censuses,

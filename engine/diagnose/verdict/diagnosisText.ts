@@ -27,6 +27,7 @@ import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import { hasReason } from "../../view/verdict.ts";
 import { stepWithoutFinding } from "./steps.ts";
+import { REPEATED_MIN } from "./warnings.ts";
 
 export function findingTitle({
   kind,
@@ -118,6 +119,7 @@ function withoutFinding(diagnosis: Diagnosis): Block[] {
       title(joinMessages([verdict.established, verdict.unchecked.sentence])),
       rows([
         [t`Why`, why],
+        [t`Earlier`, pastTrouble(diagnosis)],
         [t`Do first`, stepWithoutFinding(verdict, program)],
         [t`Not seen`, hidden],
       ]),
@@ -134,8 +136,18 @@ function withoutFinding(diagnosis: Diagnosis): Block[] {
       [t`Why`, gap?.evidence ?? readText(diagnosis)],
       [t`Do first`, gap?.todo ?? ""],
       [t`Also`, ...also],
+      [t`Earlier`, pastTrouble(diagnosis)],
     ]),
   ];
+}
+
+/** The most frequent warning that is over. Any start has a few. */
+function pastTrouble({ warnings }: Diagnosis): Message {
+  const [past] = warnings.filter(({ end }) => end !== undefined).sort((a, b) => b.count - a.count);
+  if (past?.end === undefined || past.count < REPEATED_MIN) return "";
+  const { from, line, text } = past.first;
+  const words = text.replace(/:? [\w-]+=.*/, "");
+  return msg`${from} had "${words}" ${past.count} times from line ${line} on. That ended when ${past.end}.`;
 }
 
 function details(diagnosis: Diagnosis): Block[] {
@@ -143,11 +155,10 @@ function details(diagnosis: Diagnosis): Block[] {
   const questions = new Set(censuses.map((census) => census.question?.sentence));
   const missing = gaps.flatMap(({ what, evidence }) => (questions.has(what) || evidence ? [] : [what]));
   const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check, program)}.`);
-  const logged = warnings
-    .slice(0, WARNINGS_MAX)
-    .map(({ first, count, means }) =>
-      means === "" ? quoted(first, count) : quoted({ ...first, text: textOf(means) }, count),
-    );
+  const logged = warnings.slice(0, WARNINGS_MAX).map(({ first, count, means, end }) => {
+    if (end !== undefined) return msg`${quoted(first, count)} (ended when ${end})`;
+    return quoted({ ...first, text: textOf(means) || first.text }, count);
+  });
   return [
     ...censusSection(diagnosis),
     ...section(title(t`In the log`), logged),

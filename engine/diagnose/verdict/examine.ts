@@ -5,6 +5,7 @@ import { judge, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
+import { failedAtEnd } from "../evidence/memberEvents.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
@@ -45,7 +46,9 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
 }
 
 /** Where a source has compared the lists, its signals have the state that most of them give. */
-export function namesIn({ signals, lists }: Evidence, wanted: MemberState): string[] {
+export function namesIn({ signals, lists, logs }: Evidence, wanted: MemberState): string[] {
+  if (signals.length + lists.length === 0 && wanted === "failed")
+    return [...new Set(logs.flatMap(failedAtEnd))];
   const members = (signals.length > 0 ? signals : lists).flatMap((each) => each.members);
   return [...new Set(members.filter(({ state }) => state === wanted).map(({ name }) => name))];
 }

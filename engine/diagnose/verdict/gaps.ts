@@ -8,6 +8,7 @@ import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
+import type { History } from "./history.ts";
 import type { PoolCensus } from "./poolCensus.ts";
 import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
 import { isClient, isLanSelf, isServer } from "../evidence/member.ts";
@@ -35,6 +36,7 @@ export interface ReadText extends Paste {
 /** Everything that an all-clear is about. */
 export interface Case extends Pools {
   readonly texts: readonly ReadText[];
+  readonly history: History;
   readonly censuses: readonly PoolCensus[];
 }
 

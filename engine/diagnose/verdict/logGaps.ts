@@ -51,7 +51,7 @@ export function shownByExcerpt(given: Case, gaps: readonly Gap[]): Gap[] {
   const { warnings, logs } = given.evidence;
   const [first] = gaps;
   if (first === undefined || !gaps.every(({ isExcerpt }) => isExcerpt)) return [];
-  const open = warnings.find(({ hasEnded }) => !hasEnded);
+  const open = warnings.find(({ end }) => end === undefined);
   if (open !== undefined) return [aboutWarning(open, given)];
   const groups = given.texts.flatMap(({ messages }) => messages.groups);
   const todo = msg`If requests fail, look at TLS, ACLs, storage, and the client's settings.`;
@@ -77,12 +77,8 @@ export function shownByExcerpt(given: Case, gaps: readonly Gap[]): Gap[] {
 
 /** A log that ends during a join or an election doesn't show how that went. */
 export function* unfinishedStarts(given: Case): Generator<Gap> {
-  const { pools, evidence, texts } = given;
-  // An agent syncs with the catalog only through a leader.
-  const hasLeader =
-    evidence.raft.length > 0 ||
-    texts.some(({ messages }) => messages.groups.some(({ match }) => match?.of.id === "in-sync"));
-  for (const log of evidence.logs) {
+  const { pools, evidence, history } = given;
+  for (const log of evidence.logs.filter(({ isOutdated }) => !isOutdated)) {
     const ask = askFor(programOfLog(log, pools));
     const join = factsOf(log, "joinStarted", "joinSucceeded", "joinFailed", "memberJoined").at(-1);
     if (join?.kind === "joinStarted" && pools.length === 0)
@@ -91,7 +87,12 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
         ask: ask.members,
       };
     const state = factsOf(log, "raftFollows", "raftWon", "leaderElected").at(-1);
-    if (state?.kind === "raftFollows" && state.leader === "" && !hasLeader)
+    if (
+      state?.kind === "raftFollows" &&
+      state.leader === "" &&
+      evidence.raft.length === 0 &&
+      !history.hasLeaderAfter(log, state)
+    )
       yield {
         what: msg`${log.from} doesn't show that this server found a leader after line ${state.line}.`,
         ask: ask.raft,

@@ -1,21 +1,16 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
 import { joinMessages } from "../../base/message.ts";
-import type { Ending } from "../catalog/entry.ts";
+import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
-import type { Failure } from "../evidence/failure.ts";
-import type { AgentLog, LogFact } from "../evidence/logFact.ts";
-import { upTo } from "../input/failures.ts";
-import { isHarmless, WARNING_LEVEL, type MessageGroup, type MessageSummary } from "../input/messageGroups.ts";
+import { roleOf, type Failure } from "../evidence/failure.ts";
+import { OF_CONNECTION, upTo, type LoggedFailure } from "../input/failures.ts";
+import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
+import type { Paste } from "../input/paste.ts";
 import { adviceFor } from "./fillIn.ts";
-
-const ENDING_FACTS: Readonly<Record<Ending, readonly LogFact["kind"][]>> = {
-  election: ["leaderElected", "raftWon"],
-  join: ["joinSucceeded", "ringJoined", "serverSeen"],
-  departure: ["memberFailed", "memberLeft"],
-};
+import type { History } from "./history.ts";
 
 /** A message that the catalog calls harmless by itself counts from this many on. */
-const REPEATED_MIN = 3;
+export const REPEATED_MIN = 3;
 
 /** At any level, a line that the catalog doesn't know may be about a failed join or a missing leader. */
 const OUTAGE =
@@ -24,8 +19,7 @@ const OUTAGE =
 const SEVERITIES: readonly LoggedWarning["severity"][] = ["error", "warning", "notice"];
 
 /** The most severe first; of equally severe ones, those with a lasting cause. */
-export function weighMessages(groups: readonly MessageGroup[], logs: readonly AgentLog[]): LoggedWarning[] {
-  const facts = logs.flatMap((log) => log.facts);
+export function weighMessages(groups: readonly MessageGroup[], history: History): LoggedWarning[] {
   return [...groups]
     .sort((a, b) => Number(hasLastingCause(b)) - Number(hasLastingCause(a)))
     .flatMap((group) => {
@@ -33,16 +27,14 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
       const [first] = group.lines;
       if (severity === undefined || first === undefined) return [];
       const { entry, causes } = adviceFor(group);
-      const hasEnded = isOver(group, facts);
+      const end = history.endOf(group.key, [...endingsOf(group), ...callEndingsOf(group), "start"]);
       const isCause = hasLastingCause(group);
-      const isEffect = isCause
-        ? causes.some(({ of }) => of.isPassing !== true && of.fails)
-        : [entry, ...causes].some((each) => each?.of.fails);
       const [part] = isCause ? causes.filter(({ of }) => of.isPassing !== true) : [entry ?? causes[0]];
       return {
         id: group.match?.of.id ?? "",
-        severity: hasEnded ? "notice" : severity,
-        hasEnded,
+        key: group.key,
+        severity: end === undefined ? severity : "notice",
+        end,
         product: group.first.product,
         isOfConsul: group.match?.of.saidBy === "Consul",
         first: { ...first, text: errorIn(group) },
@@ -51,8 +43,8 @@ export function weighMessages(groups: readonly MessageGroup[], logs: readonly Ag
           part?.means ?? "",
           isCause || entry === undefined ? "" : (causes[0]?.means ?? ""),
         ]),
-        todo: part?.todo ?? "",
-        shows: isEffect ? "effect" : isCause ? "cause" : endingsOf(group).length > 0 ? "effect" : undefined,
+        todo: end === undefined ? (part?.todo ?? "") : "",
+        shows: causeOrEffect(group),
       } as const;
     })
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -91,46 +83,41 @@ function severityOf(group: MessageGroup): LoggedWarning["severity"] | undefined 
   return needsAction || causes.length > 0 ? "notice" : undefined;
 }
 
-function endingsOf({ match, causes }: MessageGroup): LogFact["kind"][] {
-  return [match, ...causes]
-    .flatMap((each) => each?.of.endedBy ?? [])
-    .flatMap((ending) => ENDING_FACTS[ending]);
+function causeOrEffect(group: MessageGroup): LoggedWarning["shows"] {
+  const { match, causes } = group;
+  if (hasLastingCause(group))
+    return causes.some(({ of }) => of.isPassing !== true && of.fails) ? "effect" : "cause";
+  return [match, ...causes].some((each) => each?.of.fails) || endingsOf(group).length > 0
+    ? "effect"
+    : undefined;
 }
 
-function isOver(group: MessageGroup, facts: readonly LogFact[]): boolean {
-  const { lines, count, lastAtMs } = group;
-  const endings = endingsOf(group);
-  const lastLine = lines[count - 1]?.line ?? Infinity;
-  const isLater = ({ atMs, line }: LogFact): boolean =>
-    atMs === undefined || lastAtMs === undefined ? line > lastLine : atMs >= lastAtMs;
-  return endings.length > 0 && facts.some((fact) => endings.includes(fact.kind) && isLater(fact));
+function endingsOf({ match, causes }: MessageGroup): Ending[] {
+  return [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
 }
 
-/** A failure that a log doesn't repeat for this long has passed, ms. A failed join stays failed. */
-const PASSED_MS = 300_000;
+/** That a peer is back says nothing about a certificate, a token or a leader. */
+function callEndingsOf({ match, causes }: MessageGroup): readonly Ending[] {
+  const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
+  return match?.of.call !== undefined && isOfConnection ? CALL_ENDINGS[match.of.call] : [];
+}
 
 /** The failures that the logs don't show to be over, the most frequent first. */
-export function openFailures({ failures, groups }: MessageSummary, logs: readonly AgentLog[]): Failure[] {
-  const endMs = groups.reduce((latest, { lastAtMs = 0 }) => Math.max(latest, lastAtMs), 0);
-  const latest = new Map<string, LogFact>();
-  for (const fact of logs.flatMap((log) => log.facts)) {
-    const kind = fact.kind === "raftFollows" && fact.leader !== "" ? "leaderElected" : fact.kind;
-    latest.set(kind, fact);
-    if ("ip" in fact) latest.set(`${kind}/${fact.ip}`, fact);
-    if (fact.kind === "memberJoined") latest.delete(`memberLeft/${fact.ip}`);
-  }
-  const isOpen = ({ error, to, purpose, lastLine, lastAtMs }: Failure): boolean => {
-    const isJoin = purpose === "join" || error === "notJoined";
-    const isElection = error === "noLeader" || error === "noPeers";
-    const ofLayer = isJoin ? ENDING_FACTS.join : isElection ? ENDING_FACTS.election : [];
-    // A join also succeeds if the only name that resolves is the agent's own.
-    const endings = error === "noName" ? ["memberJoined", "ringJoined"] : [`memberJoined/${to}`, ...ofLayer];
-    const isEnded = endings
-      .flatMap((key) => latest.get(key) ?? [])
-      .some(({ atMs, line }) =>
-        atMs === undefined || lastAtMs === undefined || atMs === lastAtMs ? line > lastLine : atMs > lastAtMs,
-      );
-    return !isEnded && !latest.has(`memberLeft/${to}`) && (isJoin || endMs - (lastAtMs ?? endMs) < PASSED_MS);
-  };
-  return failures.filter(isOpen).sort((a, b) => b.count - a.count);
+export function openFailures(texts: readonly Paste[], history: History): Failure[] {
+  const isOpen = (failure: LoggedFailure, text: Paste): boolean =>
+    history.endOf(failure.key, [...endingsOfFailure(failure), "leave", "start"], [text]) === undefined;
+  return texts
+    .flatMap((text) => text.messages.failures.filter((failure) => isOpen(failure, text)))
+    .sort((a, b) => b.count - a.count);
+}
+
+function endingsOfFailure(failure: Failure): readonly Ending[] {
+  const { error, purpose, to } = failure;
+  // A join also succeeds if the only name that resolves is the agent's own.
+  if (error === "noName") return purpose === "join" ? ["member"] : ["member", "quiet"];
+  if (purpose === "join" || error === "notJoined") return ["join", "return"];
+  if (error === "noPeers" || error === "noLeader") return ["election", "bootstrap", "quiet"];
+  if (!OF_CONNECTION.includes(error)) return to === "" ? ["quiet"] : ["return", "quiet"];
+  if (roleOf(failure) !== "rpc") return CALL_ENDINGS.gossip;
+  return error === "cut" ? CALL_ENDINGS.broken : CALL_ENDINGS.raft;
 }

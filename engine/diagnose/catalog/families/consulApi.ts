@@ -35,6 +35,7 @@ export const CONSUL_API = family("Consul", [
     example:
       'RPC failed to server: method=Catalog.Register server=10.1.0.1:8300 error="rpc error making call: No cluster leader"',
     weight: "watch",
+    call: "broken",
     means: "This client sent a request to the server {server} and got an error.",
     todo: "Check the reason. If {server} doesn't belong to this client's cluster, the client has joined another one.",
     source: "consul agent/consul/client.go, RPC",

@@ -92,6 +92,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     line: /^(?:error getting|failed retrieving) server health: server=(?<server>\S+) error=.+$/s,
     example: 'failed retrieving server health: server=web-3.global error="context deadline exceeded"',
     weight: "watch",
+    call: "raft",
     means:
       "{server} didn't report its health to autopilot over the RPC port. Autopilot asks again every two seconds.",
     todo: "If {server} is running, this server can't reach its RPC port 4647. Check the error.",

@@ -54,6 +54,7 @@ export const PROBES = family("memberlist", [
     line: /^memberlist: Refuting a dead message \(from: (?<by>.+)\)$/,
     example: "memberlist: Refuting a dead message (from: web-1)",
     weight: "act",
+    endedBy: ["join"],
     means:
       "{by} had declared this agent failed, and the pool believed it. This agent is alive and refuted with a higher incarnation number. Other members log that it joined again.",
     todo: "Find out why it was unreachable for so long: a pause, a network outage, or two agents with this name.",
@@ -86,6 +87,7 @@ export const PROBES = family("memberlist", [
     line: /^memberlist: Failed fallback (?:TCP )?ping: (?<reason>.+)$/,
     example: "memberlist: Failed fallback TCP ping: dial tcp 10.1.0.3:7946: i/o timeout",
     weight: "watch",
+    call: "gossip",
     means: "After the UDP ping, the TCP connection to the probed member failed too: {reason}.",
     todo: "Find the member's name in the lines around this one. It is suspected next, unless another member reached it.",
     source: "memberlist state.go, probeNode",
@@ -118,6 +120,7 @@ export const PROBES = family("memberlist", [
     example:
       "memberlist: Failed to send UDP ping: write udp 10.1.0.1:7946->10.1.0.3:7946: sendto: operation not permitted",
     weight: "act",
+    call: "gossip",
     means: "This host couldn't send the ping: {reason}.",
     todo: "Check this host. The cause is its firewall (“operation not permitted”), its routes (“no route to host”, “network is unreachable”), or its interface.",
     source: "memberlist state.go, probeNode; net.go, handleIndirectPing",
@@ -128,6 +131,7 @@ export const PROBES = family("memberlist", [
     example:
       "memberlist: Failed to send ack: write udp 10.1.0.1:7946->10.1.0.3:7946: sendto: operation not permitted from=10.1.0.3:7946",
     weight: "act",
+    call: "gossip",
     means:
       "This agent was pinged and couldn't send the answer: {reason}. The member that pinged it will suspect it.",
     todo: "Check this host's own firewall and routes for that address.",
@@ -139,6 +143,7 @@ export const PROBES = family("memberlist", [
     example:
       "memberlist: Failed to send gossip to 10.1.0.3:7946: write udp 10.1.0.1:7946->10.1.0.3:7946: sendto: operation not permitted",
     weight: "act",
+    call: "gossip",
     means: "This host couldn't send gossip to {to}: {reason}.",
     todo: "Check this host's firewall and routes for {to}.",
     source: "memberlist state.go, gossip",

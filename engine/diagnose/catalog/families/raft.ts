@@ -7,6 +7,7 @@ export const RAFT = family("Raft", [
     line: /^(?:raft-net: )?failed to (?:decode incoming command|accept connection): .*$/i,
     example: 'failed to decode incoming command: error="transport shutdown"',
     weight: "watch",
+    call: "broken",
     means: "A connection from another server ended in the middle of a message.",
     todo: "Nothing during a restart. If it repeats, something other than a server may use the RPC port.",
     source: "hashicorp/raft net_transport.go, handleConn and listen",
@@ -16,6 +17,7 @@ export const RAFT = family("Raft", [
     line: /^(?:raft: )?[Ff]ailed to get log(?: at index (?<at>\d+): (?<reason>.+)|: index=(?<index>\d+) error=.+)$/,
     example: "raft: Failed to get log at index 90118: log not found",
     weight: "watch",
+    endedBy: ["replication"],
     means:
       "This server doesn't have the entry {at}{index} in its log. If a follower is that far behind, the leader sends it a snapshot.",
     todo: "Nothing, if the follower catches up. If the line repeats, a server may have the log of another cluster. {copyRaft} Then compare `{listPeers}` on all servers.",
@@ -73,6 +75,7 @@ export const RAFT = family("Raft", [
     line: /^(?:raft: )?rejecting (?:pre-)?vote request (?:from \S+ )?since (?<why>.+)$/i,
     example: "rejecting vote request since node is not in configuration: from=10.2.0.3:8300",
     weight: "act",
+    call: "raft",
     endedBy: ["election"],
     means: "Another server asks for a vote and doesn't get it: {why}.",
     todo: "Check that server. If it isn't in the configuration, it belongs to another cluster, or was removed and still runs. If it asks while there is a leader, it can't reach that leader. Check the RPC port between the two.",
@@ -83,6 +86,7 @@ export const RAFT = family("Raft", [
     line: /^(?:raft: )?failed to contact(?:(?<quorum> quorum of nodes, stepping down)|: server-id=.*| \S+ in \S+)$/i,
     example: "failed to contact quorum of nodes, stepping down",
     weight: "act",
+    call: "raft",
     endedBy: ["election"],
     means:
       "The leader can't reach one or all of the other servers on their RPC port. Without more than half of them it steps down, and nothing can be written.",
@@ -97,6 +101,7 @@ export const RAFT = family("Raft", [
     example:
       'failed to heartbeat to: peer=10.1.0.3:8300 error="read tcp 10.1.0.1:37167->10.1.0.3:8300: i/o timeout"',
     weight: "act",
+    call: "raft",
     means: "Another server of the Raft configuration didn't answer on its RPC port.",
     todo: "Check whether it is running and that port is open ({rpcPort}). If it isn't one of your servers, it must be removed from Raft.",
     // Only a server without a leader asks for votes.
@@ -109,6 +114,8 @@ export const RAFT = family("Raft", [
     example:
       'unable to get address for server, using fallback address: id=578440f4 fallback=10.1.0.3:8300 error="Could not find address for server id 578440f4"',
     weight: "act",
+    endedBy: ["election"],
+    call: "raft",
     means:
       "The server {id} is a Raft peer, but gossip doesn't know it now. Raft keeps using its last address, {address}.",
     todo: "Compare list-peers with the members. The server is down, unreachable, or belongs to another cluster and was left in Raft by a merge.",
@@ -119,6 +126,7 @@ export const RAFT = family("Raft", [
     line: /^failed to flush response: error=.+$/,
     example: 'failed to flush response: error="write tcp 10.1.0.1:8300->10.1.0.3:50079: write: broken pipe"',
     weight: "watch",
+    call: "broken",
     means: "Another server closed its Raft connection before it received the answer.",
     todo: "Nothing, if it was restarted.",
     source: "raft net_transport.go, handleConn",
@@ -173,7 +181,7 @@ export const RAFT = family("Raft", [
     line: /^(?:raft: )?appendEntries(?: to .*)? rejected, sending older logs(?:: peer="?\{\w+ \S+ (?<peer>\S+?)\}"? next=(?<next>\d+)| .*)$/i,
     example: 'appendEntries rejected, sending older logs: peer="{Nonvoter 04df45f5 10.1.0.3:8300}" next=30',
     weight: "act",
-    endedBy: ["election"],
+    endedBy: ["election", "replication"],
     mayBeHarmless: true,
     means:
       "The log of {peer} differs from the leader's. The leader goes back and will overwrite it from entry {next}. If the server was only away, this is normal. If it belongs to another cluster, it loses its own log.",
@@ -235,7 +243,7 @@ export const RAFT = family("Raft", [
     line: /^(?:raft: )?(?:no known peers, aborting election|not part of (?:a )?stable configuration, aborting election)$/i,
     example: "no known peers, aborting election",
     weight: "act",
-    endedBy: ["election"],
+    endedBy: ["election", "bootstrap"],
     means:
       "This server isn't in any Raft configuration that it knows. It doesn't start an election and waits to be added.",
     todo: "Check its join lines. A new server waits until bootstrap_expect servers have met or a leader adds it.",

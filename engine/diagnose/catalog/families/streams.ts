@@ -66,6 +66,7 @@ export const STREAMS = family("memberlist", [
     line: /^memberlist: Push\/Pull with (?<member>.+?) failed: (?<reason>.+)$/,
     example: "memberlist: Push/Pull with web-3 failed: dial tcp 10.1.0.3:7946: i/o timeout",
     weight: "watch",
+    call: "gossip",
     means:
       "The regular exchange with {member} failed: {reason}. This agent chooses another member next time.",
     todo: "Check the reason. If it is a timeout and repeats for many members, TCP on the gossip port may be blocked. If the reason names a member, one of the two sides doesn't accept that member.",

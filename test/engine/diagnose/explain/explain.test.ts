@@ -270,3 +270,16 @@ it("names a server by its node ID, which is no secret", () => {
   );
   expect(text).toContain(`copy its log to ${id}`);
 });
+
+it("leaves out banners and systemd's lines, but not why an agent didn't start", () => {
+  const lines = [
+    "-- Logs begin at Mon 2026-03-02 09:00:00 UTC. --",
+    "Mar 02 10:00:00 oak systemd[1]: Started Nomad.",
+    "Mar 02 10:00:01 oak nomad[7]: ==> Nomad agent configuration:",
+    "Mar 02 10:00:01 oak nomad[7]:              Log Level: INFO",
+    "Mar 02 10:00:01 oak nomad[7]: ==> the tea is cold",
+  ];
+  const text = explainText(explain(lines.join("\n")));
+  expect(text).toContain("the tea is cold");
+  expect(text).not.toMatch(/Logs begin|Started|configuration|Log Level/);
+});

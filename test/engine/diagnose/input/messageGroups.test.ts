@@ -11,14 +11,14 @@ it("keeps the count, the first lines, the members and the times of each entry", 
   const suspects = [1, 2, 1, 3].map(
     (n) => `[INFO] agent: memberlist: Suspect elm-${n} has failed, no acks received`,
   );
-  const { groups } = summaryOf("[DEBUG] agent: Node info in sync", ...suspects);
+  const { groups, runs } = summaryOf("[DEBUG] agent: Node info in sync", ...suspects);
   expect(groups.map(isHarmless)).toEqual([true, false]);
   expect(groups[1]).toMatchObject({
     count: 4,
     lines: [{ line: 2 }, { line: 3 }, { line: 4 }],
     members: ["elm-1", "elm-2", "elm-3"],
-    lastAtMs: Date.UTC(2026, 3, 2, 0, 0, 4),
   });
+  expect(runs[0]?.latest.get("suspect")?.get("")?.atMs).toBe(Date.UTC(2026, 3, 2, 0, 0, 4));
 });
 
 it("tells an unknown warning about the pool from other unknown messages", () => {

@@ -1,0 +1,250 @@
+/**
+ * A log is a history, and the answer is about its end. Only this file decides whether a logged trouble is over.
+ *
+ * Invariant: a trouble must have ended in every log that has it, and for every peer that it names.
+ */
+import { memoize } from "../../base/collections.ts";
+import { msg, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
+import type { Ending } from "../catalog/entry.ts";
+import type { TurnKind } from "../catalog/turns.ts";
+import type { Evidence } from "../evidence/evidence.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import {
+  factsOf,
+  lastEventOf,
+  memberEvents,
+  ownName,
+  strangersWithHistory,
+  type MemberEvent,
+} from "../evidence/memberEvents.ts";
+import { ipOf } from "../evidence/raft.ts";
+import type { Paste } from "../input/paste.ts";
+import { isAfter, type Latest, type Moment, type Run } from "../input/runs.ts";
+
+interface AgentRun extends Run {
+  readonly log: AgentLog | undefined;
+  /** The latest time in it, and the earliest that was kept; NaN without times. */
+  readonly endMs: number;
+  readonly beginMs: number;
+}
+
+/** The last time that a run has a trouble with one peer. */
+interface Sighting extends Latest {
+  readonly run: AgentRun;
+  readonly peer: string;
+}
+
+/** A call that still failed would be logged again within this time, ms. */
+const QUIET_MS = 300_000;
+/** The longest that Raft waits for a leader, or between two calls to a peer, ms. */
+const ELECTION_MS = 20_000;
+/** How many of the following runs are searched for an ending. */
+const SEQUELS_MAX = 50;
+
+export class History {
+  private readonly runs: readonly AgentRun[];
+  /** The names and addresses of the servers that pasted lists show as leaders. */
+  private readonly leaders: readonly { readonly name: string; readonly ip: string }[];
+
+  constructor(
+    private readonly texts: readonly Paste[],
+    private readonly evidence: Evidence,
+  ) {
+    const { lists, raft } = evidence;
+    this.runs = texts.flatMap(runsOf).sort((a, b) => (a.endMs || 0) - (b.endMs || 0));
+    const peers = raft.flatMap((each) => each.peers.filter(({ leader }) => leader));
+    this.leaders = [
+      ...lists.flatMap(({ members }) => members.filter(({ isLeader }) => isLeader)),
+      ...peers.map(({ node, address }) => ({ name: node, ip: ipOf(address) })),
+    ];
+  }
+
+  /** What ended the messages or failures with this key in these texts; undefined while they are open. */
+  endOf(key: string, endings: readonly Ending[], texts = this.texts): Message | undefined {
+    if (texts.some(({ messages }) => messages.count > 0 && messages.runs.length === 0)) return undefined;
+    let end: Message | undefined;
+    for (const run of texts.flatMap(runsOf))
+      for (const [peer, moment] of run.latest.get(key) ?? []) {
+        const ending = endings.find((each) => this.hasEnded(each, { ...moment, run, peer }));
+        if (ending === undefined) return undefined;
+        end = this.describe(ending, run);
+      }
+    return end;
+  }
+
+  /** The logs, without what a later start of their agent has replaced. No restart undoes a merge of Raft. */
+  logs(): AgentLog[] {
+    const { logs, lists } = this.evidence;
+    const outdated = new Set(this.runs.filter((run) => this.wasRestarted(run)).map(({ log }) => log));
+    if (outdated.size === 0) return [...logs];
+    const events = logs.filter((log) => !outdated.has(log)).flatMap(memberEvents);
+    const current = new Set([...events, ...lists.flatMap(({ members }) => members)].map(({ name }) => name));
+    return logs.map((log) => {
+      if (!outdated.has(log)) return log;
+      const isRemoved = (name: string): boolean =>
+        !hasRaft(log.product) && !current.has(name) && lastEventOf(log, name)?.kind === "memberForced";
+      const facts = log.facts.filter((fact) =>
+        "name" in fact ? !isRemoved(fact.name) : fact.kind !== "joinFailed",
+      );
+      return { ...log, facts, isOutdated: true, symptoms: [], mentioned: [] };
+    });
+  }
+
+  /** Whether the server found a leader after this line, or a list names one. */
+  hasLeaderAfter(log: AgentLog, moment: Moment): boolean {
+    const run = this.runs.find((each) => each.log === log);
+    if (run === undefined) return false;
+    return this.listedLeader(run) !== undefined || this.shows({ ...moment, run }, "served");
+  }
+
+  private hasEnded(ending: Ending, seen: Sighting): boolean {
+    const { run, peer } = seen;
+    const event = run.log && lastEventOf(run.log, peer);
+    const isDown = isFailure(event);
+    const isReplicating = (): boolean =>
+      this.shows(seen, "replicating", peer) ||
+      (event !== undefined && this.shows(seen, "replicating", event.ip));
+    switch (ending) {
+      case "start":
+        return this.wasRestarted(run);
+      case "join":
+        return this.shows(seen, "joined");
+      case "member":
+        return this.shows(seen, "met");
+      case "departure":
+        return this.shows(seen, "departed");
+      case "leave":
+        return event?.kind === "memberLeft";
+      case "bootstrap":
+        return (
+          run.log?.product === "nomad" && run.latest.has("following") && this.shows(seen, "bootstrapped")
+        );
+      case "election":
+        return this.shows(seen, "elected") || this.shows(seen, "served") || this.followsSilently(seen);
+      case "return":
+        return (peer !== "" && this.shows(seen, "met", peer)) || hasReturned(seen);
+      case "reconnection":
+        // An agent is its own accuser when it reads the accusation in another member's list.
+        return nameOf(run) !== "" && !isDown && this.shows(seen, "refuted", nameOf(run));
+      case "replication":
+        return !isStranger(seen) && (isReplicating() || wasRemoved(seen));
+      case "otherLeader":
+        return !isDown && !this.shows(seen, "won") && this.hasEnded("election", seen);
+      case "quiet":
+        return !isDown && run.endMs - (seen.atMs ?? NaN) >= QUIET_MS;
+    }
+  }
+
+  private describe(ending: Ending, run: AgentRun): Message {
+    const leader = this.listedLeader(run);
+    return leader === undefined ? WORDS[ending] : msg`${WORDS[ending]}, and ${leader} leads now`;
+  }
+
+  private shows(seen: Moment & Pick<Sighting, "run">, kind: TurnKind, peer = ""): boolean {
+    return [seen.run, ...this.sequelsOf(seen.run)].some((run) => {
+      const turn = run.latest.get(kind)?.get(peer);
+      return turn !== undefined && isAfter(turn, seen);
+    });
+  }
+
+  /** Later runs and rotated files, unless they are known to be another agent's. */
+  private readonly sequelsOf = memoize((run: AgentRun): AgentRun[] => {
+    const next = this.runs.indexOf(run) + 1;
+    return this.runs
+      .slice(next, next + SEQUELS_MAX)
+      .filter((other) => other.beginMs >= run.endMs && isSameAgent(run, other) !== false);
+  });
+
+  private wasRestarted(run: AgentRun): boolean {
+    return this.sequelsOf(run).some((other) => isSameAgent(run, other) === true && cameUp(other));
+  }
+
+  /** A follower of Nomad logs no election. Without a leader, it would time out, or say that it has no peers. */
+  private followsSilently({ run, atMs = NaN, lastedMs }: Sighting): boolean {
+    const start = run.latest.get("following")?.get("");
+    if (run.log?.product !== "nomad" || start === undefined) return false;
+    const has = (kind: TurnKind): boolean => this.shows({ ...start, run }, kind);
+    if (has("timedOut") || (has("peerless") && !has("bootstrapped") && !has("served"))) return false;
+    const leader = this.listedLeader(run);
+    const isListed = leader !== undefined && leader !== nameOf(run);
+    // A list has no time, so it can't outrank a trouble that has lasted to the end of the log.
+    const hasLasted = lastedMs > ELECTION_MS && atMs - (start.atMs ?? NaN) > ELECTION_MS;
+    if (hasLasted) return run.endMs - atMs > QUIET_MS;
+    return isListed || run.endMs - atMs > ELECTION_MS;
+  }
+
+  /** Only a leader that the agent last saw alive counts: the list may be older, or of another cluster. */
+  private listedLeader(run: AgentRun): string | undefined {
+    const { log } =
+      this.sequelsOf(run)
+        .filter((other) => isSameAgent(run, other))
+        .at(-1) ?? run;
+    return log && this.leaders.find(({ ip }) => lastEventOf(log, ip)?.kind === "memberJoined")?.name;
+  }
+}
+
+const WORDS: Readonly<Record<Ending, Message>> = {
+  start: msg`the agent was restarted`,
+  join: msg`the agent joined`,
+  member: msg`a member joined`,
+  departure: msg`a member went away`,
+  leave: msg`that member left`,
+  bootstrap: msg`the servers met`,
+  election: msg`a leader was elected`,
+  return: msg`the member came back or left`,
+  reconnection: msg`the agent reached its pool again`,
+  replication: msg`the server caught up or was removed`,
+  otherLeader: msg`another server took the lead`,
+  quiet: msg`the log went on for 5 minutes without it`,
+};
+
+const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
+  const logs = new Map(evidence.logs.map((log) => [log.run, log]));
+  return messages.runs.map((run) => {
+    const moments = [...run.latest.values()].flatMap((peers) => [...peers.values()]);
+    const times = moments.flatMap(({ atMs }) => atMs ?? []).sort((a, b) => a - b);
+    return { ...run, log: logs.get(run.number), beginMs: times[0] ?? NaN, endMs: times.at(-1) ?? NaN };
+  });
+});
+
+function nameOf({ log }: AgentRun): string {
+  return log === undefined ? "" : ownName(log);
+}
+
+/** Undefined if the logs don't say. */
+function isSameAgent(one: AgentRun, other: AgentRun): boolean | undefined {
+  if (nameOf(one) !== "" && nameOf(other) !== "") return nameOf(one) === nameOf(other);
+  return one.log?.ip && other.log?.ip ? one.log.ip === other.log.ip : undefined;
+}
+
+/** A start alone proves nothing. Whether a server then found a leader is asked by `unfinishedStarts`. */
+const cameUp = memoize(({ log, latest }: AgentRun): boolean => {
+  if (log?.hasStart !== true) return false;
+  const isInCluster = latest.has("won") || memberEvents(log).some(({ name }) => name !== ownName(log));
+  return isInCluster && (!hasRaft(log.product) || latest.has("following") || latest.has("served"));
+});
+
+/** If the line names no peer, any member that had failed counts. */
+function hasReturned(seen: Sighting): boolean {
+  const { log } = seen.run;
+  if (log === undefined) return false;
+  const peers = seen.peer === "" ? factsOf(log, "memberFailed").map(({ name }) => name) : [seen.peer];
+  return peers
+    .flatMap((peer) => lastEventOf(log, peer) ?? [])
+    .some((event) => !isFailure(event) && isAfter(event, seen));
+}
+
+function isFailure(event: MemberEvent | undefined): boolean {
+  return event?.kind === "memberFailed" || event?.kind === "memberForced";
+}
+
+/** Raft calls a peer once more after it has removed it. */
+function wasRemoved({ run, peer, atMs = NaN }: Sighting): boolean {
+  return atMs - (run.latest.get("removed")?.get(peer)?.atMs ?? NaN) < ELECTION_MS;
+}
+
+/** That a server of another cluster catches up is no cure: it has lost its own data. */
+function isStranger({ run: { log }, peer }: Sighting): boolean {
+  return log !== undefined && strangersWithHistory(log).some(({ address }) => ipOf(address) === peer);
+}

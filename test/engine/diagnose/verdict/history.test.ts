@@ -1,0 +1,78 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { explain } from "../../../../engine/diagnose/explain/explain.ts";
+import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
+import { diagnose, type Diagnosis } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+
+/** A file of a real cluster, up to this line. */
+function captured(file: string, lastLine = Infinity): string {
+  return readFileSync(`test/fixtures/scenes/${file}`, "utf8").split("\n").slice(0, lastLine).join("\n");
+}
+
+function diagnosisOf(...texts: string[]): Diagnosis {
+  return diagnose(texts.map((text, at) => ({ name: `${at}.log`, text })));
+}
+
+function outcomeOf(...texts: string[]): string {
+  return diagnosisOf(...texts).verdict.outcome;
+}
+
+it.each([
+  ["consul-recovered", "prod-server-1", 85, 203],
+  ["consul-port-reopened", "prod-server-1", 63, 112],
+  ["consul-client-reconnected", "prod-client-1", 35, 65],
+  ["nomad-port-reopened", "prod-server-1", 47, 79],
+  ["nomad-port-reopened", "prod-server-3", 36, 101],
+  ["nomad-wiped", "prod-server-1", 40, 132],
+  ["serf-separated", "prod-node-1", 29, 77],
+])(
+  "%s: a healthy list doesn't clear the log of %s if it ends in lines %i to %i",
+  (scene, agent, first, last) => {
+    const list = captured(`${scene}/members.txt`);
+    const isWellAt = (line: number): boolean =>
+      outcomeOf(list, captured(`${scene}/${agent}.log`, line)) === "well";
+    expect(Array.from({ length: last - first + 1 }, (_, at) => first + at).filter(isWellAt)).toEqual([]);
+    expect(isWellAt(Infinity)).toBe(true);
+  },
+);
+
+describe("a trouble stays open", () => {
+  const blocked = captured("consul-port-reopened/prod-server-1.log", 96);
+
+  it("if only another agent's log has an election or a restart", () => {
+    for (const other of ["prod-server-3", "prod-client-1"]) {
+      const log = captured(`consul-port-reopened/${other}.log`);
+      expect(outcomeOf(blocked, log)).toBe("trouble");
+      expect(outcomeOf(`${blocked}\n${log}`)).toBe("trouble");
+    }
+  });
+
+  it("if the newest line comes first", () => {
+    expect(outcomeOf(blocked.split("\n").slice(12).reverse().join("\n"))).toBe("trouble");
+  });
+
+  it("if the server that catches up has brought a history of its own", () => {
+    const log = captured("nomad-new-leader/prod-server-1.log");
+    expect(outcomeOf(log)).toBe("well");
+    expect(outcomeOf(log.replace("next=1", "next=40"))).not.toBe("well");
+  });
+
+  it("if the log ends with a failed member", () => {
+    expect(outcomeOf(captured("consul-client-reconnected/prod-server-2.log", 49))).toBe("trouble");
+  });
+});
+
+describe("a quorum that was lost and recovered", () => {
+  const log = captured("nomad-recovered/prod-server-1.log");
+
+  it("is told as past", () => {
+    expect(diagnosisText(diagnosisOf(log))).toMatch(/Earlier .*failed to heartbeat.* ended when/);
+  });
+
+  it("is explained without a step", () => {
+    const text = explainText(explain(log, diagnosisOf(log)));
+    expect(text).toContain("That ended when");
+    expect(text).not.toMatch(/cp -a|peers\.json/);
+  });
+});
