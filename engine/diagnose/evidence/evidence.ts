@@ -83,6 +83,7 @@ export interface MemberCount {
   readonly from: string;
   readonly poolType: PoolType;
   readonly members: number;
+  readonly failed?: number;
   /** No agent's count: so many Alertmanagers run or are configured as peers. */
   readonly isDeployed?: true;
 }

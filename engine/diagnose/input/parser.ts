@@ -24,6 +24,8 @@ export interface Paste {
   readonly unreadCount: number;
   /** The text has more lines or lists than are read. */
   readonly isCutOff: boolean;
+  /** A debug archive, which people take for a picture of the whole cluster. */
+  readonly isArchive?: true;
 }
 
 /** The order matters: root's prompt `#` looks like a heading, and a remark such as `--- snip ---` too. */

@@ -72,7 +72,10 @@ export function findRecords(value: unknown, command: Command): Found {
       const text = asText(one);
       const count = /^serf(?:_lan|_wan)?$/.test(key) ? Number(field(asRecord(one), "members")) : 0;
       if (key === "raft_peers" && text !== undefined) walk(text.split(","), inner, "", depth + 1);
-      if (count > 0) counts.push({ poolType: key === "serf_wan" ? "wan" : "lan", members: count });
+      if (count > 0) {
+        const failed = Number(field(asRecord(one), "failed")) || 0;
+        counts.push({ poolType: key === "serf_wan" ? "wan" : "lan", members: count, failed });
+      }
       const servers = key.toLowerCase() === "servers" ? asRecord(one) : undefined;
       if (servers !== undefined) walk(Object.values(servers), inner, "", depth + 1);
       else if (typeof one === "object") walk(one, inner, key, depth + 1);

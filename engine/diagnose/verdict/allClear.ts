@@ -5,6 +5,7 @@ import { counterparts } from "./comparison.ts";
 import { namesIn, type Examination } from "./examine.ts";
 import {
   incompleteLists,
+  missingList,
   serversOutsideWan,
   unexplainedDifferences,
   unreadLines,
@@ -32,6 +33,8 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   unexplainedWarnings,
   // Each join and each election that they show has come to an end.
   unfinishedStarts,
+  // An archive has the list that matters.
+  missingList,
 ];
 
 export function judgeText(

@@ -1,7 +1,7 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
-import type { Message } from "../../base/message.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
-import { judge, type Verdict } from "../../view/verdict.ts";
+import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -9,7 +9,7 @@ import { failedAtEnd } from "../evidence/memberEvents.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
-import { mainProgram, poolsOf, type Pools } from "./pools.ts";
+import { mainProgram, poolsOf, unlistedFailures, type Pools } from "./pools.ts";
 
 export interface Examination {
   readonly all: Pools;
@@ -32,7 +32,7 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
       failed: namesIn(evidence, "failed"),
       suspect: namesIn(evidence, "suspect"),
       questions: censusesOf(all).flatMap(({ question }) => question?.sentence ?? []),
-      reasons: gaps.map((sentence) => ({ kind: "gap", sentence })),
+      reasons: [...countedAsFailed(all), ...gaps.map((sentence) => ({ kind: "gap", sentence }) as const)],
       shown,
       seen: {
         kind: poolKindOf(mainProgram(all)),
@@ -43,6 +43,12 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
       },
     });
   return { all, findings, verdict };
+}
+
+function countedAsFailed(all: Pools): Reason<never>[] {
+  const { failed = 0, members = 0 } = unlistedFailures(all) ?? {};
+  const sentence = msg`${failed} of ${members} members ${failed}{has|have} failed, by the agent's own count.`;
+  return failed === 0 ? [] : [{ kind: "failed", sentence }];
 }
 
 /** Where a source has compared the lists, its signals have the state that most of them give. */

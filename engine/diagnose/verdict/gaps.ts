@@ -1,5 +1,6 @@
 /** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
-import { listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { environmentOf } from "../census/names.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
@@ -10,7 +11,15 @@ import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { History } from "./history.ts";
 import type { PoolCensus } from "./poolCensus.ts";
-import { grouped, isComplete, mainProgram, type Pool, type Pools } from "./pools.ts";
+import {
+  grouped,
+  hasOwnList,
+  isComplete,
+  mainProgram,
+  unlistedFailures,
+  type Pool,
+  type Pools,
+} from "./pools.ts";
 import { isClient, isLanSelf, isServer } from "../evidence/member.ts";
 import { ASK, askFor, askMembers, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
@@ -59,7 +68,8 @@ export function* unreadLines(given: Case): Generator<Gap> {
     yield { what: tooLong(name), ask: ask.members };
   // Logs, metrics and the pages of single rings only add to a ring's member list.
   const hasRingMembers = lists.some(({ ring }) => ring === "members");
-  const showsPool = ({ evidence: own }: ReadText): boolean =>
+  const showsPool = ({ evidence: own, isArchive }: ReadText): boolean =>
+    (isArchive === true && own.counts.length > 0) ||
     own.lists.length + own.raft.length + own.pods.length > 0 ||
     own.logs.some(showsMembers) ||
     (hasRingMembers && (own.stores.length > 0 || own.logs.some(({ product }) => product === "ring")));
@@ -110,6 +120,19 @@ export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Ga
       ? msg`${from}, line ${line} may name a member, but was not read completely: "${text}".`
       : msg`${from}, line ${line} may name a member, but was not read completely, like ${others.length}{one other|# others}: "${text}".`;
   return [{ what, ask }];
+}
+
+/** `consul debug` lists only the WAN pool, and an agent's own state has only numbers. */
+export function* missingList(given: Case): Generator<Gap> {
+  const name = given.texts.find(({ isArchive }) => isArchive)?.name ?? unlistedFailures(given)?.from;
+  if (name === undefined || hasOwnList(given)) return;
+  const program = mainProgram(given);
+  const count = given.evidence.counts.find(({ poolType }) => poolType === "lan");
+  const what = joinMessages([
+    msg`${name} doesn't list the members of the ${PRODUCTS[program].clusterNoun}.`,
+    count?.failed === 0 ? msg`The agent counts ${count.members}{only itself|#, and none has failed}.` : "",
+  ]);
+  yield { what, ask: askFor(program).members };
 }
 
 /** Lists that are known to lack members, or to hide their addresses. */

@@ -3,6 +3,7 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import {
   familyOf,
   hasRaft,
+  isWanPool,
   productNamed,
   PRODUCTS,
   type Product,
@@ -12,7 +13,7 @@ import type { Facts } from "../../view/findingKinds.ts";
 import { isAlertmanager, isNamedAtStart, RING_SYSTEMS, startOfPeer, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
-import type { Evidence, MemberList } from "../evidence/evidence.ts";
+import type { Evidence, MemberCount, MemberList } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isOfNomad } from "../evidence/raft.ts";
@@ -96,6 +97,17 @@ export function mayBeRing({ product, members }: Pick<Pool, "product" | "members"
 /** A catalog has nodes that are no members, and the page of one ring has only some. Neither has gossip ports. */
 export function isMemberList({ isCatalog, ring }: Pool): boolean {
   return isCatalog !== true && ring !== "instances";
+}
+
+/** Whether there is a list of the pool that a cluster's own members are in, and not only of Consul's WAN pool. */
+export function hasOwnList({ pools }: Pools): boolean {
+  return pools.some((pool) => isMemberList(pool) && !isWanPool(pool.product, pool.poolType));
+}
+
+/** An agent's own count, if it has failed members that no list names. */
+export function unlistedFailures(all: Pools): MemberCount | undefined {
+  if (hasOwnList(all)) return undefined;
+  return all.evidence.counts.find(({ poolType, failed = 0 }) => poolType === "lan" && failed > 0);
 }
 
 export function isRing({ program }: Pick<Pool, "program">): boolean {

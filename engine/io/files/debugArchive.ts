@@ -1,18 +1,23 @@
 /**
- * Reads what `consul debug` and `nomad operator debug` write, packed or not: member lists, Raft's peers and logs. All other files,
- * among them the agents' settings with their tokens, are passed over.
+ * Reads what `consul debug` and `nomad operator debug` write, packed or not: member lists, Raft's peers, the
+ * agent's own state, and logs. All else, such as the agent's settings with their tokens, is passed over.
  * Source: consul command/debug/debug.go; nomad command/operator_debug.go.
  */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
+import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
 import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
 import { PasteStream, type Paste } from "../../diagnose/input/paste.ts";
 import type { ReadText } from "../../diagnose/verdict/diagnosis.ts";
-import { isPipe, openText, plainBytes, readText, UnreadableText, type Bytes } from "./readText.ts";
+import { isPipe, openText, plainBytes, readText, textParts, UnreadableText, type Bytes } from "./readText.ts";
 
 const WANTED =
-  /(?:^|\/)(?:(?:consul-agent-)?members\.json|cluster\.json|operator-raft\.json|listpeers\.json|[\w.-]+\.log)$/;
+  /(?:^|\/)(?:(?:consul-agent-)?members\.json|agent(?:-self)?\.json|cluster\.json|operator-raft\.json|listpeers\.json|[\w.-]+\.log)$/;
+const AGENT = /agent(?:-self)?\.json$/;
+const AGENT_CHARS_MAX = 16_000_000;
+/** Consul 1.8 ends each log with up to a million empty lines. */
+const PADDING = /\n{100,}/g;
 /** Nomad writes its state at each interval, one folder for each; the last one counts. */
 const INTERVAL = /(?:^|\/)(?:interval|nomad)\/\d{4}\//;
 
@@ -29,13 +34,10 @@ export async function readGiven(name: string, given: Bytes): Promise<Paste> {
 }
 
 async function readArchive(name: string, bytes: AsyncIterable<Uint8Array>): Promise<Paste> {
-  const texts = new Map<string, PasteStream>();
-  for await (const { file, parts } of readWantedFiles(bytes)) {
-    const paste = new PasteStream(`${name}: ${file}`);
-    texts.set(file.replace(INTERVAL, "/"), paste);
-    for await (const text of parts) paste.add(text);
-  }
-  const read = joined([...texts.values()].map((text) => text.end()));
+  const texts = new Map<string, Paste>();
+  for await (const { file, parts } of readWantedFiles(bytes))
+    texts.set(file.replace(INTERVAL, "/"), await readFile(`${name}: ${file}`, parts));
+  const read = joined([...texts.values()]);
   if (read === undefined)
     throw new UnreadableText(
       "the archive has no member list and no log. Expected one of `consul debug` or `nomad operator debug`",
@@ -64,8 +66,26 @@ async function readFolder(folder: string): Promise<Paste | undefined> {
     if (WANTED.test(file) && !isPipe(path.join(folder, file))) files.set(file.replace(INTERVAL, "/"), file);
   const pastes: Paste[] = [];
   for (const file of files.values())
-    pastes.push(await readText(`${folder}: ${file}`, openText(path.join(folder, file))));
+    pastes.push(await readFile(`${folder}: ${file}`, textParts(openText(path.join(folder, file)))));
   return joined(pastes);
+}
+
+async function readFile(name: string, parts: AsyncIterable<string>): Promise<Paste> {
+  const paste = new PasteStream(name);
+  if (AGENT.test(name)) paste.add(await statsIn(parts));
+  // A client of Consul is in no WAN pool, and writes `null` for its members.
+  else for await (const text of parts) if (text !== "null") paste.add(text.replace(PADDING, "\n"));
+  return paste.end();
+}
+
+/** What `consul info` and `nomad agent-info` print: the leader, Raft's peers, and the numbers of members. */
+async function statsIn(parts: AsyncIterable<string>): Promise<string> {
+  let whole = "";
+  for await (const text of parts) if (whole.length < AGENT_CHARS_MAX) whole += text;
+  const json = parseJson(whole);
+  const agent = json.ok ? asRecord(json.value) : undefined;
+  const stats = field(agent, "Stats") ?? field(agent, "stats");
+  return stats === undefined ? "" : JSON.stringify(stats);
 }
 
 function joined(pastes: readonly Paste[]): Paste | undefined {
@@ -77,6 +97,7 @@ function joined(pastes: readonly Paste[]): Paste | undefined {
     unread: pastes.flatMap(({ unread }) => unread).slice(0, 20),
     unreadCount: pastes.reduce((sum, { unreadCount }) => sum + unreadCount, 0),
     isCutOff: pastes.some(({ isCutOff }) => isCutOff),
+    isArchive: true,
   };
 }
 

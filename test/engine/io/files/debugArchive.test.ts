@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, it } from "vitest";
-import { readGiven } from "../../../../engine/io/files/debugArchive.ts";
+import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
+import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { readDebugFolders, readGiven } from "../../../../engine/io/files/debugArchive.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-archive-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -17,7 +20,7 @@ const capture = path.join(folder, "debug", "d".repeat(95));
 mkdirSync(capture, { recursive: true });
 writeFileSync(path.join(capture, "consul.log"), LINE.repeat(LINES));
 writeFileSync(path.join(capture, "heap.prof"), new Uint8Array(3_000_000).fill(7));
-copyFileSync("package.json", path.join(capture, "agent.json"));
+copyFileSync("package.json", path.join(capture, "host.json"));
 
 const pack = (format: string): Buffer =>
   execFileSync("tar", [`--format=${format}`, "-cf", "-", "debug"], { cwd: folder, maxBuffer: 1e8 });
@@ -45,10 +48,66 @@ it("refuses an archive with a damaged header", async () => {
 });
 
 it.each([
-  ["agent.json", "consul.log", "heap.prof"],
-  ["heap.prof", "agent.json", "consul.log"],
-  ["consul.log", "agent.json", "heap.prof"],
+  ["host.json", "consul.log", "heap.prof"],
+  ["heap.prof", "host.json", "consul.log"],
+  ["consul.log", "host.json", "heap.prof"],
 ])("reads a long log among files that it skips: %s, %s, %s", async (...files) => {
   const archive = execFileSync("tar", ["-czf", "-", ...files], { cwd: capture });
   expect(await read(archive)).toMatchObject({ lines: LINES });
+});
+
+const TOKEN = "plain-words-as-a-token";
+const SERVER = {
+  Name: "s1",
+  Addr: "10.1.0.1",
+  Port: 8301,
+  Status: 1,
+  Tags: { role: "consul", dc: "dc1", port: "8300", vsn: "2", vsn_min: "2", vsn_max: "3", build: "1.20.2:" },
+};
+const WAN = { "members.json": JSON.stringify([{ ...SERVER, Name: "s1.dc1", Port: 8302 }]) };
+
+function agentFile(members: number, failed: number, leader = "10.1.0.1:8300"): Record<string, string> {
+  const Stats = {
+    consul: { server: "true", leader_addr: leader },
+    raft: { latest_configuration: "[{Suffrage:Voter ID:i1 Address:10.1.0.1:8300}]" },
+    serf_lan: { members: String(members), failed: String(failed) },
+  };
+  return { "agent.json": JSON.stringify({ DebugConfig: { Watches: [TOKEN] }, Member: SERVER, Stats }) };
+}
+
+/** The archive of these files, and its unpacked folder. */
+async function bothForms(files: Readonly<Record<string, string>>): Promise<ReadText[]> {
+  const cwd = mkdtempSync(path.join(folder, "bundle-"));
+  for (const [name, text] of Object.entries({ ...files, "index.json": "{}" }))
+    writeFileSync(path.join(cwd, name), text);
+  const packed = await read(execFileSync("tar", ["-czf", "-", "."], { cwd }));
+  return [{ name: "debug.tar", ...packed }, ...(await readDebugFolders([cwd]))];
+}
+
+it.each([
+  ["only the WAN pool", WAN, "unknown", /doesn't list the members[^]*consul members -detailed/],
+  ["a healthy server", { ...WAN, ...agentFile(43, 0) }, "unknown", /counts 43, and none has failed/],
+  ["failed clients", { ...WAN, ...agentFile(43, 38) }, "trouble", /^38 of 43 members have failed/],
+  ["no leader", { ...WAN, ...agentFile(43, 0, "") }, "trouble", /^No leader/],
+  ["a damaged state", { ...WAN, "agent.json": `{"Watches": ["${TOKEN}"` }, "unknown", /doesn't list/],
+  ["a million empty lines", { ...WAN, "consul.log": "\n".repeat(1e6) }, "unknown", /^.*doesn't list/],
+])(
+  "gives an archive with %s no all-clear, and keeps none of its settings",
+  async (_, files, outcome, says) => {
+    const texts = await bothForms(files);
+    expect(texts).toHaveLength(2);
+    expect(JSON.stringify(texts)).not.toContain(TOKEN);
+    for (const diagnosis of texts.map((text) => diagnoseRead([text]))) {
+      expect(diagnosis.verdict).toMatchObject({ outcome, established: undefined });
+      expect(diagnosisText(diagnosis)).toMatch(says);
+    }
+  },
+);
+
+it.each([
+  ["server", { ...WAN, ...agentFile(1, 0) }],
+  ["client", { "members.json": "null", "agent.json": '{"Stats":{"serf_lan":{"members":"1"}}}' }],
+])("gives the archive of a %s an all-clear beside the list that it asks for", async (_, files) => {
+  const list = { name: "members", ...readPaste(JSON.stringify([SERVER]), "members") };
+  for (const text of await bothForms(files)) expect(diagnoseRead([text, list]).verdict.reasons).toEqual([]);
 });
