@@ -1,4 +1,5 @@
 /** The pairs of sides that people can choose from: the groups of the census. */
+import { quoteIfNeeded } from "../../base/shell.ts";
 import { sidePairs, sidesOfMerge, type SidePair } from "../../diagnose/census/sidePairs.ts";
 import { parseSides, type SidesRule } from "../../diagnose/census/sides.ts";
 import { hasTwoSides, isMerge } from "../../view/findingKinds.ts";
@@ -25,6 +26,22 @@ export function likelySides(view: PoolView): SideChoice | undefined {
   const named = new Set<Member["id"]>(merge?.members);
   const pair = sidesOfMerge(roster.members, roster.raft, ({ id }) => named.has(id));
   return pair && toChoice(roster, pair);
+}
+
+/** With more, the command is too long to read. `unmix plan` then asks for those that it can't place. */
+const ASSIGNED_MAX = 10;
+
+/**
+ * Options that keep failed members on their sides. Gossip forgets their addresses and tags within a minute,
+ * which may be before the user runs the command.
+ */
+export function assignFailed(choice: SideChoice): string[] {
+  const words = (["a", "b"] as const).flatMap((side) =>
+    choice[side].members
+      .filter(({ state, id = -1 }) => state === "failed" && !choice.sides[side].members.includes(id))
+      .map(({ name }) => `--assign ${quoteIfNeeded(name)}=${side}`),
+  );
+  return words.length > ASSIGNED_MAX ? [] : words;
 }
 
 function toChoice(roster: Roster, pair: SidePair): SideChoice | undefined {

@@ -22,7 +22,7 @@ import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
-import { likelySides } from "../../../remediate/firewall/sideChoices.ts";
+import { assignFailed, likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
@@ -308,7 +308,9 @@ function planCommand(view: PoolView, { words }: Watch): string {
   if (a === undefined || b === undefined) return "";
   const kind = merge !== undefined && choice?.by.includes("origin") === true ? ` --kind ${merge.kind}` : "";
   const source = words?.reading(view) ?? "--from HOST:PORT";
-  const plan = `lanekeeper unmix plan ${source} --a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}${kind} -o unmix`;
+  const failed = choice?.a.selector === a && choice.b.selector === b ? assignFailed(choice) : [];
+  const sides = [`--a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}`, ...failed].join(" ");
+  const plan = `lanekeeper unmix plan ${source} ${sides}${kind} -o unmix`;
   const label =
     merge !== undefined ? "Then     " : asked !== undefined ? "If not   " : "If these are two pools:";
   return escapeControlChars(`  ${label} ${plan}`);

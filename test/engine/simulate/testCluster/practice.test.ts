@@ -1,6 +1,6 @@
 /** What a test cluster reports while somebody practices on it, in simulated time. */
 import { expect, it } from "vitest";
-import { likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
+import { assignFailed, likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
 import { followSuspicion } from "../../../../engine/simulate/testCluster/slowMotion.ts";
 import { suspectingIds } from "../../../../engine/view/beliefs.ts";
@@ -39,6 +39,19 @@ it("merges its Serf cluster with a Consul datacenter, and both report merged poo
   expect(view?.census?.proposed?.map(({ label, ids }) => [label, new Set(ids)])).toEqual(
     [a, b].map((side) => [side?.name, new Set(side?.members.map(({ id }) => id))]),
   );
+});
+
+it("keeps a failed member on its side by name, since gossip will forget its datacenter", () => {
+  const { cluster, findingsAfter } = start();
+  const [joiner, server] = [cluster.agent("cache-3"), cluster.agent("dc1-server-1")];
+  if (joiner === undefined || server === undefined) throw new Error("no such members");
+  cluster.joinThrough(joiner, server);
+  cluster.inject({ fault: { kind: "pause", targets: ["dc1-client-2"] } });
+  findingsAfter(30);
+  const view = cluster.pools.get("lan/dc1")?.snapshot();
+  const choice = view && likelySides(view);
+  expect(choice?.a.selector).toBe("dc1");
+  expect(choice && assignFailed(choice)).toEqual(["--assign dc1-client-2=a"]);
 });
 
 it("ends the finding of a flapping member within 40 s after the fault is undone", () => {
