@@ -15,11 +15,13 @@ import {
   skip,
   startConsul,
   startSerf,
+  untilLeader,
   type RunningAgent,
 } from "../support/agents/agents.ts";
 import { makeCertificates } from "../support/agents/certificates.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { worded } from "../support/worded.ts";
+import { everySees } from "./watching.ts";
 
 const agents: RunningAgent[] = [];
 const pools: PoolSource[] = [];
@@ -46,6 +48,7 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
     });
     agents.push(client);
     await everySees([server, client], 2);
+    await untilLeader(`http://${server.ip}:8500`);
   });
 
   it("shows the LAN pool as the agent lists it, whole, with Raft's peers", async () => {
@@ -87,10 +90,8 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
   it("sees a killed client fail", async () => {
     const pool = await attached(`http://${LOOPBACK}.2.1:8500`);
     client.signal("SIGKILL");
-    await eventually(
-      "the client to fail",
-      () => Promise.resolve(shown(pool).some(({ name, state }) => name === "cli" && state === "failed")),
-      40_000,
+    await eventually("the client to fail", () =>
+      Promise.resolve(shown(pool).some(({ name, state }) => name === "cli" && state === "failed")),
     );
   });
 
@@ -207,6 +208,9 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     const token = await tokenFor('node_prefix "" { policy = "read" }');
     const refusals = (): number => server.log().split("Permission denied").length - 1;
     const pool = await attached(url, { token });
+    // The log arrives later than the answers, but in order.
+    await fetch(`${url}/v1/status/leader?marker`);
+    await eventually("the log so far", () => Promise.resolve(server.log().includes("leader?marker")));
     const before = refusals();
     let answered = pool.snapshot().reporters[0]?.answeredAtMs ?? 0;
     for (let round = 0; round < 3; round += 1) {
@@ -387,10 +391,8 @@ describe.skipIf(noSerf).each(["serf", "serf-0.10"] as const)("%s by RPC, with an
   it.skipIf(isMissing)("sees a killed agent fail", async () => {
     const pool = await attachedRpc(`${net}.1`, key);
     members[1]?.signal("SIGKILL");
-    await eventually(
-      "m2 to fail",
-      () => Promise.resolve(shown(pool).some(({ name, state }) => name === "m2" && state === "failed")),
-      40_000,
+    await eventually("m2 to fail", () =>
+      Promise.resolve(shown(pool).some(({ name, state }) => name === "m2" && state === "failed")),
     );
   });
 });
@@ -461,11 +463,4 @@ function shown(pool: PoolSource): MemberRow[] {
 
 function sorted<T extends { readonly name: string }>(list: readonly T[]): T[] {
   return [...list].sort((a, b) => (a.name < b.name ? -1 : 1));
-}
-
-async function everySees(members: readonly RunningAgent[], count: number): Promise<void> {
-  await eventually(`all to see ${count} members`, async () => {
-    const lists = await Promise.all(members.map((member) => member.members()));
-    return lists.every((list) => list.filter(({ status }) => status === "alive").length === count);
-  });
 }

@@ -8,14 +8,17 @@ import { hideSecrets } from "../../engine/base/hideSecrets.ts";
 import { COLLECT_SCRIPT } from "../../engine/cli/commands/collect.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import {
+  eventually,
   findAgent,
   skip,
   startConsul,
   startNomad,
   startSerf,
+  untilLeader,
   type RunningAgent,
 } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { everySees } from "./watching.ts";
 
 const KEY = "nT2mB8Qe0yHq5o1rKX3uJA==";
 const PROGRAMS = ["consul", "nomad", "serf"] as const;
@@ -40,10 +43,17 @@ it.skipIf(skip("interop", hasAll, "consul, nomad or serf is not installed"))(
     const server = { server: true, key: KEY };
     const consul = await started(startConsul({ ...server, name: "oak-1", ip: ip(1), datacenter: "oak" }));
     const joinWan = `${ip(1)}:8302`;
-    await started(startConsul({ ...server, name: "elm-1", ip: ip(2), datacenter: "elm", joinWan }));
+    const elm = await started(
+      startConsul({ ...server, name: "elm-1", ip: ip(2), datacenter: "elm", joinWan }),
+    );
     const nomad = await started(startNomad({ name: "ash-1", ip: ip(3), region: "ash", key: KEY }));
     await started(startSerf({ name: "fir-1", ip: ip(4), key: KEY }));
 
+    await everySees([consul, elm], 2, true);
+    for (const { http } of [consul, elm, nomad]) await untilLeader(http);
+    await eventually("the first sync in the log", () =>
+      Promise.resolve(consul.log().includes("Synced node info")),
+    );
     const programs = path.join(folder, "bin");
     mkdirSync(programs);
     for (const program of PROGRAMS) symlinkSync(findAgent(program) ?? "", path.join(programs, program));

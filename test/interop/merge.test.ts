@@ -9,12 +9,14 @@ import {
   skip,
   startConsul,
   startSerf,
+  untilLeader,
   type RunningAgent,
 } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
 import { lanesOf } from "../engine/diagnose/verdict/lists.ts";
+import { everySees } from "./watching.ts";
 
 /** From when a foreign member is first seen to the finding. */
 const NAMED_MS_MAX = 2_000;
@@ -49,6 +51,7 @@ describe("two plain Serf pools that one join made one", () => {
     await watch.sees("b2");
     expect(watch.view.edges).toMatchObject([{ poolType: "lan", from: "dc1", to: "dc2", expected: false }]);
     expect(watch.events.filter(({ kind }) => kind === "mixFound")).toHaveLength(1);
+    await everySees([a2, b1], 7);
     const text = await outputsOf("P-serf", [
       [a2, "members"],
       [b1, "members", "-format=json"],
@@ -84,6 +87,7 @@ describe("Consul datacenters", () => {
       startConsul({ name: "c1", ip: `${LOOPBACK}.11.2`, datacenter: "dc1", join: `${LOOPBACK}.11.1` }),
     );
     await lists(s1, "c1");
+    for (const { ip } of [s1, s21]) await untilLeader(`http://${ip}:8500`);
   });
 
   it.skipIf(isSkipped)("stay apart after joins that were refused, and both logs say so", async () => {
@@ -113,6 +117,7 @@ describe("Consul datacenters", () => {
     const edge = await eventually("the edge", () => Promise.resolve(watch.view.edges[0]));
     expect(edge).toMatchObject({ poolType: "wan", from: "dc1", to: "dc2", expected: true });
     expect(watch.view.findings.filter(({ certainty }) => certainty !== "possible")).toEqual([]);
+    await lists(s21, "s1.dc1", true);
     const text = await outputsOf("W", [
       [s1, "members", "-wan", "-detailed"],
       [s21, "members", "-wan"],
@@ -156,6 +161,7 @@ describe("Consul datacenters", () => {
         startConsul({ name: "c2", ip: `${LOOPBACK}.14.2`, datacenter: "dc1", join: `${LOOPBACK}.14.1` }),
       );
       await lists(t1, "c2");
+      await untilLeader(t1.http);
       await s1.command("join", `${LOOPBACK}.14.1`);
       const finding = await watch.finding("raft");
       noteTime("R: from first sight to finding", watch.delayMs(finding));

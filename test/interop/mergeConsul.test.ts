@@ -8,11 +8,13 @@ import {
   skip,
   startConsul,
   startSerf,
+  untilLeader,
   type ConsulOptions,
 } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.ts";
 import { worded } from "../support/worded.ts";
+import { everySees } from "./watching.ts";
 
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
 const NAMED_MS_MAX = 2_000;
@@ -30,7 +32,8 @@ describe.skipIf(isSkipped)("a client that joined the WAN port of its own datacen
       start({ ...shared, name: "s12", ip: `${net}.12`, join: `${net}.11` }),
     ]);
     const c11 = await start({ datacenter: "dc1", name: "c11", ip: `${net}.21`, join: `${net}.11` });
-    await lists(s12, "c11");
+    await everySees([s11, s12, c11], 3);
+    await untilLeader(s11.http);
     await lists(s11, "s12.dc1", true);
     // A server may miss the gossip about the WAN members, and then never lists them. The client always does.
     const watch = await lab.watch(c11.ip, 8301, "lan");

@@ -6,7 +6,14 @@ import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import { untestedBuilds } from "../../engine/view/testedBuilds.ts";
-import { eventually, findAgent, skip, startNomad, type RunningAgent } from "../support/agents/agents.ts";
+import {
+  eventually,
+  findAgent,
+  skip,
+  startNomad,
+  untilLeader,
+  type RunningAgent,
+} from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { attach, attachRequest, byName, complaints, everySees, listen, shownAsListed } from "./watching.ts";
 import { worded } from "../support/worded.ts";
@@ -28,6 +35,7 @@ describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
     const us = { ...shared, name: "n1", ip: `${LOOPBACK}.1.2`, region: "us", join: eu.ip };
     agents.push(eu, await startNomad({ ...us, extra: { leave_on_interrupt: true } }));
     await everySees(agents, 2);
+    for (const { ip } of agents) await untilLeader(`http://${ip}:4646`);
     pool = await attach({ host: eu.ip, port: 4648, poolType: "lan", key, cidrs: [`${LOOPBACK}.1.0/24`] });
   });
   afterAll(async () => {
@@ -106,10 +114,10 @@ describe.skipIf(isSkipped)("two Nomad clusters that both kept the region `global
       sentence: expect.stringContaining("names servers of both"),
     });
     expect(finding?.step).toBe("saveNomadRaft");
-    const logs = agents.map((agent) => ({ name: agent.name, text: agent.log() }));
+    const logs = () => agents.map((agent) => ({ name: agent.name, text: agent.log() }));
     await eventually("a leader's log to show it", () =>
       Promise.resolve(
-        diagnose(logs).findings.some(({ kind, step }) => kind === "raft" && step === "saveNomadRaft"),
+        diagnose(logs()).findings.some(({ kind, step }) => kind === "raft" && step === "saveNomadRaft"),
       ),
     );
   });

@@ -29,10 +29,10 @@ async function stranger(answer: (socket: Socket) => void): Promise<number> {
 }
 
 /** The first event of a guest that asks this port. */
-async function askedAt(port: number): Promise<GuestEvent> {
+async function askedAt(port: number, streamTimeoutMs: number): Promise<GuestEvent> {
   const seed = { ip: "127.0.0.1", port };
   const security = { label: "" };
-  const times = { pingTimeoutMs: 500, streamTimeoutMs: 400 };
+  const times = { pingTimeoutMs: 500, streamTimeoutMs };
   const guest = new Guest(
     new GuestTransport(security, [seed], []),
     { seed, security, budget: guestBudget(5_000), ...times },
@@ -69,6 +69,8 @@ it.each([
     "tooLarge",
   ],
 ] as const)("%s", async (_, answer, kind) => {
-  const event = await askedAt(await stranger(answer));
+  // Only two cases wait for the timeout. In the others, a busy machine must not reach it first.
+  const timeoutMs = kind === "stalled" || kind === "timeout" ? 3_000 : 60_000;
+  const event = await askedAt(await stranger(answer), timeoutMs);
   expect(event).toMatchObject({ kind: "unanswered", problem: { kind } });
 });

@@ -8,7 +8,7 @@ import { labObstacle } from "./lab.ts";
 import { MergedClusters, type Scene } from "./mergedClusters.ts";
 import { NomadTasks } from "./nomadTasks.ts";
 import { Operator } from "./operator.ts";
-import { CureUser, expectApart, STEPS_MAX, WORDS_MAX, wordsIn } from "./shortCure.ts";
+import { CureUser, expectApart, PATIENCE, STEPS_MAX, WORDS_MAX, wordsIn } from "./shortCure.ts";
 
 const AGED = {
   servers: { a: 3, b: 3 },
@@ -114,7 +114,9 @@ class TiredUser extends CureUser {
     const { acknowledged, failed } = clusters.writes("a");
     expect(acknowledged.length).toBeGreaterThan(10);
     for (const host of clusters.servers("a"))
-      await expect.poll(() => clusters.keys("a", host)).toEqual(expect.arrayContaining(acknowledged));
+      await expect
+        .poll(() => clusters.keys("a", host), PATIENCE)
+        .toEqual(expect.arrayContaining(acknowledged));
     for (const host of LEAVING)
       expect(await clusters.keys("b", host)).toEqual(
         expect.arrayContaining([...NEW_KEYS, `b/old/${AGED.keys.b}.`]),

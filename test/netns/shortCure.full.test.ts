@@ -4,7 +4,7 @@ import { eventually, skip } from "../support/agents/agents.ts";
 import { labObstacle } from "./lab.ts";
 import { AGED_BY_DEFAULT, MergedClusters } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
-import { CureUser, describeShortCure, expectCured } from "./shortCure.ts";
+import { CureUser, describeShortCure, expectCured, PATIENCE } from "./shortCure.ts";
 
 const AGED = {
   product: "consul",
@@ -101,8 +101,10 @@ describeShortCure({
   more: ["a20"],
   afterCure: async (clusters, { text }) => {
     expect(text).toMatch(/will cut it off from dc2\. Confirm that only \S+ is meant to be federated/);
-    await expect.poll(() => clusters.alive("a", "a20", "?wan=1")).toEqual(["a1", "a2", "a20", "a3"]);
-    expect(await clusters.alive("b", "b1", "?wan=1")).toEqual(["b1", "b2", "b3"]);
+    await expect
+      .poll(() => clusters.alive("a", "a20", "?wan=1"), PATIENCE)
+      .toEqual(["a1", "a2", "a20", "a3"]);
+    expect(await clusters.alive("b", "b1", "?wan=1"), PATIENCE).toEqual(["b1", "b2", "b3"]);
   },
 });
 

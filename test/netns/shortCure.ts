@@ -16,6 +16,8 @@ import { Operator } from "./operator.ts";
 
 export const STEPS_MAX = 8;
 export const WORDS_MAX = 1_200;
+/** What gossip has lost comes with a later push/pull, of which there is one every 30 s. */
+export const PATIENCE = { timeout: 120_000, interval: 500 };
 
 /** A side is named by its network, or by its members' names. */
 function siteNamed(name: string): Site {
@@ -110,7 +112,9 @@ export async function expectCured(
   expect(clusters.electionsWon(stays) + wonByLeavers - before.elections).toBeLessThanOrEqual(1);
   console.log(`${failed - before.failed} of ${acknowledged.length} writes failed on the side that stays`);
   for (const host of running(stays)) {
-    await expect.poll(() => clusters.keys(stays, host)).toEqual(expect.arrayContaining(acknowledged));
+    await expect
+      .poll(() => clusters.keys(stays, host), PATIENCE)
+      .toEqual(expect.arrayContaining(acknowledged));
     const keys = await clusters.keys(stays, host);
     expect(keys.filter((key) => key.startsWith(`${stays}/old/`))).toHaveLength(clusters.scene.keys[stays]);
     const foreign = keys.filter((key) => key.startsWith(`${leaves}/`));
@@ -140,7 +144,7 @@ export async function expectApart(clusters: MergedClusters, down: readonly strin
     const own = clusters.hosts.filter((host) => siteOf(host) === site && isInPool(host)).sort();
     const servers = clusters.servers(site).filter(isInPool);
     for (const host of servers) {
-      await expect.poll(() => clusters.alive(site, host), { timeout: 30_000 }).toEqual(own);
+      await expect.poll(() => clusters.alive(site, host), PATIENCE).toEqual(own);
       expect((await clusters.peers(site, host)).map((peer) => peer.host).sort()).toEqual(servers);
     }
   }
@@ -175,9 +179,10 @@ export function describeShortCure(scene: CureScene): void {
       await clusters.merge();
       await (scene.afterMerge?.(clusters) ?? clusters.settle());
       for (const host of down) await clusters.systemctl(host, "kill", "SIGKILL");
-      await eventually("the failures", async () =>
-        (await clusters.alive(wins, `${wins}1`)).every((host) => !down.includes(host)),
-      );
+      await eventually("the failures", async () => {
+        const alive = await clusters.alive(wins, `${wins}1`);
+        return alive.length > 0 && alive.every((host) => !down.includes(host));
+      });
       const user = new CureUser(clusters);
       const operator = new Operator(clusters.driven, "rt", (step) => user.read(step));
       await operator.follow(clusters.observeCommand, 16);

@@ -95,6 +95,13 @@ export async function eventually<T>(
   }
 }
 
+/** An agent of Consul or Nomad lists members before the first election has ended. */
+export async function untilLeader(http: string): Promise<void> {
+  await eventually(`a leader at ${http}`, async () =>
+    /:\d+"/.test(await (await fetch(`${http}/v1/status/leader`)).text()),
+  );
+}
+
 export interface SerfOptions {
   readonly name: string;
   readonly ip: string;
