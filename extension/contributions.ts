@@ -157,6 +157,7 @@ export const SETTINGS = {
   bindAddress: "observe.bindAddress",
   allowMember: "observe.allowMember",
   onStartup: "observe.onStartup",
+  askServers: "observe.askServers",
   maxMembers: "observe.maxMembers",
   observeHistory: "observe.history",
   dashboardDensity: "dashboard.theme.density",

@@ -17,6 +17,7 @@ export function readSettings() {
     membersMax: wholeNumber(section.get(SETTINGS.maxMembers, 20_000), 100, 200_000),
     historyBytesMax: 1_048_576 * wholeNumber(section.get(SETTINGS.observeHistory, 64), 4, 1_024),
     onStartup: section.get<"never" | "ask" | "lastSession">(SETTINGS.onStartup, "lastSession"),
+    asksServers: section.get<boolean>(SETTINGS.askServers, true),
     allowsMember: section.get<boolean>(SETTINGS.allowMember, true),
     updatesPerSecondMax: Math.min(10, Math.max(1, section.get(SETTINGS.dashboardUpdateRate, 4))),
     dashboard: {

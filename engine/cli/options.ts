@@ -46,6 +46,20 @@ export function viaOption(): Option {
   );
 }
 
+export function askServersOption(): Option {
+  return new Option(
+    "--no-ask-servers",
+    "don't ask the servers of Consul or Nomad who leads, on their RPC port",
+  );
+}
+
+/** For commands that read one list, and Raft from every server. */
+export function serverOptions(command: Command): Command {
+  return command
+    .addOption(cidrOption("with a gossip address: IP ranges of servers that may be asked about Raft"))
+    .addOption(askServersOption());
+}
+
 export function poolTypeOption(description = "which gossip pool uses that address"): Option {
   return new RenamedOption("poolType", "--plane <plane>", description).choices(["lan", "wan"]).default("lan");
 }
@@ -67,6 +81,7 @@ export function poolOptions(command: Command): Command {
     .addOption(labelOption())
     .addOption(poolTypeOption())
     .addOption(ringOption())
+    .addOption(askServersOption())
     .addOption(
       cidrOption("IP ranges of members that may be contacted too; without it, only the given member is"),
     )

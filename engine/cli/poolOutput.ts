@@ -75,6 +75,7 @@ export function poolJson(view: PoolView): unknown {
     ...verdictJson(poolVerdict(view)),
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
+    servers: view.servers ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
     census: view.census === undefined ? null : censusJson(view.census),
     edges: view.edges.map((edge) => ({ ...toPublicFields(edge), members: namesOf(view, edge.members) })),

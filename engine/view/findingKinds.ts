@@ -23,7 +23,7 @@ export interface Facts {
     | "apart" //      each side has its own, or one has none
     | "otherNames" // not read, but no datacenter name has servers on both sides
     | "unread"
-    | "oneSide" //    read on one side only
+    | "oneSide" //    read on one side only, or not from every server
     | "strayPeer" //  each side has its own, but with a peer that may be the other side's
     | "split" //      several, whose servers may be of one cluster
     | "merged"
@@ -40,6 +40,8 @@ export interface Facts {
     | "neverSeen"
     | "stopped"
     | undefined;
+  /** Why the servers have no leader. */
+  readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | undefined;
   /** A ring's page was held against the pods, which show whether an instance may be forgotten. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. */
@@ -86,7 +88,15 @@ export interface KindRow<Kind extends string = string, Step extends string = str
 
 /** The symptoms of a merge. */
 const SYMPTOMS = {
-  kinds: ["foreignJoin", "raftStranger", "quorumLost", "noLeader", "serversDown", "ringUnusable"],
+  kinds: [
+    "foreignJoin",
+    "raftStranger",
+    "quorumLost",
+    "noLeader",
+    "notFollowing",
+    "serversDown",
+    "ringUnusable",
+  ],
 } as const;
 /** A runbook splits merged pools on purpose, and gives them different keys. */
 const SEPARATION = {
@@ -265,6 +275,8 @@ export const KINDS = {
     step: "compareLabels",
   },
   raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
+  differentData: { title: msg`Servers with different data`, severity: "trouble", step: "saveEachServer" },
+  sharedNodeId: { title: msg`One node ID, two agents`, severity: "trouble", step: "renewNodeId" },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
     severity: "trouble",
@@ -286,7 +298,7 @@ export const KINDS = {
   quorumLost: {
     ...HEALTH,
     title: msg`Quorum lost`,
-    supersedes: [{ kinds: ["noLeader"] }],
+    supersedes: [{ kinds: ["noLeader", "raftStranger"] }],
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
@@ -294,9 +306,16 @@ export const KINDS = {
     ...HEALTH,
     ...LAYER,
     title: msg`No leader`,
-    when: [{ isOfMembers: true, step: "openRpc" }],
+    supersedes: [{ kinds: ["raftStranger"] }],
+    when: [
+      { cause: "neverElected", step: "holdFirstElection" },
+      { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },
+      { cause: "oldAddresses", step: "awaitAddresses" },
+      { cause: "portBlocked", step: "openRpc" },
+    ],
     step: "readPeers",
   },
+  notFollowing: { ...HEALTH, title: msg`Server doesn't follow`, step: "reachFollower" },
   serversDown: {
     ...HEALTH,
     title: msg`Server down`,

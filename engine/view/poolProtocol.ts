@@ -100,6 +100,8 @@ export interface AttachRequest {
   readonly keys: readonly Uint8Array[];
   /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
   readonly confirmedCidrs: readonly string[];
+  /** Whether a guest also asks the servers who leads, on their RPC ports. */
+  readonly asksServers?: boolean | undefined;
   /** The most deltas per second, 1 to 10. */
   readonly updatesPerSecondMax: number;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */

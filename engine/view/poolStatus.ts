@@ -122,6 +122,8 @@ function labelOf(
       return t`${named} failed`;
     case "suspect":
       return t`${named} suspect`;
+    case "election":
+      return t`no leader`;
     case "serverLeft":
       return t`${named} just left`;
     case "returned":

@@ -72,7 +72,7 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
 }
 
 export function seenIn(view: PoolView): Seen {
-  const { info, columns, raft = [] } = view;
+  const { info, columns, raft = [], servers } = view;
   // A gossip address doesn't say which product is there.
   const tags = tagRecord(view, 0);
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
@@ -80,7 +80,8 @@ export function seenIn(view: PoolView): Seen {
   return {
     kind: isRingView(view) ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
-    isLeaderRead: raft.length > 0,
+    isLeaderRead: servers?.some(({ leader }) => leader !== undefined) ?? raft.length > 0,
+    servers: servers ?? [],
     hasProbes: alive.every((id) => !Number.isNaN(columns.rttMs[id])),
     hasLogs: false,
   };

@@ -1,7 +1,15 @@
 /** A member's role, from its tags, Raft or its rings, and the reasons why a member needs attention. */
 import { productOfRole, raftProductOf } from "../base/products.ts";
 import { ringRoles } from "./ring.ts";
-import { addressOf, stateOf, tagRecord, type MemberId, type PoolView, type TagSet } from "./view.ts";
+import {
+  addressOf,
+  memberName,
+  stateOf,
+  tagRecord,
+  type MemberId,
+  type PoolView,
+  type TagSet,
+} from "./view.ts";
 
 /** Cached by tag set, because each change of the view asks all members for their role. */
 const known = new WeakMap<readonly TagSet[], (string | undefined)[]>();
@@ -29,20 +37,27 @@ export type RaftRole = "leader" | "voter" | "nonvoter";
  * Servers of merged pools may share a name, so the node id decides, or else the address.
  */
 export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
-  if (view.raft === undefined || roleOf(view, id) !== "server") return undefined;
+  if (roleOf(view, id) !== "server") return undefined;
+  if (view.servers?.some(({ leader }) => leader === memberName(view, id)) === true) return "leader";
+  if (view.raft === undefined) return undefined;
   const tags = tagRecord(view, id);
   const rpc = addressOf(view, id).replace(/\d+$/, () => tags["port"] ?? "");
   const listed = view.raft.flatMap(({ peers }) =>
     peers.filter((peer) => peer.id === tags["id"] || peer.address === rpc),
   );
   if (listed.length === 0) return undefined;
-  if (listed.some(({ leader }) => leader)) return "leader";
+  const hasNoLeader = view.servers?.some(({ leader }) => leader === "") === true;
+  if (!hasNoLeader && listed.some(({ leader }) => leader)) return "leader";
   return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }
 
 /** Whether it is the last leader heard of by gossip. Once Raft is read, only Raft says who leads. */
 export function isLastElected(view: PoolView, id: MemberId): boolean {
-  return view.lastElected === id && (view.raft ?? []).length === 0 && roleOf(view, id) === "server";
+  return (
+    view.lastElected === id &&
+    [...(view.raft ?? []), ...(view.raftAnswers ?? [])].length === 0 &&
+    roleOf(view, id) === "server"
+  );
 }
 
 /** Cached by the list of edges, which is a new object whenever it changes. */

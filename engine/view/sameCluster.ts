@@ -37,6 +37,8 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): ReportedRaft
   return apis.flatMap((api) => {
     const agent = agentIn(view, api);
     if (agent?.tags["id"] === undefined || !isActive(agent.state) || !isAnswering(api)) return [];
-    return (api.raft ?? []).filter(({ readAtMs }) => readAtMs >= (api.reporters[0]?.answeredAtMs ?? 0));
+    return (api.raft ?? [])
+      .filter(({ readAtMs }) => readAtMs >= (api.reporters[0]?.answeredAtMs ?? 0))
+      .map((raft) => ({ ...raft, self: agent.name }));
   });
 }

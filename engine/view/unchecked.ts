@@ -9,6 +9,7 @@ import {
   type PoolKind,
   type PoolType,
 } from "../base/products.ts";
+import type { ServerSummary } from "./servers.ts";
 
 /** What a source has looked at. */
 export interface Seen {
@@ -16,6 +17,8 @@ export interface Seen {
   /** The pools of which it has a member list. */
   readonly poolTypes: readonly PoolType[];
   readonly isLeaderRead: boolean;
+  /** Empty unless the source talks to the members. */
+  readonly servers: readonly ServerSummary[];
   readonly hasProbes: boolean;
   readonly hasLogs: boolean;
 }
@@ -25,6 +28,11 @@ const PARTS = {
   members: ({ poolTypes }) => poolTypes.length === 0 && msg`who is in the pool`,
   raft: ({ kind, isLeaderRead }) =>
     hasRaft(kind) && !isLeaderRead && msg`Raft's leader (\`${term(raftProductOf(kind).raft.listPeers)}\`)`,
+  followers: ({ kind, isLeaderRead, servers }) =>
+    hasRaft(kind) &&
+    isLeaderRead &&
+    (servers.length === 0 || servers.some(({ areFollowersRead }) => !areFollowersRead)) &&
+    msg`whether every server follows the leader`,
   clients: ({ kind, poolTypes }) =>
     PRODUCTS[kind].onlyServersGossip
       ? msg`the clients (\`nomad node status\`)`

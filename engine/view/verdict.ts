@@ -5,7 +5,7 @@
  * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
  */
 import { listed, msg, type Message } from "../base/message.ts";
-import { CERTAINTIES, isMerge, severityOf } from "./findingKinds.ts";
+import { CERTAINTIES, isMerge, isOutage, severityOf } from "./findingKinds.ts";
 import { uncheckedBy, type Seen, type Unchecked } from "./unchecked.ts";
 import type { FindingRow } from "./view.ts";
 
@@ -34,6 +34,8 @@ const OUTCOME_OF = {
   incomplete: "unknown",
   /** Anything else that wasn't read, asked or explained. */
   gap: "unknown",
+  /** The servers have no leader, but not yet for longer than an election takes. */
+  election: "unknown",
   /** It may be restarting. Autopilot also marks a server that crashed as left. */
   serverLeft: "unknown",
   /** Members that failed and came back. It takes several rounds to call that flapping. */
@@ -81,7 +83,11 @@ export interface Verdict<Found = Finding> {
 export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdict<Found> {
   const { findings, failed, suspect = [], isOver = () => false } = facts;
   const questions = findings.some(isMerge) ? [] : (facts.questions ?? []);
-  const open = [...questions.map((sentence) => ({ kind: "question", sentence }) as const), ...facts.reasons];
+  const open = [
+    ...questions.map((sentence) => ({ kind: "question", sentence }) as const),
+    ...facts.reasons,
+    ...elections(facts),
+  ];
   const reasons = [
     ...findings.map((finding) => ({ kind: weigh(finding, isOver), sentence: finding.sentence, finding })),
     ...aboutMembers("failed", failed, msg`${listed(failed)} ${failed.length}{has|have} failed.`),
@@ -95,6 +101,18 @@ export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdic
     established: findings.length + open.length === 0 ? facts.shown : undefined,
     unchecked: uncheckedBy(facts.seen),
   };
+}
+
+function elections({ findings, seen }: Pick<VerdictFacts<Finding>, "findings" | "seen">): Reason<never>[] {
+  const leaderless = findings.some(isOutage)
+    ? []
+    : (seen?.servers ?? []).filter(({ leader }) => leader === "");
+  const names = leaderless.map(({ cluster }) => cluster);
+  return aboutMembers(
+    "election",
+    names,
+    msg`There is no leader in ${listed(names)} right now. An election may be under way.`,
+  );
 }
 
 function weigh<Found extends Finding>(finding: Found, isOver: (merge: Found) => boolean): ReasonKind {

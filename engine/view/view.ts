@@ -94,6 +94,8 @@ export interface ReportedRaft {
   /** ms since 1970. */
   readonly readAtMs: number;
   readonly peers: readonly RaftPeer[];
+  /** The member that answered. Only a guest has it, of the APIs that are read beside it. */
+  readonly self?: string;
 }
 
 /**

@@ -88,7 +88,7 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
 }
 
 async function preflight(request: AttachRequest): Promise<void> {
-  const attached = await attachPool({ ...request, confirmedCidrs: [] });
+  const attached = await attachPool({ ...request, confirmedCidrs: [], asksServers: false });
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
   reply({ kind: "preflight", report: preflightReport(attached.value.snapshot()) });
   await attached.value.detach();

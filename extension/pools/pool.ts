@@ -108,7 +108,10 @@ export interface AttachSecrets {
 export function createAttachRequest(
   pool: KnownPool,
   secrets: AttachSecrets,
-  pace: Pick<AttachRequest, "updatesPerSecondMax" | "intervalMs" | "bindIp" | "membersMax" | "isTraced">,
+  pace: Pick<
+    AttachRequest,
+    "updatesPerSecondMax" | "intervalMs" | "bindIp" | "membersMax" | "isTraced" | "asksServers"
+  >,
 ): AttachRequest {
   return {
     poolId: pool.id,
@@ -125,6 +128,7 @@ export function createAttachRequest(
     confirmedCidrs: pool.confirmedCidrs,
     updatesPerSecondMax: pace.updatesPerSecondMax,
     intervalMs: pace.intervalMs,
+    asksServers: pace.asksServers,
     ...(pace.membersMax === undefined ? {} : { membersMax: pace.membersMax }),
     ...(pace.bindIp === undefined ? {} : { bindIp: pace.bindIp }),
     ...(pace.isTraced === true ? { isTraced: true } : {}),

@@ -1,7 +1,15 @@
 /** What a command answered, read from its JSON fields and never from its wording. */
 import type { Source } from "./rules.ts";
 
-export type Unchecked = "raft" | "clients" | "probes" | "members" | "forgotten" | "logs" | "otherDatacenters";
+export type Unchecked =
+  | "raft"
+  | "followers"
+  | "clients"
+  | "probes"
+  | "members"
+  | "forgotten"
+  | "logs"
+  | "otherDatacenters";
 
 export interface Assessment {
   readonly outcome: "merged" | "trouble" | "unknown" | "well";

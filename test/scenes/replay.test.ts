@@ -11,7 +11,6 @@ type Need = "Raft's own word" | "the reading of logs" | "a line after the cure";
 /** The failures that aren't mended yet, by capture. */
 const KNOWN: Record<string, Record<string, Need>> = {
   "consul-follower-blocked": {
-    "notNamed api": "Raft's own word",
     "falseAlarm targetLog": "the reading of logs",
     "falseAlarm members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
   },

@@ -28,6 +28,7 @@ import { Results } from "../../engine/observe/check/results.ts";
 import { Reading, type AgentReading } from "../../engine/observe/client/answer.ts";
 import { Endpoint, GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
+import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raftAnswers.ts";
 import { summarizeRings } from "../../engine/observe/client/ringSummary.ts";
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
@@ -59,6 +60,8 @@ export interface Gathered extends Target {
   readonly checked: readonly StoredPeer[];
   readonly exchanges: readonly StoredExchange[];
   readonly isComplete: boolean;
+  /** What the servers last said on their RPC ports. */
+  readonly servers?: readonly RaftReport[];
   readonly serfReading?: AgentReading;
 }
 
@@ -66,8 +69,20 @@ export interface Gathered extends Target {
 class RecordedCheck extends PoolCheck {
   readonly firstStreams = new Map<string, { id: StreamId; chunks: Uint8Array[] }>();
 
+  servers: readonly RaftReport[] = [];
+
+  protected override handleRaft(reports: readonly RaftReport[], now: number): void {
+    this.servers = reports;
+    super.handleRaft(reports, now);
+  }
+
   override step(...[now, input, out]: Parameters<PoolCheck["step"]>): void {
-    if (input.kind === "streamOpened" && !this.firstStreams.has(input.peer.ip))
+    const gossipPort = this["options"].seeds[0]?.port;
+    if (
+      input.kind === "streamOpened" &&
+      input.peer.port === gossipPort &&
+      !this.firstStreams.has(input.peer.ip)
+    )
       this.firstStreams.set(input.peer.ip, { id: input.stream, chunks: [] });
     for (const { id, chunks } of this.firstStreams.values())
       if (input.kind === "streamData" && input.stream === id) chunks.push(Buffer.from(input.bytes));
@@ -77,7 +92,7 @@ class RecordedCheck extends PoolCheck {
 
 export async function gather(target: Target): Promise<Gathered> {
   const atMs = Date.now();
-  const check = new RecordedCheck(checkOptions(target), systemRandom);
+  const check = new RecordedCheck({ ...checkOptions(target), asksServers: true }, systemRandom);
   await new Promise<void>((resolve) => {
     const driver = new Driver(check, () => {
       driver.end();
@@ -91,6 +106,7 @@ export async function gather(target: Target): Promise<Gathered> {
     ...target,
     atMs,
     lists,
+    servers: check.servers,
     checked: check["checked"].map(storePeer),
     exchanges: check["requests"].exchanges.map(storeExchange),
     isComplete: Date.now() - atMs < check["limitMs"],
@@ -148,6 +164,7 @@ function replayGuest(gathered: Gathered): string {
   const rings = store && summarizeRings(store, rows);
   const observer = newObserver(gathered, "shadow");
   observer.handleState(atMs, formatAddress(seed), rows, serf.ok ? serf.value : undefined, rings);
+  observer.raft.handleServers(atMs, gathered.servers ?? []);
   return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
 }
 
@@ -192,7 +209,9 @@ function replayCheck(gathered: Gathered): string {
     const list = readMemberList(listOf(gathered, to.endpoint.address), to.endpoint.text);
     return { ...outcome, request, list };
   });
-  const results = new Results(options, transport, exchanges);
+  const { members, left } = new Results(options, transport, exchanges);
+  const raft = new RaftAnswers().update(0, gathered.servers ?? [], () => [...members, ...left]);
+  const results = new Results(options, transport, exchanges, raft);
   const cost = { requests: exchanges.length, bytes: 0, durationMs: 0 };
   return jsonText(buildReport(results, gathered.checked.map(peerOf), gathered.isComplete, cost));
 }

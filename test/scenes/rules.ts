@@ -35,7 +35,7 @@ const TROUBLES = {
   /** No write succeeds, although most servers run. */
   noLeader: { shownBy: ["api", "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
   /** A write succeeds, but a running server doesn't get it. */
-  notFollowing: { shownBy: ["api"], names: ["notFollowing", "splitRaft"], excuses: ["raft", "logs"] },
+  notFollowing: { shownBy: ["api"], names: ["notFollowing", "splitRaft"], excuses: ["raft", "followers"] },
   serverDown: { shownBy: LISTS, names: ["serversDown", ...DOWN], excuses: ["members"] },
   memberDown: { shownBy: LISTS, names: DOWN, excuses: ["members"] },
   udpBlocked: { shownBy: ["check"], names: ["udpBlocked"], excuses: ["probes"] },

@@ -13,6 +13,7 @@ import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { asOnePool } from "../../view/poolStatus.ts";
 import {
   apiOptions,
+  askServersOption,
   cidrOption,
   formatOption,
   keyFileOption,
@@ -43,6 +44,7 @@ export function addCommand(program: Command): void {
     .addOption(
       cidrOption("IP ranges of members that may be contacted; without it, only the given members are"),
     )
+    .addOption(askServersOption())
     .addOption(viaOption())
     .addOption(keyFileOption())
     .addOption(labelOption())
@@ -52,7 +54,7 @@ export function addCommand(program: Command): void {
     .addOption(formatOption())
     .addHelpText(
       "after",
-      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members. Through an API or --kube it can't, but reads Raft or the rings.",
+      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members, and asks the servers who leads.\nThrough an API or --kube it pings no member, but reads Raft or the rings.",
     )
     .action(async (addresses: string[], options: CheckPoolOptions) => {
       process.exitCode = await untilStopped(

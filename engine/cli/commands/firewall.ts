@@ -27,7 +27,14 @@ import type { GossipProduct } from "../../lint/model/agent.ts";
 import { VERSION } from "../../base/version.ts";
 import { exitWith, warn, type CommandProblem } from "../terminal.ts";
 import { Option, type Command } from "commander";
-import { RenamedOption, apiOptions, kubeOptions, rosterOptions, SAME_AS_FROM } from "../options.ts";
+import {
+  apiOptions,
+  kubeOptions,
+  RenamedOption,
+  rosterOptions,
+  SAME_AS_FROM,
+  serverOptions,
+} from "../options.ts";
 import { verbatim } from "../secretGuard.ts";
 
 export interface FirewallOptions extends RosterOptions, SideOptions {
@@ -45,7 +52,9 @@ export interface FirewallOptions extends RosterOptions, SideOptions {
 }
 
 export function addCommand(program: Command): void {
-  kubeOptions(apiOptions(rosterOptions(program.command("firewall"), "a folder of agent configs")))
+  kubeOptions(
+    apiOptions(rosterOptions(serverOptions(program.command("firewall")), "a folder of agent configs")),
+  )
     .description("write firewall rules that separate two sides of a pool; applies none")
     .argument("[source...]", SAME_AS_FROM)
     .option("--a <side>", "side A: a datacenter, IP ranges such as 10.1.0.0/16, or names such as 'dev-*'")
@@ -162,7 +171,7 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
 
 function howToAnswer({ kind, members }: PolicyRefusal): string {
   if (kind === "raftUnread")
-    return " If none has, give the lists of both sides with the members (--from members.txt peers-a.txt peers-b.txt), or add --raft-is-apart.";
+    return " If none has, give the lists of both sides with the members (--from members.txt peers-a.txt peers-b.txt), or add --raft-is-apart. With a gossip address and --cidr, Lanekeeper asks the servers itself.";
   if (members.length === 0) return "";
   return kind === "noAddress"
     ? " To leave a member out, use --assign NAME=apart."

@@ -38,6 +38,8 @@ export interface RosterOptions extends ApiFlags {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
   readonly from?: string | readonly string[];
   readonly via?: string;
+  readonly cidr?: readonly string[];
+  readonly askServers?: boolean;
   readonly keyFile?: string;
   readonly label?: string;
   /** The pool is one of Loki, Tempo or Mimir; undefined if nobody said. */
@@ -148,7 +150,7 @@ function kindOf(
   return ok(kind);
 }
 
-/** Several members of one pool: the list that has the members of all others. */
+/** Several members of one pool: the list that has the members of all others, and what each says about Raft. */
 async function readLongest(
   places: readonly string[],
   options: RosterOptions,
@@ -164,9 +166,12 @@ async function readLongest(
     ({ roster }) =>
       new Set(roster.members.flatMap(({ name }) => (names.has(name) ? [name] : []))).size === names.size,
   );
-  return longest === undefined
-    ? fail(t`${listed(places)} list different members. Save the list of each, and give these files to --from`)
-    : ok(longest);
+  if (longest?.view === undefined)
+    return fail(
+      t`${listed(places)} list different members. Save the list of each, and give these files to --from`,
+    );
+  const view = { ...longest.view, raftAnswers: sources.flatMap((source) => source.view?.raftAnswers ?? []) };
+  return ok({ ...longest, view, roster: rosterOfView(view) });
 }
 
 /** Asks one member once, by gossip at `from` or else by its API; joins nothing. */
@@ -177,7 +182,7 @@ async function readLive(
   const request = await attachRequest(from, {
     ...options,
     poolType: options.poolType ?? "lan",
-    cidr: [],
+    cidr: options.cidr ?? [],
   });
   if (!request.ok) return request;
   const attached = await attachPool(request.value);

@@ -1,4 +1,5 @@
 /** May two sides be cut apart? Findings, firewall rules and runbooks all take Raft's answer from here. */
+import { hasLeft } from "../../view/memberStates.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
@@ -28,10 +29,18 @@ export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): 
     sides[key].some(isServer) && read.every((each) => each[key].length === 0);
   // An unread row may be a peer of the other side.
   if (KEYS.some(isUnread) || raft.some(({ coverage }) => coverage.unread.length > 0)) return "oneSide";
+  if (silentServers(sides, raft).length > 0) return "oneSide";
   const groups = [sides.a, sides.b, sides.apart ?? []];
   const isInOneGroup = ({ peers }: RaftConfiguration): boolean =>
     groups.some((group) => peers.every((peer) => group.some((member) => isSameServer(peer, member))));
   return (sides.apart === undefined ? read : raft).every(isInOneGroup) ? "apart" : "strayPeer";
+}
+
+/** In a live pool, every server must have just answered: any one of them may be a peer of the other side. */
+export function silentServers({ a, b }: Sides, raft: readonly RaftConfiguration[]): Member[] {
+  if (raft.every(({ member }) => member === undefined)) return [];
+  const servers = [...a, ...b].filter((member) => isServer(member) && !hasLeft(member.state));
+  return servers.filter(({ name }) => !raft.some(({ member }) => member === name));
 }
 
 export function areTwoRafts(state: RaftState): boolean {

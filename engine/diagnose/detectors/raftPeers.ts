@@ -1,11 +1,11 @@
 /** What Raft's peers show: servers of two pools in one configuration, or peers that aren't members. */
 import { listed, msg } from "../../base/message.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
-import { isServer, type Member } from "../evidence/member.ts";
-import { ipOf, isPeer, isSameServer } from "../evidence/raft.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import type { Member } from "../evidence/member.ts";
+import { isPeer } from "../evidence/raft.ts";
+import { merge, type Detector } from "../verdict/finding.ts";
 import { isInLane, peerPlace } from "../census/sides.ts";
-import { byCluster, isComplete, type Pools } from "../verdict/pools.ts";
+import { byCluster, type Pools } from "../verdict/pools.ts";
 
 /** The servers of one Raft that have a lane, a datacenter or a region in common. */
 interface Side {
@@ -55,38 +55,19 @@ function sidesByTags(raft: RaftConfiguration, { pools }: Pools): Side[] {
   return [];
 }
 
-/** A peer that isn't in the pool costs Raft a vote. */
+/** The same as `deadPeers` of health/raftTroubles.ts, where a log stands in for Raft's peers. */
 export const strayRaftPeer: Detector = {
-  *inRaft({ from, peers }, { pools }) {
-    if (!pools.every(isComplete)) return;
-    const unlisted = peers.filter((peer) => {
-      const isIt = (member: Member): boolean =>
-        isSameServer(peer, member) || (member.name === peer.node && member.ip === ipOf(peer.address));
-      return !pools.some(({ members }) => members.some(isIt));
-    });
-    const voters = unlisted.filter(({ voter }) => voter);
-    if (unlisted.length === peers.length || voters.length === 0) return;
-    const addresses = voters.map(({ address }) => address);
-    yield {
-      ...strayPeer(addresses),
-      sentence: msg`Raft counts on ${listed(addresses)}, but no member is there. This is an old address of one of your own servers, or a server of another cluster.`,
-      evidence: [
-        msg`${from}: ${voters.map(({ node, id, address }) => `${node || "(unknown)"} ${id} ${address}`).join(", ")}`,
-      ],
-      checks: [
-        msg`ask the people who run that host which cluster its server belongs to; if the host is no longer run, the address is old`,
-      ],
-    };
-  },
   *inPool({ from, members, present }, { evidence }) {
-    for (const server of members.filter((member) => isServer(member) && member.state === "left")) {
+    for (const server of members.filter(({ state }) => state === "left")) {
       const { name, ip } = server;
       const call = evidence.warnings.find(
         ({ id, first }) => id === "raft-heartbeat-failed" && first.text.includes(` ${ip}:`),
       )?.first;
       if (call === undefined || present.some((member) => member.ip === ip)) continue;
       yield {
-        ...strayPeer([ip]),
+        id: `raft/stranger/${ip}`,
+        kind: "raftStranger",
+        certainty: "likely",
         sentence: msg`${name} has left the pool, but the leader still calls it as a Raft peer.`,
         evidence: [msg`${from}: ${name} has left`, msg`${call.from}, line ${call.line}: ${call.text}`],
         checks: ["raftEach"],
@@ -95,8 +76,3 @@ export const strayRaftPeer: Detector = {
     }
   },
 };
-
-function strayPeer(addresses: readonly string[]): Omit<Detection, "sentence" | "evidence"> {
-  const id = `raft/stranger/${[...addresses].sort().join("/")}`;
-  return { id, kind: "raftStranger", certainty: "likely" };
-}

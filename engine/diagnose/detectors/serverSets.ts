@@ -230,7 +230,7 @@ function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined 
 
 const RAFT_STATES: Readonly<Record<RaftState, Sentence>> = {
   unread: msg`They may share one Raft cluster.`,
-  oneSide: msg`One side's Raft names only its own servers, and the other side's was not read.`,
+  oneSide: msg`One side's Raft names only its own servers, but Raft was not read on all the others.`,
   strayPeer: msg`Their Raft clusters look separate, but one has a peer whose side is unknown.`,
   apart: msg`Their Raft clusters are separate, as of these lists.`,
   merged: msg`One Raft configuration names servers of both.`,
@@ -246,6 +246,7 @@ function toDetection(
   const own = servers.filter((server) => !foreign.includes(server));
   const state = stateBetween({ a: own, b: foreign }, raft);
   const isRaftUnread = state === "unread" || state === "oneSide";
+  const hasUnreadRows = raft.some(({ coverage }) => coverage.unread.length > 0);
   // Two servers with a Raft each may also be one cluster whose servers elected themselves.
   const isDoubtful = areTwoRafts(state) && (certainty === "possible" || servers.length === 2);
   const beganMs = firstSeen(pool.members) ?? Infinity;
@@ -253,7 +254,7 @@ function toDetection(
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
     ...merge(areTwoRafts(state) ? "pools" : "raft", name),
-    certainty: certainty === "certain" && isRaftUnread ? "likely" : certainty,
+    certainty: certainty === "certain" && isRaftUnread && hasUnreadRows ? "likely" : certainty,
     sentence: joinMessages([whatIsThere({ name, servers }, pool), RAFT_STATES[state]]),
     evidence: [
       ...signs.map(({ evidence }) => evidence),

@@ -3,7 +3,8 @@
  * Missing information is never guessed, and nothing here judges.
  */
 import type { Message } from "../../base/message.ts";
-import type { MemberId, PoolType, RaftPeer, StrayInstance } from "../../view/view.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
+import type { MemberId, PoolType, StrayInstance } from "../../view/view.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import type { Failure } from "./failure.ts";
 import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
@@ -42,9 +43,9 @@ export interface MemberList {
 }
 
 /** Raft's peers, as one server lists them. */
-export interface RaftConfiguration {
-  readonly from: string;
-  readonly peers: readonly RaftPeer[];
+export interface RaftConfiguration extends RaftAnswer {
+  /** From a server's own statistics: the last entry that it has committed, and the last that it has. */
+  readonly log?: { readonly committed: number; readonly last: number } | undefined;
   readonly coverage: Coverage;
 }
 

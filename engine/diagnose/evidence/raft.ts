@@ -1,23 +1,47 @@
 /** Matches Raft's peers with members, and finds out whether two groups of servers can share a Raft. */
-import { hasRaft, isWanPool, NOMAD, type PoolKind, type PoolType } from "../../base/products.ts";
+import { formatAddress } from "../../base/address.ts";
+import {
+  hasRaft,
+  isWanPool,
+  NOMAD,
+  raftProductOf,
+  type PoolKind,
+  type PoolType,
+} from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { RaftPeer } from "../../view/view.ts";
-import type { RaftConfiguration } from "./evidence.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
+import type { RaftPeer, ReportedRaft } from "../../view/view.ts";
+import { ALL_READ, type RaftConfiguration } from "./evidence.ts";
 import { clusterName, isServer, type Member } from "./member.ts";
 
 type Peers = Pick<RaftConfiguration, "peers">;
 
-const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+/** What Raft's configuration calls a peer that is no member. */
+export const UNKNOWN_NODE = "(unknown)";
+
+/** With Raft protocol 2, a peer's ID is its address instead. */
+export function isNodeId(id: string): boolean {
+  return /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(id);
+}
+
+export function peerName({ node, address }: RaftPeer): string {
+  return node === "" || node === UNKNOWN_NODE ? address : node;
+}
+
+/** The address at which Raft reaches a server: that of its gossip, with the port from its tags or the usual one. */
+export function rpcAddressOf({ ip, agent }: Pick<Member, "ip" | "agent">): string {
+  return formatAddress({ ip, port: agent.rpcPort || raftProductOf(agent.product).raft.port });
+}
 
 /** Node IDs decide where both have one, because two sites may use the same private addresses. */
 export function isSameServer(
   { id, node, address }: RaftPeer,
   { name, ip, agent }: Pick<Member, "name" | "ip" | "agent">,
 ): boolean {
-  if (agent.nodeId !== "" && (agent.nodeId === id || UUID.test(id))) return agent.nodeId === id;
+  if (agent.nodeId !== "" && (agent.nodeId === id || isNodeId(id))) return agent.nodeId === id;
   if (ip === "") return node === name;
   return (
-    ip === ipOf(address) && [name, nodeOfWanName(name, agent.datacenter), "(unknown)", ""].includes(node)
+    ip === ipOf(address) && [name, nodeOfWanName(name, agent.datacenter), UNKNOWN_NODE, ""].includes(node)
   );
 }
 
@@ -50,9 +74,26 @@ export function distinctRafts(raft: readonly RaftConfiguration[]): RaftConfigura
   return [...new Map(raft.filter(({ peers }) => peers.length > 0).map((one) => [keyOf(one), one])).values()];
 }
 
-/** Only the forms that name the servers say which of them leads. */
-export function isLeaderless({ peers }: Peers): boolean {
-  return peers.length > 0 && peers.every(({ node, leader }) => node !== "" && !leader);
+/** The leader's address, "" if there is none. Undefined for a list without names, which doesn't say who leads. */
+export function leaderOf({ leader, peers }: Pick<RaftAnswer, "leader" | "peers">): string | undefined {
+  const isNamed = peers.length > 0 && peers.every(({ node }) => node !== "");
+  return leader ?? peers.find((peer) => peer.leader)?.address ?? (isNamed ? "" : undefined);
+}
+
+/** The answers that list peers. A configuration that can't be read any more still shows a merge, but speaks for no server. */
+export function configurationsOf({
+  raftAnswers = [],
+  raft = [],
+}: {
+  readonly raftAnswers?: readonly RaftAnswer[] | undefined;
+  readonly raft?: readonly ReportedRaft[] | undefined;
+}): RaftConfiguration[] {
+  const older = raft
+    .map(({ reporter, peers }) => ({ from: `Raft (${reporter})`, member: "", peers }))
+    .filter(({ from }) => !raftAnswers.some((answer) => answer.from === from));
+  return [...raftAnswers, ...older]
+    .filter(({ peers }) => peers.length > 0)
+    .map((answer) => ({ ...answer, coverage: ALL_READ }));
 }
 
 export function isOfNomad({ peers }: Peers): boolean {

@@ -3,8 +3,9 @@
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
 import type { Member } from "./member.ts";
-import type { PoolKind, PoolType, RaftPeer } from "../../view/view.ts";
+import type { PoolKind, PoolType } from "../../view/view.ts";
 
 /** The sender of the probes that Lanekeeper sent itself. No member has this name. */
 export const THIS_MACHINE = "";
@@ -45,8 +46,7 @@ export interface States {
   readonly members: readonly HealthMember[];
   /** False if the list was filtered or cut off. */
   readonly isComplete: boolean;
-  /** The peers of each Raft that was read. */
-  readonly raft: readonly (readonly RaftPeer[])[];
+  readonly raft: readonly RaftAnswer[];
 }
 
 export type Signal = Dated &
@@ -54,12 +54,6 @@ export type Signal = Dated &
     | Probe
     | Listing
     | States
-    /** Raft's peers, by name, none of which leads. `forMs` is absent if it is unknown since when. */
-    | {
-        readonly kind: "leaderless";
-        readonly servers: readonly string[];
-        readonly forMs?: number | undefined;
-      }
     /** An agent joined at this address, under a new name or after it had left. */
     | { readonly kind: "started"; readonly address: string; readonly name: string }
     /** The direct and indirect UDP pings of `from` all failed, and its TCP ping was answered. */

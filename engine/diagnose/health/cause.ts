@@ -13,6 +13,8 @@ export interface Found extends Omit<Detection, "id" | "members" | "checks"> {
   readonly affected?: readonly string[];
   /** What tells it from other findings of its kind, if its members don't. */
   readonly about?: string;
+  /** Only for a kind whose released IDs have another form. */
+  readonly id?: string;
 }
 
 export type Cause = (tally: Tally) => readonly Found[];

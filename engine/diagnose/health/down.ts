@@ -1,17 +1,18 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
 import { either, joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
-import { hasRaft, isWanPool, raftProductOf } from "../../base/products.ts";
+import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
+import type { RaftPeer } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
-import { isSameServer } from "../evidence/raft.ts";
+import { isSameServer, peerName } from "../evidence/raft.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { missingServers, type Servers } from "./servers.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import type { Tally } from "./tally.ts";
 
-function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
+export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
   return forMs >= SETTLED_MS;
 }
 
@@ -27,7 +28,7 @@ export function aloneInList(tally: Tally): Found[] {
     const failed = states.members.filter(
       ({ name, state }) => state === "failed" && !tally.explained.has(name) && !tally.wasStopped(name),
     );
-    const [servers] = missingServers(tally.pool.kind, states);
+    const [servers] = missingServers(tally.pool, states);
     // If only servers have failed, a lost quorum is as likely, and more urgent.
     const enough = servers === undefined ? 0 : servers.size - servers.running.length + 1;
     const isOwn = (member: HealthMember): boolean => ["", clusterName(alone)].includes(clusterName(member));
@@ -71,38 +72,40 @@ export function cutOff(tally: Tally, member: string, evidence: Message): Found {
 }
 
 /** It is reported at once, and even if another finding says why the servers are missing. */
-export function quorumLost(tally: Tally): Found[] {
-  return tally.all("states").flatMap((states) =>
-    missingServers(tally.pool.kind, states)
-      .filter((servers) => servers.tolerance < 0 && !areOutsideWan(servers))
-      .filter((servers) => servers.down.length > 0 || isLasting(servers))
-      .map((servers): Found => {
-        const found = aboutServers(tally, servers);
-        const network = failedNetworks(states).find((each) => holdsAny(each, servers));
-        const lost =
-          servers.peers === undefined
-            ? msg`The quorum of ${placeOf(servers)} is probably lost: ${headCount(servers)}.`
-            : msg`There is no leader in ${placeOf(servers)}, because the quorum is lost: ${headCount(servers)}.`;
-        return {
-          ...found,
-          kind: "quorumLost",
-          toBeCertain: joinMessages([
-            found.missing === "majority" && network === undefined
-              ? msg`That command also shows which servers vote.`
-              : (found.toBeCertain ?? ""),
-            states.members.filter(isPresent).length > 1
-              ? ""
-              : msg`The member that was asked may instead be cut off.`,
-          ]),
-          members: [...new Set([...found.members, ...namesOf(network?.members ?? [])])],
-          sentence: joinMessages([
-            lost,
-            network === undefined ? whoIsDown(tally, servers) : allGone(tally, network),
-          ]),
-          ...(network && { scope: "network", host: network.range }),
-        };
-      }),
-  );
+export function quorumLost(tally: Tally, servers: Servers): Found[] {
+  const { states, down } = servers;
+  const isRead = peersOf(servers) !== undefined;
+  if (!isRead && (areOutsideWan(servers) || (down.length === 0 && !isLasting(servers)))) return [];
+  const found = aboutServers(tally, servers);
+  const network = failedNetworks(states).find((each) => holdsAny(each, servers));
+  const lost = isRead
+    ? msg`There is no leader in ${placeOf(servers)}, because the quorum is lost: ${headCount(servers)}.`
+    : msg`The quorum of ${placeOf(servers)} is probably lost: ${headCount(servers)}.`;
+  return [
+    {
+      ...found,
+      kind: "quorumLost",
+      toBeCertain: joinMessages([
+        found.missing === "majority" && network === undefined
+          ? msg`That command also shows which servers vote.`
+          : (found.toBeCertain ?? ""),
+        states.members.filter(isPresent).length > 1
+          ? ""
+          : msg`The member that was asked may instead be cut off.`,
+      ]),
+      members: [...new Set([...found.members, ...namesOf(network?.members ?? [])])],
+      sentence: joinMessages([
+        lost,
+        network === undefined ? whoIsDown(tally, servers) : allGone(tally, network),
+      ]),
+      ...(network && { scope: "network", host: network.range }),
+    },
+  ];
+}
+
+/** Undefined if they weren't read, or there are none. */
+function peersOf({ raft }: Servers): readonly RaftPeer[] | undefined {
+  return raft?.peers.length === 0 ? undefined : raft?.peers;
 }
 
 export function networkDown(tally: Tally): Found[] {
@@ -111,7 +114,7 @@ export function networkDown(tally: Tally): Found[] {
     return failedNetworks({ members })
       .filter((network) => network.members.some(hasSettled))
       .map((network): Found => {
-        const servers = missingServers(tally.pool.kind, states).find((each) => holdsAny(network, each));
+        const servers = missingServers(tally.pool, states).find((each) => holdsAny(network, each));
         return {
           kind: "networkDown",
           certainty: "likely",
@@ -129,11 +132,10 @@ export function networkDown(tally: Tally): Found[] {
 export function serversDown(tally: Tally): Found[] {
   const isOpen = (servers: Servers): boolean => {
     const explained = servers.down.filter(({ name }) => tally.explained.has(name));
-    return servers.tolerance >= 0 && explained.length < servers.size - servers.running.length;
+    const hasNoLeader = servers.raft?.leader === "" && !servers.raft.isRecent;
+    return !hasNoLeader && servers.tolerance >= 0 && explained.length < servers.size - servers.running.length;
   };
-  return tally
-    .all("states")
-    .flatMap((states) => missingServers(tally.pool.kind, states))
+  return missingServers(tally.pool)
     .filter((servers) => (isOpen(servers) || areOutsideWan(servers)) && isLasting(servers))
     .map((servers) => (areOutsideWan(servers) ? outsideWan : tooFew)(tally, servers));
 }
@@ -169,25 +171,6 @@ function outsideWan(tally: Tally, servers: Servers): Found {
   };
 }
 
-/** Enough servers run, as far as is known, but Raft's peers have no leader. */
-export function noLeader(tally: Tally): Found[] {
-  if (!hasRaft(tally.pool.kind)) return [];
-  const { port, listPeers } = raftProductOf(tally.pool.kind).raft;
-  return tally
-    .all("leaderless")
-    .filter(hasSettled)
-    .map(({ servers }) => ({
-      kind: "noLeader",
-      certainty: "likely",
-      members: [],
-      about: [...servers].sort().join(","),
-      sentence: msg`There is no leader among ${tally.names(servers)}, so every write fails.`,
-      evidence: [msg`Raft lists them all as followers.`],
-      toBeCertain: msg`Run \`${term(listPeers)} -stale\` on another server. An election takes only seconds.`,
-      port,
-    }));
-}
-
 /** A server that restarts, or a cluster that is starting, is no finding. */
 function isLasting({ down, running }: Servers): boolean {
   return down.length > 0 ? down.some(hasSettled) : running.every(hasSettled);
@@ -199,8 +182,8 @@ function isOneTooMany({ running, expected, down }: Servers): boolean {
   return running.length >= Math.max(3, expected) && expected > 0 && down.every(isOld);
 }
 
-function mayBeNew({ down, untagged, peers = [] }: Servers): boolean {
-  return peers.length === 0 && down.length + untagged.length === 0;
+function mayBeNew({ down, untagged, raft }: Servers): boolean {
+  return (raft?.peers.length ?? 0) === 0 && down.length + untagged.length === 0;
 }
 
 function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
@@ -208,13 +191,16 @@ function holdsAny({ members }: FailedNetwork, { down }: Servers): boolean {
 }
 
 function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sentence"> {
-  const { cluster, down, expected, peers, untagged } = servers;
+  const { cluster, down, expected, raft, untagged } = servers;
+  const peers = raft?.areVotersRead === true ? peersOf(servers) : undefined;
+  const sureness = peers === undefined ? "likely" : "certain";
   const { listPeers } = raftProductOf(tally.pool.kind).raft;
   const left = down.filter(({ state }) => state === "left");
   return {
-    certainty: isOneTooMany(servers) ? "possible" : peers === undefined ? "likely" : "certain",
+    certainty: isOneTooMany(servers) ? "possible" : sureness,
     members: namesOf(down),
-    who: down.length > 0 ? tally.names(namesOf(down)) : msg`the missing servers`,
+    who: down.length > 0 ? tally.names(namesOf(down)) : missingPeers(servers),
+    deadPeer: raft?.leader ? raft.missing[0] : undefined,
     missing: standingOfMissing(servers),
     host: namesOf(servers.running)[0] ?? "",
     // The same in the LAN and the WAN pool, where the names end with the datacenter.
@@ -242,21 +228,34 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
   };
 }
 
-function placeOf({ cluster }: Servers): Message {
+export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;
 }
 
-function headCount({ running, size }: Servers): Message {
+function missingPeers({ raft }: Servers): Message {
+  const names = raft?.missing.map(peerName).sort(compareNames) ?? [];
+  return names.length === 0 ? msg`the missing servers` : listed(names);
+}
+
+function headCount({ running, size, raft, tolerance }: Servers): Message {
+  // Servers that aren't peers have no vote.
+  if (
+    raft?.leader === "" &&
+    tolerance < 0 &&
+    raft.missing.length !== size - running.length &&
+    raft.peers.length > 0
+  )
+    return msg`${raft.missing.length} of Raft's ${raft.peers.length} peers ${raft.missing.length}{is|are} missing`;
   return msg`${running.length} of ${size}{1 server|# servers} ${running.length}{runs|run}`;
 }
 
 function whatIsLeft(servers: Servers): Message {
-  const { tolerance, peers, untagged, down } = servers;
+  const { tolerance, raft, untagged, down } = servers;
   const unplaced = untagged.filter((member) => member.state === "failed" && !down.includes(member));
-  if (peers === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
+  if (raft === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
     return msg`In ${placeOf(servers)}, ${headCount(servers)}. The quorum may be lost, if ${listed(namesOf(unplaced))} ${unplaced.length}{was a server|were servers}.`;
-  if (tolerance !== 0) return msg`In ${placeOf(servers)}, ${headCount(servers)}.`;
-  return peers === undefined
+  if (tolerance !== 0 || raft?.leader === "") return msg`In ${placeOf(servers)}, ${headCount(servers)}.`;
+  return raft?.areVotersRead !== true
     ? msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would probably cost the quorum.`
     : msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would cost the quorum.`;
 }
@@ -264,12 +263,14 @@ function whatIsLeft(servers: Servers): Message {
 /** More candidates than this are no help. */
 const CANDIDATES_MAX = 4;
 
-function whoIsDown(tally: Tally, { down, untagged, running, size }: Servers): Message {
+function whoIsDown(tally: Tally, servers: Servers): Message {
+  const { down, untagged, running, size, raft } = servers;
   const names = tally.described(namesOf(down));
   if (down.length > 0)
     return isWanPool(tally.pool.kind, tally.pool.poolType)
       ? msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down, or out of reach over the WAN.`
       : msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down.`;
+  if (raft !== undefined && raft.missing.length > 0) return msg`No server runs at ${missingPeers(servers)}.`;
   const missing = msg`${size - running.length}{A server is|# servers are} missing`;
   return untagged.length === 0 || untagged.length > CANDIDATES_MAX
     ? msg`${missing}.`
@@ -277,11 +278,14 @@ function whoIsDown(tally: Tally, { down, untagged, running, size }: Servers): Me
 }
 
 function standingOfMissing(servers: Servers): Found["missing"] {
-  const { down, running, size, peers, tolerance } = servers;
+  const { down, running, size, tolerance } = servers;
+  const peers = peersOf(servers);
   if (peers === undefined && tolerance < 0 && running.length > 0) return "majority";
   if (peers === undefined) return mayBeNew(servers) ? "neverSeen" : "stopped";
   const arePeers = down.every((server) => peers.some((peer) => isSameServer(peer, server)));
-  if (arePeers && peers.length >= size) return "peers";
+  const areForgottenPeers =
+    tolerance < 0 && down.length === servers.raft?.missing.length && down.every(({ ip }) => ip === "");
+  if ((arePeers || areForgottenPeers) && peers.length >= size) return "peers";
   return tolerance >= 0 && 2 * running.length <= size ? "removed" : "stopped";
 }
 

@@ -8,9 +8,10 @@ import type { Detection } from "../verdict/finding.ts";
 import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause, Found } from "./cause.ts";
-import { aloneInList, excluded, networkDown, noLeader, quorumLost, serversDown } from "./down.ts";
+import { aloneInList, excluded, networkDown, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
 import { linkCut, notJoined, split, viewsDiffer } from "./partitions.ts";
+import { deadPeers, noLeader, notFollowing } from "./raftTroubles.ts";
 import { crashLoop, flapping, vanished } from "./restarts.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
 import { Tally } from "./tally.ts";
@@ -32,11 +33,12 @@ const CAUSES: readonly Cause[] = [
   datacenterUnreachable, // no server of a datacenter answers in the WAN pool
   notJoined, //             lists that should agree have no member in common
   viewsDiffer, //           lists that should agree have only some members in common
-  quorumLost, //            at most half of the voters run
-  noLeader, //              Raft's peers have no leader all the same
+  noLeader, //              the servers know no leader, or at most half of the voters run
   networkDown, //           all members of one network have failed together
   silentWanServer, //       is suspected in the WAN pool, and answers nothing
   serversDown, //           fewer servers run than the cluster should have
+  notFollowing, //          a server gossips, but gets nothing from the leader
+  deadPeers, //             Raft counts on a server that the pool doesn't list
   vanished, //              failed, was forgotten, and wasn't replaced
   highLatency, //           every answer is slow
   slowMember, //            answers, but sometimes late

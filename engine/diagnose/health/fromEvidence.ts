@@ -3,12 +3,12 @@ import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
-import type { RaftPeer } from "../../view/view.ts";
 import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
-import { distinctRafts, isLeaderless } from "../evidence/raft.ts";
+import { distinctRafts } from "../evidence/raft.ts";
 import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
+import { isAnswerOf } from "./raftCluster.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
 export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
@@ -51,7 +51,7 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
 
 /** The states in each pool, from its lists with the most running members, and what Raft's peers show. */
 export function statesOf(lists: readonly MemberList[], raft: readonly RaftConfiguration[]): Signal[] {
-  const whole = raft.filter(({ coverage }) => coverage.unread.length === 0);
+  const whole = distinctRafts(raft.filter(({ coverage }) => coverage.unread.length === 0));
   const keyOf = ({ name, ip }: Member): string => `${name} ${ip}`;
   const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(keyOf) }));
   const most = new Map<string, number>();
@@ -61,15 +61,12 @@ export function statesOf(lists: readonly MemberList[], raft: readonly RaftConfig
     .filter(({ present }) => present.every((key) => most.get(key) === present.length))
     .map(({ list: { members, isPartial, isLoose, coverage } }): Signal => {
       const isComplete = !isPartial && !isLoose && coverage.unread.length === 0;
-      return { kind: "states", members, isComplete, raft: whole.map(({ peers }) => peers) };
+      return { kind: "states", members, isComplete, raft: whole };
     });
-  const leaderless = distinctRafts(whole).filter(isLeaderless);
-  return [...states, ...leaderless.map(({ peers }) => leaderlessSignal(peers))];
-}
-
-export function leaderlessSignal(peers: readonly RaftPeer[], forMs?: number): Signal {
-  const servers = peers.map(({ node, address }) => (node === "(unknown)" ? address : node));
-  return { kind: "leaderless", servers, forMs };
+  const withoutList = whole
+    .filter((answer) => !lists.some(({ members }) => isAnswerOf(answer, members)))
+    .map((answer): Signal => ({ kind: "states", members: [], isComplete: false, raft: [answer] }));
+  return [...states, ...withoutList];
 }
 
 /** The list that an agent had when its log ended. Only a log from its start has all members. */

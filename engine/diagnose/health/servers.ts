@@ -1,11 +1,13 @@
-/** How many servers each cluster has, how many of them run, and whether those are a quorum. */
-import { groupBy } from "../../base/collections.ts";
-import { hasRaft, type PoolKind } from "../../base/products.ts";
+/** The one model of a cluster's servers. What they say about Raft outranks any count from gossip. */
+import { groupBy, memoize } from "../../base/collections.ts";
+import { hasRaft } from "../../base/products.ts";
+import type { Facts } from "../../view/findingKinds.ts";
 import { isGone } from "../../view/memberStates.ts";
-import type { RaftPeer } from "../../view/view.ts";
-import { clusterName, expectedServers, isPresent, isServer } from "../evidence/member.ts";
+import type { ServerSummary } from "../../view/servers.ts";
+import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
-import type { HealthMember, States } from "../evidence/signals.ts";
+import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
+import { haveAllMoved, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
 
 export interface Servers {
   readonly cluster: string;
@@ -20,19 +22,56 @@ export interface Servers {
   readonly untagged: readonly HealthMember[];
   /** How many more may fail. Negative without a quorum. */
   readonly tolerance: number;
-  /** Raft's peers, if they were read. Without them, `tolerance` is an estimate. */
-  readonly peers: readonly RaftPeer[] | undefined;
+  /** Undefined if no server has said anything. `tolerance` is an estimate then. */
+  readonly raft: RaftCluster | undefined;
+  readonly states: States;
 }
 
-/** The clusters that have a running member, and that lack a server. */
-export function missingServers(kind: PoolKind, states: States): Servers[] {
-  if (!hasRaft(kind)) return [];
-  const clusters = groupBy(states.members, clusterName);
-  const untagged = (clusters.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
-  return [...clusters]
-    .filter(([, members]) => members.some(isPresent))
-    .map(([cluster, members]) => count(cluster, likelyVoters(members, untagged), untagged, states))
-    .filter(({ size, running }) => running.length < size);
+/** The clusters that have a running member. Peers without a member list are a cluster too. */
+export const allServers = memoize(({ kind, signals }: Pick<PoolSignals, "kind" | "signals">): Servers[] =>
+  hasRaft(kind) ? signals.filter((signal) => signal.kind === "states").flatMap(serversIn) : [],
+);
+
+export function missingServers(pool: PoolSignals, states?: States): Servers[] {
+  return allServers(pool).filter(
+    (servers) => servers.running.length < servers.size && servers.states === (states ?? servers.states),
+  );
+}
+
+export function summaryOf({ cluster, size, running, tolerance, raft }: Servers): ServerSummary {
+  return {
+    cluster,
+    size,
+    running: running.length,
+    leader: raft?.leader,
+    mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
+    areFollowersRead: raft?.unheard.length === 0,
+  };
+}
+
+/** Undefined if there is a leader, or may be one. Only a lost majority shows without an answer of a server. */
+export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["cause"] {
+  if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
+  // An empty replacement has no peers either.
+  if (raft.peers.length === 0) return tolerance < 0 && down.length > 0 ? "majorityGone" : "neverElected";
+  if (states.members.length === 0 && haveAllMoved(raft)) return "oldAddresses";
+  if (tolerance < 0) return "majorityGone";
+  return raft.moved.length > 0 ? "oldAddresses" : "portBlocked";
+}
+
+function serversIn(states: States): Servers[] {
+  if (states.members.length === 0) return [count("", [], [], raftClusterOf(states.raft, [], false), states)];
+  const byName = groupBy(states.members, clusterName);
+  const untagged = (byName.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
+  const clusters = [...byName].filter(([, members]) => members.some(isPresent));
+  return clusters.map(([cluster, members]) => {
+    const answers = states.raft.filter(
+      (answer) => (answer.member === "" && clusters.length === 1) || isAnswerOf(answer, members),
+    );
+    const servers = [...members.filter((member) => !isClient(member)), ...untagged];
+    const raft = raftClusterOf(answers, servers, states.isComplete);
+    return count(cluster, likelyVoters(members, untagged), untagged, raft, states);
+  });
 }
 
 /** Every server may vote unless its tag denies it, and so may a member without tags that is named like the servers. */
@@ -49,18 +88,19 @@ function count(
   cluster: string,
   servers: readonly HealthMember[],
   untagged: readonly HealthMember[],
-  { isComplete, raft }: States,
+  raft: RaftCluster | undefined,
+  states: States,
 ): Servers {
+  const { isComplete } = states;
   const running = servers.filter(isPresent);
   const gone = servers.filter(({ state }) => isGone(state));
-  const isAmong = (members: readonly HealthMember[], peer: RaftPeer): boolean =>
-    members.some((member) => isSameServer(peer, member));
-  const peers = raft.find((each) => each.some((peer) => isAmong(servers, peer)));
-  const voters = peers?.filter(({ voter }) => voter);
+  const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
   // Autopilot takes a failed server out of Raft, and then marks it as left.
-  const voting = gone.filter(
-    (server) => voters?.some((peer) => isSameServer(peer, server)) ?? server.state === "failed",
-  );
+  const voting = gone.filter((server) => {
+    const mayBeUnlisted = server.ip === "" && raft?.areVotersRead === false && raft.unlisted.length > 0;
+    if (voters.length === 0 || mayBeUnlisted) return server.state === "failed";
+    return voters.some((peer) => isSameServer(peer, server));
+  });
   const removed = gone.filter((server) => !voting.includes(server));
   const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
   const newestMs = Math.min(...running.map(({ ageMs = Infinity }) => ageMs));
@@ -72,17 +112,15 @@ function count(
   const left = new Set([...removed, ...(running.length < 3 ? untagged : [])]).size;
   const isChanging = isReplacing || isTakenOver(running, gone, expected);
   const usual = isComplete && !isChanging ? usualSize(running.length, voting.length, left, expected) : 0;
-  const size = Math.max(usual, running.length + voting.length);
+  const size = Math.max(usual, running.length + voting.length, raft?.leader === "" ? voters.length : 0);
   const missing = size - running.length;
   const named = voting.length < missing ? gone : voting;
-  const silentVotes =
-    voters?.filter((peer) => (isComplete ? !isAmong(running, peer) : isAmong(gone, peer))).length ??
-    Math.max(voting.length, missing - removed.length);
-  const votes = voters?.length ?? running.length + silentVotes;
-  const spare = votes - silentVotes - (Math.floor(votes / 2) + 1);
-  const hasLeader = peers?.some((peer) => peer.leader && !isAmong(gone, peer)) === true;
+  const silent = Math.max(voting.length, missing - removed.length);
   // A filtered list may lack the servers that run.
-  const mayHaveQuorum = hasLeader || (peers === undefined && !isComplete);
+  const estimate = Math.max(
+    spareVotes(running.length + silent, silent),
+    isComplete && size > 0 ? -Infinity : 0,
+  );
   return {
     cluster,
     size,
@@ -90,9 +128,24 @@ function count(
     running,
     down: named.length === 0 && untagged.length === missing ? untagged : named,
     untagged,
-    tolerance: mayHaveQuorum ? Math.max(0, spare) : spare,
-    peers,
+    tolerance: raft === undefined || voters.length === 0 ? estimate : toleranceOf(raft),
+    raft,
+    states,
   };
+}
+
+function toleranceOf({ peers, leader, missing, moved, notFollowing }: RaftCluster): number {
+  const voters = peers.filter(({ voter }) => voter);
+  const isVoter = (server: HealthMember): boolean => voters.some((peer) => isSameServer(peer, server));
+  // Without IDs, a server that has moved can't be matched with its peer, which then looks missing.
+  const unmatched = moved.filter((server) => !isVoter(server)).length;
+  const silent = Math.max(0, missing.filter(({ voter }) => voter).length - unmatched);
+  if (!leader) return spareVotes(voters.length, silent);
+  return Math.max(0, spareVotes(voters.length, silent + notFollowing.filter(isVoter).length));
+}
+
+function spareVotes(votes: number, silent: number): number {
+  return votes - silent - (Math.floor(votes / 2) + 1);
 }
 
 /** A whole new set of servers came beside a whole old one, and only old ones have left since. */

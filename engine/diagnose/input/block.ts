@@ -2,7 +2,7 @@
  * The interface between the parser and its readers: the result for a line, and the context of earlier lines.
  */
 import type { AgentLog } from "../evidence/logFact.ts";
-import type { MemberCount, MemberList, SeenStore } from "../evidence/evidence.ts";
+import type { MemberCount, MemberList, RaftConfiguration, SeenStore } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import type { Pod } from "../evidence/pods.ts";
 import type { PoolType, RaftPeer } from "../../view/view.ts";
@@ -70,8 +70,7 @@ export interface FoundMembers extends Pick<MemberList, "ring"> {
   readonly isCatalog: boolean;
 }
 
-export interface FoundPeers {
-  readonly peers: readonly RaftPeer[];
+export interface FoundPeers extends Pick<RaftConfiguration, "peers" | "leader" | "log"> {
   readonly unread: readonly string[];
 }
 

@@ -191,8 +191,8 @@ export class EvidenceBuilder {
         coverage: coverageOf(unread),
       });
     }
-    for (const { peers, unread } of raft) {
-      this.keepRaft({ from, peers, coverage: coverageOf(unread) });
+    for (const { unread, ...answer } of raft) {
+      this.keepRaft({ from, ...answer, coverage: coverageOf(unread) });
     }
   }
 

@@ -50,12 +50,14 @@ export function findRecords(value: unknown, command: Command): Found {
   const counts: Found["counts"][number][] = [];
   const stores: Found["stores"][number][] = [];
   let hasNoLeader = false;
+  /** In the statistics of a server, these come before its peers. */
+  let stats: Pick<FoundPeers, "leader" | "log"> = {};
   const walk = (each: unknown, of: Command, key: string, depth: number): void => {
     if (depth > DEPTH_MAX) return;
     const list = asList(each)?.map(nodeOfService);
     if (list !== undefined) {
       const peers = peersOf(list);
-      if (peers !== undefined) raft.push(peers);
+      if (peers !== undefined) raft.push({ ...peers, ...stats });
       const members = peers === undefined ? membersOf(list, of, key) : undefined;
       if (members !== undefined) lists.push(members);
       if (peers === undefined && members === undefined)
@@ -66,7 +68,9 @@ export function findRecords(value: unknown, command: Command): Found {
     if (record === undefined) return;
     if (field(record, "SortedMembers") !== undefined)
       stores.push({ system: "", keys: Object.keys(asRecord(field(record, "Store")) ?? {}) });
-    hasNoLeader ||= "leader_addr" in record && (record["leader_addr"] ?? "") === "";
+    if ("leader_addr" in record) stats = { leader: asText(record["leader_addr"]) ?? "" };
+    if ("commit_index" in record) stats = { ...stats, log: logOf(record) };
+    hasNoLeader ||= stats.leader === "";
     const inner = poolOf(record, of);
     for (const [key, one] of Object.entries(record)) {
       const text = asText(one);
@@ -85,6 +89,13 @@ export function findRecords(value: unknown, command: Command): Found {
   };
   walk(value, command, "", 0);
   return { lists, raft, counts, stores, hasNoLeader };
+}
+
+/** After a snapshot from the leader, the log may end before that snapshot. */
+function logOf(stats: JsonRecord): FoundPeers["log"] {
+  const committed = Number(stats["commit_index"]);
+  const last = Math.max(Number(stats["last_log_index"]), Number(stats["last_snapshot_index"]));
+  return Number.isNaN(committed + last) ? undefined : { committed, last };
 }
 
 /** `/v1/health/service/NAME` has each node beside its service. Only servers have the service `consul`. */

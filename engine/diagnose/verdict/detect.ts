@@ -2,6 +2,7 @@
 import { distinct } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
+import { differentData } from "../detectors/differentData.ts";
 import { failedConnections } from "../detectors/failedConnections.ts";
 import { failedWork, namedCause } from "../detectors/failedWork.ts";
 import { federation } from "../detectors/federation.ts";
@@ -23,6 +24,7 @@ import { ringLogs } from "../detectors/ringLogs.ts";
 import { ringMembers } from "../detectors/ringMembers.ts";
 import { serverSets } from "../detectors/serverSets.ts";
 import { sharedAddress } from "../detectors/sharedAddress.ts";
+import { sharedNodeId } from "../detectors/sharedNodeId.ts";
 import { sickMembers } from "../detectors/sickMembers.ts";
 import { splitRaft } from "../detectors/splitRaft.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
@@ -51,8 +53,10 @@ const DETECTORS: readonly Detector[] = [
   federation,
   // What is wrong with a pool, whether it has merged or not.
   splitRaft,
+  differentData,
   ringInstances,
   nameConflict,
+  sharedNodeId,
   reusedAddress,
   joinService,
   sharedAddress,

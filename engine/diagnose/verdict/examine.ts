@@ -2,10 +2,13 @@
 import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
 import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
+import type { ServerSummary } from "../../view/servers.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
+import { leaderOf } from "../evidence/raft.ts";
+import { allServers, summaryOf } from "../health/servers.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
@@ -15,6 +18,8 @@ export interface Examination {
   readonly all: Pools;
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
+  /** Empty for pasted text. */
+  readonly servers: readonly ServerSummary[];
   /**
    * `gaps`: what the source failed to read, and no finding explains. `shown`: what it has proved otherwise. A
    * live view's verdict also depends on its age, so `view/poolVerdict.ts` renews it wherever the view is shown.
@@ -26,6 +31,10 @@ export interface Examination {
 export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examination {
   const all = poolsOf(evidence, lanes);
   const findings = detect(all);
+  const servers = evidence.signals
+    .flatMap(allServers)
+    .filter(({ size }) => size > 0)
+    .map(summaryOf);
   const verdict: Examination["verdict"] = (gaps, shown) =>
     judge({
       findings,
@@ -37,12 +46,15 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
       seen: {
         kind: poolKindOf(mainProgram(all)),
         poolTypes: all.pools.map(({ poolType }) => poolType),
-        isLeaderRead: evidence.raft.some(({ peers }) => peers.some(({ node }) => node !== "")),
+        isLeaderRead: [...evidence.raft.map(leaderOf), ...servers.map(({ leader }) => leader)].some(
+          (leader) => leader !== undefined,
+        ),
+        servers,
         hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
         hasLogs: evidence.logs.length > 0,
       },
     });
-  return { all, findings, verdict };
+  return { all, findings, servers, verdict };
 }
 
 function countedAsFailed(all: Pools): Reason<never>[] {

@@ -12,7 +12,7 @@ import {
   type MergeKind,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
-import type { FindingRow } from "../../view/view.ts";
+import type { FindingRow, RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration, TextLine } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
@@ -55,6 +55,8 @@ export interface Situation extends Facts {
   readonly purpose?: Failure["purpose"];
   readonly ringPage?: Failure["ringPage"];
   readonly namespace?: string | undefined;
+  /** A peer without a server, which the leader can remove. */
+  readonly deadPeer?: RaftPeer | undefined;
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
 }

@@ -9,8 +9,9 @@ import {
   raftProductOf,
   type ProductId,
 } from "../../base/products.ts";
+import { isNodeId, peerName } from "../evidence/raft.ts";
 import type { Situation, StepWords } from "./finding.ts";
-import { NEVER_RETURN, setting } from "./layerSteps.ts";
+import { NEVER_RETURN, RECOVERY, setting } from "./layerSteps.ts";
 
 /** A restart with another `encrypt` isn't enough. */
 export function replaceKey(kind: ProductId): Message {
@@ -27,7 +28,7 @@ function gossipPort(port = 0): Message {
 
 const CAUTIONS: Partial<Record<Situation["kind"], Message>> = {
   serversDown: msg`Until then, don't restart or stop another server.`,
-  quorumLost: msg`Don't force-leave a server or delete its data. Only if they are gone for good, copy Raft's folder on each server that is left, and then recover with peers.json. ${NEVER_RETURN}`,
+  quorumLost: msg`Don't force-leave a server or delete its data. Only if they are gone for good, ${RECOVERY}`,
 };
 
 /** Adds what must not be done while servers are missing. */
@@ -39,6 +40,14 @@ function startWithData({ who = "", members = [] }: Situation): Message {
   return msg`start ${who} again with ${members.length}{its|their} data, or check ${members.length}{its|their} network`;
 }
 
+/** Nomad removes a peer only by its ID. */
+export function removePeer({ program, deadPeer }: Situation): Message {
+  const { removePeer: command, listPeers } = raftProductOf(program).raft;
+  return deadPeer !== undefined && isNodeId(deadPeer.id)
+    ? msg`\`${command.replace(/ID$/, deadPeer.id)}\``
+    : msg`\`${term(command)}\`, with its ID from \`${term(listPeers)}\``;
+}
+
 export function openUdp({ scope, who = "", others, port }: Situation): Message {
   if (scope !== "paths")
     return msg`Open ${gossipPort(port)} for UDP to and from ${who}: in the firewall, security group, network ACL, and Docker's published ports. If this began with a container restart, clear the host's conntrack entries.`;
@@ -48,9 +57,13 @@ export function openUdp({ scope, who = "", others, port }: Situation): Message {
 }
 
 export const HEALTH_STEPS = {
-  startPeers: withCaution(
-    (situation) =>
+  startPeers: withCaution((situation) =>
+    joinMessages([
       msg`Raft still counts on ${situation.members?.length ?? 0}{this server|these servers}: ${startWithData(situation)}.`,
+      situation.deadPeer === undefined
+        ? ""
+        : msg`If ${peerName(situation.deadPeer)} is gone for good, remove it: ${removePeer(situation)}.`,
+    ]),
   ),
   startUnlessRecovered: withCaution(
     (situation) =>
@@ -71,6 +84,13 @@ export const HEALTH_STEPS = {
     msg`Run \`consul members\` in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP. Otherwise check that datacenter's LAN pool first.`,
   openRpc: ({ port = 0 }) =>
     msg`Check that all these servers run, and that they reach each other on TCP port ${port}. Don't force-leave a server or delete its data.`,
+  holdFirstElection: ({ port = 0 }) =>
+    msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them. If it isn't, start its old servers with their data. Don't use peers.json.`,
+  restoreAddresses: msg`Give the servers their old addresses back, and delete no data. If they must stay at the new ones, ${RECOVERY}`,
+  awaitAddresses: ({ port = 0 }) =>
+    msg`Wait a minute: Consul follows servers that have moved, and may already have a leader, which \`consul info\` shows. If it has none then, open TCP port ${port} between the servers. Don't delete any data.`,
+  reachFollower: ({ who = "", port = 0 }) =>
+    msg`Check TCP port ${port} between ${who} and the other servers, in both directions, and then the log and the disk of ${who}. Until then, don't restart or stop another server.`,
   reconnectMember: ({ who = "", port }) =>
     msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}. Don't force-leave the members that it lists as failed.`,
   reconnectSides: ({ who = "", port }) =>

@@ -23,6 +23,8 @@ const UNNAMED_SETTINGS = {
   label: msg`the cluster label`,
 };
 
+export const RECOVERY = msg`\`lanekeeper peers-json\` prints the recovery. ${NEVER_RETURN}`;
+
 /** A ring advertises one address for gossip and another for requests: `port` says which is meant. */
 export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS, port = 0): Message {
   const { settings, gossipPort } = PRODUCTS[program];
@@ -119,7 +121,7 @@ export const LAYER_STEPS = {
   checkJoinList: ({ program }) =>
     msg`Check that ${setting(program, "join")} names a running member. The lines about the join after the agent's start have the reason.`,
   reopenRpc: ({ program, port = 0 }) =>
-    msg`${readPeers(program)} If none has a leader, start those servers again, or open port ${port} to them. Don't force-leave or delete any data. If the peers run at other addresses now, copy their data directories, and recover with peers.json. ${NEVER_RETURN}`,
+    msg`${readPeers(program)} If none has a leader, start those servers again, or open port ${port} to them. Don't force-leave or delete any data. If the peers run at other addresses now, ${RECOVERY}`,
   readPeers: ({ program }) =>
     msg`${readPeers(program)} If none has a leader, start the peers that are down. If there are no peers, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`,
   readRing: ({ program, ringPage }) =>

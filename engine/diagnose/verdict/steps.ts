@@ -18,7 +18,7 @@ import type { Verdict } from "../../view/verdict.ts";
 import { membersPath, type RingPage } from "../evidence/pods.ts";
 import { askFor, listPeers } from "./checks.ts";
 import { isRaftAtRisk, type StepWords } from "./finding.ts";
-import { HEALTH_STEPS, openUdp, replaceKey } from "./healthSteps.ts";
+import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
 import { isRing, type Pool } from "./pools.ts";
 
@@ -101,8 +101,12 @@ export const FIRST = {
     program === "alertmanager"
       ? msg`Check that the two releases have different labels (${setting(program, "label")}). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label.`
       : msg`Check that the two releases have different labels (${setting("ring", "label")}). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
-  askRaftPeer: ({ program }) =>
-    msg`Don't apply firewall rules. Find out whose server that was. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: \`${raftProductOf(program).raft.removePeer}\`.`,
+  askRaftPeer: (situation) =>
+    msg`Don't apply firewall rules. Find out whose server that was, and start it if it should run. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: ${removePeer(situation)}.`,
+  saveEachServer: ({ program }) =>
+    msg`Restart no server: some writes are left only in its memory. First save each server's own data there: \`${saveSnapshot(program)}\`, and \`${raftProductOf(program).raft.exportData}\` into a file. Then choose the data to keep.`,
+  renewNodeId: ({ program }) =>
+    msg`On the clone, stop the agent, move DATA_DIR${raftProductOf(program).files.subfolder}/node-id away, remove any \`node_id\` from its config, and start it. A cloned server needs an empty data directory.`,
   stopTogether: msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,
   labelRings: msg`Remove the other system's names from \`join_members\`. Then restart all members of both systems in three rounds, one member at a time. Round 1: add \`rejoin_interval: 20s\` and \`cluster_label_verification_disabled: true\` to the \`memberlist\` block. Round 2: also add a \`cluster_label\`, a different one for each system. Round 3: remove \`cluster_label_verification_disabled\`; with Kafka, first scale the smaller system up to the partitions of the larger. Begin the next round only when the page /memberlist of every member lists all members of its own system as alive. Finally, forget the other system's instances on every ring page (\`curl -d forget=NAME http://MEMBER/PAGE\`), or writes keep failing. No firewall rules are needed.`,
   labelAlertmanagers: msg`Remove the other cluster's addresses from \`--cluster.peer\`. Then restart the peers one at a time with \`--cluster.label\`, a different one for each cluster (Alertmanager 0.26 or later). Without labels, peers reconnect to the other cluster for 6 hours. Finally, review the silences: each cluster now has those of the other.`,

@@ -17,7 +17,7 @@ import { KUBECTL_LIMITS, kubectlCall, type KubeRequest } from "./kubectlRuns.ts"
 
 const NAME = String.raw`\w[\w.:-]*`;
 const CONSUL_PAGES =
-  "agent/(members|self|metrics)|operator/(raft/configuration|keyring)|status/leader|coordinate/nodes|regions";
+  "agent/(members|self|metrics)|operator/(raft/configuration|autopilot/health|keyring)|status/(leader|peers)|coordinate/nodes|regions";
 /** All that the proxy passes on. Even a GET of another page may act: `/ingester/shutdown` stops an ingester. */
 const PATHS = [
   "/version",

@@ -91,8 +91,8 @@ export class PodAgents {
   }
 }
 
-/** Who is alive, and who is in Raft. */
-function gistOf({ members, raft = [] }: AgentView): string {
-  const alive = members.flatMap(({ name, status }) => (status === "alive" ? [name] : []));
-  return JSON.stringify([alive.sort(), raft.map(({ id }) => id).sort()]);
+/** Who is alive, who is in Raft, and who leads. */
+function gistOf({ members, raft = [], status }: AgentView): string {
+  const alive = members.flatMap((member) => (member.status === "alive" ? [member.name] : []));
+  return JSON.stringify([alive.sort(), raft.map(({ id }) => id).sort(), status?.leader]);
 }

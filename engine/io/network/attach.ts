@@ -62,6 +62,7 @@ export async function attachGuest(
   return firstThatAnswers(request, async (ip) => {
     const pool = createGuestPool(request, ip, tunnel.value, trace);
     const problem = (await firstAnswer(pool)) ?? (await wrongMember(pool, request, ip));
+    if (problem === undefined && request.asksServers === true) await pool.askServers();
     return { pool, problem: problem && withTriedKeys(problem, request.keys) };
   });
 }
@@ -342,7 +343,7 @@ export async function planMember(
   if (pool !== undefined) return fail(pool);
   const seed = await resolveSeed(request);
   if (!seed.ok) return seed;
-  const looked = await attachGuest({ ...request, confirmedCidrs: [] });
+  const looked = await attachGuest({ ...request, confirmedCidrs: [], asksServers: false });
   if (!looked.ok) return looked;
   const seen = looked.value.snapshot();
   await looked.value.detach();

@@ -25,6 +25,7 @@ export interface PoolAccess extends ApiFlags {
   /** The pool belongs to Loki, Tempo or Mimir. */
   readonly ring?: boolean;
   readonly cidr: readonly string[];
+  readonly askServers?: boolean;
   readonly environment?: PoolInfo["environment"];
 }
 
@@ -88,6 +89,7 @@ function sharedRequest(address: string, options: PoolAccess): Omit<AttachRequest
     label: options.label ?? "",
     keys: [],
     confirmedCidrs: options.cidr,
+    asksServers: options.askServers,
     updatesPerSecondMax: 4,
     intervalMs: READ_INTERVAL_MS_DEFAULT,
   };

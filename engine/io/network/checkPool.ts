@@ -18,7 +18,7 @@ import { openTunnel } from "./openTunnel.ts";
 
 export interface CheckRequest extends Pick<
   AttachRequest,
-  "kind" | "poolType" | "keys" | "label" | "confirmedCidrs" | "bindIp" | "via" | "sshSocket"
+  "kind" | "poolType" | "keys" | "label" | "confirmedCidrs" | "bindIp" | "via" | "sshSocket" | "asksServers"
 > {
   /** One or more members of one pool. A host name stands for its first address. */
   readonly seeds: readonly AttachRequest["seed"][];
@@ -70,6 +70,7 @@ export async function checkPool(
       security: guestSecurity(request),
       confirmed: parseCidrs(request.confirmedCidrs).cidrs,
       onListed,
+      asksServers: request.asksServers,
       isRing: request.kind === "ring",
     },
     systemRandom,

@@ -19,6 +19,7 @@ import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
+import { explainRefusal, readRaft } from "./readRaft.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
@@ -48,7 +49,7 @@ export class ConsulAgent implements ApiAgent {
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
     let list = await this.list();
-    if (!list.ok) return list;
+    if (!list.ok) return fail(await explainRefusal(this.http, list.error));
     const self = await this.failed.ask("self", now, () => this.http.self());
     const counted = this.counted(self);
     if (counted !== undefined && list.value.members.length < counted) {
@@ -57,9 +58,9 @@ export class ConsulAgent implements ApiAgent {
       if (!list.ok) return list;
     }
     const { members } = list.value;
-    if (members.length === 0) return fail(allHidden(this.http.url));
+    if (members.length === 0) return fail(await explainRefusal(this.http, allHidden(this.http.url)));
     const [raft, coordinates] = await Promise.all([
-      this.failed.ask("raft", now, () => this.http.raft()),
+      readRaft(this.http, this.failed, now, "consul"),
       this.coordinates(now),
     ]);
     const partial = this.partial(list.value, self, counted);
@@ -74,8 +75,7 @@ export class ConsulAgent implements ApiAgent {
           ? this.stats(self.value)?.clock
           : undefined,
       isEncrypted: self.ok ? this.stats(self.value)?.isEncrypted : undefined,
-      problems: raft.ok ? [] : [await this.http.raftProblem(raft.error)],
-      raft: raft.ok ? raft.value : undefined,
+      ...raft,
       coordinates,
     };
     this.lastList = members;

@@ -6,31 +6,37 @@
 import { hideSecrets, hideValues } from "../../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
-import { msg, textOf } from "../../base/message.ts";
+import { textOf } from "../../base/message.ts";
 import type { RaftKind } from "../../base/products.ts";
 import {
+  readAgentMembers,
   readCoordinates,
   readHasRaftData,
   readLeader,
-  readAgentMembers,
   readNomadMembers,
   readNomadStats,
+  readPeers,
   readRaft,
   readRegions,
   readSelf,
+  readServerHealth,
   type ConsulRaftPeer,
   type ConsulSelf,
   type NomadMembers,
   type SerfStats,
 } from "../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
-import { httpRefusal, notConsul, raftUnknown } from "../../observe/client/apiProblems.ts";
+import { httpRefusal, notConsul } from "../../observe/client/apiProblems.ts";
 import { readKeyrings } from "../../observe/client/keyringJson.ts";
+import { isWellFormed, type RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
+import { wallMs } from "../clock.ts";
 import { HTTP_LIMITS, HttpClient, type AgentClient, type HttpAnswer } from "./http.ts";
 import type { Tunnel } from "./tunnel.ts";
 import type { HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
@@ -52,6 +58,8 @@ export interface ConsulMemberList {
 
 /** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
 const ASIDE_TIMEOUT_MS = 2_500;
+/** Answers with 429 while a server is unhealthy. */
+const HEALTH_PATH = "/v1/operator/autopilot/health";
 /** A query to all members waits for those that don't answer. */
 const KEYRING_TIMEOUT_MS = 60_000;
 
@@ -157,20 +165,24 @@ export class ConsulHttp {
     return this.read("/v1/agent/self", readHasRaftData, ASIDE_TIMEOUT_MS);
   }
 
-  leader(): Promise<Result<string, PoolProblem>> {
-    return this.read("/v1/status/leader", readLeader, ASIDE_TIMEOUT_MS);
+  /** Needs no token. Undefined if the agent doesn't say. */
+  async status(): Promise<RaftStatus | undefined> {
+    const leader = await this.read("/v1/status/leader?stale", readLeader, ASIDE_TIMEOUT_MS);
+    if (!leader.ok) return undefined;
+    const peers = await this.read("/v1/status/peers?stale", readPeers, ASIDE_TIMEOUT_MS);
+    if (!peers.ok) return undefined;
+    const status = { leader: leader.value, peers: peers.value };
+    return isWellFormed(status) ? status : undefined;
   }
 
-  /**
-   * Turns a failure to read Raft's peers into a problem that also names the leader, which any token may read.
-   */
-  async raftProblem({ kind, message, advice }: PoolProblem, isNomad = false): Promise<PoolProblem> {
-    const leader = await this.leader();
-    const isRefused = kind === "forbidden";
-    const why = isRefused
-      ? msg`${this.url} doesn't show them to this token (403).`
-      : msg`${this.url} doesn't show them. ${message}`;
-    return raftUnknown(why, leader.ok ? leader.value : undefined, isNomad, isRefused ? undefined : advice);
+  /** Autopilot also calls a server unhealthy for a moment after its start, and after an election. */
+  async serverHealth(): Promise<Result<RaftAnswer["health"], PoolProblem>> {
+    const answer = await this.ask(HEALTH_PATH, ASIDE_TIMEOUT_MS);
+    if (!answer.ok) return answer;
+    const servers = this.parse(HEALTH_PATH, answer.value, readServerHealth);
+    if (!servers.ok) return servers;
+    const nowMs = Date.parse(answer.value.headers.date ?? "") || wallMs();
+    return ok(servers.value.filter(({ isHealthy, sinceMs }) => isHealthy || nowMs - sinceMs >= SETTLED_MS));
   }
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
@@ -212,7 +224,7 @@ export class ConsulHttp {
     const answer = await this.client.get(path, this.loginHeaders(), timeoutMs);
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers } = answer.value;
-    if (status === 200) return answer;
+    if (status === 200 || (status === 429 && path === HEALTH_PATH)) return answer;
     // Before the text is shortened, and because it also goes into views and recordings.
     const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
     const text = hideValues(body.toString("utf8", 0, 20_000), sent);

@@ -70,6 +70,12 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.step({ kind: "deadline" });
   }
 
+  /** Starts a machine that only dials, from `from` if given. */
+  startDialing(from?: string): void {
+    this.from = from;
+    this.wake();
+  }
+
   /** Binds UDP and TCP to one address and port, and starts the machine. Rejects with the system's error. */
   async listen({ ip, port }: Address): Promise<void> {
     const server = createServer((stream) => this.accept(stream));

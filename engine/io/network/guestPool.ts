@@ -6,6 +6,8 @@ import { isLoopback, parseCidr, type Address, type Cidr } from "../../base/addre
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import type { Member } from "../../diagnose/evidence/member.ts";
+import { ServerPoll, type Suspicion } from "../../observe/client/serverPoll.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic, ReportedRaft } from "../../view/view.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
@@ -62,6 +64,7 @@ export class GuestPool extends FedPool implements PoolSource {
   private readonly observer: Observer;
   protected readonly feed: PoolFeed;
   private readonly driver: Driver<GuestCommand, GuestEvent>;
+  private serverPoll: Driver<Suspicion, never> | undefined;
   private readonly transport: GuestTransport;
   private readonly budget: GuestBudget;
   private readonly tap: WireTap;
@@ -85,6 +88,7 @@ export class GuestPool extends FedPool implements PoolSource {
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
     this.observer = new Observer(info, options.membersMax);
+    this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
     this.feed = new PoolFeed(
       this.observer.viewBuilder,
       () => this.traffic(),
@@ -126,6 +130,25 @@ export class GuestPool extends FedPool implements PoolSource {
     await this.driver.start(this.options.seed, this.options.bindIp);
   }
 
+  /** Begins to ask the servers who leads, and resolves after the first round. */
+  askServers(): Promise<void> {
+    const { observer, options } = this;
+    // Behind the user's own tunnel, an address on loopback isn't the one on this machine.
+    const isTunnel = (): boolean =>
+      options.isSeedTunnel === true ||
+      observer.viewBuilder.get("problems").some(({ kind }) => kind === "tunnel" || kind === "tunnelOnly");
+    const listMembers = (): readonly Member[] => (isTunnel() ? [] : observer.findings.members());
+    return new Promise((resolve) => {
+      const poll = new ServerPoll(this.transport, listMembers, (reports) => {
+        observer.raft.handleServers(wallMs(), reports);
+        this.feed.notify();
+        resolve();
+      });
+      this.serverPoll = new Driver(poll, () => undefined, options.tunnel);
+      this.serverPoll.startDialing(options.bindIp);
+    });
+  }
+
   /**
    * Sends a probe that the user asked for, as soon as the budget allows it. Detaching answers all open
    * probes.
@@ -144,7 +167,7 @@ export class GuestPool extends FedPool implements PoolSource {
   }
 
   setRaft(raft: readonly ReportedRaft[]): void {
-    this.observer.raft.set(raft);
+    this.observer.raft.handleShared(wallMs(), raft);
   }
 
   detach(): Promise<void> {
@@ -153,6 +176,7 @@ export class GuestPool extends FedPool implements PoolSource {
       answer({ kind: "notAsked", reason: t`Lanekeeper stopped observing the pool` });
     this.probes.clear();
     this.driver.end();
+    this.serverPoll?.end();
     return Promise.resolve();
   }
 

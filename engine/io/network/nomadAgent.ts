@@ -1,13 +1,14 @@
 /**
  * One round of requests to a Nomad server: the servers of all regions, and Raft's peers in its own region.
  */
-import { ok, type Result } from "../../base/result.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import type { NomadMembers } from "../../protocol/products/agentJson.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
+import { explainRefusal, readRaft } from "./readRaft.ts";
 
 export class NomadAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
@@ -26,9 +27,9 @@ export class NomadAgent implements ApiAgent {
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
     const list = await this.http.nomadMembers();
-    if (!list.ok) return list;
+    if (!list.ok) return fail(await explainRefusal(this.http, list.error));
     const stats = await this.failed.ask("self", now, () => this.http.nomadStats());
-    const raft = await this.failed.ask("raft", now, () => this.http.raft());
+    const raft = await readRaft(this.http, this.failed, now, "nomad");
     const isChanged = list.value !== this.lastList;
     this.lastList = list.value;
     return ok({
@@ -39,8 +40,7 @@ export class NomadAgent implements ApiAgent {
       partial: undefined,
       clock: stats.ok ? stats.value.clock : undefined,
       isEncrypted: stats.ok ? stats.value.isEncrypted : undefined,
-      problems: raft.ok ? [] : [await this.http.raftProblem(raft.error, true)],
-      raft: raft.ok ? raft.value : undefined,
+      ...raft,
       coordinates: [],
     });
   }

@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { ALL_READ, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
+import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { type MemberList } from "./memberList.ts";
@@ -15,6 +16,7 @@ export function evidenceOf(results: Results): Evidence {
   return {
     ...NO_EVIDENCE,
     signals: [signalsOf(results)],
+    raft: configurationsOf({ raftAnswers: results.raft }),
     lists: distinct.map(({ from, reporter, members, rings }) => ({
       from,
       reporter: distinct.length > 1 ? reporter : "",
@@ -48,7 +50,7 @@ function signalsOf(results: Results): PoolSignals {
     members,
     signals: [
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
-      { kind: "states", members, isComplete: true, raft: [] },
+      { kind: "states", members, isComplete: true, raft: results.raft },
       ...lists.map(listSignal),
       ...members
         .filter((member) => !isPresent(member) && lists.some((list) => list.reporter === member.name))

@@ -7,9 +7,12 @@ import type { Input, Machine, Outbox } from "../../base/machine.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS, type PoolKind } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
-import { earliest, NEVER, type Instant } from "../../base/time.ts";
+import { NEVER, type Instant } from "../../base/time.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guestTransport.ts";
+import { RaftAnswers, type RaftReport } from "../client/raftAnswers.ts";
+import { ServerPoll } from "../client/serverPoll.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
 import { buildReport, firstLook, type CheckReport, type FirstLook } from "./report.ts";
 import { REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, Requests, type Peer } from "./requests.ts";
@@ -20,6 +23,7 @@ export interface CheckOptions extends CheckTarget {
   /** Besides the seeds, only addresses in these ranges are contacted. */
   readonly confirmed: readonly Cidr[];
   readonly isRing: boolean;
+  readonly asksServers?: boolean | undefined;
   /** Called once, when the first member list has been read. */
   readonly onListed?: ((look: FirstLook) => void) | undefined;
 }
@@ -46,6 +50,10 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
   private readonly requests: Requests;
   private readonly checked: Peer[] = [];
   private readonly steps: ReturnType<typeof planCheck>;
+  private serverPoll: ServerPoll | undefined;
+  private readonly raftAnswers = new RaftAnswers();
+  /** Undefined until the servers' first round has ended. */
+  private raft: readonly RaftAnswer[] | undefined;
   private startedAt: Instant | undefined;
   private limitMs = SMALL_POOL_MS_MAX;
   private isListed = false;
@@ -67,7 +75,12 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
 
   get deadline(): Instant {
     if (this.startedAt === undefined) return 0;
-    return this.isDone ? NEVER : earliest(this.requests.deadline, this.startedAt + this.limitMs);
+    if (this.isDone) return NEVER;
+    return Math.min(
+      this.requests.deadline,
+      this.serverPoll?.deadline ?? NEVER,
+      this.startedAt + this.limitMs,
+    );
   }
 
   step(now: Instant, input: Input<"stop">, out: Outbox<CheckReport>): void {
@@ -80,18 +93,31 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
       this.isListed = true;
       this.options.onListed?.(firstLook(this.results()));
+      if (this.options.asksServers === true)
+        this.serverPoll = new ServerPoll(
+          this.transport,
+          () => this.results().reachableMembers,
+          (reports, at) => this.handleRaft(reports, at),
+        );
     }
+    this.serverPoll?.step(now, input, out);
     while (this.requests.isIdle) {
       const results = this.results();
       if (results.members.length > CHECKED_MAX) this.limitMs = LARGE_POOL_MS_MAX;
       const next = this.steps.next(results);
+      if (next.done === true && this.serverPoll !== undefined && this.raft === undefined) return;
       if (next.done === true) return this.finish(durationMs, true, out);
       this.requests.add(next.value);
     }
   }
 
+  protected handleRaft(reports: readonly RaftReport[], now: Instant): void {
+    const { members, left } = this.results();
+    this.raft = this.raftAnswers.update(now, reports, () => [...members, ...left]);
+  }
+
   private results(): Results {
-    return new Results(this.options, this.transport, this.requests.exchanges);
+    return new Results(this.options, this.transport, this.requests.exchanges, this.raft);
   }
 
   private finish(durationMs: number, isComplete: boolean, out: Outbox<CheckReport>): void {

@@ -2,6 +2,7 @@
 import type { Address } from "../../base/address.ts";
 import { addTo } from "../../base/collections.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
 import { timingsOf } from "../../view/timings.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { Endpoint, type GuestTransport } from "../client/guestTransport.ts";
@@ -41,6 +42,7 @@ export class Results {
     readonly target: CheckTarget,
     private readonly transport: GuestTransport,
     readonly exchanges: readonly Exchange[],
+    readonly raft: readonly RaftAnswer[] = [],
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
     // Another agent may have taken over a member's address. Its list isn't of this pool.
@@ -52,6 +54,11 @@ export class Results {
     this.left = listed.filter(({ state }) => state === "left");
     this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");
     this.probeTimeoutMs = timingsOf({ kind: this.kind, poolType: target.poolType }, 1).probeTimeoutMs;
+  }
+
+  /** None until one has answered at its own address: the seed may be the local end of a tunnel. */
+  get reachableMembers(): readonly KnownMember[] {
+    return this.lists.some(({ reporter }) => reporter !== "") ? this.members : [];
   }
 
   /** Undefined if the member's address is unknown or may not be contacted. */

@@ -7,14 +7,7 @@ import type { StreamEnd, StreamId } from "../../base/machine.ts";
 import type { Result } from "../../base/result.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
-import {
-  stateCode,
-  stateOf,
-  type MemberId,
-  type MemberState,
-  type PoolProblem,
-  type RaftPeer,
-} from "../../view/view.ts";
+import { stateCode, stateOf, type MemberId, type MemberState, type PoolProblem } from "../../view/view.ts";
 import type { WireError } from "../../protocol/wire/error.ts";
 import type { Framing, PacketSecurity } from "../../protocol/wire/packet.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
@@ -22,6 +15,7 @@ import { StreamOpener } from "../../protocol/wire/stream.ts";
 import type { Endpoint } from "./guestTransport.ts";
 import type { SeenStore } from "../../diagnose/evidence/evidence.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
+import type { RaftReport } from "./raftAnswers.ts";
 import type { RingSummary } from "./ringSummary.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { streamProblem, wireProblem } from "./problems.ts";
@@ -194,11 +188,7 @@ export class Reading {
 }
 
 /** The result of one round of requests to an agent's API, in the same form for all products. */
-export interface AgentReading {
-  /** The address that was asked, as users see it. */
-  readonly reporter: string;
-  /** Name of the member that answered; undefined if it does not say. */
-  readonly self: string | undefined;
+export interface AgentReading extends RaftReport {
   /** Undefined if the answer had the same bytes as the one before. */
   readonly members: readonly ListedMember[] | undefined;
   /** Why members may be missing from the list; undefined if it is complete. */
@@ -209,8 +199,6 @@ export interface AgentReading {
   readonly isEncrypted: boolean | undefined;
   /** Problems with the other requests of the round. */
   readonly problems: readonly PoolProblem[];
-  /** Undefined when Raft's configuration could not be read, or was not asked for. */
-  readonly raft: readonly RaftPeer[] | undefined;
   readonly coordinates: readonly (readonly [name: string, coordinate: VivaldiCoordinate])[];
   /** What the page of a ring shows besides its members. */
   readonly rings?: RingSummary;
@@ -221,6 +209,6 @@ export interface AgentReading {
   readonly views?: readonly AgentView[];
 }
 
-export interface AgentView extends Pick<AgentReading, "reporter" | "self" | "partial" | "raft"> {
+export interface AgentView extends RaftReport, Pick<AgentReading, "partial"> {
   readonly members: readonly ListedMember[];
 }

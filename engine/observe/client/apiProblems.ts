@@ -1,7 +1,7 @@
 /** A message for each way in which reading an agent's API fails: what happened, where, and what to do. */
 
-import { joinMessages, msg, term, type Message } from "../../base/message.ts";
-import { CONSUL, productOfPort, PRODUCTS, SERF } from "../../base/products.ts";
+import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
+import { CONSUL, productOfPort, PRODUCTS, SERF, type RaftKind } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
 
@@ -225,18 +225,48 @@ export function wholenessUnknown(url: string, count: number): PoolProblem {
  * Source: nomad operator_endpoint.go, RaftGetConfiguration (management tokens only).
  */
 export function raftUnknown(
-  why: Message,
+  url: string,
+  { kind, message, advice }: PoolProblem,
   leader: string | undefined,
-  isNomad = false,
-  advice?: Message,
+  product: RaftKind,
 ): PoolProblem {
-  const known =
-    leader === undefined ? "" : leader === "" ? msg`There is no leader now.` : msg`Its leader is ${leader}.`;
-  return problem(
-    "partial",
-    joinMessages([msg`The Raft peers are unknown: ${why}`, known]),
-    msg`Without them a merged Raft is not excluded. ${advice ?? (isNomad ? msg`Nomad shows them to management tokens only.` : msg`Give a token that may read operator.`)}`,
-  );
+  const isRefused = kind === "forbidden";
+  const why = isRefused
+    ? msg`${url} doesn't show them to this token (403).`
+    : msg`${url} doesn't show them. ${message}`;
+  const token =
+    product === "nomad"
+      ? msg`Nomad shows them to management tokens only.`
+      : msg`Give a token that may read operator.`;
+  if (leader === undefined)
+    return problem(
+      "partial",
+      msg`The Raft peers are unknown: ${why}`,
+      msg`Without them a merged Raft is not excluded. ${isRefused ? token : advice}`,
+    );
+  const unknown = msg`The IDs and votes of Raft's peers are unknown: ${why}`;
+  return leader === ""
+    ? problem("partial", msg`${unknown} There is no leader now.`, "")
+    : problem("partial", msg`${unknown} Its leader is ${leader}.`, isRefused ? token : advice);
+}
+
+/** `peers` are addresses. */
+export function refusedWithoutLeader(
+  url: string,
+  refusal: PoolProblem,
+  peers: readonly string[],
+): PoolProblem {
+  return peers.length === 0
+    ? problem(
+        "forbidden",
+        msg`The servers behind ${url} have never had a leader, so they know no token yet.`,
+        msg`Start the missing servers, or open the RPC port between them. Don't use peers.json.`,
+      )
+    : problem(
+        "forbidden",
+        msg`There is no leader among ${listed(peers)}, so even a good token may fail: ${refusal.message}`,
+        msg`Give the gossip address of a member instead, which needs no token.`,
+      );
 }
 
 /** A Serf agent's RPC refused a command. Source: serf ipc.go. */

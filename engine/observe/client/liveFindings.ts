@@ -1,8 +1,10 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
-import { ALL_READ, NO_EVIDENCE, type MemberList, type SeenStore } from "../../diagnose/evidence/evidence.ts";
+import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../diagnose/evidence/evidence.ts";
 import { proposeSides, summarizeCensus } from "../../diagnose/census/summary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
+import type { Member } from "../../diagnose/evidence/member.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
+import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import type { PoolSignals } from "../../diagnose/evidence/signals.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
@@ -64,7 +66,7 @@ export class LiveFindings {
 
   constructor(private readonly viewBuilder: ViewBuilder) {
     this.ringTracker = new RingTracker(viewBuilder);
-    this.signals = new LiveSignals(viewBuilder, () => this.reader.list(this.rows).members);
+    this.signals = new LiveSignals(viewBuilder, () => this.members());
     this.shown = new ShownFindings(viewBuilder);
   }
 
@@ -93,6 +95,18 @@ export class LiveFindings {
     this.isStale = true;
   }
 
+  /** Has the next evaluation skip its pause, as a lost leader can't wait. */
+  hurry(): void {
+    this.touch();
+    this.evaluatedAtMs = -Infinity;
+    this.signals.hurry();
+  }
+
+  members(): readonly Member[] {
+    this.followRenumbering();
+    return this.reader.list(this.rows).members;
+  }
+
   /**
    * Records whether this answer ends a pause. `lastMs` is the time of the previous answer, 0 if there was
    * none.
@@ -112,11 +126,7 @@ export class LiveFindings {
 
   /** Evaluates the pool if something has changed and the minimum pause has passed. */
   evaluate(nowMs: number): void {
-    if (this.renumbered !== this.viewBuilder.renumbered) {
-      this.renumbered = this.viewBuilder.renumbered;
-      this.reader = new ViewReader();
-      this.gaps = new Map();
-    }
+    this.followRenumbering();
     const { count } = this.viewBuilder.table;
     const sinceMs = nowMs - this.evaluatedAtMs;
     const isCensusDue = this.isCensusStale && nowMs >= this.censusDueAtMs;
@@ -125,6 +135,13 @@ export class LiveFindings {
     const isDue = this.isStale || isCensusDue || hasAged || signals !== this.examinedSignals;
     if (isDue && sinceMs >= pauseMs(count)) this.examine(nowMs, signals);
     this.heardAtMs = nowMs;
+  }
+
+  private followRenumbering(): void {
+    if (this.renumbered === this.viewBuilder.renumbered) return;
+    this.renumbered = this.viewBuilder.renumbered;
+    this.reader = new ViewReader();
+    this.gaps = new Map();
   }
 
   private examine(nowMs: number, signals: readonly PoolSignals[]): void {
@@ -144,24 +161,24 @@ export class LiveFindings {
       signals,
       lists: this.pods.length === 0 ? [list] : this.listsOfPods(list, nowMs),
       pods: this.pods,
-      raft: (this.viewBuilder.get("raft") ?? []).map(({ reporter, peers }) => ({
-        from: `Raft (${reporter})`,
-        peers,
-        coverage: ALL_READ,
-      })),
+      raft: configurationsOf({
+        raftAnswers: this.viewBuilder.get("raftAnswers"),
+        raft: this.viewBuilder.get("raft"),
+      }),
       stores: this.stores,
       oneSided: pairs,
       claims: this.claims.lasting(this.nameOf, this.addressOf),
       returns: this.returns.list(this.nameOf, nowMs),
     };
     this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
-    const { all: pools, findings } = examine(evidence);
+    const { all: pools, findings, servers } = examine(evidence);
     const [pool] = (pools.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : pools).pools;
     for (const { id, release = "", pod = "" } of this.pods.length === 0
       ? []
       : pools.pools.flatMap(({ members }) => members))
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
     this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
+    this.show("servers", servers);
     this.show("edges", pool === undefined ? [] : edgesOf(pool));
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
       const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
@@ -193,7 +210,7 @@ export class LiveFindings {
 
   private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
 
-  private show<Part extends "findings" | "edges" | "census">(
+  private show<Part extends "findings" | "servers" | "edges" | "census">(
     part: Part,
     value: Required<PoolView>[Part],
   ): void {

@@ -3,8 +3,6 @@ import { formatAddress } from "../../base/address.ts";
 import { areSame } from "../../base/collections.ts";
 import { hasRaft } from "../../base/products.ts";
 import { placedByName, type Member } from "../../diagnose/evidence/member.ts";
-import { isLeaderless } from "../../diagnose/evidence/raft.ts";
-import { leaderlessSignal } from "../../diagnose/health/fromEvidence.ts";
 import {
   THIS_MACHINE,
   type HealthMember,
@@ -16,7 +14,7 @@ import type { PoolEvent } from "../../view/event.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../view/timings.ts";
-import type { MemberId, MemberState, PoolKind, RaftPeer } from "../../view/view.ts";
+import type { MemberId, MemberState, PoolKind } from "../../view/view.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
 import { isAboutKey } from "./problems.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
@@ -47,7 +45,6 @@ export class LiveSignals {
   private recorded: Recorded[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
-  private leaderSeenAtMs = -Infinity;
   private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
 
   constructor(
@@ -55,6 +52,10 @@ export class LiveSignals {
     private readonly listMembers: () => readonly Member[],
   ) {
     this.disagreements = new Disagreements(viewBuilder);
+  }
+
+  hurry(): void {
+    this.gatheredAtMs = -Infinity;
   }
 
   forget(): void {
@@ -123,8 +124,7 @@ export class LiveSignals {
       ...this.alwaysSuspected(nowMs, listed),
       ...this.disagreements.signals(nowMs),
     ];
-    const raft = this.raft();
-    const leaderless = this.leaderless(nowMs, raft);
+    const raft = this.viewBuilder.get("raftAnswers") ?? [];
     const reporters = this.viewBuilder.get("reporters");
     const isComplete = !isIncomplete({ reporters, problems: this.viewBuilder.get("problems") });
     const info = this.viewBuilder.get("info");
@@ -132,19 +132,14 @@ export class LiveSignals {
     // The members' ages matter only in relation to each other, once the latest change has settled.
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
     const age = [changedAtMs, Math.min(nowMs - changedAtMs, SETTLED_MS)];
-    const input = JSON.stringify([info, signals, raft, leaderless, isComplete, pods, age]);
+    const input = JSON.stringify([info, signals, raft, isComplete, pods, age]);
     const { last } = this;
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
     // A gossip address doesn't say which product is there.
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
     const members = this.withAges(nowMs, listed, kind, new Map(pods));
-    const all: Signal[] = [
-      ...recorded,
-      ...signals,
-      { kind: "states", members, isComplete, raft },
-      ...leaderless,
-    ];
+    const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft }];
     this.last = {
       listed,
       recorded,
@@ -180,22 +175,6 @@ export class LiveSignals {
     return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered")
       ? []
       : recorded;
-  }
-
-  /** Peers that can't be read any more are kept for a while, but their leader may be gone. */
-  private raft(): (readonly RaftPeer[])[] {
-    const reporters = this.viewBuilder.get("reporters");
-    return (this.viewBuilder.get("raft") ?? [])
-      .filter(({ reporter, readAtMs }) =>
-        reporters.every(({ address, answeredAtMs }) => address !== reporter || answeredAtMs <= readAtMs),
-      )
-      .map(({ peers }) => peers);
-  }
-
-  private leaderless(nowMs: number, raft: readonly (readonly RaftPeer[])[]): Signal[] {
-    const found = raft.find((peers) => isLeaderless({ peers }));
-    if (found === undefined && raft.length > 0) this.leaderSeenAtMs = nowMs;
-    return found === undefined ? [] : [leaderlessSignal(found, nowMs - this.leaderSeenAtMs)];
   }
 
   private keyRefusals(members: readonly Member[]): Signal[] {

@@ -56,19 +56,20 @@ export class Observer {
   private readonly partition = new PartitionSide(this.reporters);
   private readonly accusations: Accusations;
   private readonly silence: Silence;
-  private readonly findings: LiveFindings;
+  readonly findings: LiveFindings;
   private readonly identities = new SeenIdentities();
   private readonly absences = new Absences();
   private readonly origins: Origins;
   private poolProblems: readonly PoolProblem[] = [];
   private readonly limit: MemberLimit;
+  onSuspicion: (member: string) => void = () => undefined;
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
   constructor(info: PoolInfo, membersMax?: number) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
     this.findings = new LiveFindings(this.viewBuilder);
-    this.raft = new KnownRaft(this.viewBuilder, () => this.findings.touch());
+    this.raft = new KnownRaft(this.viewBuilder, this.findings);
     this.origins = new Origins(this.viewBuilder);
     this.silence = new Silence(this.viewBuilder, this.reporters);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
@@ -221,7 +222,7 @@ export class Observer {
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
       this.viewBuilder.set("info", { ...info, encrypted: rest.isEncrypted });
     if (rest.views !== undefined) this.reporters.setViews(nowMs, rest.views, this.viewBuilder);
-    this.raft.handlePeers(nowMs, rest.views ?? [{ reporter, raft: rest.raft }]);
+    this.raft.handleApis(nowMs, rest.views ?? [{ reporter, self, ...rest }]);
     this.findings.handleReading(nowMs, rest);
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.viewBuilder.table.find(name);
@@ -495,5 +496,6 @@ export class Observer {
     };
     this.viewBuilder.notify(event);
     this.findings.signals.recordEvent(event, before);
+    if (kind === "memberSuspected") this.onSuspicion(event.member);
   }
 }

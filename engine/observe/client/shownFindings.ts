@@ -9,7 +9,13 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 /** A finding about health outlasts its signals by this long, ms, so that it doesn't come and go. */
 const LINGER_MS = 30_000;
 /** These rest on the members' states, which don't come and go. */
-const ENDS_AT_ONCE: readonly FindingKind[] = ["quorumLost", "noLeader", "serversDown", "networkDown"];
+const ENDS_AT_ONCE: readonly FindingKind[] = [
+  "quorumLost",
+  "noLeader",
+  "notFollowing",
+  "serversDown",
+  "networkDown",
+];
 /** Any other finding is announced again only if it was gone for this long, ms. */
 const UNDONE_MS = 60_000;
 

@@ -35,6 +35,8 @@ export interface AgentFacts {
   /** A server that follows Raft, but never votes: a read replica. */
   readonly isNonVoter?: true;
   readonly rpcPort: number;
+  /** A Consul server that has a CA, and may refuse plain RPC. */
+  readonly usesTls?: true;
   /**
    * The server's port in the WAN pool. Only its LAN tags have this: without it, the tags are those of the WAN
    * pool.
@@ -137,6 +139,7 @@ function consulFacts(tags: TagRecord): AgentFacts {
     partition: partitionName(tags["ap"]),
     wanJoinPort: numberTag(tags, "wan_join_port"),
     hasNoAcls: tags["acls"] === "0",
+    ...(tags["use_tls"] === undefined ? {} : { usesTls: true }),
   };
 }
 

@@ -6,6 +6,7 @@
 import { parseIp } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
+import { isoMs } from "../../base/time.ts";
 import { DIMENSIONS, type VivaldiCoordinate } from "../serf/coordinate.ts";
 import { SERF_STATUSES, type ListedMember, type SerfStatus, type Tags } from "../serf/tags.ts";
 import {
@@ -155,6 +156,37 @@ export function readLeader(text: string): Result<string, string> {
   if (!json.ok) return json;
   const leader = asText(json.value);
   return leader === undefined ? fail(t`the body is no leader's address`) : ok(leader);
+}
+
+/** `/v1/status/peers`: `ip:port` of each. Nomad writes `null` for none. */
+export function readPeers(text: string): Result<readonly string[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const peers = asList(json.value ?? []);
+  return peers === undefined
+    ? fail(t`the body is no list of peers`)
+    : ok(peers.map((peer) => asText(peer) ?? ""));
+}
+
+export interface ServerHealth {
+  readonly address: string;
+  readonly isHealthy: boolean;
+  /** Since when, ms since 1970 on the leader's clock. */
+  readonly sinceMs: number;
+}
+
+/** `/v1/operator/autopilot/health`. */
+export function readServerHealth(text: string): Result<readonly ServerHealth[], string> {
+  const json = parseJson(text);
+  if (!json.ok) return json;
+  const servers = asList(field(asRecord(json.value), "Servers")) ?? [];
+  return ok(
+    servers.map(asRecord).map((server) => ({
+      address: asText(field(server, "Address")) ?? "",
+      isHealthy: field(server, "Healthy") === true,
+      sinceMs: isoMs(asText(field(server, "StableSince")) ?? "") ?? 0,
+    })),
+  );
 }
 
 /** `/v1/regions`, which only Nomad has, and which needs no token. */

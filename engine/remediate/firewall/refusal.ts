@@ -1,8 +1,13 @@
 /**
  * The reasons to refuse firewall rules, each with what to do instead. The first one that applies is returned.
  */
-import { msg, series, type Message } from "../../base/message.ts";
-import { sharedRaft, stateBetween, type SidedRaft } from "../../diagnose/census/raftBetween.ts";
+import { joinMessages, msg, series, type Message } from "../../base/message.ts";
+import {
+  sharedRaft,
+  silentServers,
+  stateBetween,
+  type SidedRaft,
+} from "../../diagnose/census/raftBetween.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { tornBy } from "../../diagnose/census/oneCluster.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
@@ -252,13 +257,15 @@ function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRef
 
 function raftUnread(roster: Roster, split: Split): PolicyRefusal | undefined {
   if (!mayShareRaft(roster, split) || stateBetween(split, roster.raft ?? []) === "apart") return undefined;
+  const silent = silentServers(split, roster.raft ?? []);
+  const unanswered = silent.length === 0 ? "" : msg`There is no answer from ${namesText(silent)}.`;
   return {
     kind: "raftUnread",
     message:
       PRODUCTS[roster.kind].clusterNoun === "region"
         ? msg`Both sides have servers of one region, so they may share Raft. No rules are written until Raft shows them apart.`
         : msg`Both sides have servers of one datacenter name, so they may share Raft. No rules are written until Raft shows them apart.`,
-    advice: msg`${copyFirst(roster.kind)} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow ${CLI.runbook}.`,
+    advice: msg`${joinMessages([unanswered, copyFirst(roster.kind)])} Then run \`${listPeers(roster.kind)}\` on every server. If a list has servers of both sides, follow ${CLI.runbook}.`,
     members: [],
   };
 }

@@ -1,7 +1,6 @@
 /** The members that firewall rules are made for, from a live view, pasted lists or agent configs. */
 import { t } from "../../base/message.ts";
 import {
-  ALL_READ,
   NO_EVIDENCE,
   type Evidence,
   type RaftConfiguration,
@@ -10,6 +9,7 @@ import {
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hasRaft } from "../../base/products.ts";
+import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { isMemberList, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
@@ -51,11 +51,7 @@ export function rosterOfView(view: PoolView): Roster {
     .map((member) => (hasRaft(kind) ? placedByName(member, kind, poolType) : member))
     .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
-  const raft = (view.raft ?? []).map(({ reporter, peers }) => ({
-    from: t`Raft (${reporter})`,
-    peers,
-    coverage: ALL_READ,
-  }));
+  const raft = configurationsOf(view);
   return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
 }
 

@@ -4,7 +4,7 @@
  */
 import type { Command } from "commander";
 import type { McpAccess } from "./tools.ts";
-import { cidrOption, keyFileOption, poolTypeOption, viaOption } from "../../options.ts";
+import { askServersOption, cidrOption, keyFileOption, poolTypeOption, viaOption } from "../../options.ts";
 
 export function addCommand(program: Command): void {
   program
@@ -14,6 +14,7 @@ export function addCommand(program: Command): void {
       "answer questions of an assistant over standard input and output (MCP); every tool only reads",
     )
     .addOption(cidrOption("IP ranges of members that may be contacted too, to find sick ones"))
+    .addOption(askServersOption())
     .addOption(viaOption())
     .addOption(keyFileOption())
     .option("--label <label>", "memberlist label of the pools")

@@ -1,17 +1,18 @@
 /** The subcommands of `lanekeeper unmix`, and their options. */
 import {
-  RenamedOption,
   apiOptions,
-  kubeOptions,
   cidrOption,
   formatOption,
   keyFileOption,
+  kubeOptions,
   labelOption,
   poolTypeOption,
+  RenamedOption,
   repeatable,
   rosterOptions,
-  viaOption,
   SAME_AS_FROM,
+  serverOptions,
+  viaOption,
 } from "../../options.ts";
 import { Argument, InvalidArgumentError, Option, type Command } from "commander";
 import { FIREWALL_FORMATS } from "../../../remediate/firewall/formats/index.ts";
@@ -34,7 +35,7 @@ export function addCommand(program: Command): void {
 }
 
 function addRunbook(unmix: Command): void {
-  kubeOptions(apiOptions(rosterOptions(unmix.command("plan"))))
+  kubeOptions(apiOptions(rosterOptions(serverOptions(unmix.command("plan")))))
     .description("start a runbook in a folder, with its steps, journal and firewall rules")
     .requiredOption(
       "--a <side>",

@@ -1,0 +1,19 @@
+/** A server that returned with its old data after a recovery has applied entries that its new leader never had. */
+import { msg } from "../../base/message.ts";
+import type { Detector } from "../verdict/finding.ts";
+
+export const differentData: Detector = {
+  *inRaft({ from, log }) {
+    if (log === undefined || log.committed <= log.last) return;
+    yield {
+      id: "raft/differentData",
+      kind: "differentData",
+      certainty: "likely",
+      sentence: msg`The servers hold different data: one has committed up to entry ${log.committed}, but its log ends at ${log.last}. A recovery has replaced entries that it had applied.`,
+      evidence: [msg`${from}: commit_index ${log.committed}, last_log_index ${log.last}`],
+      checks: [
+        msg`compare the data of the servers, reading with \`-stale\`: this sign passes as the log grows`,
+      ],
+    };
+  },
+};

@@ -1,0 +1,28 @@
+/** Two agents with one node ID, as after cloning a machine. Gossip takes both, but the catalog and Raft only one. */
+import { msg } from "../../base/message.ts";
+import { clusterName, isWanSelf } from "../evidence/member.ts";
+import { isNodeId } from "../evidence/raft.ts";
+import type { Detector } from "../verdict/finding.ts";
+import { grouped } from "../verdict/pools.ts";
+import { namedAll } from "../verdict/words.ts";
+
+export const sharedNodeId: Detector = {
+  *inPool({ from, present, isLoose }) {
+    if (isLoose) return;
+    const alive = present.filter((member) => member.state === "alive" && !isWanSelf(member));
+    for (const [nodeId, members] of grouped(alive, ({ agent }) => agent.nodeId)) {
+      if (members.length < 2 || !isNodeId(nodeId)) continue;
+      // An agent that was renamed is listed twice for a moment, at one address.
+      if (new Set(members.map(({ ip }) => ip)).size < 2 || new Set(members.map(clusterName)).size > 1)
+        continue;
+      yield {
+        id: `nodeId/${nodeId}`,
+        kind: "sharedNodeId",
+        certainty: "certain",
+        sentence: msg`${namedAll(members)} have the same node ID, so the servers register only one of them.`,
+        evidence: [msg`${from}: each has the tag id=${nodeId}`],
+        members,
+      };
+    }
+  },
+};

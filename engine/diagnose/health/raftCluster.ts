@@ -1,0 +1,127 @@
+/** What the answers of one cluster's servers add up to: its leader, its peers, and who follows. */
+import { isGone } from "../../view/memberStates.ts";
+import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
+import { isPresent, isServer, isWanSelf } from "../evidence/member.ts";
+import { ipOf, isSameServer, leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../evidence/raft.ts";
+import type { HealthMember } from "../evidence/signals.ts";
+
+export interface RaftCluster {
+  readonly answers: readonly RaftAnswer[];
+  /** The leader's name, or else its address; "" if no server knows one. Undefined if no answer says. */
+  readonly leader: string | undefined;
+  readonly peers: readonly RaftPeer[];
+  readonly areVotersRead: boolean;
+  /** No answer has stood for `SETTLED_MS` yet. */
+  readonly isRecent: boolean;
+  /** The peers for which no server runs, and those among them that the pool doesn't even list. */
+  readonly missing: readonly RaftPeer[];
+  readonly unlisted: readonly RaftPeer[];
+  /** Servers that run with their data, but at another address than Raft has. */
+  readonly moved: readonly HealthMember[];
+  /** Servers that run, but have long been without the leader, and those of which that isn't known. */
+  readonly notFollowing: readonly HealthMember[];
+  readonly unheard: readonly HealthMember[];
+}
+
+/** Whether the answer is about the cluster that has these members. */
+export function isAnswerOf(answer: RaftAnswer, members: readonly HealthMember[]): boolean {
+  const servers = members.filter((member) => isServer(member) || member.known === "nothing");
+  if (members.some(({ name }) => name === answer.member)) return true;
+  if (answer.peers.some((peer) => servers.some((server) => isSameServer(peer, server)))) return true;
+  return haveAllMoved(answer) && answer.peers.length === servers.filter(isPresent).length;
+}
+
+/** The server that answered doesn't even find itself among the peers. */
+export function haveAllMoved({ peers }: Pick<RaftAnswer, "peers">): boolean {
+  return peers.length > 0 && peers.every(({ node, leader }) => node === UNKNOWN_NODE && !leader);
+}
+
+/** Undefined without answers. `isComplete`: no server is missing from `servers`. */
+export function raftClusterOf(
+  answers: readonly RaftAnswer[],
+  servers: readonly HealthMember[],
+  isComplete: boolean,
+): RaftCluster | undefined {
+  const [best] = [...answers].sort(compareAuthority);
+  if (best === undefined) return undefined;
+  const { peers, hasOnlyAddresses = false } = best;
+  const running = servers.filter(isPresent);
+  const isUnknown = ({ node }: RaftPeer): boolean =>
+    isComplete || (node === UNKNOWN_NODE && !hasOnlyAddresses);
+  const unlisted = peers.filter((peer) => isUnknown(peer) && serverOf(peer, servers) === undefined);
+  const follows = running.map((server) => isFollowing(server, answers));
+  return {
+    answers,
+    leader: leaderName(best, servers),
+    peers,
+    areVotersRead: !hasOnlyAddresses,
+    isRecent: answers.every(({ isRecent }) => isRecent === true),
+    missing: peers.filter((peer) => unlisted.includes(peer) || hasGone(serverOf(peer, servers))),
+    unlisted,
+    moved: running.filter((server) => hasMoved(server, best, answers, unlisted)),
+    notFollowing: running.filter((_, at) => follows[at] === false),
+    unheard: running.filter((_, at) => follows[at] === undefined),
+  };
+}
+
+function hasGone(server: HealthMember | undefined): boolean {
+  return server !== undefined && isGone(server.state);
+}
+
+/** A server with a leader has the current peers. */
+function compareAuthority(a: RaftAnswer, b: RaftAnswer): number {
+  return (
+    Number(Boolean(leaderOf(b))) - Number(Boolean(leaderOf(a))) ||
+    Number(leaderOf(b) === "") - Number(leaderOf(a) === "") ||
+    Number(a.hasOnlyAddresses === true) - Number(b.hasOnlyAddresses === true) ||
+    b.peers.length - a.peers.length
+  );
+}
+
+/** A rebuilt server has a new ID, but Raft reaches it at its old name and address. */
+export function serverOf(peer: RaftPeer, servers: readonly HealthMember[]): HealthMember | undefined {
+  const fitting = servers.filter(
+    (server) => isSameServer(peer, server) || (server.name === peer.node && server.ip === ipOf(peer.address)),
+  );
+  return fitting.find(isPresent) ?? fitting[0];
+}
+
+function leaderName(answer: RaftAnswer, servers: readonly HealthMember[]): string | undefined {
+  const address = leaderOf(answer);
+  if (address === undefined || address === "") return address;
+  const peer = answer.peers.find((each) => each.address === address);
+  const server = peer
+    ? serverOf(peer, servers)
+    : servers.find((each) => !isWanSelf(each) && rpcAddressOf(each) === address);
+  // Pasted peers may be older than the pasted list.
+  if (answer.member === undefined && hasGone(server)) return undefined;
+  return server?.name ?? address;
+}
+
+function isFollowing(server: HealthMember, answers: readonly RaftAnswer[]): boolean | undefined {
+  const own = answers.find(({ member }) => member === server.name);
+  if (own !== undefined && leaderOf(own) === "") return own.isRecent === true ? undefined : false;
+  for (const { peers, health = [] } of answers) {
+    const peer = peers.find((each) => isSameServer(each, server));
+    const checked = health.find(({ address }) => address === peer?.address);
+    if (checked !== undefined) return checked.isHealthy;
+  }
+  return own === undefined ? undefined : true;
+}
+
+/** An empty replacement is at a new address too, but it has a new ID, and no peers. */
+function hasMoved(
+  server: HealthMember,
+  best: RaftAnswer,
+  answers: readonly RaftAnswer[],
+  unlisted: readonly RaftPeer[],
+): boolean {
+  if (isWanSelf(server) || server.ip === "") return false;
+  const peer = best.peers.find((each) => serverOf(each, [server]) !== undefined);
+  if (peer !== undefined) return ipOf(peer.address) !== server.ip;
+  const areIdsKnown = best.hasOnlyAddresses !== true && server.agent.nodeId !== "";
+  if (areIdsKnown || unlisted.length === 0) return false;
+  const own = answers.find(({ member }) => member === server.name);
+  if (own !== undefined) return own.peers.length > 0;
+  return unlisted.length === best.peers.length || rpcAddressOf(server) === best.leader;
+}

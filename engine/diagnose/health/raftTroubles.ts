@@ -1,0 +1,112 @@
+/** What the servers' own answers show: no leader, a server that doesn't follow, or a peer without a server. */
+import { listed, msg, term, type Message } from "../../base/message.ts";
+import { raftProductOf } from "../../base/products.ts";
+import { expectedServers } from "../evidence/member.ts";
+import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
+import { namesOf } from "../verdict/words.ts";
+import type { Found } from "./cause.ts";
+import { hasSettled, placeOf, quorumLost } from "./down.ts";
+import type { RaftCluster } from "./raftCluster.ts";
+import { allServers, whyNoLeader, type Servers } from "./servers.ts";
+import type { Tally } from "./tally.ts";
+
+/** At most one finding for each cluster. A lost majority is reported at once, and all else after an election's time. */
+export function noLeader(tally: Tally): Found[] {
+  return allServers(tally.pool).flatMap((servers) => {
+    const { raft, running, down } = servers;
+    const cause = whyNoLeader(servers);
+    if (cause === "majorityGone") return quorumLost(tally, servers);
+    if (cause === undefined || raft === undefined || raft.isRecent) return [];
+    const { listPeers } = raftProductOf(tally.pool.kind).raft;
+    const haveAllAnswered = running.length > 0 && raft.unheard.length === 0;
+    return {
+      kind: "noLeader",
+      cause,
+      certainty: haveAllAnswered ? "certain" : "likely",
+      members: [],
+      affected: down.map(({ name }) => name),
+      about: raft.peers.map(peerName).sort().join(",") || servers.cluster,
+      sentence: SENTENCES[cause](servers, raft),
+      evidence: raft.answers
+        .slice(0, 5)
+        .map(({ from, peers }) => msg`${from}: no leader, and ${peers.length}{one peer|# peers}.`),
+      toBeCertain: msg`Run \`${term(listPeers)} -stale\` on each server: one that is cut off knows no leader either.`,
+      port: rpcPort(tally, servers),
+    };
+  });
+}
+
+const SENTENCES = {
+  neverElected(servers: Servers): Message {
+    const { running, expected } = servers;
+    const never = msg`The servers of ${placeOf(servers)} have never elected a leader, so every write fails.`;
+    if (running.length < expected)
+      return msg`${never} They wait for ${expected} servers, and ${running.length} ${running.length}{runs|run}.`;
+    const isUnset = running.every((server) => server.known === "tags" && expectedServers(server) === 0);
+    return isUnset ? msg`${never} None of them has \`bootstrap_expect\`.` : never;
+  },
+  oldAddresses(servers: Servers, { peers, moved }: RaftCluster): Message {
+    const old = peers
+      .map(({ address }) => address)
+      .filter((address) => !servers.running.some(({ ip }) => ip === ipOf(address)));
+    const lost = msg`Raft shows no leader in ${placeOf(servers)}, and has its peers at old addresses: ${listed(old.sort())}.`;
+    return moved.length === 0
+      ? lost
+      : msg`${lost} ${namesOf(moved)} now ${moved.length}{runs|run} at ${listed(moved.map(({ ip }) => ip))}.`;
+  },
+  portBlocked: (_: Servers, { peers }: RaftCluster): Message =>
+    msg`There is no leader among ${listed(peers.map(peerName))}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`,
+};
+
+export function notFollowing(tally: Tally): Found[] {
+  return allServers(tally.pool).flatMap((servers) => {
+    const { raft, tolerance } = servers;
+    const names = (raft?.notFollowing ?? [])
+      .filter((server) => server.state === "alive" && hasSettled(server) && !tally.explained.has(server.name))
+      .map(({ name }) => name);
+    if (!raft?.leader || names.length === 0) return [];
+    const behind = msg`${names.length}{Server|Servers} ${tally.described(names)} ${names.length}{gossips, but doesn't|gossip, but don't} follow the leader, ${raft.leader}.`;
+    return {
+      kind: "notFollowing",
+      certainty: "likely",
+      members: names,
+      sentence:
+        raft.areVotersRead && tolerance === 0
+          ? msg`${behind} One more failure would cost the quorum.`
+          : behind,
+      evidence: [
+        msg`${names.length}{It knows|They know} no leader, or Autopilot calls ${names.length}{it|them} unhealthy.`,
+      ],
+      toBeCertain: msg`Look again in a minute: a server that has just started needs time to catch up.`,
+      port: rpcPort(tally, servers),
+    };
+  });
+}
+
+/** A peer that isn't in the pool costs Raft a vote. Only a leader can remove it. */
+export function deadPeers(tally: Tally): Found[] {
+  return allServers(tally.pool).flatMap(({ raft, down }) => {
+    if (raft === undefined || raft.leader === "" || raft.isRecent) return [];
+    const dead = raft.unlisted.filter(({ voter, leader }) => voter && !leader);
+    // These are the peers of servers that have moved, or whose addresses gossip has forgotten.
+    const accounted = raft.areVotersRead ? 0 : raft.moved.length + down.filter(({ ip }) => ip === "").length;
+    if (dead.length <= accounted || dead.length === raft.peers.length) return [];
+    const addresses = dead.map(({ address }) => address).sort();
+    return {
+      id: `raft/stranger/${addresses.join("/")}`,
+      kind: "raftStranger",
+      certainty: "likely",
+      members: [],
+      sentence: msg`Raft counts on ${listed(addresses)}, but no member is there. This is an old address of one of your own servers, or a server of another cluster.`,
+      evidence: [
+        msg`${raft.answers[0]?.from ?? ""}: ${dead.map(({ node, id, address }) => `${node || UNKNOWN_NODE} ${id} ${address}`).join(", ")}`,
+      ],
+      toBeCertain: msg`ask the people who run that host which cluster its server belongs to; if the host is no longer run, the address is old`,
+      deadPeer: dead[0],
+    };
+  });
+}
+
+function rpcPort({ pool }: Tally, { running: [server] }: Servers): number {
+  return server?.agent.rpcPort || raftProductOf(pool.kind).raft.port;
+}

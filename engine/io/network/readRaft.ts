@@ -1,0 +1,35 @@
+/** Reads what the API of a Consul or Nomad agent says about Raft. Only leader and peers need no token. */
+import type { RaftKind } from "../../base/products.ts";
+import type { Instant } from "../../base/time.ts";
+import type { AgentReading } from "../../observe/client/answer.ts";
+import { raftUnknown, refusedWithoutLeader } from "../../observe/client/apiProblems.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import type { FailedRequests } from "./apiPool.ts";
+import type { ConsulHttp } from "./consulHttp.ts";
+
+export async function readRaft(
+  http: ConsulHttp,
+  failed: FailedRequests,
+  now: Instant,
+  kind: RaftKind,
+): Promise<Pick<AgentReading, "raft" | "status" | "health" | "problems">> {
+  const status = await http.status();
+  // Without a leader, the requests below may take seconds to fail.
+  if (status?.peers.length === 0) return { status, problems: [] };
+  const raft = await failed.ask("raft", now, () => http.raft());
+  // Consul asks for the same right in both requests, and logs each refusal.
+  const mayReadHealth = Boolean(status?.leader) && (raft.ok || kind === "nomad");
+  const health = mayReadHealth ? await failed.ask("health", now, () => http.serverHealth()) : undefined;
+  return {
+    status,
+    raft: raft.ok ? raft.value : undefined,
+    health: health?.ok === true ? health.value : undefined,
+    problems: raft.ok ? [] : [raftUnknown(http.url, raft.error, status?.leader, kind)],
+  };
+}
+
+/** Servers without a leader may refuse a good token, so they are asked before the token is blamed. */
+export async function explainRefusal(http: ConsulHttp, refusal: PoolProblem): Promise<PoolProblem> {
+  const status = refusal.kind === "forbidden" ? await http.status() : undefined;
+  return status?.leader === "" ? refusedWithoutLeader(http.url, refusal, status.peers) : refusal;
+}

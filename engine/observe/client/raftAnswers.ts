@@ -1,0 +1,73 @@
+/** Turns what servers and APIs report about Raft into evidence: names the peers, and tells which answers are new. */
+import { isPresent, isServer, isWanSelf, type Member } from "../../diagnose/evidence/member.ts";
+import { leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../../diagnose/evidence/raft.ts";
+import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
+import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
+
+/** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
+export interface RaftReport {
+  /** The address that was asked, as users see it. */
+  readonly reporter: string;
+  /** Name of the member that answered; undefined if it does not say. */
+  readonly self: string | undefined;
+  /** Raft's configuration, which needs a token. */
+  readonly raft?: readonly RaftPeer[] | undefined;
+  readonly status?: RaftStatus | undefined;
+  readonly health?: RaftAnswer["health"];
+}
+
+/** A follower names a dead leader until its own timer fires. A live leader calls at least every 2 s. */
+const CONTACT_MS_MAX = 4_500;
+const REPORTERS_MAX = 1_000;
+
+export class RaftAnswers {
+  /** By reporter: the gist of its last answer, and since when it has answered so. */
+  private readonly history = new Map<string, { readonly gist: string; readonly sinceMs: number }>();
+
+  update(nowMs: number, reports: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
+    const isFirstLook = this.history.size === 0;
+    if (this.history.size > REPORTERS_MAX) this.history.clear();
+    const needsNames = reports.some(({ raft, status }) => raft === undefined && status !== undefined);
+    const servers = needsNames ? listMembers().filter(isServer) : [];
+    // Peers are never compared with WAN addresses.
+    const isWan = servers.some(isWanSelf);
+    return reports.flatMap(({ reporter, self = "", raft, status, health }) => {
+      const peers = raft ?? status?.peers.map((address) => peerAt(address, status, servers));
+      if (peers === undefined || (isWan && raft === undefined)) return [];
+      const answer = {
+        from: `Raft (${reporter})`,
+        member: self,
+        peers,
+        leader: status && leaderIn(status),
+        health,
+      };
+      const hasLeader = leaderOf(answer) !== "";
+      const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
+      let last = this.history.get(reporter);
+      if (last?.gist !== gist) {
+        const leaderlessMs = hasLeader ? undefined : status?.lastContactMs;
+        last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
+        this.history.set(reporter, last);
+      }
+      return { ...answer, hasOnlyAddresses: raft === undefined, isRecent: nowMs - last.sinceMs < SETTLED_MS };
+    });
+  }
+}
+
+function leaderIn({ leader, lastContactMs = 0 }: RaftStatus): string {
+  return lastContactMs > CONTACT_MS_MAX ? "" : leader;
+}
+
+/** A server that was replaced may still be listed at its successor's address. */
+function peerAt(address: string, status: RaftStatus, servers: readonly Member[]): RaftPeer {
+  const there = servers.filter((server) => rpcAddressOf(server) === address);
+  const server = there.find(isPresent) ?? there[0];
+  return {
+    id: server?.agent.nodeId || address,
+    node: server?.name ?? UNKNOWN_NODE,
+    address,
+    voter: server?.agent.isNonVoter !== true,
+    leader: address === leaderIn(status),
+  };
+}

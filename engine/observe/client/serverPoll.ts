@@ -1,0 +1,167 @@
+/**
+ * Asks the servers of a pool who leads, in rounds, on one connection each to their RPC ports. A sans-I/O machine.
+ *
+ * Invariants: a server is asked only at the address that it advertises, and only if its gossip port may be
+ * contacted. No plain text goes to a server that is tagged for TLS, or that has refused a call.
+ */
+import { concatBytes, EMPTY_BYTES } from "../../base/bytes.ts";
+import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
+import { raftProductOf } from "../../base/products.ts";
+import type { Instant } from "../../base/time.ts";
+import { isPresent, isServer, isWanSelf, type Member } from "../../diagnose/evidence/member.ts";
+import { rpcAddressOf } from "../../diagnose/evidence/raft.ts";
+import { decodeStatus, encodeStatusCalls, RPC_START } from "../../protocol/products/statusCalls.ts";
+import { Endpoint, type GuestTransport } from "./guestTransport.ts";
+import type { RaftReport } from "./raftAnswers.ts";
+
+/** From the start of one round to the next, ms. An answer that takes longer counts for the next round. */
+const ROUND_MS = 2_000;
+/** The same when a server is suspected. */
+const HURRIED_ROUND_MS = 500;
+/** A connection is given up after this time without an answer, ms. */
+const SILENT_MS_MAX = 10_000;
+const SERVERS_MAX = 64;
+
+export interface Suspicion {
+  /** The name of a member. */
+  readonly suspect: string;
+}
+
+interface Connection {
+  readonly server: Member;
+  state: "opening" | "open" | "hasAnswered";
+  /** Undefined while no call is open. */
+  askedAt: Instant | undefined;
+  received: Uint8Array;
+}
+
+export class ServerPoll implements Machine<Suspicion, never> {
+  deadline: Instant = 0;
+  private readonly connections = new Map<StreamId, Connection>();
+  /** RPC addresses. */
+  private readonly refusing = new Set<string>();
+  /** These accept connections but read nothing, as a frozen process does. Its death is no refusal. */
+  private readonly frozen = new Set<string>();
+  private serverNames: readonly string[] = [];
+  private reports: RaftReport[] = [];
+  private startedAt: Instant = -Infinity;
+  private isRoundOpen = false;
+
+  /** `onRound` gets the answers of each round, even if there are none. */
+  constructor(
+    private readonly transport: GuestTransport,
+    private readonly listMembers: () => readonly Member[],
+    private readonly onRound: (reports: readonly RaftReport[], now: Instant) => void,
+  ) {}
+
+  step(now: Instant, input: Input<Suspicion>, out: Outbox<never>): void {
+    if ("stream" in input) this.handleStream(input, out);
+    if (input.kind === "command") return this.hurry(input.command);
+    if (now >= this.deadline) {
+      this.endRound(now);
+      this.startRound(now, out);
+    }
+    // Calls that are open since an earlier round don't hold up this one.
+    if (![...this.connections.values()].some(({ askedAt }) => askedAt === this.startedAt)) this.endRound(now);
+  }
+
+  private hurry({ suspect }: Suspicion): void {
+    if (!this.isRoundOpen && this.serverNames.includes(suspect))
+      this.deadline = this.startedAt + HURRIED_ROUND_MS;
+  }
+
+  private startRound(now: Instant, out: Outbox<never>): void {
+    this.isRoundOpen = true;
+    this.startedAt = now;
+    this.deadline = now + ROUND_MS;
+    const servers = this.listMembers()
+      .filter((member) => this.mayAsk(member))
+      .slice(0, SERVERS_MAX);
+    this.serverNames = servers.map(({ name }) => name);
+    const unasked = new Map(servers.map((server) => [rpcAddressOf(server), server]));
+    for (const [stream, connection] of this.connections) {
+      const { server, askedAt, state } = connection;
+      const address = rpcAddressOf(server);
+      const isSilent = askedAt !== undefined && now - askedAt >= SILENT_MS_MAX;
+      if (askedAt !== undefined && state === "hasAnswered") this.frozen.add(address);
+      if (isSilent || !unasked.has(address)) {
+        this.close(stream, out);
+        continue;
+      }
+      unasked.delete(address);
+      if (askedAt === undefined) this.write(stream, encodeStatusCalls(), out);
+      connection.askedAt ??= now;
+    }
+    for (const server of unasked.values()) {
+      this.transport.traffic.streamsOut += 1;
+      const stream = out.dial({ ip: server.ip, port: server.agent.rpcPort });
+      this.connections.set(stream, { server, state: "opening", askedAt: now, received: EMPTY_BYTES });
+    }
+  }
+
+  private endRound(now: Instant): void {
+    if (!this.isRoundOpen) return;
+    this.isRoundOpen = false;
+    const latest = new Map(this.reports.map((report) => [report.reporter, report]));
+    this.reports = [];
+    this.onRound(
+      [...latest.values()].sort((a, b) => a.reporter.localeCompare(b.reporter)),
+      now,
+    );
+  }
+
+  private mayAsk(member: Member): boolean {
+    if (!isServer(member) || !isPresent(member) || isWanSelf(member)) return false;
+    if (member.agent.usesTls === true || this.refusing.has(rpcAddressOf(member))) return false;
+    return this.transport.admit(member) instanceof Endpoint;
+  }
+
+  private handleStream(input: Extract<Input<never>, { stream: StreamId }>, out: Outbox<never>): void {
+    const { stream } = input;
+    const connection = this.connections.get(stream);
+    if (connection === undefined) return;
+    const { server, state } = connection;
+    switch (input.kind) {
+      case "streamOpened": {
+        connection.state = "open";
+        const start = RPC_START[raftProductOf(server.agent.product).program];
+        return this.write(stream, Uint8Array.of(start, ...encodeStatusCalls()), out);
+      }
+      case "streamData":
+        connection.received = concatBytes([connection.received, input.bytes]);
+        return this.readAnswer(stream, connection, out);
+      case "streamClosed": {
+        this.connections.delete(stream);
+        const wasFrozen = this.frozen.delete(rpcAddressOf(server));
+        // A tunnel opens the stream before it knows whether the address can be reached.
+        if (state === "open" && input.reason !== "unreachable" && !wasFrozen)
+          this.refusing.add(rpcAddressOf(server));
+      }
+    }
+  }
+
+  private readAnswer(stream: StreamId, connection: Connection, out: Outbox<never>): void {
+    const reporter = rpcAddressOf(connection.server);
+    const status = decodeStatus(connection.received);
+    if (status === "incomplete") return;
+    if (status === "refused" || connection.askedAt === undefined) {
+      this.refusing.add(reporter);
+      return this.close(stream, out);
+    }
+    connection.state = "hasAnswered";
+    connection.askedAt = undefined;
+    connection.received = EMPTY_BYTES;
+    this.frozen.delete(reporter);
+    this.reports.push({ reporter, self: connection.server.name, status });
+  }
+
+  private write(stream: StreamId, bytes: Uint8Array, out: Outbox<never>): void {
+    this.transport.traffic.bytesOut += bytes.length;
+    out.write(stream, bytes);
+  }
+
+  private close(stream: StreamId, out: Outbox<never>): void {
+    this.connections.delete(stream);
+    out.close(stream);
+  }
+}
