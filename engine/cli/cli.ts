@@ -39,6 +39,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
       () => import("./commands/forceLeave.ts"),
     ],
     firewall: ["write firewall rules that separate two sides", () => import("./commands/firewall.ts")],
+    "peers-json": ["print the recovery from a lost quorum", () => import("./commands/peersJson.ts")],
     unmix: ["separate two merged pools, step by step", () => import("./commands/unmix/index.ts")],
   },
   practice: {

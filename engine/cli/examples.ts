@@ -51,6 +51,10 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
     "lanekeeper force-leave --a dc1 --b dc2 --from 10.1.0.4:8301",
     "lanekeeper force-leave --filter 'state:failed dc:dc2' --from 10.1.0.4:8301 --format http",
   ],
+  "peers-json": [
+    "lanekeeper peers-json 10.1.0.4:8301 --cidr 10.1.0.0/24",
+    "lanekeeper peers-json members.txt peers-1.txt peers-2.txt",
+  ],
   "unmix plan": ["lanekeeper unmix plan --a dc1 --b dc2 --from 10.1.0.4:8301 --output unmix"],
   "unmix next": [
     "lanekeeper unmix next ./unmix",
@@ -88,6 +92,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
   rehearse: "0 no merge found or can't tell, 1 a join reaches another pool, 2 wrong use or unreadable input",
   "unmix rehearse": "0 the pools stay apart, 1 they don't or it can't be simulated, 2 wrong use",
   "force-leave": "0 commands written, 1 no member to force-leave, 2 wrong use",
+  "peers-json": "0 recovery printed, 1 refused, 2 wrong use",
   "unmix next": "0 step shown, 1 a problem to solve first or --wait gave up, 2 wrong use",
   "unmix verify": "0 isolated or nothing sent, 1 not shown to be isolated, 2 wrong use",
 };
@@ -104,6 +109,7 @@ const RIGHTS: Readonly<Record<string, string>> = {
   "check-pool": `${BY_API}. After a key rotation, give the old key too`,
   firewall: BY_API,
   "force-leave": `${BY_API}. The scripts need operator write, and read access to node_prefix "" and agent_prefix "" (Nomad: agent write, node read)`,
+  "peers-json": BY_API,
   "unmix plan": BY_API,
   "unmix next": BY_API,
   "unmix verify": BY_GOSSIP,

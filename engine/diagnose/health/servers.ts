@@ -59,7 +59,7 @@ export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["
   return raft.moved.length > 0 ? "oldAddresses" : "portBlocked";
 }
 
-function serversIn(states: States): Servers[] {
+export function serversIn(states: States): Servers[] {
   if (states.members.length === 0) return [count("", [], [], raftClusterOf(states.raft, [], false), states)];
   const byName = groupBy(states.members, clusterName);
   const untagged = (byName.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));

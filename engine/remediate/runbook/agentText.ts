@@ -30,7 +30,7 @@ export function onEach(members: readonly CaseMember[], when = ""): string[] {
 }
 
 /** Lists all names, however many, because one forgotten host can undo the whole step. */
-export function hostNames(members: readonly CaseMember[]): string {
+export function hostNames(members: readonly Pick<CaseMember, "name">[]): string {
   const names = members.map(({ name }) => lineText(name, 40));
   return textOf(listed(names, Infinity));
 }
@@ -50,6 +50,6 @@ export function copyKeystore(kind: PoolKind): string[] {
 }
 
 /** The port that the server advertises, or else its product's usual one. */
-export function rpcPortOf(server: CaseMember | undefined, kind: PoolKind): number {
+export function rpcPortOf(server: Pick<CaseMember, "agent"> | undefined, kind: PoolKind): number {
   return server?.agent.rpcPort || raftProductOf(kind).raft.port;
 }

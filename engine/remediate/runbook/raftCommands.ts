@@ -2,11 +2,11 @@
  * Commands that save and protect a side's data, give it a Raft of its own, and restore the data.
  * test/netns/consulRaftRunbook and nomadRaft run them, as printed, on merged clusters.
  */
-import { formatAddress } from "../../base/address.ts";
 import { msg, t } from "../../base/message.ts";
 import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
+import { isNodeId } from "../../diagnose/evidence/raft.ts";
 import { copyRaft } from "../../diagnose/verdict/steps.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
@@ -25,6 +25,7 @@ import { hostsOf, sidesOf } from "./agentCommands.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import { downMembers, type Journal } from "./journal.ts";
+import { ALL_VOTE_NOTE, ownPeersJson, peersJson } from "./peersJson.ts";
 import type { ActionCommands, Remaining } from "./step.ts";
 
 export function saveCommands(journal: Journal): ActionCommands {
@@ -212,9 +213,6 @@ function baseName({ id, edition }: RunbookCase, side: SideKey): string {
   return edition === undefined ? `lanekeeper_${id}_${side}` : `lanekeeper-${id.slice(-4)}-side-${side}`;
 }
 
-/** A server's id in Raft protocol 3. Protocol 2 uses addresses as ids, and another form of the file. */
-const NODE_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
-
 const NOMAD_CLIENTS = msg`Clients are in no gossip pool, so no rule names them, and since the merge they know the servers of both sides. On each client, of both sides: \`nomad node config -update-servers\` with the servers of its own side.`;
 
 /**
@@ -227,19 +225,14 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const folder = serverFolder(poolKind);
   const servers = members.filter(isServer).filter(({ side, id }) => side === on && !down.has(id));
   const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
-  const unknown = servers.filter((server) => !NODE_ID.test(idOf(server)) || server.ip === "");
+  const unknown = servers.filter((server) => !isNodeId(idOf(server)) || server.ip === "");
   const isKnown = servers.length > 0 && unknown.length === 0;
-  const peers = servers.map((server) => ({
-    id: idOf(server),
-    address: formatAddress({ ip: server.ip, port: rpcPortOf(server, poolKind) }),
-    non_voter: false,
-  }));
   const byDefault = servers.filter(({ agent }) => agent.rpcPort === 0);
   return {
     title: t`Recover Raft of ${names[on]}`,
     where: t`Root on every server of ${names[on]}: ${hostNames(servers)}. The same file goes to each.`,
     files: isKnown
-      ? [{ name: "peers.json", languageId: "plaintext", text: `${JSON.stringify(peers, null, 2)}\n` }]
+      ? [{ name: "peers.json", languageId: "plaintext", text: peersJson(poolKind, servers, idOf) }]
       : [],
     lines: [
       ...onEach(servers, t`continue only if this passes on the one of them that has the file`),
@@ -248,7 +241,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       stopLine(poolKind),
       ...onEach(servers, t`then, while all are stopped`),
       `cp peers.json ${folder}/raft/peers.json"`,
-      `chown --reference=${folder}/raft" ${folder}/raft/peers.json"`,
+      ownPeersJson(poolKind),
       ...onEach(servers, t`then all of them`),
       startLine(poolKind),
     ],
@@ -260,7 +253,7 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
       saveLateNote(journal, on),
       RUN_NOTE,
       DATA_DIR_NOTE,
-      t`Every server is written as a voter; what was a read replica before has to be made one again.`,
+      ALL_VOTE_NOTE,
       ...(PRODUCTS[poolKind].onlyServersGossip ? [NOMAD_CLIENTS] : []),
       ...(down.size === 0 ? [] : [t`Servers that are said to be stopped for good are not in the file.`]),
     ],

@@ -1,0 +1,59 @@
+/** `lanekeeper peers-json`: prints the recovery from a lost quorum. Exit codes: 0 printed, 1 refused, 2 wrong use. */
+import type { Command } from "commander";
+import { t } from "../../base/message.ts";
+import { hasRaft, isWanPool } from "../../base/products.ts";
+import { toTerminal } from "../../base/terminal.ts";
+import { serversIn } from "../../diagnose/health/servers.ts";
+import { planRecovery, recoveryDocument } from "../../remediate/runbook/peersJson.ts";
+import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
+import { apiOptions, cidrOption, keyFileOption, viaOption } from "../options.ts";
+import { exitWith, streams, terminalOf } from "../terminal.ts";
+
+export function addCommand(program: Command): void {
+  apiOptions(program.command("peers-json"))
+    .argument(
+      "[source...]",
+      "a gossip address, the URL of each server that runs, or files with the member list and each server's Raft peers",
+    )
+    .description(
+      "print peers.json for the servers that are left after a lost quorum, and the steps to recover with it",
+    )
+    .addOption(cidrOption("with a gossip address: IP ranges of the servers"))
+    .addOption(viaOption())
+    .addOption(keyFileOption())
+    .action(async (sources: string[], options: RosterOptions) => {
+      process.exitCode = await printRecovery(withSources(sources, { ...options, askServers: true }));
+    });
+}
+
+async function printRecovery(options: RosterOptions): Promise<number> {
+  const source = await readRoster(options);
+  if (!source.ok) return exitWith(2, source.error);
+  const { roster, view, evidence } = source.value;
+  const { kind, poolType, members, unread, isPartial = false } = roster;
+  const isCutShort =
+    evidence.lists.some((list) => list.isPartial) ||
+    evidence.raft.some(({ coverage }) => coverage.unread.length > 0);
+  const isComplete = !isPartial && !isCutShort && unread.length === 0;
+  const clusters = serversIn({
+    kind: "states",
+    members,
+    isComplete,
+    raft: view?.raftAnswers ?? evidence.raft,
+  });
+  // A pool of Nomad has the servers of all regions.
+  const servers =
+    clusters.find(({ raft }) => raft?.leader === "") ??
+    clusters.find(({ tolerance }) => tolerance < 0) ??
+    clusters[0];
+  if (!hasRaft(kind) || isWanPool(kind, poolType) || servers === undefined || servers.running.length === 0)
+    return exitWith(
+      2,
+      t`${roster.name} lists no running server of Nomad, or of a LAN pool of Consul. Start the servers that are left`,
+    );
+  const recovery = planRecovery(kind, servers);
+  if (!recovery.ok) return exitWith(1, t`no peers.json. ${recovery.error}`);
+  const { stdout } = streams();
+  stdout.write(toTerminal(recoveryDocument(kind, recovery.value), terminalOf(stdout)));
+  return 0;
+}

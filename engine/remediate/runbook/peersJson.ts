@@ -1,0 +1,164 @@
+/** Recovery from a lost quorum: when peers.json may be written, what it lists, and the steps around it. */
+import { formatAddress } from "../../base/address.ts";
+import { paragraph, script, title, type Document } from "../../base/document.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { raftProductOf, type PoolKind, type RaftKind } from "../../base/products.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { clusterName, isPresent, isServer, type Member } from "../../diagnose/evidence/member.ts";
+import {
+  isNodeId,
+  isPeer,
+  isSameServer,
+  leaderOf,
+  peerName,
+  rpcAddressOf,
+} from "../../diagnose/evidence/raft.ts";
+import type { RaftCluster } from "../../diagnose/health/raftCluster.ts";
+import { whyNoLeader, type Servers } from "../../diagnose/health/servers.ts";
+import { listPeers } from "../../diagnose/verdict/checks.ts";
+import { NEVER_RETURN } from "../../diagnose/verdict/layerSteps.ts";
+import { copyRaft } from "../../diagnose/verdict/steps.ts";
+import {
+  copyKeystore,
+  DATA_DIR_NOTE,
+  hostNames,
+  rpcPortOf,
+  RUN_NOTE,
+  serverFolder,
+  startLine,
+  stopLine,
+} from "./agentText.ts";
+
+interface Recovery {
+  /** Every server that runs with data. Raft elects the longest log among them, so one that is left out can cost writes. */
+  readonly survivors: readonly Member[];
+  /** Servers that run, but have never been peers. */
+  readonly empty: readonly Member[];
+  readonly raft: RaftCluster;
+}
+
+export const ALL_VOTE_NOTE = msg`Every server is written as a voter; what was a read replica before has to be made one again.`;
+
+export function peersJson<Server extends Pick<Member, "ip" | "agent">>(
+  kind: PoolKind,
+  servers: readonly Server[],
+  idOf: (server: Server) => string,
+): string {
+  const peers = servers.map((server) => ({
+    id: idOf(server),
+    address: formatAddress({ ip: server.ip, port: rpcPortOf(server, kind) }),
+    non_voter: false,
+  }));
+  return `${JSON.stringify(peers, null, 2)}\n`;
+}
+
+/** The server deletes the file once it has read it, so it must own it. */
+export function ownPeersJson(kind: PoolKind): string {
+  const folder = serverFolder(kind);
+  // Stays English: it is a command.
+  return `chown --reference=${folder}/raft" ${folder}/raft/peers.json"`;
+}
+
+/** The error says why peers.json would be wrong or unsafe, and what to do instead. */
+export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery, Message> {
+  const { raft, cluster, states } = servers;
+  const running = states.members.filter(
+    (member) => isServer(member) && isPresent(member) && clusterName(member) === cluster,
+  );
+  if (raft?.leader)
+    return fail(
+      msg`${raft.leader} leads ${cluster}, so there is nothing to recover. \`lanekeeper check-pool\` shows what else is wrong.`,
+    );
+  if (!states.isComplete)
+    return fail(msg`This member list may lack servers. Give the whole list, or a gossip address.`);
+  const unread = raft === undefined ? running : unreadServers(running, raft);
+  if (raft === undefined || unread.length > 0)
+    return fail(
+      msg`Every server that runs must be read, and an answer is missing among ${hostNames(unread)}. Give a gossip address with --cidr, the URL of each server, or the member list with \`${listPeers(kind)}\` of each. If one is down, wait until it is listed as failed.`,
+    );
+
+  const empty = running.filter(({ name }) =>
+    raft.answers.some(({ member, peers }) => member === name && peers.length === 0),
+  );
+  const recovery = { survivors: running.filter((server) => !empty.includes(server)), empty, raft };
+  const refusal = wrongCause(kind, servers) ?? wrongSurvivors(kind, recovery);
+  return refusal === undefined ? ok(recovery) : fail(refusal);
+}
+
+/** A pasted answer doesn't say whose it is, so those are only counted. */
+function unreadServers(running: readonly Member[], { answers }: RaftCluster): readonly Member[] {
+  const pasted = answers.filter((answer) => answer.member === undefined && leaderOf(answer) === "");
+  if (pasted.length >= running.length) return [];
+  return running.filter(({ name }) => !answers.some(({ member }) => member === name));
+}
+
+function wrongCause(kind: RaftKind, servers: Servers): Message | undefined {
+  if (servers.raft?.peers.length === 0)
+    return msg`These servers have never had a leader, so they have no data to recover. Start the missing servers, or open the RPC port.`;
+  const cause = whyNoLeader(servers);
+  if (cause === "majorityGone" || (cause === "oldAddresses" && kind === "nomad")) return undefined;
+  return msg`A majority of Raft's peers runs, and elects a leader once they reach each other on the RPC port. Check that port, and wait a minute.`;
+}
+
+function wrongSurvivors(kind: RaftKind, { survivors, raft }: Recovery): Message | undefined {
+  const { membersWithTags } = raftProductOf(kind).commands;
+  const unknown = survivors.filter((server) => server.ip === "" || !isNodeId(idIn(raft, server)));
+  if (unknown.length > 0)
+    return msg`The node ID or the address of ${hostNames(unknown)} is unknown. Give the output of \`${membersWithTags}\` as the member list. Raft protocol 2 isn't supported.`;
+  const addresses = new Set(raft.peers.map(({ address }) => address));
+  if (
+    raft.answers.some(({ peers }) => peers.length > 0 && !peers.some(({ address }) => addresses.has(address)))
+  )
+    return msg`These servers belong to several Raft clusters, and one file would overwrite the data of all but one. Run \`lanekeeper check-pool\`.`;
+  const strangers = survivors.filter((server) => !isPeer(server, raft) && !raft.moved.includes(server));
+  return strangers.length === 0
+    ? undefined
+    : msg`Raft doesn't know ${hostNames(strangers)}. Stop ${strangers.length}{that server|those servers}, and run this again.`;
+}
+
+function idIn({ peers }: RaftCluster, server: Member): string {
+  return peers.find((peer) => isSameServer(peer, server) && isNodeId(peer.id))?.id ?? server.agent.nodeId;
+}
+
+export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Recovery): Document {
+  const names = hostNames(survivors);
+  const addresses = survivors.map(rpcAddressOf);
+  const others = raft.peers.filter(({ address }) => !addresses.includes(address)).map(peerName);
+  const file = peersJson(kind, survivors, (server) => idIn(raft, server));
+  return [
+    [
+      title(
+        msg`1. Make sure that the other servers are off for good, and not just cut off. No reading can show that.`,
+      ),
+      paragraph(
+        msg`Check the hosts of ${listed(others.sort(), Infinity)}. If those servers can run again, start them instead: that loses nothing. A recovery loses the writes that only they had. ${NEVER_RETURN}`,
+      ),
+    ],
+    [
+      title(msg`2. On ${hostNames([...survivors, ...empty])}: stop the server, and copy Raft's folder.`),
+      paragraph(joinMessages([DATA_DIR_NOTE, RUN_NOTE])),
+      script([stopLine(kind), copyRaft(kind), ...copyKeystore(kind)]),
+    ],
+    [
+      title(msg`3. Only when all are stopped, write the same file on ${names}.`),
+      paragraph(survivors.some(({ agent }) => agent.isNonVoter) ? ALL_VOTE_NOTE : ""),
+      // Stays English: it is a command.
+      script([
+        `cat > ${serverFolder(kind)}/raft/peers.json" <<'END'`,
+        ...file.trimEnd().split("\n"),
+        "END",
+        ownPeersJson(kind),
+      ]),
+    ],
+    [
+      title(msg`4. Start ${names}.`),
+      script([startLine(kind)]),
+      paragraph(
+        msg`Within a minute, \`${listPeers(kind)}\` shows a leader, and each server has deleted the file. Never write it again: the next start would repeat the recovery.`,
+      ),
+    ],
+    title(
+      msg`5. Add replacements with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`.`,
+    ),
+  ];
+}
