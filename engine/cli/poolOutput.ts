@@ -19,6 +19,7 @@ import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { censusBlocks, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../view/formatting.ts";
 import { isSeenWhole, poolVerdict } from "../view/poolVerdict.ts";
+import { leaderSentences } from "../view/servers.ts";
 import { hasReason, mergesOf, outcomeOf, type ReasonKind, type Verdict } from "../view/verdict.ts";
 import type { PoolEvent } from "../view/event.ts";
 import { isAboutHealth } from "../view/findingKinds.ts";
@@ -75,7 +76,6 @@ export function poolJson(view: PoolView): unknown {
     ...verdictJson(poolVerdict(view)),
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
-    servers: view.servers ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
     census: view.census === undefined ? null : censusJson(view.census),
     edges: view.edges.map((edge) => ({ ...toPublicFields(edge), members: namesOf(view, edge.members) })),
@@ -155,6 +155,7 @@ export function verdictPart(view: PoolView): Block[] {
   const caution = hasReason(verdict, "question") ? view.census?.question?.caution : undefined;
   const details = [
     caution ?? "",
+    joinMessages(leaderSentences(view.servers)),
     view.findings.length === 0 ? verdict.unchecked.sentence : "",
     sampleText(view),
     view.info.attach === "api"

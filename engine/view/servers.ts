@@ -1,4 +1,5 @@
 /** What the servers of Consul and Nomad say about Raft. `diagnose/health/servers.ts` makes the summaries. */
+import { msg, type Message } from "../base/message.ts";
 
 /** Source: consul /v1/operator/raft/configuration. */
 export interface RaftPeer {
@@ -41,4 +42,12 @@ export interface ServerSummary {
   readonly mayFail: number | undefined;
   /** Whether it is known of each running server if it follows the leader. */
   readonly areFollowersRead: boolean;
+}
+
+/** One sentence for each cluster whose servers have said who leads. */
+export function leaderSentences(servers: readonly ServerSummary[] = []): Message[] {
+  return servers.flatMap(({ cluster, leader }) => {
+    if (leader === undefined) return [];
+    return leader === "" ? msg`There is no leader in ${cluster}.` : msg`${leader} leads ${cluster}.`;
+  });
 }

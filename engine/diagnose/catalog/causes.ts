@@ -41,6 +41,16 @@ export const CAUSES: readonly Cause[] = [
     source: "memberlist net.go, readStream",
   },
   {
+    id: "peers-json-form",
+    words: /failed to parse peers\.json: json: cannot unmarshal string/,
+    example:
+      "recovery failed to parse peers.json: json: cannot unmarshal string into Go value of type raft.configEntry",
+    means:
+      "Its peers.json lists addresses, but Raft protocol 3 needs an object with `id`, `address` and `non_voter` for each server.",
+    todo: "Move that file away, and start all servers that are left. Then `lanekeeper peers-json` prints the right file. The missing servers must never return with their old `raft` folder.",
+    source: "raft peersjson.go, ReadConfigJSON",
+  },
+  {
     id: "offline-too-long",
     words:
       /refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max \((?<age>[^)]+)\)/,

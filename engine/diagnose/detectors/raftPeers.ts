@@ -61,7 +61,9 @@ export const strayRaftPeer: Detector = {
     for (const server of members.filter(({ state }) => state === "left")) {
       const { name, ip } = server;
       const call = evidence.warnings.find(
-        ({ id, first }) => id === "raft-heartbeat-failed" && first.text.includes(` ${ip}:`),
+        ({ id, first }) =>
+          id === "raft-heartbeat-failed" &&
+          [" ", "="].some((before) => first.text.includes(`${before}${ip}:`)),
       )?.first;
       if (call === undefined || present.some((member) => member.ip === ip)) continue;
       yield {

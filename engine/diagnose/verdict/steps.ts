@@ -3,14 +3,7 @@
  * agents.
  */
 import { joinMessages, msg, type Message, type Sentence } from "../../base/message.ts";
-import {
-  hasRaft,
-  NOMAD,
-  PRODUCTS,
-  raftProductOf,
-  type PoolKind,
-  type ProductId,
-} from "../../base/products.ts";
+import { hasRaft, NOMAD, PRODUCTS, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
 import { CLI } from "../../view/commandWords.ts";
@@ -57,7 +50,7 @@ function howAndWhy(kind: ProductId): Sentence {
  * that is the other side's data. The time in the name keeps a second run from replacing the first, better
  * snapshot.
  */
-function saveSnapshot(kind: PoolKind): string {
+function saveSnapshot(kind: ProductId): string {
   // Stays English: it is a command.
   return `${raftProductOf(kind).raft.snapshot} save -stale saved-$(date +%s).snap`;
 }
@@ -104,7 +97,7 @@ export const FIRST = {
   askRaftPeer: (situation) =>
     msg`Don't apply firewall rules. Find out whose server that was, and start it if it should run. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: ${removePeer(situation)}.`,
   saveEachServer: ({ program }) =>
-    msg`Restart no server: some writes are left only in its memory. First save each server's own data there: \`${saveSnapshot(program)}\`, and \`${raftProductOf(program).raft.exportData}\` into a file. Then choose the data to keep.`,
+    msg`Restart no server: some writes are left only in its memory. ${copyFirst(program)} Then save each server's own data: \`${saveSnapshot(program)}\`, and \`${raftProductOf(program).raft.exportData}\` into a file. Then choose the data to keep.`,
   renewNodeId: ({ program }) =>
     msg`On the clone, stop the agent, move DATA_DIR${raftProductOf(program).files.subfolder}/node-id away, remove any \`node_id\` from its config, and start it. A cloned server needs an empty data directory.`,
   stopTogether: msg`Don't apply firewall rules and don't force-leave \`name.dc\`: both remove healthy servers from Raft. Plan a short outage: stop all agents of the datacenter. While all are stopped, delete serf/local.snapshot and serf/remote.snapshot on each. Then start them again, servers first.`,

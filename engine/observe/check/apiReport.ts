@@ -1,6 +1,7 @@
 /** The report of a check through an API or Kubernetes, where no member can be pinged. */
 import { msg, type Message } from "../../base/message.ts";
 import { poolVerdict } from "../../view/poolVerdict.ts";
+import { leaderSentences } from "../../view/servers.ts";
 import { countStates, memberName, type PoolView } from "../../view/view.ts";
 import { answerOf, type CheckReport } from "./report.ts";
 
@@ -20,7 +21,11 @@ export function apiReport(
   const { packetsOut: requests, bytesOut: bytes } = view.traffic;
   return {
     ...answerOf(poolVerdict(view), findings),
-    scope: [msg`Asked ${view.reporters.length} of ${poolSize}{1 member|# members}.`, howToPing],
+    scope: [
+      msg`Asked ${view.reporters.length} of ${poolSize}{1 member|# members}.`,
+      ...leaderSentences(view.servers),
+      howToPing,
+    ],
     poolSize,
     members: [],
     pairs: [],

@@ -7,6 +7,7 @@ import { toPlain, type PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { mayBeOnePool } from "../../view/poolStatus.ts";
 import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../../view/publicNames.ts";
+import { leaderSentences } from "../../view/servers.ts";
 import { outcomeOf, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import { notChecked, unexplained } from "./gaps.ts";
@@ -59,7 +60,7 @@ export function buildReport(
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
-  const { findings: found, verdict } = examineResults(results);
+  const { findings: found, servers, verdict } = examineResults(results);
   const symptoms = found.length === 0 && isComplete ? unexplained(results, peers, pairs) : [];
   const gaps = [
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
@@ -69,7 +70,8 @@ export function buildReport(
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
   const answer = answerOf(verdict(gaps, shownBy(results, members.length)), found.map(toPlain), symptoms);
-  const scope = poolSize === 0 ? [] : scopeOf(results, members.length, pairsTried);
+  const scope =
+    poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
   return { ...answer, scope, poolSize, members, pairs, pairsTried, cost };
 }
 

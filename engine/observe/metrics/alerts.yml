@@ -37,11 +37,11 @@ groups:
             Run `lanekeeper check-pool`: it names the missing servers, and says when they may start with their data. Don't
             force-leave a server or delete its data.
       - alert: GossipServerDown
-        expr: max by (pool) (lanekeeper_findings{kind="serversDown", certainty=~"certain|likely"}) > 0
+        expr: max by (pool) (lanekeeper_findings{kind=~"serversDown|notFollowing", certainty=~"certain|likely"}) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "A server of {{ $labels.pool }} is down."
+          summary: "A server of {{ $labels.pool }} is down, or doesn't follow the leader."
           description: Don't restart another server until it is back. `lanekeeper observe` names it.
       - alert: GossipPoolSplit
         expr: >-

@@ -144,9 +144,7 @@ export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Rec
       paragraph(survivors.some(({ agent }) => agent.isNonVoter) ? ALL_VOTE_NOTE : ""),
       // Stays English: it is a command.
       script([
-        `cat > ${serverFolder(kind)}/raft/peers.json" <<'END'`,
-        ...file.trimEnd().split("\n"),
-        "END",
+        ...`echo '${file.trimEnd()}' > ${serverFolder(kind)}/raft/peers.json"`.split("\n"),
         ownPeersJson(kind),
       ]),
     ],

@@ -12,7 +12,7 @@ const API = { ...askedAt(POOL, "a-s1", "api"), raft: RAFT };
 it("a node id proves that an API is of this cluster, and names and addresses don't", () => {
   expect(isApiOf(GUEST, API)).toBe(true);
   expect(isApiOf(GUEST, namesakeOf(API))).toBe(false);
-  expect(raftFor(GUEST, [API, namesakeOf(API)])).toEqual(RAFT);
+  expect(raftFor(GUEST, [API, namesakeOf(API)])).toEqual([{ ...RAFT[0], self: "a-s1" }]);
 });
 
 it("without node ids, only the agent that the guest asked is proof", () => {

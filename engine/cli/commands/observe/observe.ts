@@ -4,6 +4,7 @@
  */
 import { hostname } from "node:os";
 import { paragraph, type Document } from "../../../base/document.ts";
+import { textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import { parseHostPort } from "../../../base/address.ts";
 import { jsonText } from "../../../base/json.ts";
@@ -12,6 +13,8 @@ import { escapeControlChars } from "../../../base/controlChars.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
 import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import type { ViewDelta } from "../../../view/delta.ts";
+import { leaderSentences } from "../../../view/servers.ts";
 import { alarmReceiver, sendTestAlarm, type WebhookOptions } from "./alarmReceiver.ts";
 import { observeFederation, wrongFederation } from "./federation.ts";
 import { HealthSummary } from "./healthSummary.ts";
@@ -256,6 +259,7 @@ async function follow(
   let { revision } = first;
   let lastPlan = planCommand(first, watch);
   let isOutOfReach = false;
+  const showLeaders = leaderChanges(first);
   pool.onChange(() => {
     const delta = pool.takeDelta();
     if (delta !== undefined)
@@ -263,6 +267,7 @@ async function follow(
     const outOfReach = delta?.problems?.find(({ kind }) => kind === "tunnelOnly");
     if (outOfReach !== undefined && !isOutOfReach) warn(problemText(outOfReach));
     isOutOfReach ||= outOfReach !== undefined;
+    if (delta !== undefined) showLeaders(delta);
     const events = pool.takeEvents();
     const isCompared = watch.comparison !== undefined && events.some(({ kind }) => kind === "memberJoined");
     const view =
@@ -288,6 +293,18 @@ async function follow(
   });
   await stopped;
   if (options.output === "text") printBelow(summary.document(pool.snapshot(), watch.title, watch.words));
+}
+
+/** These lines go to standard error, because scripts read the events. */
+function leaderChanges(first: PoolView): (delta: ViewDelta) => void {
+  const leaders = new Map(first.servers?.map(({ cluster, leader }) => [cluster, leader]));
+  return ({ servers = [], atMs }) => {
+    const changed = servers.filter(
+      ({ cluster, leader }) => leader !== undefined && leader !== leaders.get(cluster),
+    );
+    for (const { cluster, leader } of changed) leaders.set(cluster, leader);
+    for (const sentence of leaderSentences(changed)) warn(`${clockText(atMs)}  ${textOf(sentence)}`);
+  };
 }
 
 /** A pipe gets `eventText` instead, which scripts rely on. */

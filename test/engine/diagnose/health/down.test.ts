@@ -149,10 +149,10 @@ describe("Raft's peers", () => {
     expect(told(evidence([], { raft: unnamed }))).toEqual([]);
   });
 
-  it("lead to a recovery only after the servers, and after a copy", () => {
+  it("lead to a recovery only after the servers", () => {
     const [finding] = findingsIn(withRaft("aff", 3, false));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
-      /^Raft still counts on these servers: start s2 and s3.*copy Raft's folder.*peers\.json.*must never return/,
+      /^Raft still counts on these servers: start s2 and s3.*gone for good.*lanekeeper peers-json.*must never return/,
     );
   });
 

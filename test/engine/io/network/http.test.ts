@@ -7,9 +7,11 @@ import { tmpdir } from "node:os";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, it, describe } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
+import { FailedRequests } from "../../../../engine/io/network/apiPool.ts";
 import { ConsulAgent } from "../../../../engine/io/network/consulAgent.ts";
 import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
 import { HttpClient, tlsProblem } from "../../../../engine/io/network/http.ts";
+import { readRaft } from "../../../../engine/io/network/readRaft.ts";
 import { SerfAgent } from "../../../../engine/io/network/serfAgent.ts";
 import { greet, RpcConnection } from "../../../../engine/io/network/serfRpc.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
@@ -272,8 +274,9 @@ it.each([
 ])("advises on a token after %i only, of Nomad: %s", async (status, isNomad, advice) => {
   const port = await listen(createHttp((_, response) => response.writeHead(status).end()));
   const http = new ConsulHttp(new URL(`http://${IP}:${port}`), undefined, {});
-  const raft = await http.raft();
-  const problem = raft.ok ? undefined : await http.raftProblem(raft.error, isNomad);
+  const {
+    problems: [problem],
+  } = await readRaft(http, new FailedRequests(), 0, isNomad ? "nomad" : "consul");
   http.end();
   expect(worded(problem?.advice)).toContain(advice);
 });

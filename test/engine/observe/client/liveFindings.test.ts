@@ -117,7 +117,7 @@ it("uses Raft's own list to decide whether two sets of servers have become one",
       kind: "raft",
       certainty: "likely",
       members: [3, 4, 5],
-      sentence: expect.stringContaining("the other side's was not read"),
+      sentence: expect.stringContaining("not read on all the others"),
     },
   ]);
   observer.handleReading(60_000, reading([...OWN, ...SAME_NAME], [...peers(OWN), ...peers(SAME_NAME)]));

@@ -94,7 +94,7 @@ it("reports that there is no leader only if no election follows", () => {
   const read = watch();
   read("aaa", 60, peers(true));
   expect([read("aaa", 10, peers(false)), read("aaa", 20, peers(false)), read("aaa", 5, peers(true))]).toEqual(
-    ["well", "trouble noLeader:s1,s2,s3", "well"],
+    ["unknown", "trouble noLeader:s1,s2,s3", "well"],
   );
 });
 
