@@ -36,6 +36,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   [`${DOCS}/lint.md`]: { host: "a4" },
   [`${DOCS}/diagnose.md`]: { host: "b1" },
   [`${DOCS}/recordings.md`]: { host: "b1" },
+  [`${DOCS}/quorum.md`]: { host: "b1" },
   [`${DOCS}/rings.md`]: { host: "b1" },
   [`${DOCS}/kubernetes.md`]: { host: "b1" },
 };
@@ -74,6 +75,7 @@ async function prepare(terminals: Terminals): Promise<void> {
   terminals.copy("a4", "workspace/accident", ".");
   terminals.copy("b1", "outputs/P-serf.txt", "members.txt");
   terminals.copy("b1", "stored/v1/pool.lkrec", "pool.lkrec");
+  terminals.copy("b1", "quorum/two-failed.txt", "servers.txt");
   terminals.addKubectl();
   await Promise.all([
     terminals.startLoki("b1"),

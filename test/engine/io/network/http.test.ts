@@ -281,6 +281,22 @@ it.each([
   expect(worded(problem?.advice)).toContain(advice);
 });
 
+it.each([
+  ["[]", "have never had a leader"],
+  ['["10.1.0.1:8300"]', "no leader among 10.1.0.1:8300"],
+])("doesn't blame the token if the peers %s have no leader", async (peers, words) => {
+  const bodies: Record<string, string> = { "/v1/status/leader?stale": '""', "/v1/status/peers?stale": peers };
+  const port = await listen(
+    createHttp(({ url = "" }, response) =>
+      response.writeHead(url in bodies ? 200 : 403).end(bodies[url] ?? "ACL not found"),
+    ),
+  );
+  const agent = new ConsulAgent(new ConsulHttp(new URL(`http://${IP}:${port}`), undefined, {}), "lan");
+  const reading = await agent.read(0);
+  agent.end();
+  expect(worded(reading.ok ? "" : reading.error.message)).toContain(words);
+});
+
 it("ends a question to a silent RPC port when its agent is ended", async () => {
   const agent = new SerfAgent({ ip: IP, port: await raw(() => undefined) }, undefined);
   const reading = agent.read();

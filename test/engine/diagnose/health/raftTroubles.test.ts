@@ -1,0 +1,134 @@
+/** What the servers say, held against the members: findings, firewall rules, and when peers.json is printed. */
+import { describe, expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { stateBetween } from "../../../../engine/diagnose/census/raftBetween.ts";
+import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
+import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
+import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
+import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
+import { RaftAnswers } from "../../../../engine/observe/client/raftAnswers.ts";
+import { planRecovery } from "../../../../engine/remediate/runbook/peersJson.ts";
+import { runInProcess } from "../../../support/inProcess.ts";
+import { evidence, server } from "../verdict/lists.ts";
+
+/** One letter for each server: alive, failed, n for failed and known only by name, or - for unlisted. */
+function membersOf(script: string): Member[] {
+  return Array.from(script).flatMap((letter, at): Member[] => {
+    const name = `s${at + 1}`;
+    if (letter === "-") return [];
+    if (letter === "n") return [{ ...memberByName(name), state: "failed" }];
+    const tags = { id: `00000000-0000-4000-8000-00000000000${at + 1}` };
+    return [server(name, `10.1.0.${at + 1}`, "dc1", { tags, state: letter === "a" ? "alive" : "failed" })];
+  });
+}
+
+/** `said` has a word for each server that answers: `2:1:123` is s2, with the leader s1 and the peers s1 to s3. */
+function ask(script: string, said: string, lastContactMs?: number) {
+  const members = membersOf(script);
+  const addressOf = (digit: string): string => digit && `10.1.0.${digit}:8300`;
+  const reports = (said.match(/\S+/g) ?? []).map((word) => {
+    const [own = "", leader = "", peers = ""] = word.split(":");
+    const status = { leader: addressOf(leader), peers: Array.from(peers, addressOf), lastContactMs };
+    return { reporter: addressOf(own), self: `s${own}`, status };
+  });
+  const raftAnswers = new RaftAnswers().update(0, reports, () => members);
+  const states = { kind: "states", members, isComplete: true, raft: raftAnswers } as const;
+  const raft = configurationsOf({ raftAnswers });
+  const signals = [{ kind: "consul", poolType: "lan", members, signals: [states] }] as const;
+  return { members, states, raft, ...examine(evidence([members], { raft, signals })) };
+}
+
+describe("the answers on the RPC port", () => {
+  it.each([
+    ["a healthy cluster", "aaa", "1:1:123 2:1:123 3:1:123", ""],
+    ["no answer", "aaa", "", ""],
+    ["no first election", "aaa", "1:: 2:: 3::", "noLeader holdFirstElection"],
+    ["too few for a first election", "aa", "1:: 2::", "noLeader holdFirstElection"],
+    ["a blocked port", "aaa", "1::123 2::123 3::123", "noLeader openRpc"],
+    ["gossip that lags", "aaf", "1::123", "noLeader openRpc"],
+    ["two failed", "aff", "1::123", "quorumLost startPeers"],
+    ["two known by name only", "ann", "1::123", "quorumLost startPeers"],
+    ["two forgotten", "a", "1::123", "quorumLost startPeers"],
+    ["two empty replacements", "a--aa", "1::123 4:: 5::", "quorumLost startPeers"],
+    ["an empty replacement alone", "affa", "4::", "quorumLost startIfLeaderless"],
+    ["new addresses", "---aaa", "4::123 5::123 6::123", "noLeader awaitAddresses"],
+    ["a leader that Raft has at its old address", "---aaa", "5:4:156", ""],
+    ["a leader after a recovery", "aff", "1:1:1", "serversDown addEmptyServers"],
+    ["a follower that is cut off", "aaa", "1:1:123 2:1:123 3::123", "notFollowing reachFollower"],
+    ["a dead peer", "aaa", "1:1:1234", "raftStranger askRaftPeer"],
+    ["a peer known by name only", "aan", "1:1:123", "serversDown startUnlessRecovered"],
+    ["three that elected themselves", "aaa", "1:1:1 2:2:2 3:3:3", "splitRaft keepOneRaft"],
+    ["one long list of peers", "aaaaaa", "1:1:123456", ""],
+  ])("show %s", (_, script, said, expected) => {
+    expect(
+      ask(script, said)
+        .findings.map(({ kind, step }) => `${kind} ${step}`)
+        .join(),
+    ).toBe(expected);
+  });
+
+  it("make an election a state, but no finding", () => {
+    const { findings, servers, verdict } = ask("aaa", "2::123 3:1:123", 6_000);
+    expect([findings, servers]).toMatchObject([[], [{ leader: "" }]]);
+    expect(verdict([], "")).toMatchObject({ outcome: "unknown", reasons: [{ kind: "election" }] });
+  });
+
+  it.each([
+    ["", "raft"],
+    ["1:1:123", "followers"],
+    ["1:1:123 2:1:123 3:1:123", "otherDatacenters"],
+  ])("“%s” leave %s unchecked", (said, part) => {
+    const { outcome, unchecked } = ask("aaa", said).verdict([], "");
+    expect([outcome, unchecked.parts[0]]).toEqual(["well", part]);
+  });
+
+  it("don't say how many servers may fail", () => {
+    expect(ask("aaa", "1:1:123").servers).toMatchObject([{ leader: "s1", mayFail: undefined }]);
+  });
+
+  it.each([
+    ["1:1:123 4:4:456", "oneSide"],
+    ["1:1:123 2:1:123 3:1:123 4:4:456 5:4:456", "oneSide"],
+    ["1:1:123 2:1:123 3:1:123 4:4:456 5:4:456 6:4:456", "apart"],
+  ])("prove two Raft clusters, and allow a cut only if all answer: %s", (said, state) => {
+    const { members, raft, findings } = ask("aaaaaa", said);
+    expect(stateBetween({ a: members.slice(0, 3), b: members.slice(3) }, raft)).toBe(state);
+    expect(findings.map(({ certainty, step }) => [certainty, step === "cut"])).toEqual([
+      ["certain", state === "apart"],
+    ]);
+  });
+});
+
+it.each([
+  ["consul", "aafff", "1::12345 2::12345", /^s1,s2$/],
+  ["consul", "affa", "1::123 4::", /^s1$/],
+  ["nomad", "---aaa", "4::123 5::123 6::123", /^s4,s5,s6$/],
+  ["consul", "---aaa", "4::123 5::123 6::123", /^A majority/],
+  ["consul", "aaf", "1::123 2::123", /^A majority/],
+  ["consul", "aafff", "1::12345", /missing among s2\./],
+  ["consul", "aff", "1:1:1", /^s1 leads/],
+  ["consul", "aff", "1::", /never had a leader/],
+  ["consul", "affaff", "1::123 4::456", /several Raft clusters/],
+] as const)("peers.json of %s for %s, %s: %s", (kind, script, said, expected) => {
+  const [plan] = serversIn(ask(script, said).states).map((servers) => planRecovery(kind, servers));
+  expect(
+    plan?.ok === true ? plan.value.survivors.map(({ name }) => name).join() : textOf(plan?.error ?? ""),
+  ).toMatch(expected);
+});
+
+it.each([
+  ["dead-peer", "raftStranger", "remove-peer -id=09d6b3f8", 2],
+  ["peer-is-a-client", "raftStranger", "remove-peer", 1],
+  ["two-failed", "quorumLost", "start srv-2 and srv-3", 0],
+  ["two-unlisted", "quorumLost", "lanekeeper peers-json", 0],
+  ["gossip-lags", "noLeader", "all these servers run", 1],
+  ["new-addresses", "noLeader", "old addresses back", 1],
+  ["cloned", "sharedNodeId", "node-id", 1],
+  ["different-data", "differentData", "Restart no server", 2],
+])("pasted %s is one finding, %s", async (name, kind, words, recoveryCode) => {
+  const file = `test/fixtures/quorum/${name}.txt`;
+  const { stdout } = await runInProcess("diagnose", file, "--format", "json");
+  expect(JSON.parse(stdout)).toMatchObject({ findings: [{ kind }] });
+  expect(stdout).toContain(words);
+  expect((await runInProcess("peers-json", file)).status).toBe(recoveryCode);
+});
