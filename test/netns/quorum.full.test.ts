@@ -123,7 +123,10 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     const cluster = await start(product, 3);
     const routes = await write(cluster, "before");
     await ACTS.move(cluster, cluster.agents);
-    await awaitGossip(cluster);
+    // A server that has restarted knows no token until there is a leader.
+    await eventually("all to join", async () =>
+      (await run(cluster, "observe", "--once")).stdout.includes("3 alive"),
+    );
     if (product === "nomad") await recoverAsPrinted(cluster);
     else expect((await run(cluster, "peers-json")).code).toBe(1);
     await expectKept(cluster, routes);
