@@ -51,7 +51,7 @@ export class RingAgent implements ApiAgent {
     if (reading.rings?.isAlertmanager !== true) return reading;
     const answer = await this.client.get("/metrics", this.headers);
     const metrics = answer.ok ? answer.value.body.toString("utf8") : "";
-    return { ...reading, problems: problemsInMetrics(this.reporter, metrics) };
+    return { ...reading, problems: problemsInMetrics(reading, metrics) };
   }
 
   end(): void {

@@ -67,19 +67,38 @@ export function readReplicas(metrics: string): number | undefined {
 /** Fewer may all date from restarts. */
 const RECONNECTIONS_MIN = 3;
 
+/** A peer that has just joined is announced a few times before its first ping. */
+const ANNOUNCEMENTS_MIN = 20;
+
 /**
- * An Alertmanager counts a configured peer as failed until a member advertises its address, however often it
- * reaches that peer. Source: alertmanager cluster/cluster.go, reconnect.
+ * An Alertmanager keeps reconnecting to a configured address that no member advertises. That is a harmless alias if
+ * every peer has answered a ping, which needs both advertised addresses, and none was lost and found again.
+ * Source: alertmanager cluster/cluster.go, reconnect; cluster/delegate.go.
  */
-export function problemsInMetrics(reporter: string, metrics: string): PoolProblem[] {
-  const failed = Number(/^alertmanager_cluster_failed_peers (\S+)$/m.exec(metrics)?.[1] ?? 0);
-  const reconnections = Number(/^alertmanager_cluster_reconnections_total (\S+)$/m.exec(metrics)?.[1] ?? 0);
-  if (failed === 0 || reconnections < RECONNECTIONS_MIN) return [];
+export function problemsInMetrics(
+  { reporter, self, members = [] }: AgentReading,
+  metrics: string,
+): PoolProblem[] {
+  const byPeer = (name: string): Map<string, number> => {
+    const lines = metrics.matchAll(
+      new RegExp(`^alertmanager_cluster_${name}(?:\\{peer="(.*)"\\})? (\\S+)$`, "gm"),
+    );
+    return new Map(Array.from(lines, ([, peer = "", value]) => [peer, Number(value)]));
+  };
+  const total = (name: string): number => byPeer(name).get("") ?? 0;
+  const announced = byPeer("alive_messages_total");
+  const pinged = byPeer("pings_seconds_count");
+  const silent = [...announced].filter(([peer]) => peer !== self && !pinged.has(peer));
+  const isReconnecting = total("failed_peers") > 0 && total("reconnections_total") >= RECONNECTIONS_MIN;
+  const isInDoubt = isReconnecting
+    ? silent.length > 0 || total("peers_joined_total") > announced.size
+    : silent.some(([peer, times]) => times >= ANNOUNCEMENTS_MIN && members.some(({ name }) => name === peer));
+  if (!isInDoubt) return [];
   return [
     problem(
       "partial",
-      msg`${reporter} counts ${failed}{a peer|# peers} as failed, and has reconnected ${reconnections} times. A peer may advertise a wrong address.`,
-      msg`Compare \`--cluster.advertise-address\` of each peer with the addresses in \`--cluster.peer\`.`,
+      msg`A peer hasn't answered the pings of ${reporter}. One of the two may advertise a wrong address.`,
+      msg`Check \`--cluster.advertise-address\` of each peer, and that UDP reaches it.`,
     ),
   ];
 }
