@@ -2,7 +2,7 @@
 import { listed, msg } from "../base/message.ts";
 import { productOfRole } from "../base/products.ts";
 import { isGone } from "./memberStates.ts";
-import { isRingView } from "./ring.ts";
+import { ALERTMANAGER, isRingView, systemOf } from "./ring.ts";
 import type { Seen } from "./unchecked.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
 import { roleOf } from "./role.ts";
@@ -82,6 +82,7 @@ export function seenIn(view: PoolView): Seen {
     poolTypes: [info.poolType],
     isLeaderRead: servers?.some(({ leader }) => leader !== undefined) ?? raft.length > 0,
     servers: servers ?? [],
+    isAnonymous: alive.some((id) => systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0),
     hasProbes: alive.every((id) => !Number.isNaN(columns.rttMs[id])),
     hasLogs: false,
   };

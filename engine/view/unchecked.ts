@@ -19,6 +19,8 @@ export interface Seen {
   readonly isLeaderRead: boolean;
   /** Empty unless the source talks to the members. */
   readonly servers: readonly ServerSummary[];
+  /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
+  readonly isAnonymous: boolean;
   readonly hasProbes: boolean;
   readonly hasLogs: boolean;
 }
@@ -39,6 +41,7 @@ const PARTS = {
       : hasWanPool(kind) && poolTypes.includes("wan") && !poolTypes.includes("lan") && msg`the clients`,
   forgotten: ({ kind, poolTypes }) =>
     !hasForceLeave(kind) && poolTypes.length > 0 && msg`members that the pool has forgotten`,
+  strangers: ({ isAnonymous }) => isAnonymous && msg`whether all peers belong to one cluster`,
   otherDatacenters: ({ kind, poolTypes }) =>
     hasWanPool(kind) && !poolTypes.includes("wan") && msg`other datacenters`,
   probes: ({ hasProbes }) => !hasProbes && msg`blocked ports`,

@@ -8,6 +8,7 @@ export type Unchecked =
   | "probes"
   | "members"
   | "forgotten"
+  | "strangers"
   | "logs"
   | "otherDatacenters";
 

@@ -25,6 +25,10 @@ describe("the rules of a scene", () => {
     [["quorumLost", "serverDown"], "gossip", { outcome: "trouble", reasons: ["serversDown"] }, ["notNamed"]],
     [["peerGone"], "gossip", { outcome: "well", unchecked: ["forgotten"] }, []],
     [["peerGone"], "gossip", { outcome: "well", unchecked: ["probes", "logs"] }, ["silentAllClear"]],
+    [["peersMerged"], "api", { outcome: "well", unchecked: ["strangers"] }, []],
+    [["peersMerged"], "api", { outcome: "well", unchecked: ["probes", "logs"] }, ["silentAllClear"]],
+    [["alone"], "api", { outcome: "unknown", reasons: ["alone"] }, []],
+    [["alone"], "api", { outcome: "unknown", reasons: ["gap"] }, ["notNamed"]],
     [["serverDown"], "gossip", { outcome: "trouble", reasons: ["quorumLost", "failed"] }, ["falseAlarm"]],
   ])("with the troubles %j, %s saying %j breaks %j", (troubles, source, said, rules) => {
     expect(broken(troubles, answer([source], said))).toEqual(rules);

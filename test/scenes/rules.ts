@@ -40,10 +40,10 @@ const TROUBLES = {
   memberDown: { shownBy: LISTS, names: DOWN, excuses: ["members"] },
   udpBlocked: { shownBy: ["check"], names: ["udpBlocked"], excuses: ["probes"] },
   tcpBlocked: { shownBy: ["check"], names: ["tcpBlocked"], excuses: ["probes"] },
-  // Alertmanager has no tags, and forgets a failed peer. One that is alone may be meant to be.
-  peersMerged: { shownBy: [], names: MERGE, excuses: ["logs", "probes"] },
+  // Alertmanager has no tags, and forgets a failed peer.
+  peersMerged: { shownBy: [], names: MERGE, excuses: ["members", "strangers"] },
   peerGone: { shownBy: [], names: DOWN, excuses: ["members", "forgotten"] },
-  alone: { shownBy: [], names: DOWN, excuses: ["members"] },
+  alone: { shownBy: LISTS, names: ["alone", ...DOWN], excuses: ["members"] },
 } satisfies Record<string, Row>;
 
 export type Trouble = keyof typeof TROUBLES;
@@ -94,7 +94,9 @@ function isWorseWithMore(troubles: readonly Trouble[], whole: Answer, answers: r
 /** Without a trouble, whether it says "well". */
 function names(said: Assessment, trouble: Trouble | undefined): boolean {
   if (trouble === undefined) return said.outcome === "well";
-  return isAlarm(said) && overlap(said.reasons, TROUBLES[trouble].names);
+  // Only its owner knows whether an Alertmanager is meant to be alone, so that needs no alarm.
+  const isHeard = trouble === "alone" ? said.outcome !== "well" : isAlarm(said);
+  return isHeard && overlap(said.reasons, TROUBLES[trouble].names);
 }
 
 function isAlarm({ outcome }: Assessment): boolean {

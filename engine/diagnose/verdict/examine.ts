@@ -50,6 +50,7 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
           (leader) => leader !== undefined,
         ),
         servers,
+        isAnonymous: mainProgram(all) === "alertmanager" && lanes.length + evidence.pods.length === 0,
         hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
         hasLogs: evidence.logs.length > 0,
       },
