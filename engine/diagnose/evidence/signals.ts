@@ -66,8 +66,10 @@ export type Signal = Dated &
     | { readonly kind: "excluded"; readonly member: string }
     /** The member can't decrypt this machine's requests. */
     | { readonly kind: "keyRefused"; readonly member: string }
-    /** The member refuted a suspicion, was declared failed, or was alive again after it had failed. */
-    | { readonly kind: "refuted" | "failed" | "returned"; readonly member: string }
+    /** Its incarnation rose: it refuted a suspicion, restarted or reloaded. Causes allow for a few of the latter. */
+    | { readonly kind: "rise"; readonly member: string }
+    /** The member was declared failed, or was alive again after it had failed. */
+    | { readonly kind: "failed" | "returned"; readonly member: string }
     /** The member has refuted a suspicion at least once a minute, ever since it started. */
     | { readonly kind: "alwaysSuspected"; readonly member: string; readonly times: number }
     /** The member had failed, and is no longer listed. */

@@ -23,10 +23,12 @@ export type Cause = (tally: Tally) => readonly Found[];
 export function doubtsAbout(tally: Tally, member: string): Message[] {
   const name = tally.names([member]);
   const returns = tally.count("returned", member);
-  const refutations = tally.count("refuted", member);
+  const rises = tally.count("rise", member);
   return [
     ...(returns > 0 ? [msg`${name} failed and came back ${returns}{once|# times}.`] : []),
-    ...(refutations > 0 ? [msg`${name} refuted ${refutations}{one suspicion|# suspicions}.`] : []),
+    ...(rises > 0
+      ? [msg`${name} raised its incarnation ${rises}{once|# times}, as a suspected member does.`]
+      : []),
   ];
 }
 

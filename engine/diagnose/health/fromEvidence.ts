@@ -164,7 +164,7 @@ function signalsInLog(
       case "accusedBy":
         return [
           { kind: "suspected", from: to === from ? "" : to, to: from },
-          { kind: "refuted", member: from },
+          { kind: "rise", member: from },
         ];
       case "failed":
         failed.add(to);

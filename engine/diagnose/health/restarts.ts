@@ -34,7 +34,7 @@ export function crashLoop(tally: Tally): Found[] {
   const refusing = tally.subjects.filter((member) => {
     const stops = stopsOf(tally, member);
     const isReturning = tally.count("returned", member) >= RETURNS_MIN;
-    const isRefuting = tally.count("refuted", member) >= REFUTATIONS_MIN;
+    const isRefuting = tally.count("rise", member) >= REFUTATIONS_MIN;
     return stops >= RETURNS_MIN || (stops > 0 && isReturning) || (stops > 1 && isRefuting);
   });
   return [
@@ -74,10 +74,10 @@ export function vanished(tally: Tally): Found[] {
 }
 
 export function flapping(tally: Tally): Found[] {
-  const refutations = tally.all("refuted").length;
+  const refutations = tally.all("rise").length;
   // A sick member makes the healthy ones refute, so only a member with most of the refutations counts.
   const isRefuting = (member: string): boolean => {
-    const count = tally.count("refuted", member);
+    const count = tally.count("rise", member);
     if (count < REFUTATIONS_MIN || 2 * count <= refutations) return false;
     const accusers = sendersOf(tally.all("suspected").filter(({ to }) => to === member));
     const isAlone = tally.explained.size === 0 && accusers.length !== 1;

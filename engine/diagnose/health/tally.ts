@@ -84,7 +84,7 @@ export class Tally {
   isDoubted(member: string): boolean {
     const state = this.members.get(member)?.state;
     const doubts = this.count("suspected", member) + this.count("failed", member);
-    return doubts + this.count("refuted", member) > 0 || isDown(state);
+    return doubts + this.count("rise", member) > 0 || isDown(state);
   }
 
   names(members: readonly string[]): Message {

@@ -95,7 +95,7 @@ function isRunningUnreached(tally: Tally, member: string): boolean {
 }
 
 function isSignOfLife({ kind }: Signal): boolean {
-  return kind === "returned" || kind === "refuted";
+  return kind === "returned" || kind === "rise";
 }
 
 function isRefusal(signal: Signal): boolean {

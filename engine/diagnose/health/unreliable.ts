@@ -78,7 +78,7 @@ export function slowMember(tally: Tally): Found[] {
     const pings = tally.ownProbes(member, "udp");
     const late = pings.filter(isLate).length;
     // If the pool keeps suspecting the member, fewer late answers suffice.
-    const isConfirmed = late >= 4 && 2 * late > allLate && tally.count("refuted", member) >= 3;
+    const isConfirmed = late >= 4 && 2 * late > allLate && tally.count("rise", member) >= 3;
     if (!recurring.includes(member) && !isConfirmed) return [];
     const evidence = msg`It answered ${late} of ${pings.length} pings after the pool's probe timeout.`;
     return [{ ...slow(member, evidence), ...certaintyFromHere(tally, member) }];
@@ -86,7 +86,7 @@ export function slowMember(tally: Tally): Found[] {
   // The kernel of a paused process still accepts connections. With packet loss, its own pings would fail too.
   const fromPeers = tally.subjects.flatMap((member) => {
     const stalled = tally.peerProbes(member, "tcp").filter(isLate);
-    const isRunning = tally.count("refuted", member) + tally.count("returned", member) >= 2;
+    const isRunning = tally.count("rise", member) + tally.count("returned", member) >= 2;
     const missed = tally.peerProbes(member, "udp").length;
     if (stalled.length < 3 || 2 * stalled.length < missed) return [];
     if (!isRunning && (tally.count("failed", member) > 0 || sendersOf(stalled).length < 2)) return [];
@@ -139,7 +139,7 @@ export function lossSeenByPeers(tally: Tally): Found[] {
       msg`Its pings to ${tally.names(accused)} timed out.`,
       ...(accusers.length > 0 ? [msg`Pings from ${tally.names(accusers)} to it timed out.`] : []),
     ]);
-    if (accusers.length === 0 && tally.count("refuted", member) < 2) return [];
+    if (accusers.length === 0 && tally.count("rise", member) < 2) return [];
     if (tally.isDoubted(member)) return [found];
     const toBeCertain = msg`If only large packets are dropped, the cause is the MTU. ${CLI.checkPool}
       tests both.`;

@@ -93,7 +93,7 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
   const named = candidates.filter(({ peer }) => results.listOf(peer) !== undefined);
   const doubt = ({ member, peer }: (typeof candidates)[number]): number =>
     results.missesOf(peer) + (member.state === "alive" ? 0 : 2);
-  // A member raises its incarnation each time that it refutes a suspicion.
+  // A high incarnation proves no suspicion, so it only breaks ties.
   const suspects = [...candidates]
     .sort((a, b) => doubt(b) - doubt(a) || b.member.incarnation - a.member.incarnation)
     .slice(0, SUSPECTS_MAX);

@@ -85,6 +85,10 @@ export class LiveSignals {
     };
   }
 
+  recordRise(atMs: number, member: string): void {
+    this.record(atMs, member, { kind: "rise", member });
+  }
+
   /** Records an event about a member that was in the state `before`. */
   recordEvent({ atMs, kind, member, by, isAccusation }: PoolEvent, before: MemberState): void {
     if (before !== "failed" && (kind === "memberJoined" || before === "unknown"))
@@ -95,7 +99,7 @@ export class LiveSignals {
       this.record(atMs, member, { kind: "suspected", from: "", to: member });
     if (kind === "memberSuspected")
       this.record(atMs, member, { kind: "suspected", from: isAccusation === true ? by : "", to: member });
-    else if (kind === "memberRefuted") this.record(atMs, member, { kind: "refuted", member });
+    else if (kind === "memberRefuted") this.recordRise(atMs, member);
     else if (kind === "memberFailed") this.record(atMs, member, { kind: "failed", member });
     else if (kind === "memberReaped" && before === "failed")
       this.record(atMs, member, { kind: "forgotten", member, address: this.addressOf(member) });

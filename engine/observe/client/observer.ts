@@ -147,10 +147,8 @@ export class Observer {
     this.setState(nowMs, id, "alive", incarnation);
     const { table } = this.viewBuilder;
     const told = eventForRise(before, incarnation, { count: table.tagCount(id), isSameBytes });
-    const event = { atMs: nowMs, member: table.name(id), by, incarnation, ...told };
-    this.viewBuilder.notify(event);
-    // The table of causes needs no proof: it allows for a few restarts among refutations.
-    this.findings.signals.recordEvent({ ...event, kind: "memberRefuted" }, held);
+    this.viewBuilder.notify({ atMs: nowMs, member: table.name(id), by, incarnation, ...told });
+    this.findings.signals.recordRise(nowMs, table.name(id));
   }
 
   /** Handles gossip that came with an ack from the member at `by`. */
