@@ -46,7 +46,9 @@ const OUTCOME_OF = {
 
 export type ReasonKind = keyof typeof OUTCOME_OF;
 
-type Finding = Pick<FindingRow, "kind" | "certainty" | "sentence">;
+type Finding = Pick<FindingRow, "kind" | "certainty" | "sentence"> & {
+  readonly isByLooks?: boolean | undefined;
+};
 
 export interface Reason<Found = Finding> {
   readonly kind: ReasonKind;

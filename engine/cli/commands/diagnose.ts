@@ -156,10 +156,14 @@ function diagnosisJson(diagnosis: Diagnosis): object {
     verdict: toDiagnoseVerdict(verdict),
     assessment: toAssessment(verdict),
     allClear: verdict.established ?? null,
-    findings: findings.map(({ members, sinceMs, checks, program, ...rest }) => ({
-      ...rest,
-      kind: toPublicKind(rest.kind),
-      step: toPublicStep(rest.step),
+    findings: findings.map(({ members, sinceMs, checks, program, ...finding }) => ({
+      id: finding.id,
+      kind: toPublicKind(finding.kind),
+      certainty: finding.certainty,
+      sentence: finding.sentence,
+      evidence: finding.evidence,
+      step: toPublicStep(finding.step),
+      firstStep: finding.firstStep,
       toBeCertain: checksText(checks, program),
       members: members.map(({ name, ip, port, state, agent }) => ({
         name,

@@ -9,7 +9,7 @@ import { namedAll } from "../verdict/words.ts";
 
 export const federation: Detector = {
   *inPool(pool) {
-    if (!pool.isWatched || pool.poolType !== "wan" || !hasRaft(pool.product)) return;
+    if (pool.poolType !== "wan" || !hasRaft(pool.product)) return;
     const groups = byCluster(pool, hasWanPool(pool.product) ? pool.present.filter(isWanSelf) : pool.present);
     const beginningMs = (firstSeen(pool.members) ?? 0) + BEGINNING_MS;
     // In the first seconds, only the pool's clock shows who was there before.

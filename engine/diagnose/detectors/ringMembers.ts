@@ -22,7 +22,7 @@ export const ringMembers: Detector = {
     if (products.length > 0 || areInOneLane(all.lanes, pool.present)) return;
     // Pods show the sides better than names and times do.
     if (wholeInstallations(pool.present).length > 1) return;
-    if (pool.isWatched && pool.program !== "serf") yield* twoEnvironments(pool);
+    if (pool.program !== "serf") yield* twoEnvironments(pool);
     if (pool.ring === "members") yield* twoClusters(pool);
     if (pool.program === "alertmanager" && all.lanes.length === 0) yield* morePeersThanDeployed(pool, all);
   },
@@ -66,7 +66,6 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   });
 }
 
-/** In pasted text this is the census's question, but a watcher can't be asked. */
 function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
   const sides = [...grouped(present, ({ name }) => environmentOf(name))]
     .filter(([, members]) => members.length > 1)
@@ -80,6 +79,7 @@ function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
     evidence: sides.map(([name, members]) => msg`${from}: ${namedAll(members)} of ${name}`),
     checks: ["lanes"],
     mayBe: "intended",
+    isByLooks: true,
     members: sides.slice(1).flatMap(([, members]) => members),
   };
 }

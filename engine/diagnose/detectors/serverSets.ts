@@ -8,7 +8,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { areTwoRafts, stateBetween, type RaftState } from "../census/raftBetween.ts";
-import { firstSeen, joinedHere, largestWave } from "../evidence/arrivals.ts";
+import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isPeer, isSameServer } from "../evidence/raft.ts";
@@ -23,7 +23,7 @@ import { askStartTime } from "../verdict/checks.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 
 /** A sign that the servers are two sets. */
-interface Sign {
+interface Sign extends Pick<Detection, "isByLooks"> {
   readonly certainty: Certainty;
   readonly evidence: Message;
   readonly foreign: readonly Member[];
@@ -147,9 +147,10 @@ function arrivedBetweenLists({ servers }: RaftGroup, pool: Pool, all: Pools): Si
 
 /** A leader adds each server of its datacenter within seconds, unless that server has a leader of its own. */
 function outsideOfRaft({ servers }: RaftGroup, pool: Pool, { evidence: { raft } }: Pools): Sign | undefined {
-  // In a watched pool, Raft may have been read before they joined.
-  if (pool.isWatched || raft.some(({ coverage }) => coverage.unread.length > 0)) return undefined;
+  if (raft.some(({ coverage }) => coverage.unread.length > 0)) return undefined;
   const outside = servers.filter((server) => !raft.some((each) => isPeer(server, each)));
+  // Raft may have been read before they joined.
+  if (laterArrivals(pool, outside).length > 0) return undefined;
   // Peers that match no listed server may be the old addresses of these.
   const areAllListed = raft.every(({ peers }) =>
     peers.every((peer) => servers.some((server) => isSameServer(peer, server))),
@@ -202,8 +203,7 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
 
 /**
  * The census shows two sets, each as large as its servers expect. One may be about to replace the other, so
- * that is only a question, unless each set has its own subnet and clients. A watcher can't be asked: there,
- * unrelated names or two subnets are enough.
+ * that is only a question, unless they have unrelated names or two subnets.
  */
 function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   const found = findClusters(servers);
@@ -215,15 +215,13 @@ function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined 
   const hasClients = (subnet: string): boolean =>
     PRODUCTS[pool.product].onlyServersGossip ||
     pool.present.some((member) => isClient(member) && subnetOf(member.ip) === subnet);
-  const isSuspect = pool.isWatched
-    ? (found.by.includes("name") && !areGenerations(sets)) ||
-      (areTwoSubnets && !sets.some((set) => set.every(joinedHere)))
-    : areTwoSubnets && subnets.every(hasClients);
-  if (!isSuspect) return undefined;
+  const areTwoSites = areTwoSubnets && !sets.some((set) => set.every(joinedHere));
+  if (!areTwoSites && (!found.by.includes("name") || areGenerations(sets))) return undefined;
   const foreign = new Set(sets.slice(1).flatMap((set) => set.map(({ name }) => name)));
   return {
     certainty: "possible",
     evidence: msg`${servers.length} servers in ${listed(found.clusters.map(({ name }) => name))}: each group is a whole set by itself`,
+    isByLooks: !areTwoSites || !subnets.every(hasClients),
     foreign: servers.filter(({ name }) => foreign.has(name)),
   };
 }
@@ -249,8 +247,7 @@ function toDetection(
   const hasUnreadRows = raft.some(({ coverage }) => coverage.unread.length > 0);
   // Two servers with a Raft each may also be one cluster whose servers elected themselves.
   const isDoubtful = areTwoRafts(state) && (certainty === "possible" || servers.length === 2);
-  const beganMs = firstSeen(pool.members) ?? Infinity;
-  const arrived = foreign.filter(({ firstSeenMs = 0 }) => firstSeenMs > beganMs);
+  const arrived = laterArrivals(pool, foreign);
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
     ...merge(areTwoRafts(state) ? "pools" : "raft", name),
@@ -262,9 +259,10 @@ function toDetection(
       state === "unread" ? RAFT_UNREAD : "",
     ],
     checks: isRaftUnread ? ["raftBothSides", question] : [question],
+    isByLooks: signs.every(({ isByLooks }) => isByLooks),
     raft: isDoubtful ? "split" : state,
-    // If both sets were there when observing began, nothing shows which of them is the foreign one.
-    members: state === "unread" && pool.isWatched && arrived.length === 0 ? servers : foreign,
+    // If neither set was seen to arrive, nothing shows which of them is the foreign one.
+    members: state === "unread" && arrived.length === 0 ? servers : foreign,
   };
 }
 

@@ -1,7 +1,10 @@
 /** Members that advertise one address, or one that others can't reach. */
 import { isLoopback, isUnspecified } from "../../base/address.ts";
+import { groupBy } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
+import { isInPool } from "../../view/memberStates.ts";
 import { hostOf } from "../../view/ring.ts";
+import { laterArrivals } from "../evidence/arrivals.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
 import type { MemberEvent } from "../evidence/memberEvents.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
@@ -13,26 +16,22 @@ const DOCKER = /^172\.17\.0\./;
 
 export const sharedAddress: Detector = {
   *inPool(pool) {
-    // In a watched pool, an address is often reused before the member that had it has failed everywhere.
-    const members = pool.members.filter((member) =>
-      pool.isWatched
-        ? isPresent(member) && isUnspecified(member.ip)
-        : member.ip !== "" && (isPresent(member) || member.state === "failed"),
-    );
+    const members = pool.members.filter(({ ip, state }) => ip !== "" && isInPool(state));
     const local = members.filter(({ ip }) => isLoopback(ip));
-    const remote = pool.present.filter(({ ip }) => ip !== "" && !isLoopback(ip));
-    if (local[0] !== undefined && remote.length > local.length)
+    const isRemote = ({ ip }: Member): boolean => ip !== "" && !isLoopback(ip);
+    if (local[0] !== undefined && pool.present.filter(isRemote).length > local.length)
       yield {
         ...badAddress(local[0].ip, pool.from),
         sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
         members: local,
       };
-    // A catalog has no ports, and several agents may run on one host.
-    const byAddress = grouped(
-      members,
-      ({ ip, port, name }) => `${ip} ${pool.isCatalog === true ? name : port}`,
-    );
-    for (const sharing of byAddress.values()) yield* atOneAddress(pool, sharing);
+    for (const [ip, onHost] of grouped(members, (member) => member.ip)) {
+      if (isUnspecified(ip)) yield { ...unspecified(ip, pool.from, onHost), members: onHost };
+      // A catalog has no ports, and several agents may run on one host.
+      else if (onHost.length > 1 && pool.isCatalog !== true)
+        for (const sharing of groupBy(onHost, ({ port }) => port).values())
+          yield* atOneAddress(pool, sharing, ip);
+    }
   },
   // A log names no ports, so only addresses that can't be a member's own count.
   *inLog({ from, facts }) {
@@ -53,17 +52,18 @@ export const sharedAddress: Detector = {
   },
 };
 
-function* atOneAddress(pool: Pool, members: readonly Member[]): Generator<Detection> {
-  const ip = members[0]?.ip ?? "";
-  if (isUnspecified(ip)) yield { ...unspecified(ip, pool.from, members), members };
-  else if (countNames(members) > 1 && members.some(isPresent) && !isRingRestart(pool, members, ip))
-    yield {
-      ...badAddress(ip, pool.from),
-      certainty: members.filter(isPresent).length > 1 ? "certain" : "likely",
-      sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
-      checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
-      members,
-    };
+function* atOneAddress(pool: Pool, members: readonly Member[], ip: string): Generator<Detection> {
+  if (countNames(members) < 2 || !members.some(isPresent) || isRingRestart(pool, members, ip)) return;
+  // A newcomer often gets an address before the member that had it has failed everywhere.
+  if (laterArrivals(pool, members).length > 0) return;
+  const besideFailed = DOCKER.test(ip) || isLoopback(ip) || countNames(members) > 2 ? "likely" : "possible";
+  yield {
+    ...badAddress(ip, pool.from),
+    certainty: members.filter(isPresent).length > 1 ? "certain" : besideFailed,
+    sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
+    checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
+    members,
+  };
 }
 
 /** A ring's member gets a new name at each start, and is listed under both for a while. */

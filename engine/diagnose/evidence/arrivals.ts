@@ -22,6 +22,16 @@ export function firstSeen(members: readonly Member[]): number | undefined {
   return first === Infinity ? undefined : first;
 }
 
+/** Those of `some` that were seen to arrive, after the pool's first list. */
+export function laterArrivals(
+  { members: [first] }: Pick<MemberList, "members">,
+  some: readonly Member[],
+): Member[] {
+  // Members are listed in the order in which they were first seen.
+  const beganMs = first?.firstSeenMs ?? Infinity;
+  return some.filter(({ firstSeenMs = 0 }) => firstSeenMs > beganMs);
+}
+
 /** Whether the pool's clock shows that the member joined this pool by itself, or may show it in seconds. */
 export function joinedHere({ origin }: Member): boolean {
   return origin === "here" || origin === "either" || origin === "unheard";

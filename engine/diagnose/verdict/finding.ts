@@ -38,6 +38,8 @@ export interface Finding {
   readonly members: readonly Member[];
   /** ms since 1970; undefined when the evidence has no times. */
   readonly sinceMs: number | undefined;
+  /** Only the names or networks of the members suggest it. */
+  readonly isByLooks?: boolean | undefined;
 }
 
 /** What a first step is chosen from, and worded with. */

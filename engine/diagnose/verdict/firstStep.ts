@@ -28,13 +28,12 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
         compareCertainty(a.report, b.report),
     )
     .map(({ report, reason }) => {
-      const { id, kind, certainty, program, sentence, evidence, checks, members, sinceMs } = report;
       const { step, firstStep: words } = chooseStep(reason);
       const firstStep =
-        SEPARATING.includes(step) && checks.includes("lanes")
+        SEPARATING.includes(step) && report.checks.includes("lanes")
           ? msg`If these members are meant to share one pool, change nothing. Otherwise: ${words}`
           : words;
-      return { id, kind, certainty, program, sentence, evidence, checks, members, sinceMs, step, firstStep };
+      return { ...report, step, firstStep };
     });
 }
 

@@ -45,11 +45,8 @@ function takeCensuses(all: Pools): PoolCensus[] {
   );
   return [...fromLists.map(withLikelyServers), ...others].map((pool) => {
     const census = summarizeCensus(pool, evidence.raft, lanes);
-    return {
-      ...census,
-      ...(census.question === undefined && lanes.length === 0 && !pool.isWatched ? secondClients(pool) : {}),
-      pool,
-    };
+    const isOpen = census.question === undefined && lanes.length === 0 && evidence.signals.length === 0;
+    return { ...census, ...(isOpen ? secondClients(pool) : {}), pool };
   });
 }
 

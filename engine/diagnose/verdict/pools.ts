@@ -27,8 +27,6 @@ export interface Pool extends Omit<MemberList, "poolType"> {
   /** `consul` as soon as one member is a Consul agent. */
   readonly product: Product;
   readonly program: ProductId;
-  /** The list comes from a live pool, so it is known when each member was first seen. */
-  readonly isWatched: boolean;
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
   readonly present: readonly Member[];
   /** Members whose address now belongs to a pod of another release; absent without pods. */
@@ -72,7 +70,6 @@ export function toPool(list: MemberList): Pool {
     poolType,
     product,
     program: programOfList(list, product),
-    isWatched: list.members[0]?.firstSeenMs !== undefined,
     present,
   };
 }

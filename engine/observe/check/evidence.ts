@@ -25,7 +25,7 @@ export function evidenceOf(results: Results): Evidence {
       isLoose: false,
       ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
       beganAs: "",
-      members: [...members.values()].map((member) => ({ ...member, firstSeenMs: 0 })),
+      members: [...members.values()],
       coverage: ALL_READ,
     })),
     stores: distinct.flatMap(({ from, rings }) =>

@@ -46,7 +46,7 @@ describe("two sets of servers", () => {
     ["consul", 3, "wiki-consul", 3],
   ])("are seen in %s × %d beside %s × %d", (one, ones, other, others) => {
     const all = servers([one, ones], [other, others]);
-    expect(answer(members(all))).toBe("question");
+    expect(answer(members(all))).toBe("question possible readRaft");
     expect(answer(peers(all))).toBe("question");
   });
 
@@ -112,8 +112,8 @@ it("finds two environments in a ring, also in a page that a mail quotes", () => 
     ...names.map((name, at) => `tempo-${name}-0a1b2c3${at}\t10.8.0.${at + 1}:7946\t0`),
   ];
   const merged = page("qa-ingester-0", "qa-ingester-1", "prod-ingester-0", "prod-ingester-1", "querier");
-  expect(answer(merged)).toBe("question");
-  expect(answer(merged.map((line) => `> ${line}`))).toBe("question");
+  expect(answer(merged)).toBe("question possible askOwners");
+  expect(answer(merged.map((line) => `> ${line}`))).toBe("question possible askOwners");
   expect(answer(page("prod-ingester-0", "prod-ingester-1", "querier"))).toBe("apart");
 });
 

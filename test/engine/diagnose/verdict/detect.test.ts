@@ -210,7 +210,7 @@ describe("kind R, server sets of one datacenter name", () => {
     const alone = server("u1", "10.1.0.31", "dc1", { tags: { bootstrap: "1", expect: "0" } });
     const finding = only(evidence([[...A, alone]]));
     expect(finding).toMatchObject({ kind: "raft", certainty: "possible", id: "mix/R/dc1" });
-    expect(finding.members.map(({ name }) => name)).toEqual(["u1"]);
+    expect(finding.members.map(({ name }) => name)).toEqual(["s11", "s12", "s13", "u1"]);
     expect(worded(checksText(finding.checks, finding.program))).toContain("--lane");
   });
 
