@@ -63,7 +63,7 @@ const at =
   ({ runbook }: Seen) =>
     runbook !== undefined && runbook.step === step;
 const readyAt = (step: string) => (seen: Seen) => at(step)(seen) && seen.runbook?.isReady === true;
-const isGone = ({ stoppedState }: Seen): boolean => stoppedState === "left" || stoppedState === "reaped";
+const isForcedOut = ({ stoppedState }: Seen): boolean => stoppedState === "left" || stoppedState === "reaped";
 
 const FIRST: Step = {
   number: 1,
@@ -104,13 +104,13 @@ const STEPS: readonly Step[] = [
   },
   {
     number: 3,
-    when: isGone,
+    when: isForcedOut,
     sentence: t`The pool cache runs Serf, not Consul, but the underlined address in its config is a server of east: see what that does.`,
     button: [t`Deploy the Config`, "deploy"],
   },
   {
     number: 3,
-    when: (seen) => isGone(seen) && seen.config !== "wrong",
+    when: (seen) => isForcedOut(seen) && seen.config !== "wrong",
     sentence: t`You already removed the wrong address from the config, so put it back to see what it does.`,
     button: [t`Restore the Config`, "restore"],
   },

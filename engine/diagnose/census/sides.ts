@@ -2,11 +2,12 @@
  * Who is on which side. A lane is what a selector such as `dc1,10.1.0.0/16,dev-*` stands for, in `--lane`, `--a`,
  * `--b` and the editor alike. A side is a lane, plus the members that somebody put there by hand.
  */
-import { parseCidr, parseIp, rangesContain, type Cidr } from "../../base/address.ts";
+import { formatAddress, parseCidr, parseIp, rangesContain, type Cidr } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
+import { hostOf } from "../../view/ring.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import { clusterName, type Member, type RosterMember } from "../evidence/member.ts";
 import { ipOf } from "../evidence/raft.ts";
@@ -218,4 +219,36 @@ export function splitMembers(members: readonly RosterMember[], rule: SidesRule):
     split[places.length > 1 ? "contested" : (places[0] ?? rule.rest ?? "unassigned")].push(member);
   }
   return split;
+}
+
+export type Named = Pick<Member, "name" | "ip" | "port">;
+
+/**
+ * Traits that may survive a restart, the most reliable first. Each is "" for a member that doesn't have it.
+ */
+const TRAITS: readonly ((member: Named) => string)[] = [
+  ({ name }) => name,
+  ({ name }) => hostOf(name),
+  // The pods of a Deployment.
+  ({ name }) => /^(.+)-[a-z0-9]{6,10}-[a-z0-9]{5}$/.exec(hostOf(name))?.[1] ?? "",
+  (member) => (member.ip === "" ? "" : formatAddress(member)),
+  ({ ip }) => ip,
+  // A StatefulSet that was scaled up.
+  ({ name }) => /^(.+)-\d+$/.exec(hostOf(name))?.[1] ?? "",
+];
+
+/** A ring's member has a new name after each restart. This finds its side by the first trait that only one side had. */
+export function sideFinder<Side>(
+  members: readonly (Named & { readonly side: Side })[],
+): (member: Named) => Side | undefined {
+  const tables = TRAITS.map((traitOf) => {
+    const sides = new Map<string, Side | undefined>([["", undefined]]);
+    for (const member of members) {
+      const trait = traitOf(member);
+      sides.set(trait, sides.has(trait) && sides.get(trait) !== member.side ? undefined : member.side);
+    }
+    return { traitOf, sides };
+  });
+  return (member) =>
+    tables.map(({ traitOf, sides }) => sides.get(traitOf(member))).find((side) => side !== undefined);
 }

@@ -1,6 +1,7 @@
 /** Reads the member lists and Raft configurations that a runbook needs from live agents. Joins nothing. */
 import { formatAddress } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
+import { sideFinder } from "../../diagnose/census/sides.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
 import { isLabelRunbook } from "../../remediate/runbook/case.ts";
@@ -8,7 +9,6 @@ import { agentsToRead } from "../../remediate/runbook/checks.ts";
 import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
 import { observeView } from "../../remediate/runbook/observation.ts";
 import type { SourceReading } from "../../remediate/runbook/readings.ts";
-import { sideFinder } from "../../remediate/runbook/ringLists.ts";
 import { actionKey } from "../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem, PoolView } from "../../view/view.ts";
@@ -100,7 +100,7 @@ async function attach(journal: Journal, request: AttachRequest): Promise<Result<
 function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
   if (!isLabelRunbook(journal.case)) return [label];
   const { a, b } = labelsOf(journal.case.names);
-  const side = sideFinder(journal.case)({ name: "", ip: seed.host, port: seed.port });
+  const side = sideFinder(journal.case.members)({ name: "", ip: seed.host, port: seed.port });
   const own = side === "b" ? [b, a] : [a, b];
   const lastRound = actionKey({ kind: "restart", round: "verifyLabels" });
   return offeredAt(journal, lastRound) === undefined ? [label, ...own] : [...own, label];

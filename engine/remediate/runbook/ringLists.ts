@@ -3,10 +3,10 @@
  * a pod another address too, so members are counted by side and not looked up one by one.
  */
 import { formatAddress } from "../../base/address.ts";
+import { sideFinder, type Named } from "../../diagnose/census/sides.ts";
 import type { Evidence } from "../../diagnose/evidence/evidence.ts";
-import { isPresent, type Member } from "../../diagnose/evidence/member.ts";
+import { isPresent } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
-import { hostOf } from "../../view/ring.ts";
 import {
   stateOf,
   type OwnedPartition,
@@ -15,8 +15,6 @@ import {
   type Reporter,
 } from "../../view/view.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
-
-type Named = Pick<Member, "name" | "ip" | "port">;
 
 export interface RingList {
   /** The address or file that it came from, for display. */
@@ -28,34 +26,6 @@ export interface RingList {
   /** Undefined unless the rings were read together with the list. */
   readonly strays: readonly StrayInstance[] | undefined;
   readonly partitions?: readonly OwnedPartition[];
-}
-
-/**
- * Traits that may survive a restart, the most reliable first. Each is "" for a member that doesn't have it.
- */
-const TRAITS: readonly ((member: Named) => string)[] = [
-  ({ name }) => name,
-  ({ name }) => hostOf(name),
-  // The pods of a Deployment.
-  ({ name }) => /^(.+)-[a-z0-9]{6,10}-[a-z0-9]{5}$/.exec(hostOf(name))?.[1] ?? "",
-  (member) => (member.ip === "" ? "" : formatAddress(member)),
-  ({ ip }) => ip,
-  // A StatefulSet that was scaled up.
-  ({ name }) => /^(.+)-\d+$/.exec(hostOf(name))?.[1] ?? "",
-];
-
-/** Finds a member's side by the first trait that only one side had. */
-export function sideFinder({ members }: RunbookCase): (member: Named) => CaseMember["side"] | undefined {
-  const tables = TRAITS.map((traitOf) => {
-    const sides = new Map<string, CaseMember["side"] | undefined>([["", undefined]]);
-    for (const member of members) {
-      const trait = traitOf(member);
-      sides.set(trait, sides.has(trait) && sides.get(trait) !== member.side ? undefined : member.side);
-    }
-    return { traitOf, sides };
-  });
-  return (member) =>
-    tables.map(({ traitOf, sides }) => sides.get(traitOf(member))).find((side) => side !== undefined);
 }
 
 /** Counts addresses, because after a crash a member is also listed under its old name for a while. */
@@ -102,6 +72,6 @@ export function ringListsOfText({ lists }: Evidence, runbookCase: RunbookCase, a
 }
 
 function sided(members: readonly Named[], runbookCase: RunbookCase): RingList["members"] {
-  const sideOf = sideFinder(runbookCase);
+  const sideOf = sideFinder(runbookCase.members);
   return members.map(({ name, ip, port }) => ({ name, ip, port, side: sideOf({ name, ip, port }) }));
 }

@@ -5,6 +5,7 @@
  */
 import { formatAddress } from "../../base/address.ts";
 import { listed, t } from "../../base/message.ts";
+import { sideFinder } from "../../diagnose/census/sides.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { lineText } from "../firewall/plainText.ts";
 
@@ -12,7 +13,6 @@ import { isRingView } from "../../view/ring.ts";
 import type { PoolView, Reporter } from "../../view/view.ts";
 import { isLabelRunbook, type RunbookCase } from "./case.ts";
 import { combineObservations, memberIdLookup, observeView, type Observation } from "./observation.ts";
-import { sideFinder } from "./ringLists.ts";
 
 export interface ObservedPool {
   readonly view: PoolView;
@@ -102,7 +102,7 @@ function isSameNetwork(view: PoolView, own: OwnPool, ownView: PoolView | undefin
 function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase): readonly Reporter[] {
   const reader = new ViewReader();
   if (isLabelRunbook(runbookCase) && view.info.id !== own.id) {
-    const sideOf = sideFinder(runbookCase);
+    const sideOf = sideFinder(runbookCase.members);
     return view.reporters.filter(
       ({ member }) =>
         isRingView(view) && member !== undefined && sideOf(reader.member(view, member)) !== undefined,

@@ -6,13 +6,13 @@
 import { distinct, either, listed, msg, type Message } from "../../../base/message.ts";
 import { isPresent } from "../../../diagnose/evidence/member.ts";
 import { lineText } from "../../firewall/plainText.ts";
-import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { sideFinder, type SideKey } from "../../../diagnose/census/sides.ts";
 
 import { hostOf, isNamedAtStart } from "../../../view/ring.ts";
 import type { StrayInstance } from "../../../view/view.ts";
 import { otherSide } from "../case.ts";
 import { downMembers, hasStatement, type Journal } from "../journal.ts";
-import { addressCount, sideFinder, type RingList } from "../ringLists.ts";
+import { addressCount, type RingList } from "../ringLists.ts";
 import {
   manualStep,
   type Action,
@@ -179,7 +179,7 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
 
 /** Instances in a side's rings that belong to the other side, or that are unhealthy. */
 function straysOn(context: Context, key: SideKey): StrayInstance[] {
-  const sideOf = sideFinder(context.journal.case);
+  const sideOf = sideFinder(context.journal.case.members);
   return listsOf(context)
     .filter((list) => on(list, otherSide(key)).length === 0 && isWhole(context, list, key))
     .flatMap(({ strays = [] }) => strays)
