@@ -104,7 +104,7 @@ describeShortCure({
     await expect
       .poll(() => clusters.alive("a", "a20", "?wan=1"), PATIENCE)
       .toEqual(["a1", "a2", "a20", "a3"]);
-    expect(await clusters.alive("b", "b1", "?wan=1"), PATIENCE).toEqual(["b1", "b2", "b3"]);
+    expect(await clusters.alive("b", "b1", "?wan=1")).toEqual(["b1", "b2", "b3"]);
   },
 });
 
