@@ -241,7 +241,7 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
 });
 
 describe.skipIf(noConsul)("a Consul server that has no leader", () => {
-  it("shows its members at once, and says that Raft is not known", async () => {
+  it("shows its members at once, and says that it never had one", async () => {
     const options = {
       name: "srv",
       ip: `${LOOPBACK}.7.1`,
@@ -253,8 +253,8 @@ describe.skipIf(noConsul)("a Consul server that has no leader", () => {
     const pool = await attached(`http://${LOOPBACK}.7.1:8500`);
     expect(shown(pool).map(({ name, state }) => [name, state])).toEqual([["srv", "alive"]]);
     expect(pool.snapshot().raft).toBeUndefined();
-    expect(worded(pool.snapshot().problems)).toMatchObject([
-      { kind: "partial", message: expect.stringContaining("There is no leader now") },
+    expect(worded(pool.snapshot().findings)).toMatchObject([
+      { kind: "noLeader", sentence: expect.stringContaining("They wait for 3 servers, and 1 runs") },
     ]);
   });
 });

@@ -1,5 +1,5 @@
 /** What the servers' own answers show: no leader, a server that doesn't follow, or a peer without a server. */
-import { listed, msg, term, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
@@ -17,7 +17,8 @@ export function noLeader(tally: Tally): Found[] {
     const cause = whyNoLeader(servers);
     if (cause === "majorityGone") return quorumLost(tally, servers);
     if (cause === undefined || raft === undefined || raft.isRecent) return [];
-    const { listPeers } = raftProductOf(tally.pool.kind).raft;
+    const { ports } = raftProductOf(tally.pool.kind).api;
+    const asked = running.filter((server) => !raft.unheard.includes(server));
     const haveAllAnswered = running.length > 0 && raft.unheard.length === 0;
     return {
       kind: "noLeader",
@@ -26,11 +27,15 @@ export function noLeader(tally: Tally): Found[] {
       members: [],
       affected: down.map(({ name }) => name),
       about: raft.peers.map(peerName).sort().join(",") || servers.cluster,
-      sentence: SENTENCES[cause](servers, raft),
+      sentence: joinMessages([
+        SENTENCES[cause](servers, raft),
+        haveAllAnswered || asked.length === 0 ? "" : msg`Only ${namesOf(asked)} answered.`,
+      ]),
       evidence: raft.answers
         .slice(0, 5)
         .map(({ from, peers }) => msg`${from}: no leader, and ${peers.length}{one peer|# peers}.`),
-      toBeCertain: msg`Run \`${term(listPeers)} -stale\` on each server: one that is cut off knows no leader either.`,
+      // Without a leader, `list-peers` may fail, and so may every token.
+      toBeCertain: msg`Run \`curl 'localhost:${String(ports.http)}/v1/status/leader?stale'\` on each server: one that is cut off knows no leader either.`,
       port: rpcPort(tally, servers),
     };
   });

@@ -56,7 +56,8 @@ export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["
   if (raft.peers.length === 0) return tolerance < 0 && down.length > 0 ? "majorityGone" : "neverElected";
   if (states.members.length === 0 && haveAllMoved(raft)) return "oldAddresses";
   if (tolerance < 0) return "majorityGone";
-  return raft.moved.length > 0 ? "oldAddresses" : "portBlocked";
+  // If those that stayed are a majority, the move isn't the cause.
+  return raft.moved.length > tolerance ? "oldAddresses" : "portBlocked";
 }
 
 export function serversIn(states: States): Servers[] {

@@ -4,7 +4,7 @@ import type { Result } from "../../base/result.ts";
 import { sideFinder } from "../../diagnose/census/sides.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
-import { isLabelRunbook } from "../../remediate/runbook/case.ts";
+import { hasSharedRaft, isLabelRunbook } from "../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../remediate/runbook/checks.ts";
 import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
 import { observeView } from "../../remediate/runbook/observation.ts";
@@ -85,10 +85,15 @@ function isEveryAgentRead(journal: Journal, readings: readonly SourceReading[]):
 
 async function attach(journal: Journal, request: AttachRequest): Promise<Result<PoolSource, PoolProblem>> {
   const [first = "", ...others] = labelsToTry(journal, request);
-  let attached = await attachPool({ ...request, label: first, intervalMs: 1_000 });
+  const paced = {
+    ...request,
+    intervalMs: 1_000,
+    asksServers: request.asksServers === true && journal.case.kind === "pools" && hasSharedRaft(journal.case),
+  };
+  let attached = await attachPool({ ...paced, label: first });
   for (const label of others) {
     if (attached.ok || attached.error.kind !== "labelMismatch") break;
-    attached = await attachPool({ ...request, label, intervalMs: 1_000 });
+    attached = await attachPool({ ...paced, label });
   }
   return attached;
 }

@@ -10,7 +10,13 @@ import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import { mayHide, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
 import { reportedState } from "../../view/remediation.ts";
-import type { MemberState, PoolView, RaftPeer, Reporter } from "../../view/view.ts";
+import {
+  findMember,
+  type MemberState,
+  type PoolView,
+  type RaftPeer,
+  type Reporter,
+} from "../../view/view.ts";
 import { addressesOf, isLabelRunbook, wanAliases, type CaseMember, type RunbookCase } from "./case.ts";
 import type { AgentList } from "./forceLeave.ts";
 import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
@@ -125,13 +131,11 @@ export function observeView(
     const atMs = answeredAtMs - aheadMs;
     return [{ agent, atMs, stateOf: read, ...(partial === undefined ? {} : { isPartial: true }) }];
   });
-  const byAddress = new Map(reporters.map(({ address, member }) => [address, member]));
   return {
     atMs: view.atMs - aheadMs,
     lists,
-    // A guest has Raft from APIs, which are read by themselves.
-    raft: (view.info.attach === "shadow" ? [] : (view.raft ?? [])).map(({ reporter, readAtMs, peers }) => ({
-      server: toCase.get(byAddress.get(reporter) ?? -1),
+    raft: raftIn(view, runbookCase, reporters).map(({ row, readAtMs, peers }) => ({
+      server: toCase.get(row ?? -1),
       atMs: readAtMs - aheadMs,
       peers: raftMembers(runbookCase, peers),
     })),
@@ -140,6 +144,22 @@ export function observeView(
       .map(({ name }) => name),
     returns: view.findings.filter(({ kind }) => kind === "deadNameReturns").map(({ sentence }) => sentence),
   };
+}
+
+/**
+ * A guest's APIs are read by themselves, so only its last round on the RPC ports counts. That shows whether the
+ * sides share Raft, but not the votes that taking a shared one apart depends on.
+ */
+function raftIn(view: PoolView, { kind }: RunbookCase, reporters: readonly Reporter[]) {
+  const { info, raft = [], raftAnswers = [], atMs } = view;
+  if (info.attach !== "shadow")
+    return raft.map((each) => ({
+      ...each,
+      row: reporters.find(({ address }) => address === each.reporter)?.member,
+    }));
+  return raftAnswers
+    .filter(({ hasOnlyAddresses }) => kind === "pools" && hasOnlyAddresses === true)
+    .map(({ member = "", peers }) => ({ row: findMember(view, member), readAtMs: atMs, peers }));
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The subcommands of `lanekeeper unmix`, and their options. */
 import {
   apiOptions,
+  askServersOption,
   cidrOption,
   formatOption,
   keyFileOption,
@@ -170,6 +171,7 @@ function readOptions(command: Command): Command {
     .addOption(keyFileOption())
     .addOption(labelOption())
     .addOption(cidrOption("with a live pool: IP ranges of members that may be contacted too"))
+    .addOption(askServersOption())
     .option("--read-for <seconds>", "with a live pool: maximum time to read all agents, in seconds", "60")
     .option("--why", "also show the reasons for the step, how to undo it, and optional commands");
 }

@@ -13,7 +13,7 @@ import {
   observeEvidence,
   observeView,
 } from "../../../../engine/remediate/runbook/observation.ts";
-import type { MemberState } from "../../../../engine/view/view.ts";
+import { memberName, type MemberState } from "../../../../engine/view/view.ts";
 import { RunbookDriver } from "../../../../engine/remediate/runbook/driver.ts";
 import {
   runbookStatus,
@@ -160,6 +160,20 @@ describe("what was read", () => {
     expect(observeEvidence([{ evidence, reporter: "web-1" }], opened, NOW).unknownMembers).toEqual([
       "late-1",
     ]);
+  });
+
+  it.each([
+    ["pools", 1],
+    ["raft", 0],
+  ] as const)("counts answers without votes in a runbook for %s: %i", (kind, count) => {
+    const view = samplePool(12);
+    const some = caseOf(openCase(rosterOfView(view), membersAgainstRest("some", [1, 2]), OPTIONS));
+    const raftAnswers = [{ from: "", member: memberName(view, 1), peers: [], hasOnlyAddresses: true }];
+    const { raft } = observeView(
+      { ...view, info: { ...view.info, attach: "shadow" }, raftAnswers },
+      { ...some, kind },
+    );
+    expect(raft.filter(({ server }) => server !== undefined)).toHaveLength(count);
   });
 
   it("has the lists of all members of a watched pool that were asked", () => {
