@@ -54,6 +54,14 @@ export class PoolWords {
     return this.place === undefined ? joined(wordsOf(API, this.access), this.poolType) : this.gossip(view);
   }
 
+  /** For `unmix plan`, which asks the servers only in the ranges that it is given. */
+  planning(view: PoolView): string {
+    const { cidr, askServers } = this.access;
+    if (askServers === false) return joined(this.reading(view), "--no-ask-servers");
+    const wereAsked = this.place !== undefined && cidr.length > 0 && view.raftAnswers !== undefined;
+    return joined(this.reading(view), wereAsked ? `--cidr ${cidr.join(",")}` : "");
+  }
+
   /** For `check-pool`, which takes the address as an argument. */
   checking(view: PoolView): string {
     const { place, access } = this;
@@ -73,6 +81,7 @@ export class PoolWords {
       this.poolType,
       isRingView(view) && !isAlertmanager(members) ? "--ring" : "",
       `--cidr ${ranges.join(",") || "RANGES"}`,
+      access.askServers === false ? "--no-ask-servers" : "",
     );
   }
 

@@ -324,7 +324,7 @@ function planCommand(view: PoolView, { words }: Watch): string {
   const [a, b] = asked ?? (merge !== undefined || isUnmarked ? [choice?.a.selector, choice?.b.selector] : []);
   if (a === undefined || b === undefined) return "";
   const kind = merge !== undefined && choice?.by.includes("origin") === true ? ` --kind ${merge.kind}` : "";
-  const source = words?.reading(view) ?? "--from HOST:PORT";
+  const source = words?.planning(view) ?? "--from HOST:PORT";
   const failed = choice?.a.selector === a && choice.b.selector === b ? assignFailed(choice) : [];
   const sides = [`--a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}`, ...failed].join(" ");
   const plan = `lanekeeper unmix plan ${source} ${sides}${kind} -o unmix`;
