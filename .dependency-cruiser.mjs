@@ -18,7 +18,7 @@ const LAYERS = [
 /** The same order within a folder. */
 const INNER_LAYERS = {
   protocol: ["wire", "swim", "serf", "products"],
-  diagnose: ["evidence", "catalog", "input", "census|verdict|detectors|health", "explain"],
+  diagnose: ["evidence", "catalog", "input", "census", "verdict|detectors|health", "explain"],
   observe: ["client", "check", "recording", "metrics"],
   remediate: ["firewall", "runbook"],
   simulate: ["world", "experiments", "rehearse", "testCluster"],

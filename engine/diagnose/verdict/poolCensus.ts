@@ -4,7 +4,7 @@ import { memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import type { CensusView } from "../../view/census.ts";
-import { describe, summarizeCensus } from "../census/summary.ts";
+import { describe, summarizeCensus } from "./censusSummary.ts";
 import { ALL_READ, type RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";

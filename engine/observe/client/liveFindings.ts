@@ -1,6 +1,6 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../diagnose/evidence/evidence.ts";
-import { proposeSides, summarizeCensus } from "../../diagnose/census/summary.ts";
+import { proposeSides, summarizeCensus } from "../../diagnose/verdict/censusSummary.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../diagnose/evidence/fromView.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";

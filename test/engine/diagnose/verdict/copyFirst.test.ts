@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { textOf, type Message } from "../../../../engine/base/message.ts";
-import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
+import { summarizeCensus } from "../../../../engine/diagnose/verdict/censusSummary.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";

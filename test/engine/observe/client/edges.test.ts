@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
+import { summarizeCensus } from "../../../../engine/diagnose/verdict/censusSummary.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
 import { withMemberIds } from "../../../../engine/observe/client/edges.ts";
 import { list, server } from "../../diagnose/verdict/lists.ts";

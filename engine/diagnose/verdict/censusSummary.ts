@@ -6,15 +6,15 @@ import type { CensusGroup, CensusQuestion, CensusView } from "../../view/census.
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
-import { stateBetween } from "./raftBetween.ts";
-import { areInOneLane, type Lane } from "./sides.ts";
-import { isRing, type Pool } from "../verdict/pools.ts";
-import { copyAdvice } from "../verdict/raftGroups.ts";
-import { stepForMergedRaft } from "../verdict/firstStep.ts";
-import { takeCensus, type Group } from "./census.ts";
-import { findClusters, type Clusters } from "./clusters.ts";
-import { sidesOfMerge } from "./sidePairs.ts";
-import { networkOf, PREFIXES, tagsOf } from "./traits.ts";
+import { stateBetween } from "../census/raftBetween.ts";
+import { areInOneLane, type Lane } from "../census/sides.ts";
+import { isRing, type Pool } from "./pools.ts";
+import { copyAdvice } from "./raftGroups.ts";
+import { stepForMergedRaft } from "./firstStep.ts";
+import { takeCensus, type Group } from "../census/census.ts";
+import { findClusters, type Clusters } from "../census/clusters.ts";
+import { sidesOfMerge } from "../census/sidePairs.ts";
+import { networkOf, PREFIXES, tagsOf } from "../census/traits.ts";
 
 const SHOWN_MAX = 5;
 

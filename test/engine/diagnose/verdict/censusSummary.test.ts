@@ -1,10 +1,10 @@
 /** The census of a watched pool, as `observe`, the dashboard and MCP show it. */
 import { expect, it } from "vitest";
-import { summarizeCensus } from "../../../../engine/diagnose/census/summary.ts";
+import { summarizeCensus } from "../../../../engine/diagnose/verdict/censusSummary.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
 import { worded } from "../../../support/worded.ts";
-import { client, evidence, findingsIn, list, member, server } from "../verdict/lists.ts";
+import { client, evidence, findingsIn, list, member, server } from "./lists.ts";
 
 const WATCHED = { seenMs: 0 };
 
