@@ -4,7 +4,7 @@
  */
 import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
-import { settingsIn } from "./changes/ways.ts";
+import { settingsIn } from "./changes/referenceChains.ts";
 import { folderOf } from "./fileNames.ts";
 import { hasTemplateMarks, isTemplateName } from "./parse/template.ts";
 import { withoutCommentLines } from "./sources/shell.ts";

@@ -10,9 +10,9 @@ import { isPlaceholderAddress } from "../model/placeholder.ts";
 import { environmentWord, siteOf } from "../model/site.ts";
 import { Source } from "../model/source.ts";
 import { statementsOf, type StatedValue, type Statement } from "./statements.ts";
-import { findWays, type Step } from "./ways.ts";
+import { findChains, type Link } from "./referenceChains.ts";
 
-type Placed = Pick<Step, "source" | "statement">;
+type Placed = Pick<Link, "source" | "statement">;
 
 /** A statement as it is now, and what it said in the base commit. */
 interface Edited extends Placed {
@@ -51,14 +51,14 @@ export class ChangedValues {
       .filter(({ path, saved }) => (this.base.get(path) ?? saved) !== saved)
       .flatMap((source) => [...this.edits(source).values()])
       .filter((edited) => addedBy(edited).length > 0);
-    const ways = changed.length === 0 ? new Map<Statement, Step>() : findWays(sources);
-    const byValue = new Map<string, Step[]>();
-    for (const step of ways.values())
-      for (const { text } of step.statement.values) addTo(byValue, text, step);
+    const chains = changed.length === 0 ? new Map<Statement, Link>() : findChains(sources);
+    const byValue = new Map<string, Link[]>();
+    for (const link of chains.values())
+      for (const { text } of link.statement.values) addTo(byValue, text, link);
     return changed.flatMap((own) => {
-      const way = ways.get(own.statement);
-      if (way === undefined) return [];
-      return this.firstCopy(own, way, byValue) ?? hardCodedJoin(own, way) ?? [];
+      const chain = chains.get(own.statement);
+      if (chain === undefined) return [];
+      return this.firstCopy(own, chain, byValue) ?? hardCodedJoin(own, chain) ?? [];
     });
   }
 
@@ -72,19 +72,19 @@ export class ChangedValues {
 
   private firstCopy(
     own: Edited,
-    way: Step,
-    byValue: ReadonlyMap<string, readonly Step[]>,
+    chain: Link,
+    byValue: ReadonlyMap<string, readonly Link[]>,
   ): LintFinding | undefined {
     for (const value of addedBy(own))
-      for (const step of byValue.get(value.text) ?? []) {
-        if (!areCounterparts(way, step)) continue;
-        const { source, statement } = step;
+      for (const link of byValue.get(value.text) ?? []) {
+        if (!areCounterparts(chain, link)) continue;
+        const { source, statement } = link;
         const theirs = statement.values.find(({ text }) => text === value.text);
         const other = theirs && this.edits(source).get(statement);
         if (!theirs || !other || !differed(own, other)) continue;
         const isOneReference = own.source === other.source && REFERENCE.test(value.text);
         if (!value.isComputed || isOneReference || namesEnvironmentOf(value.text, other))
-          return findingOf(own, value, source.locate(theirs.span), way, this.shownPath);
+          return findingOf(own, value, source.locate(theirs.span), chain, this.shownPath);
       }
     return undefined;
   }
@@ -141,7 +141,7 @@ function differed(one: Edited, other: Edited): boolean {
 }
 
 /** Whether they are one variable of two environments. In one file, their names may differ if they go into one. */
-function areCounterparts(one: Step, other: Step): boolean {
+function areCounterparts(one: Link, other: Link): boolean {
   if (withoutEnvironment(one.name) === withoutEnvironment(other.name)) return areTwoEnvironments(one, other);
   if (one.source !== other.source || one.next === undefined || other.next === undefined) return false;
   return one.next.name === other.next.name && areTwoEnvironments(one.next, other.next);
@@ -205,22 +205,22 @@ function findingOf(
   own: Edited,
   value: StatedValue,
   other: FindingLocation,
-  way: Step,
+  chain: Link,
   shownPath: (path: string) => string,
 ): LintFinding {
-  const steps: Step[] = [];
-  for (let step = way.next; step !== undefined; step = step.next) steps.push(step);
-  const last = steps.at(-1);
+  const links: Link[] = [];
+  for (let link = chain.next; link !== undefined; link = link.next) links.push(link);
+  const last = links.at(-1);
   const describe = ({ path, line }: FindingLocation): string => `${shownPath(path)}:${line}`;
-  const same = t`\`${writtenName(way)}\` now says what ${describe(other)} says`;
+  const same = t`\`${writtenName(chain)}\` now says what ${describe(other)} says`;
   const setting = last?.source.locate(last.statement.span);
   const message =
     setting === undefined
       ? t`${same}. Before this change, they differed.`
-      : t`${same}, and it leads to the ${way.goal} at ${describe(setting)}.`;
-  const related = steps.map((step) => ({
-    ...step.source.locate(step.statement.span),
-    message: t`goes into \`${writtenName(step)}\``,
+      : t`${same}, and it leads to the ${chain.goal} at ${describe(setting)}.`;
+  const related = links.map((link) => ({
+    ...link.source.locate(link.statement.span),
+    message: t`goes into \`${writtenName(link)}\``,
   }));
   return {
     ...findingAt(own.source, VALUE_COPIED, value.span, message),
@@ -230,11 +230,11 @@ function findingOf(
 }
 
 /** A variable gave way to a literal: in a join that environments share, or with the name of an environment. */
-function hardCodedJoin(own: Edited, way: Step): LintFinding | undefined {
+function hardCodedJoin(own: Edited, chain: Link): LintFinding | undefined {
   const isComputed = (value: StatedValue): boolean => value.isComputed || isPlaceholderAddress(value.text);
   const removed = without(own.before, own.statement.values);
-  if (way.goal !== "join" || !removed.some(isComputed)) return undefined;
-  const isSharedJoin = way.next === undefined && environmentOf(own) === undefined;
+  if (chain.goal !== "join" || !removed.some(isComputed)) return undefined;
+  const isSharedJoin = chain.next === undefined && environmentOf(own) === undefined;
   const isLiteral = !addedBy(own).some(isComputed);
   const expected = [
     undefined,
@@ -245,7 +245,7 @@ function hardCodedJoin(own: Edited, way: Step): LintFinding | undefined {
     ({ text }) => (isSharedJoin && isLiteral) || !expected.includes(environmentWord(asWords(text))),
   );
   if (value === undefined) return undefined;
-  const message = t`This change replaces a variable in \`${writtenName(way)}\` with a fixed value. Every environment that uses this line now joins the same members. Restore the variable.`;
+  const message = t`This change replaces a variable in \`${writtenName(chain)}\` with a fixed value. Every environment that uses this line now joins the same members. Restore the variable.`;
   return { ...findingAt(own.source, JOIN_HARD_CODED, value.span, message), choices: restoring(own, value) };
 }
 
@@ -258,6 +258,6 @@ function restoring(own: Edited, { span, lead }: StatedValue): ResolvedFix[] {
   return [{ title: t`Restore the committed value`, edits, isSafe: false }];
 }
 
-function writtenName({ source, statement }: Step): string {
+function writtenName({ source, statement }: Link): string {
   return /[\w.:-]+(?=\W*$)/.exec(source.slice(statement.span))?.[0] ?? statement.name;
 }

@@ -21,7 +21,7 @@ import {
 import { isErrorOrWarning, type LintFinding, type Severity } from "../../../lint/finding.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
 import { groupBy } from "../../../base/collections.ts";
-import { hasFollowedJoin } from "../../../lint/changes/ways.ts";
+import { hasFollowedJoin } from "../../../lint/changes/referenceChains.ts";
 import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
 import { lintVerdict, type LintFacts, type UncheckedPlace } from "../../../lint/report/verdict.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
