@@ -145,7 +145,8 @@ export function refuseLostValues(command: Command): void {
     const isCollected = option.parseArg !== undefined && !isSetting;
     const values = new Set<string | null>();
     command.on(`option:${option.name()}`, (value: string | null) => {
-      if (values.add(value).size === 1) return;
+      values.add(value);
+      if (values.size === 1) return;
       if (!isCollected) command.error(`error: ${command.name()} takes one ${option.long}, but got several`);
       if (values.has(null)) command.error(`error: give each ${option.long} its address`);
     });

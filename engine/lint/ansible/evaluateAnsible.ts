@@ -112,12 +112,13 @@ export class AnsibleEvaluator {
       hasUnknownFile ||= !isWhole;
       for (const { file, facts } of files)
         if (drafts.some((draft) => draft.files.includes(facts.source.path))) replaced.add(file, facts);
-      // Hosts that are guessed count once for each different result.
-      const result = [
-        machine.sitePath,
-        ...files.map(({ facts }) => ids.get(facts) ?? ids.set(facts, ids.size).size - 1),
-      ].join();
-      if (machine.host.at === undefined && seen.size === seen.add(result).size) return [];
+      // Hosts that are guessed count once for each different set of files.
+      if (machine.host.at === undefined) {
+        for (const { facts } of files) if (!ids.has(facts)) ids.set(facts, ids.size);
+        const key = [machine.sitePath, ...files.map(({ facts }) => ids.get(facts))].join();
+        if (seen.has(key)) return [];
+        seen.add(key);
+      }
       return drafts.map((draft) => ({
         machine: machine.id,
         sitePath: machine.sitePath,

@@ -123,7 +123,10 @@ function unique(items: Value[]): Value[] | undefined {
   const seen = new Set<string>();
   return keepIf(items, (item) => {
     const identity = identityOf(item);
-    return identity === undefined ? undefined : seen.size < seen.add(identity).size;
+    if (identity === undefined) return undefined;
+    const isNew = !seen.has(identity);
+    seen.add(identity);
+    return isNew;
   });
 }
 

@@ -88,9 +88,11 @@ class PlayRunner {
       for (const given of choicesFor(pattern, [...inventory.groups.keys()], "") ?? [NO_CHOICE]) {
         const scope = new Scope([...own, given.extra], (name) => new Unknown(name, "undefined"), this.budget);
         const terms = [scope.valueOf(pattern)].flat().map(knownString);
-        for (const host of hostsOf(terms.includes(undefined) ? undefined : terms.join(), variables))
-          if (done.size < done.add(host.name).size)
-            this.runOnHost(play, host, variables, given, all.length > 1);
+        for (const host of hostsOf(terms.includes(undefined) ? undefined : terms.join(), variables)) {
+          if (done.has(host.name)) continue;
+          done.add(host.name);
+          this.runOnHost(play, host, variables, given, all.length > 1);
+        }
       }
     }
   }

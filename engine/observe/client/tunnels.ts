@@ -87,7 +87,8 @@ export class Reach {
   /** Records that one of `count` addresses didn't answer. Returns whether `problems` has changed. */
   unanswered(address: string, count: number): boolean {
     if (this.state !== "tunnel" || !this.isOnTrial(address)) return false;
-    if (this.missed.add(address).size < Math.min(TRIES_MAX, count)) return false;
+    this.missed.add(address);
+    if (this.missed.size < Math.min(TRIES_MAX, count)) return false;
     this.state = "tunnelOnly";
     return true;
   }
