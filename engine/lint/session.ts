@@ -300,7 +300,7 @@ interface OpenFile {
   readonly source: Source;
   /** How the file affects other files. */
   readonly influence: Influence;
-  /** The cached reading, with the key of the context that it was made in. */
+  /** The cached result, with the key of the context that the file was read in. */
   read: (ReadFile & { readonly context: string }) | undefined;
   /** The last neighborhood for which `read` was found to be valid. */
   readIn: Neighborhood | undefined;

@@ -59,7 +59,7 @@ const NOTHING: AnsibleRun = {
  */
 export class AnsibleEvaluator {
   private last = NOTHING;
-  private readings = new Map<string, FileFacts>();
+  private factsCache = new Map<string, FileFacts>();
 
   /** With the result of a `plain` evaluation, this one is wary: see `Project.isWary`. */
   evaluate(sources: readonly Source[], plain?: AnsibleRun): AnsibleRun {
@@ -89,12 +89,12 @@ export class AnsibleEvaluator {
   }
 
   private readMachines(machines: readonly Machine[]): Evaluation {
-    const before = this.readings;
-    this.readings = new Map();
+    const before = this.factsCache;
+    this.factsCache = new Map();
     const read = memoize((file: WrittenFile): FileFacts => {
       const key = keyOf(file);
-      const facts = this.readings.get(key) ?? before.get(key) ?? readWritten(file);
-      this.readings.set(key, facts);
+      const facts = this.factsCache.get(key) ?? before.get(key) ?? readWritten(file);
+      this.factsCache.set(key, facts);
       return facts;
     });
     const replaced = new Replaced();

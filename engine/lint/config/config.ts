@@ -74,7 +74,7 @@ const KEYS = [
   "separateWanKeyring",
 ];
 
-export interface ConfigReading {
+export interface ParsedConfig {
   readonly config: LintConfig;
   readonly problems: readonly SyntaxProblem[];
 }
@@ -89,7 +89,7 @@ export function checkConfigVersion({ root }: Pick<Parsed, "root">): SyntaxProble
 }
 
 /** An empty file, or one in a newer format, gives the default config. */
-export function readConfig({ root, problems }: Parsed, names: RuleNames): ConfigReading {
+export function readConfig({ root, problems }: Parsed, names: RuleNames): ParsedConfig {
   const newer = checkConfigVersion({ root });
   if (newer !== undefined) return { config: DEFAULT_CONFIG, problems: [newer] };
   const reader = new ConfigReader(names, [...problems]);

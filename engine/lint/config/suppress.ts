@@ -88,12 +88,12 @@ export function suppress(
   names: RuleNames,
 ): readonly LintFinding[] {
   if (policy.noInlineConfig || !hasDirective(file)) return findings;
-  const reading = new CommentReading(file, policy, names);
-  const left = findings.filter((finding) => !reading.excuses(finding));
-  return [...left, ...reading.invalid, ...(policy.reportUnusedDisables ? reading.unused() : [])];
+  const comments = new SuppressionComments(file, policy, names);
+  const left = findings.filter((finding) => !comments.excuses(finding));
+  return [...left, ...comments.invalid, ...(policy.reportUnusedDisables ? comments.unused() : [])];
 }
 
-class CommentReading {
+class SuppressionComments {
   readonly invalid: LintFinding[] = [];
   private readonly suppressions: Suppression[] = [];
   private readonly source: Source;

@@ -16,7 +16,7 @@ import { parseShell, wordText } from "../parse/shell.ts";
 import { overlaps, type ConfigNode, type Span } from "../parse/tree.ts";
 
 /** A parsed file before any edit, reused for all fixes that are tried on it. */
-export interface FileReading {
+export interface ParsedFile {
   readonly source: Source;
   /** Whether the file, and every config embedded in it, parses without errors. */
   readonly isWhole: boolean;
@@ -39,7 +39,7 @@ interface Part {
   readonly command: number;
 }
 
-export function readForEdits(source: Source): FileReading {
+export function readForEdits(source: Source): ParsedFile {
   const { facts, isBroken } = readFacts(source);
   const assignments = allAssignments(facts);
   return {
@@ -51,7 +51,7 @@ export function readForEdits(source: Source): FileReading {
 }
 
 /** Whether the edits, all in this file, make the declared changes and no others. */
-export function changesAsDeclared(before: FileReading, edits: readonly TextEdit[]): boolean {
+export function changesAsDeclared(before: ParsedFile, edits: readonly TextEdit[]): boolean {
   if (!before.isWhole) return false;
   const after = readForEdits(new Source(before.source.path, applyEdits(before.source.text, edits)));
   if (!after.isWhole) return false;
@@ -216,21 +216,21 @@ function touches(one: Span, other: Span): boolean {
   return one.start <= other.end && other.start <= one.end;
 }
 
-/** Whether the edit adds a setting that the agent already has. `readings` returns the files of a folder. */
+/** Whether the edit adds a setting that the agent already has. */
 export function isSettingTaken(
   edit: TextEdit,
   fleet: Fleet,
-  readings: (folder: string) => readonly FileReading[],
+  filesIn: (folder: string) => readonly ParsedFile[],
 ): boolean {
   const keys = newKeys(edit);
   if (keys.length === 0) return false;
   const owners = fleet.agents.filter((agent) => isIn(edit, agent));
   if (owners.some(({ settings }) => keys.some((key) => settings.has(key)))) return true;
-  const beside = readings(folderOf(edit.path));
+  const beside = filesIn(folderOf(edit.path));
   const own = keysOf(beside.find(({ source }) => source.path === edit.path));
-  return beside.some((reading) => {
-    const { path } = reading.source;
-    const others = keysOf(reading);
+  return beside.some((file) => {
+    const { path } = file.source;
+    const others = keysOf(file);
     if (path === edit.path || !keys.some((key) => others.has(key))) return false;
     // The files of one agent don't repeat settings, so a file that does belongs to another agent.
     const isOthers = fleet.agents.some(({ files, isClosed }) => isClosed && files.includes(path));
@@ -255,6 +255,6 @@ function isIn({ path, span }: TextEdit, { files, settings }: Agent): boolean {
     .some(({ entry }) => entry.path === path && entry.span.start <= span.end && span.start <= entry.span.end);
 }
 
-function keysOf(reading: FileReading | undefined): ReadonlySet<string> {
-  return new Set(reading?.settings.map(({ key }) => key));
+function keysOf(file: ParsedFile | undefined): ReadonlySet<string> {
+  return new Set(file?.settings.map(({ key }) => key));
 }

@@ -6,7 +6,7 @@
 import { applyEdits, applyFixes } from "./edits.ts";
 import { refineAll, type Refine } from "../config/filterFindings.ts";
 import { UNUSED_SUPPRESSION } from "../config/ruleNames.ts";
-import { changesAsDeclared, isSettingTaken, readForEdits, type FileReading } from "./checkEdits.ts";
+import { changesAsDeclared, isSettingTaken, readForEdits, type ParsedFile } from "./checkEdits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { LintFinding, ResolvedEdit, ResolvedFix } from "../finding.ts";
 import { addTo } from "../../base/collections.ts";
@@ -26,7 +26,7 @@ export function alternativesOf(finding: LintFinding): readonly LintFinding[] {
 
 export class FixVerifier {
   private readonly sources: ReadonlyMap<string, Source>;
-  private readonly readings = new Map<string, FileReading>();
+  private readonly parsedFiles = new Map<string, ParsedFile>();
   private readonly before: ReadonlyMap<string, number>;
 
   /** The session must be up to date, and must not change while this verifier is in use. */
@@ -113,23 +113,23 @@ export class FixVerifier {
       if (source === undefined) return false;
       const textEdits = own.map((edit) => source.toTextEdit(edit));
       return (
-        changesAsDeclared(this.reading(source), textEdits) &&
+        changesAsDeclared(this.parsedFile(source), textEdits) &&
         !textEdits.some((edit) =>
-          isSettingTaken(edit, this.session.fleet, (folder) => this.readingsIn(folder)),
+          isSettingTaken(edit, this.session.fleet, (folder) => this.parsedFilesIn(folder)),
         )
       );
     });
   }
 
-  private reading(source: Source): FileReading {
-    const reading = this.readings.get(source.path) ?? readForEdits(source);
-    this.readings.set(source.path, reading);
-    return reading;
+  private parsedFile(source: Source): ParsedFile {
+    const file = this.parsedFiles.get(source.path) ?? readForEdits(source);
+    this.parsedFiles.set(source.path, file);
+    return file;
   }
 
-  private readingsIn(folder: string): readonly FileReading[] {
+  private parsedFilesIn(folder: string): readonly ParsedFile[] {
     const sources = [...this.sources.values()].filter(({ path }) => folderOf(path) === folder);
-    return sources.map((source) => this.reading(source));
+    return sources.map((source) => this.parsedFile(source));
   }
 }
 
