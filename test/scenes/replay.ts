@@ -25,7 +25,7 @@ import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolChe
 import { buildReport } from "../../engine/observe/check/report.ts";
 import type { Exchange, Peer, Request } from "../../engine/observe/check/requests.ts";
 import { Results } from "../../engine/observe/check/results.ts";
-import { Reading, type AgentReading } from "../../engine/observe/client/answer.ts";
+import { PendingAnswer, type AgentReading } from "../../engine/observe/client/answer.ts";
 import { Endpoint, GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raftAnswers.ts";
@@ -220,7 +220,7 @@ function listOf(gathered: Gathered, address: Address): PushPullColumns {
   const { security } = checkOptions(gathered);
   const endpoint = new Endpoint(address, new GuestTransport(security, [], []));
   const bytes = Buffer.from(gathered.lists[address.ip] ?? "", "base64");
-  const plain = new Reading(0, endpoint, security, 0).push(bytes);
+  const plain = new PendingAnswer(0, endpoint, security, 0).push(bytes);
   assert(plain?.ok === true, `the capture has no list of ${address.ip}`);
   const rows = decodePushPullColumns(plain.value);
   assert(rows.ok);

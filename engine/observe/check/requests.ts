@@ -9,7 +9,7 @@ import { openPacket, type PacketSecurity } from "../../protocol/wire/packet.ts";
 import { decodePushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { decodeStreamMessage } from "../../protocol/wire/streamMessage.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { Reading } from "../client/answer.ts";
+import { PendingAnswer } from "../client/answer.ts";
 import { MemberPaces, ReadingAllowance } from "../client/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guestTransport.ts";
 import { isAboutKey, noState, wireProblem } from "../client/problems.ts";
@@ -53,7 +53,7 @@ export interface Exchange {
 
 interface OpenStream {
   readonly exchange: Exchange;
-  readonly reading: Reading;
+  readonly reading: PendingAnswer;
   readonly seqNo: number;
 }
 
@@ -137,7 +137,7 @@ export class Requests {
     const { name: node, endpoint } = request.to;
     if (request.kind === "list" || request.kind === "tcp") {
       const stream = this.transport.dial(endpoint, out);
-      const reading = new Reading(stream, endpoint, this.security, now + ANSWER_TIMEOUT_MS);
+      const reading = new PendingAnswer(stream, endpoint, this.security, now + ANSWER_TIMEOUT_MS);
       this.streams.set(stream, { exchange, reading, seqNo });
       return;
     }

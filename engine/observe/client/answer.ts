@@ -134,7 +134,7 @@ export function answerOfKnown(
 const HEAD_BYTES = 16;
 
 /** One push/pull in progress: the bytes so far, and the time by which it must be complete. */
-export class Reading {
+export class PendingAnswer {
   /** The first bytes of the answer, used to recognize other services. */
   head: Uint8Array = new Uint8Array(0);
   /** When the connection counts as overdue; `NEVER` once it is open, or was reported as overdue. */

@@ -40,7 +40,7 @@ import {
   type PoolProblemsChanged,
 } from "./problems.ts";
 import { Probes, type ProbeAnswered } from "./probes.ts";
-import { Reading } from "./answer.ts";
+import { PendingAnswer } from "./answer.ts";
 import { summarizeRings, type RingSummary } from "./ringSummary.ts";
 import type { Target } from "./followUps.ts";
 import { ReadSchedule, type Read } from "./readSchedule.ts";
@@ -131,7 +131,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   /**
    * Push/pulls in progress. There is usually one, but a silent member doesn't hold up requests to the others.
    */
-  private readonly readings = new Map<StreamId, Reading & Read>();
+  private readonly readings = new Map<StreamId, PendingAnswer & Read>();
   private nextPingAt: Instant = 0;
   private keyRefusals = 0;
   /** Members whose error made the guest switch keys, until they answer. */
@@ -242,7 +242,10 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (read === undefined) return;
     const stream = this.transport.dial(read.endpoint, out);
     const dueAt = now + this.options.streamTimeoutMs;
-    const reading = Object.assign(new Reading(stream, read.endpoint, this.options.security, dueAt), read);
+    const reading = Object.assign(
+      new PendingAnswer(stream, read.endpoint, this.options.security, dueAt),
+      read,
+    );
     reading.openDueAt = now + OPEN_MS_MAX;
     this.readings.set(stream, reading);
   }
@@ -317,7 +320,12 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.unanswered(now, reading, reading.problemAtEnd(reason, this.hasKey, hasAnswered), out);
   }
 
-  private answered(now: Instant, reading: Reading & Read, plain: Uint8Array, out: Outbox<GuestEvent>): void {
+  private answered(
+    now: Instant,
+    reading: PendingAnswer & Read,
+    plain: Uint8Array,
+    out: Outbox<GuestEvent>,
+  ): void {
     const { endpoint } = reading;
     const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
     if (rows?.ok !== true)
