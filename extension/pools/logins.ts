@@ -10,7 +10,7 @@ import { loadTools, type Tools } from "../tools.ts";
 import type { KnownPool } from "./pool.ts";
 
 /** How a pool is reached. */
-type Way = Pick<KnownPool, "via" | "api">;
+type Route = Pick<KnownPool, "via" | "api">;
 
 interface Login {
   /** Where workers reach it. */
@@ -27,14 +27,14 @@ export class Logins {
   private holds = 0;
 
   /** `inUse` gives the attached pools. */
-  constructor(private readonly inUse: () => readonly Way[]) {}
+  constructor(private readonly inUse: () => readonly Route[]) {}
 
-  /** Logs in if this way needs it, and returns why that failed. */
-  async open(way: Way): Promise<PoolProblem | undefined> {
-    const name = nameOf(way);
+  /** Logs in if this route needs it, and returns why that failed. */
+  async open(route: Route): Promise<PoolProblem | undefined> {
+    const name = nameOf(route);
     if (name === "") return undefined;
     const tools = await loadTools();
-    const { via, api } = way;
+    const { via, api } = route;
     if (!this.logins.has(name)) {
       if (api?.kind === "kubernetes") this.logins.set(name, kubeLogin(api.context, tools));
       else if (via?.kind === "ssh") this.logins.set(name, sshLogin(via, tools));
@@ -42,8 +42,8 @@ export class Logins {
     return this.logins.get(name)?.open();
   }
 
-  socketOf(way: Way): string | undefined {
-    return this.logins.get(nameOf(way))?.socket();
+  socketOf(route: Route): string | undefined {
+    return this.logins.get(nameOf(route))?.socket();
   }
 
   /** Keeps all logins while `work` runs, so that the user isn't asked for a password twice. */
@@ -68,8 +68,8 @@ export class Logins {
   }
 }
 
-/** "" for a way without a login. */
-function nameOf({ via, api }: Way): string {
+/** "" for a route without a login. */
+function nameOf({ via, api }: Route): string {
   if (api?.kind === "kubernetes") return `kube://${api.context}`;
   return via?.kind === "ssh" ? formatVia(via) : "";
 }
