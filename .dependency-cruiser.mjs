@@ -1,5 +1,20 @@
 /** Who may import whom. `extension/docs/architecture.md` has the picture. */
 
+/** The optional parts of the engine: their folders, and the files of `io` that only they need. */
+const OPTIONAL_PARTS = {
+  linter: "lint/|io/files/(workspaceFiles|baseCommit|whoChanged|rulePages)",
+  separation: "remediate/|io/files/(runbookFolder|confirmedAccess)|io/network/readAgents",
+  simulation: "simulate/",
+  recordings: "observe/recording/|io/files/(recordings|playedRecording)",
+  monitoring: "observe/(check|metrics)/|io/network/(checkPool|metricsServer|webhook)",
+};
+
+/** These put the parts together, as `extension/` and `webview/` do. */
+const ENTRY_POINTS = "cli/|workers/|(index|tools)\\.ts$";
+
+/** The rest of the engine is the core. */
+const OUTSIDE_CORE = [...Object.values(OPTIONAL_PARTS), ENTRY_POINTS].map((paths) => `^engine/(${paths})`);
+
 /** The engine's folders, lowest first. A folder imports only from those before it. */
 const LAYERS = [
   "base",
@@ -60,6 +75,7 @@ function layerRules(folder, layers) {
 
 export default {
   forbidden: [
+    forbid("core-imports-only-the-core", { path: "^engine/", pathNot: OUTSIDE_CORE }, { path: OUTSIDE_CORE }),
     ...layerRules("engine", LAYERS),
     ...Object.entries(INNER_LAYERS).flatMap(([folder, layers]) => layerRules(`engine/${folder}`, layers)),
     forbid(
