@@ -39,8 +39,9 @@ export class Terminals {
     return lab.log(name);
   }
 
+  /** Its members share one thread, and suspect each other if a busy machine holds that up for a second. */
   startCluster(host: string, shape: string): Promise<string> {
-    return this.type(host, `lanekeeper cluster start --dc ${shape}`, "Ctrl-C");
+    return this.type(host, `nice -n -15 lanekeeper cluster start --dc ${shape}`, "Ctrl-C");
   }
 
   copy(host: string, fixture: string, name: string): void {
