@@ -44,7 +44,7 @@ const OF_WORDS: readonly (readonly [TurnKind, RegExp])[] = [
   ["bootstrapped", /found expected number of peers|existing Raft peers being reported/i],
   ["replicating", /pipelining replication(?:: peer="?| to peer )\{\w+ (\S+) \[?([^\s\]]+)\]?:\d+\}/],
   ["removed", /removed peer,? (?:stopping replication: peer=)?([^\s,]+)/i],
-  ["joined", /^retry join completed/],
+  ["joined", /^(?:retry join completed|node registration complete|discovered following servers)/],
   ["refuted", /Refuting a (?:suspect|dead) message \(from: (.+)\)/],
 ];
 

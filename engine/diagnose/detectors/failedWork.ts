@@ -66,7 +66,7 @@ export const failedWork: Detector = {
 function aboutApi(calls: readonly Failure[], all: Pools): Detection | undefined {
   const isOfConsul = mainProgram(all) === "nomad" && calls.every(({ port }) => port in CONSUL.services);
   const mayBe = isOfConsul ? "noConsul" : undefined;
-  if (isOfConsul && failedWith(all.evidence.failures, "notJoined").length > 0)
+  if (isOfConsul && calls.some(({ purpose }) => purpose === "discovery"))
     return aboutFailures(
       "joinFailed",
       calls,

@@ -19,8 +19,8 @@ export interface Failure {
   readonly to: string;
   /** The port there, 0 if the line doesn't have it. */
   readonly port: number;
-  /** What the line says was tried, whatever the port is for. */
-  readonly purpose: "join" | PortRole | undefined;
+  /** What the line says was tried, whatever the port is for. `discovery`: Nomad asks Consul for servers. */
+  readonly purpose: "join" | "discovery" | PortRole | undefined;
   /** The page of the ring that the line is about, unless that is the ingesters'. */
   readonly ringPage?: string | undefined;
   /** Its first line, shortened to the error. */
@@ -41,6 +41,7 @@ export function roleOfPort(port: number): PortRole | undefined {
 }
 
 export function roleOf({ port, purpose }: Pick<Failure, "port" | "purpose">): PortRole | undefined {
+  if (purpose === "discovery") return roleOfPort(port);
   return roleOfPort(port) ?? (purpose === "join" ? "gossip" : purpose);
 }
 

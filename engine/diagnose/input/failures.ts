@@ -19,6 +19,7 @@ const DNS_PORT = 53;
 
 const PURPOSES = [
   ["join", /[Ff]ailed to (?:join|resolve)|fast-join/],
+  ["discovery", /discovering nomad servers/],
   ["gossip", /memberlist|WriteTo/],
   ["rpc", /raft|rpc|server health|failed to get conn/i],
   ["api", /^Error .*:\/\/\S+\/v1\//],

@@ -115,6 +115,7 @@ function endingsOfFailure(failure: Failure): readonly Ending[] {
   const { error, purpose, to } = failure;
   // A join also succeeds if the only name that resolves is the agent's own.
   if (error === "noName") return purpose === "join" ? ["member"] : ["member", "quiet"];
+  if (purpose === "discovery") return ["join", "quiet"];
   if (purpose === "join" || error === "notJoined") return ["join", "return"];
   if (error === "noPeers" || error === "noLeader") return ["election", "bootstrap", "quiet"];
   if (!OF_CONNECTION.includes(error)) return to === "" ? ["quiet"] : ["return", "quiet"];

@@ -316,3 +316,12 @@ it("puts a cause that a line names before the connections that fail", () => {
   const { findings } = diagnosed([timeout(2), "listen udp 10.1.0.1:8301: bind: address already in use"]);
   expect(findings.map(({ kind }) => kind)).toEqual(["loggedError", "noAnswer"]);
 });
+
+it("sends a Nomad client that can't ask Consul for servers to Consul, until it has registered", () => {
+  const refused = at(
+    1,
+    '[ERROR] client: error discovering nomad servers: error="client.consul: unable to query Consul datacenters: dial tcp 127.0.0.1:8500: connect: connection refused"',
+  );
+  expect(diagnosed([refused]).findings).toMatchObject([{ kind: "joinFailed", step: "startConsul" }]);
+  expect(diagnosed([refused, at(2, "[INFO]  client: node registration complete")]).findings).toEqual([]);
+});
