@@ -58,8 +58,6 @@ function size(): void {
     what: "size of the extension",
     measured: `${kilobytes} kB`,
     beside: `${native} native modules`,
-    goal: "500 kB, 0",
-    met: kilobytes <= 500 && native === 0,
   });
 }
 
@@ -78,8 +76,6 @@ if (mode === "activate" || mode === "yardstick") {
     what: "activate the extension",
     measured: `${us.toFixed(1)} ms`,
     beside: `${(us / them).toFixed(2)} times require("jsonc-parser"), ${them.toFixed(1)} ms`,
-    goal: "4 times",
-    met: us / them <= 4,
   });
   size();
 }

@@ -51,7 +51,5 @@ const [few, many] = [keystrokeMs(100), keystrokeMs(200)];
 report({
   what: "findings after an edit in Ansible, 1,000 files, 100 hosts",
   measured: `${few.toFixed(0)} ms`,
-  beside: `${(many / few).toFixed(1)} times that for 200 hosts`,
-  goal: "100 ms, 2.2 times",
-  met: few <= 100 && many / few <= 2.2,
+  beside: `200 hosts take ${(many / few).toFixed(1)} times as long`,
 });

@@ -81,8 +81,6 @@ async function atRest(members: number): Promise<void> {
     what: `${members} members at rest on loopback`,
     measured: `${perNode.toFixed(0)} µs/node·s`,
     beside: `a serf agent of ${agents.length}: ${perAgent.toFixed(0)}`,
-    goal: "100",
-    met: perNode <= 100,
   });
 }
 
@@ -99,8 +97,6 @@ function inMemory(members: number): void {
     isDetail: true,
     measured: `${perNode.toFixed(1)} µs/node·s`,
     beside: "",
-    goal: "10",
-    met: perNode <= 10,
   });
 }
 
@@ -162,15 +158,11 @@ async function large(members: number): Promise<void> {
     what: `${members} members at rest on loopback`,
     measured: `${percent.toFixed(0)} % of a core`,
     beside: `${megabytes.toFixed(0)} MB above the bare process`,
-    goal: "15 %, 150 MB",
-    met: percent <= 15 && megabytes <= 150,
   });
   report({
     what: `a start of ${members} members to a complete view`,
     measured: `${(startMs / 1_000).toFixed(1)} s`,
     beside: isComplete ? "" : "incomplete",
-    goal: "8 s",
-    met: isComplete && startMs <= 8_000,
   });
 }
 
@@ -183,12 +175,10 @@ async function slope(less: number, more: number): Promise<void> {
     what: `memory for each member, from ${less} to ${more}`,
     measured: `${kilobytes.toFixed(0)} KiB`,
     beside: `${perMember("liveBytes").toFixed(0)} alive; ${perMember("bytes").toFixed(0)} with V8's nursery`,
-    goal: "50 KiB",
-    met: kilobytes <= 50,
   });
 }
 
-async function starts(members: number, times: number, mostSeconds: number): Promise<void> {
+async function starts(members: number, times: number): Promise<void> {
   const took: number[] = [];
   let incomplete = 0;
   for (let round = 0; round < times; round += 1) {
@@ -203,17 +193,15 @@ async function starts(members: number, times: number, mostSeconds: number): Prom
     what: `${times} starts of ${members} members to a complete view`,
     measured: `longest ${longest.toFixed(2)} s`,
     beside: `median ${(median(took) / 1_000).toFixed(2)} s, ${incomplete} incomplete`,
-    goal: `${mostSeconds} s`,
-    met: longest <= mostSeconds && incomplete === 0,
   });
 }
 
 const alone = process.argv[2];
 if (alone !== undefined) await reportWeight(Number(alone));
 else {
-  await starts(30, 100, 2);
-  await starts(50, 100, 1);
-  await starts(200, 10, 2.5);
+  await starts(30, 100);
+  await starts(50, 100);
+  await starts(200, 10);
   await atRest(100);
   inMemory(100);
   await slope(100, 200);

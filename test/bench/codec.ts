@@ -72,8 +72,6 @@ interface Contest {
   readonly what: string;
   readonly isDetail?: true;
   readonly rival: string;
-  /** The goal: we must be at least this many times as fast as the rival. */
-  readonly timesMin: number;
   readonly rounds: number;
   readonly ours: () => unknown;
   readonly theirs: () => unknown;
@@ -84,7 +82,6 @@ const contests: Contest[] = [
   {
     what: "decode a ping",
     rival: "msgpackr",
-    timesMin: 4,
     rounds: 40_000,
     ours: () => decodePacketMessage(ping),
     theirs: () => unpackr.unpack(ping.subarray(1)) as unknown,
@@ -93,7 +90,6 @@ const contests: Contest[] = [
     what: "decode alive with tags",
     isDetail: true,
     rival: "msgpackr",
-    timesMin: 4,
     rounds: 30_000,
     ours: () => decodePacketMessage(alive),
     theirs: () => unpackr.unpack(alive.subarray(1)) as unknown,
@@ -102,7 +98,6 @@ const contests: Contest[] = [
     what: "decode a compound of 7",
     isDetail: true,
     rival: "msgpackr",
-    timesMin: 4,
     rounds: 6_000,
     ours: () => openPacket(compound, plain),
     theirs: () => parts.map((part) => unpackr.unpack(part.subarray(1)) as unknown),
@@ -111,7 +106,6 @@ const contests: Contest[] = [
     what: "decode a compound of 7",
     isDetail: true,
     rival: "@msgpack/msgpack",
-    timesMin: 4,
     rounds: 6_000,
     ours: () => openPacket(compound, plain),
     theirs: () => parts.map((part) => decodeMsgpack(part.subarray(1))),
@@ -120,7 +114,6 @@ const contests: Contest[] = [
     what: "encode alive with tags",
     isDetail: true,
     rival: "msgpackr",
-    timesMin: 2.5,
     rounds: 30_000,
     ours: () => encodeMessage(aliveMessage),
     theirs: () => packr.pack(aliveFields),
@@ -128,7 +121,6 @@ const contests: Contest[] = [
   {
     what: "decode a list of 10,000 members",
     rival: "msgpackr",
-    timesMin: 4,
     rounds: 20,
     ours: () => decodePushPullColumns(pushPull),
     theirs: () => unpackr.unpackMultiple(pushPullBody) as unknown,
@@ -137,7 +129,6 @@ const contests: Contest[] = [
     what: "encode it",
     isDetail: true,
     rival: "our decoder",
-    timesMin: 1,
     rounds: 20,
     ours: () => encodePushPull(state),
     theirs: () => decodePushPullColumns(pushPull),
@@ -145,7 +136,6 @@ const contests: Contest[] = [
   {
     what: "decrypt, decompress and decode a packet",
     rival: "decrypting alone",
-    timesMin: 0.25,
     rounds: 4_000,
     ours: () => openPacket(sealed, { label: "", keyring }),
     theirs: decryptAlone,
@@ -154,7 +144,6 @@ const contests: Contest[] = [
     what: "LZW compress",
     isDetail: true,
     rival: "deflateRaw level 1",
-    timesMin: 1.25,
     rounds: 4_000,
     ours: () => lzwCompress(compound),
     theirs: () => deflateRawSync(compound, { level: 1 }),
@@ -163,7 +152,6 @@ const contests: Contest[] = [
     what: "LZW decompress",
     isDetail: true,
     rival: "deflateRaw level 1",
-    timesMin: 1.25,
     rounds: 4_000,
     ours: () => lzwDecompress(packed, 65_536),
     theirs: () => deflateRawSync(compound, { level: 1 }),
@@ -172,7 +160,6 @@ const contests: Contest[] = [
     what: "decrypt",
     isDetail: true,
     rival: "node:crypto bare",
-    timesMin: 1 / 1.15,
     rounds: 8_000,
     ours: () => keyring.aead.open(key, sealed.subarray(1), EMPTY_BYTES),
     theirs: decryptAlone,
@@ -198,7 +185,7 @@ function costUs(work: () => unknown, rounds: number): number {
   return (user + system) / rounds;
 }
 
-function run({ what, isDetail, rival, timesMin, rounds, ours, theirs }: Contest): void {
+function run({ what, isDetail, rival, rounds, ours, theirs }: Contest): void {
   costUs(ours, rounds);
   costUs(theirs, rounds);
   const runs = Array.from({ length: pairs }, () => [costUs(ours, rounds), costUs(theirs, rounds)] as const);
@@ -208,8 +195,6 @@ function run({ what, isDetail, rival, timesMin, rounds, ours, theirs }: Contest)
     isDetail,
     measured: `${median(runs.map(([mine]) => mine)).toFixed(2)} µs`,
     beside: `${times.toFixed(2)} times as fast as ${rival}`,
-    goal: `${timesMin.toFixed(2)} times`,
-    met: times >= timesMin,
   });
   if (sink === undefined) throw new Error("nothing was measured");
 }

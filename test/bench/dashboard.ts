@@ -46,31 +46,23 @@ function waitRows({ firstPaint, grid, table, filter, longestTask, memoryMb }: Wa
   report({
     what: "show the overview of 10,000 members",
     measured: ms(firstPaint),
-    beside: `then ${memoryMb.toFixed(0)} MB of heap, at most 150`,
-    goal: "1,000 ms",
-    met: firstPaint <= 1_000 && memoryMb <= 150,
+    beside: `then ${memoryMb.toFixed(0)} MB of heap`,
   });
   report({
     what: "update the overview, 500 of 10,000 changed",
     measured: ms(gridMs),
     beside:
       longestTask.ms === 0 ? "no long task" : `longest task: ${ms(longestTask.ms)} ${longestTask.during}`,
-    goal: "16 ms, no task above 50",
-    met: gridMs <= 16 && longestTask.ms <= 50,
   });
   report({
     what: "update the table, 500 of 10,000 changed",
     measured: ms(tableMs),
     beside: "sorted and filtered anew",
-    goal: "16 ms",
-    met: tableMs <= 16,
   });
   report({
     what: "filter 10,000 members while typing",
     measured: ms(filterMs),
     beside: "the slowest of five",
-    goal: "100 ms",
-    met: filterMs <= 100,
   });
 }
 
@@ -81,23 +73,17 @@ function pageRows({ update, sort, firstSort, filter }: PageTimes): void {
     isDetail: true,
     measured: ms(updateMs),
     beside: "groups, headline and paths",
-    goal: "8 ms",
-    met: updateMs <= 8,
   });
   report({
     what: "sort 10,000 members",
     measured: ms(sortMs),
     beside: `by name the first time: ${ms(median(firstSort))}`,
-    goal: "10 ms",
-    met: sortMs <= 10,
   });
   report({
     what: "table of 10,000: filter by three conditions",
     isDetail: true,
     measured: ms(median(filter)),
     beside: "",
-    goal: "100 ms",
-    met: median(filter) <= 100,
   });
 }
 

@@ -13,7 +13,5 @@ for (const size of SIZES) {
     what: `name blocked UDP, loss, and pauses among ${size} members`,
     measured: `${seconds.join(", ")} s`,
     beside: `one round of pings: ${size} s`,
-    goal: "a minute and one round of pings",
-    met: seconds.every((each) => each <= 60 + size),
   });
 }

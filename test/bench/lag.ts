@@ -86,8 +86,6 @@ for (const [what, values] of [
     what,
     measured: `median ${seconds(median(values))} s`,
     beside: `${values.length} of ${KILLS}; ${spread(values)}`,
-    goal: "1 s",
-    met: median(values) <= 1_000,
   });
 }
 

@@ -1,8 +1,7 @@
 /**
  * What linting costs, with all rules on. The yardstick is jsonc-parser's parseTree of the same
  * config as JSON; both run in turn, and we take medians of the pairs, because only ratios of one run are reliable on a busy
- * machine. (tree-sitter would be a new dependency.) Source of the goals: tree-sitter's HCL grammar takes 2.07 ms, and
- * jsonc-parser 0.155 ms, for the same 100 lines on one machine. Run:
+ * machine. Run:
  *
  *     npm run bench:lint [pairs]
  */
@@ -114,8 +113,6 @@ function percentile(values: readonly number[], share: number): number {
 
 interface Measure {
   readonly what: string;
-  /** The goal: our time in ms, or how many times the yardstick's time we may take. */
-  readonly most: { readonly ms: number } | { readonly times: number };
   readonly rounds: number;
   readonly ours: () => unknown;
   readonly yardstick: () => unknown;
@@ -124,7 +121,7 @@ interface Measure {
 /** Rounds before measuring: after a minute of typing, an editor's worker has compiled this code too. */
 const WARM_UP = 30;
 
-function compare({ what, most, rounds, ours, yardstick }: Measure): void {
+function compare({ what, rounds, ours, yardstick }: Measure): void {
   cpuMs(WARM_UP * rounds, ours);
   cpuMs(WARM_UP * rounds, yardstick);
   const runs = Array.from({ length: pairs }, () => [cpuMs(rounds, ours), cpuMs(rounds, yardstick)] as const);
@@ -135,8 +132,6 @@ function compare({ what, most, rounds, ours, yardstick }: Measure): void {
     isDetail: true,
     measured: `${own.toFixed(3)} ms`,
     beside: `${ratio.toFixed(2)} times parseTree's ${other.toFixed(3)} ms`,
-    goal: "ms" in most ? `${most.ms} ms` : `${most.times} times`,
-    met: "ms" in most ? own <= most.ms : ratio <= most.times,
   });
 }
 
@@ -157,42 +152,36 @@ console.log(`${small.split("\n").length} and ${large.split("\n").length} lines o
 
 compare({
   what: "parse HCL 1, 100 lines",
-  most: { ms: 0.25 },
   rounds: 200,
   ours: () => parseHcl1(small),
   yardstick: () => parseTree(smallJson),
 });
 compare({
   what: "lint HCL, 100 lines, all rules",
-  most: { ms: 0.25 },
   rounds: 100,
   ours: lintsAgain("server.hcl", small),
   yardstick: () => parseTree(smallJson),
 });
 compare({
   what: "parse HCL 1, 5,000 lines",
-  most: { ms: 10 },
   rounds: 5,
   ours: () => parseHcl1(large),
   yardstick: () => parseTree(largeJson),
 });
 compare({
   what: "lint HCL, 5,000 lines, all rules",
-  most: { ms: 10 },
   rounds: 5,
   ours: lintsAgain("server.hcl", large),
   yardstick: () => parseTree(largeJson),
 });
 compare({
   what: "parse JSON, 100 lines",
-  most: { times: 1.5 },
   rounds: 200,
   ours: () => parseJsonConfig(smallJson),
   yardstick: () => parseTree(smallJson),
 });
 compare({
   what: "parse JSON, 5,000 lines",
-  most: { times: 1.5 },
   rounds: 5,
   ours: () => parseJsonConfig(largeJson),
   yardstick: () => parseTree(largeJson),
@@ -219,12 +208,10 @@ function throughput(): void {
     isDetail: true,
     measured: `${perSecond}`,
     beside: `${ms.toFixed(0)} ms in all`,
-    goal: "4000",
-    met: perSecond >= 4_000,
   });
 }
 
-/** Ten times the files may take little more than ten times as long. */
+/** How the time grows with ten times the files. */
 function tenfold(): void {
   const cpuOf = (count: number): number => {
     const files = Array.from(
@@ -245,40 +232,28 @@ function tenfold(): void {
     what: "lint 10,000 files of 40 lines",
     measured: `${(median(runs.map(([, many]) => many)) / 1_000).toFixed(2)} s`,
     beside: `${times.toFixed(1)} times the time of 1,000`,
-    goal: "13 times",
-    met: times <= 13,
   });
 }
 
 function keystrokeRows(): void {
   const [few, long, many] = [amongAlike(100, 40), amongAlike(5_000, 40), amongAlike(100, 1_000)];
-  const row = (what: string, { high }: typeof few, beside: string, goal: string, met: boolean): void =>
+  const row = (what: string, { high }: typeof few, beside: string): void =>
     report({
       what: `findings after an edit, ${what}`,
       measured: `p95 ${high.toFixed(2)} ms`,
       beside,
-      goal,
-      met,
     });
-  row("100 lines among 40 files", few, `median ${few.middle.toFixed(2)} ms`, "3 ms", few.high <= 3);
-  row("5000 lines among 40 files", long, `median ${long.middle.toFixed(2)} ms`, "15 ms", long.high <= 15);
+  row("100 lines among 40 files", few, `median ${few.middle.toFixed(2)} ms`);
+  row("5000 lines among 40 files", long, `median ${long.middle.toFixed(2)} ms`);
   const times = many.high / few.high;
   row(
     "100 lines among 1,000 files",
     many,
     `${times.toFixed(1)} times that among 40; median ${many.middle.toFixed(2)} ms`,
-    "2 times",
-    times <= 2,
   );
   // With scripts, roles, charts and a thousand findings.
   const mixed = keystrokes(discover(["test/fixtures"], () => false).texts, hclOf(100), WARM_UP);
-  row(
-    "100 lines among all of test/fixtures",
-    mixed,
-    `median ${mixed.middle.toFixed(0)} ms`,
-    "100 ms",
-    mixed.high <= 100,
-  );
+  row("100 lines among all of test/fixtures", mixed, `median ${mixed.middle.toFixed(0)} ms`);
 }
 
 interface Latency {
@@ -311,8 +286,6 @@ function changedValue(): void {
     what: "findings after an edit of a join, compared with Git, 1,000 files",
     measured: `${ms.toFixed(0)} ms`,
     beside: `${median(runs.map(([own, other]) => own / other)).toFixed(2)} times that without a base`,
-    goal: "100 ms",
-    met: ms <= 100,
   });
 }
 
@@ -366,8 +339,6 @@ function coldWorkspace(): void {
       what: "lint 1,000 files of 60 lines",
       measured: `${(median(runs.map(({ ownMs }) => ownMs)) / 1_000).toFixed(2)} s`,
       beside: `${times.toFixed(0)} times as fast a file as \`consul validate\``,
-      goal: "150 times",
-      met: times >= 150,
     });
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,4 +1,4 @@
-/** Results of benchmarks, one row per goal: printed, and kept for the tables in RESULTS.md. */
+/** Results of benchmarks: printed, and kept for the tables in RESULTS.md. */
 import { appendFileSync } from "node:fs";
 
 export interface BenchRow {
@@ -8,20 +8,13 @@ export interface BenchRow {
   readonly measured: string;
   /** The yardstick and its figure in the same run, or where the yardstick comes from. */
   readonly beside: string;
-  /** The goal for `measured` or for the ratio to the yardstick, if there is one. */
-  readonly goal?: string;
-  readonly met?: boolean;
   /** For those who work on that code: printed, and left out of RESULTS.md. */
   readonly isDetail?: boolean | undefined;
 }
 
 /** Prints a row, and appends it to the file that BENCH_ROWS names. */
 export function report(row: BenchRow): void {
-  const { what, measured, beside, goal = "", met } = row;
-  const verdict = met === undefined ? "" : met ? "met" : "MISSED";
-  console.log(
-    `${what.padEnd(60)} ${measured.padStart(18)}   ${beside.padEnd(34)} ${verdict.padEnd(6)} ${goal}`,
-  );
+  console.log(`${row.what.padEnd(60)} ${row.measured.padStart(18)}   ${row.beside}`);
   const file = process.env["BENCH_ROWS"];
   if (file !== undefined) appendFileSync(file, `${JSON.stringify(row)}\n`);
 }

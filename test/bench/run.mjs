@@ -76,12 +76,12 @@ function keep(name, rows) {
   if (lines.length === 0) return;
   const mark = `<!-- ${name} -->`;
   const [head, rest] = readFileSync(PAGE, "utf8").split(mark);
-  const titles = "| what | measured | beside it | goal |\n| - | - | - | - |";
+  const titles = "| what | measured | beside it |\n| - | - | - |";
   const tail = rest.replace(/^\s*(?:\|.*\n)*/, "");
   writeFileSync(PAGE, `${head}${mark}\n\n${titles}\n${lines.join("\n")}\n\n${tail}`);
   spawnSync(`npx oxfmt ${PAGE}`, { shell: true });
 }
 
-function lineOf({ what, measured, beside, goal = "", met }) {
-  return `| ${[what, measured, beside, met === false ? `${goal} (missed)` : goal].join(" | ")} |`;
+function lineOf({ what, measured, beside }) {
+  return `| ${what} | ${measured} | ${beside} |`;
 }

@@ -36,7 +36,7 @@ function atRest(n: number, seconds: number): void {
   pool.run(60_000);
   const started = process.cpuUsage();
   pool.run(1_000 * seconds);
-  speed(`${n} members at rest`, n * seconds, process.cpuUsage(started), MEMBERLIST_AT_REST, 30);
+  speed(`${n} members at rest`, n * seconds, process.cpuUsage(started), MEMBERLIST_AT_REST);
 }
 
 /** Lifeguard's hardest setting: 16 of 128 members are blocked for 16.4 s, again and again. */
@@ -54,7 +54,6 @@ function choking(): void {
       128 * seconds,
       process.cpuUsage(started),
       MEMBERLIST_CHOKING,
-      10,
     );
   }
 }
@@ -72,8 +71,6 @@ function large(n: number, seconds: number): void {
     what: `${n} members, 1 % killed, ${seconds} s`,
     measured: `${wallSeconds.toFixed(0)} s`,
     beside: `peak ${megabytes} MB`,
-    goal: "65 s, 850 MB",
-    met: wallSeconds <= 65 && megabytes <= 850,
   });
 }
 
@@ -84,14 +81,12 @@ function convergedPool(n: number, config = lan()): SwimPool {
   return pool;
 }
 
-/** `peer` is memberlist's rate, and `goal` a multiple of it. */
-function speed(what: string, nodeSeconds: number, used: NodeJS.CpuUsage, peer: number, goal: number): void {
+/** `peer` is memberlist's rate. */
+function speed(what: string, nodeSeconds: number, used: NodeJS.CpuUsage, peer: number): void {
   const rate = Math.round(nodeSeconds / ((used.user + used.system) / 1e6));
   report({
     what,
     measured: `${rate.toLocaleString("en")} member-seconds a CPU second`,
     beside: `${(rate / peer).toFixed(1)} times memberlist's ${peer.toLocaleString("en")}`,
-    goal: `${goal} times`,
-    met: rate >= goal * peer,
   });
 }

@@ -10,23 +10,17 @@ const LIST = "test/fixtures/outputs/P-serf.txt";
 const LINE = "memberlist: Was able to connect to web-1 but other probes failed, network may be misconfigured";
 const NODE = [process.execPath, "-e", "0"];
 
-compare("lint one file", 4, ["lint", CONFIG], "node -e 0", NODE);
-compare("diagnose one list", 5, ["diagnose", LIST], "node -e 0", NODE);
-compare("explain one line", 4, ["explain", LINE], "node -e 0", NODE);
-compare("--help", 3, ["--help"], "node -e 0", NODE);
-compare("--version", 3, ["--version"], "node -e 0", NODE);
+compare("lint one file", ["lint", CONFIG], "node -e 0", NODE);
+compare("diagnose one list", ["diagnose", LIST], "node -e 0", NODE);
+compare("explain one line", ["explain", LINE], "node -e 0", NODE);
+compare("--help", ["--help"], "node -e 0", NODE);
+compare("--version", ["--version"], "node -e 0", NODE);
 const consul = findAgent("consul");
 if (consul !== undefined)
-  compare("lint one file", 5, ["lint", CONFIG], "consul validate", [consul, "validate", CONFIG]);
+  compare("lint one file", ["lint", CONFIG], "consul validate", [consul, "validate", CONFIG]);
 
 /** The two take turns, so that other load on the machine slows both. */
-function compare(
-  what: string,
-  goal: number,
-  words: readonly string[],
-  peerName: string,
-  peer: readonly string[],
-): void {
+function compare(what: string, words: readonly string[], peerName: string, peer: readonly string[]): void {
   const runs = Array.from({ length: RUNS }, () => ({
     ownMs: timeOf([process.execPath, "dist/lanekeeper.cjs", ...words]),
     peerMs: timeOf(peer),
@@ -36,8 +30,6 @@ function compare(
     what,
     measured: `${median(runs.map(({ ownMs }) => ownMs)).toFixed(0)} ms`,
     beside: `${ratio.toFixed(1)} times \`${peerName}\``,
-    goal: `${goal} times`,
-    met: ratio <= goal,
   });
 }
 

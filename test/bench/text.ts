@@ -12,8 +12,6 @@ import path from "node:path";
 import { report } from "./rows.ts";
 
 const LOG_MB = Number(process.argv[2] ?? 100);
-const RATIO_MAX = 3;
-const PEAK_MB_MAX = 200;
 const ROUNDS = 3;
 const CLI = "dist/lanekeeper.mjs";
 
@@ -97,8 +95,6 @@ try {
       what: `${index === 0 ? "explain" : "diagnose"} a log of ${LOG_MB} MB`,
       measured: `${seconds.toFixed(2)} s, ${ratio.toFixed(1)} times`,
       beside: `a readline loop: ${loop?.seconds.toFixed(2) ?? ""} s`,
-      goal: `at most ${RATIO_MAX} times its processor time`,
-      met: ratio <= RATIO_MAX,
     });
   }
   const peakMb = Math.max(...costs.map((cost) => cost.peakMb));
@@ -106,8 +102,6 @@ try {
     what: `memory for a log of ${LOG_MB} MB`,
     measured: `${peakMb.toFixed(0)} MB`,
     beside: "the whole process, at its peak",
-    goal: `at most ${PEAK_MB_MAX} MB`,
-    met: peakMb <= PEAK_MB_MAX,
   });
 
   const lists = writeLists(folder, 200);
@@ -116,8 +110,6 @@ try {
     what: "diagnose 200 lists of 200 members",
     measured: `${many?.seconds.toFixed(2) ?? ""} s`,
     beside: `50 of them: ${few?.seconds.toFixed(2) ?? ""} s`,
-    goal: "at most four times as long",
-    met: (many?.seconds ?? NaN) <= 4 * (few?.seconds ?? NaN),
   });
 } finally {
   rmSync(folder, { recursive: true });

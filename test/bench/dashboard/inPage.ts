@@ -1,5 +1,5 @@
 /**
- * The part of rows D1 and D3 that runs in the dashboard's own page, with a sample pool of 10,000: measures single functions
+ * The part of the benchmark that runs in the dashboard's own page, with a sample pool of 10,000: measures single functions
  * of the page, and how long a user waits.
  */
 import { parseFilter } from "../../../engine/view/filter.ts";

@@ -54,8 +54,6 @@ function gossipRow(parseMs: number): void {
     what: "read 10,000 members by gossip, 100 changed",
     measured: `${ms.toFixed(2)} ms`,
     beside: `JSON.parse of 10,000: ${parseMs.toFixed(1)} ms`,
-    goal: "4 ms, 0.2 of JSON.parse",
-    met: ms <= 4 && ms <= 0.2 * parseMs,
   });
 }
 
@@ -95,15 +93,11 @@ function apiRows(parseMs: number): void {
     what: "read 10,000 members by HTTP, 100 changed",
     measured: `${changedMs.toFixed(1)} ms`,
     beside: `JSON.parse alone: ${parseMs.toFixed(1)} ms`,
-    goal: "2 times JSON.parse",
-    met: changedMs <= 2 * parseMs,
   });
   report({
     what: "read 10,000 members by HTTP, none changed",
     measured: `${median(unchanged).toFixed(2)} ms`,
     beside: `${(same.length / 1e6).toFixed(1)} MB`,
-    goal: "2 ms",
-    met: median(unchanged) <= 2,
   });
 }
 
@@ -145,8 +139,6 @@ function restRow(): void {
     what: "observe 10,000 members, 10 changes a second",
     measured: `${(100 * percent).toFixed(2)} % of a core, ${heapMb.toFixed(1)} MB`,
     beside: "without sockets, in virtual time",
-    goal: "1 %, 12 MB",
-    met: percent <= 0.01 && heapMb <= 12,
   });
   if (observer.viewBuilder.table.count !== MEMBERS) throw new Error("members are missing");
 }

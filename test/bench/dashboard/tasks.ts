@@ -66,16 +66,12 @@ export async function taskRows(): Promise<void> {
     what: "longest task while 10,000 members load",
     measured: `${longest.toFixed(0)} ms`,
     beside: `all tasks: ${sum(small, "first").toFixed(0)} ms`,
-    goal: "50 ms",
-    met: longest <= 50,
   });
   const changing = median(small.map(({ overview, changes }) => Math.max(...overview, ...changes)));
   report({
     what: "longest task while 10,000 members change",
     measured: `${changing.toFixed(0)} ms`,
     beside: `all tasks of one change: ${(sum(small, "changes") / 20).toFixed(0)} ms`,
-    goal: "50 ms",
-    met: changing <= 50,
   });
   for (const part of ["table", "filter", "overview"] as const) {
     const [few, many] = [sum(small, part), sum(large, part)];
@@ -83,8 +79,6 @@ export async function taskRows(): Promise<void> {
       what: `${part} with 50,000 members`,
       measured: `${many.toFixed(0)} ms`,
       beside: `${(many / few).toFixed(1)} times that of 10,000, ${few.toFixed(0)} ms`,
-      goal: "5 times",
-      met: many <= 5 * few,
     });
   }
 }

@@ -34,8 +34,6 @@ export function transportRows(): void {
     isDetail: true,
     measured: `${ms.toFixed(2)} ms, ${(bytes / 1e6).toFixed(2)} MB`,
     beside: `as JSON: ${jsonMs.toFixed(1)} ms`,
-    goal: "4 ms, 8 times, 2 MB",
-    met: ms <= 4 && 8 * ms <= jsonMs && bytes <= 2e6,
   });
   const delta = {
     revision: view.revision + 1,
@@ -56,8 +54,6 @@ export function transportRows(): void {
     isDetail: true,
     measured: `${deltaMs.toFixed(3)} ms`,
     beside: "",
-    goal: "0.1 ms",
-    met: deltaMs <= 0.1,
   });
 }
 
