@@ -11,6 +11,7 @@ import {
   everySees,
   killAndExpectSuspicion,
   listen,
+  runAheadOfOtherWork,
   shown,
   shownAsListed,
 } from "./watching.ts";
@@ -19,6 +20,8 @@ const isFull = process.env["LK_FULL"] === "1";
 const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
 /** Ten in the full run; each Consul agent takes half a second of processor time to start. */
 const KILLS = isFull ? 10 : 2;
+
+runAheadOfOtherWork();
 
 describe.each([
   { net: `${LOOPBACK}.9`, key: undefined },

@@ -16,9 +16,12 @@ import {
 } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { worded } from "../support/worded.ts";
+import { runAheadOfOtherWork } from "./watching.ts";
 
 const agents: RunningAgent[] = [];
 const pools: MemberPool[] = [];
+runAheadOfOtherWork();
+
 afterAll(async () => {
   await Promise.all(pools.map((pool) => pool.detach()));
   await Promise.all(agents.map((agent) => agent.stop()));

@@ -4,11 +4,14 @@ import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { readOpenMetrics } from "../engine/observe/metrics/readOpenMetrics.ts";
+import { runAheadOfOtherWork } from "./watching.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const POOLS = [`${LOOPBACK}.1`, `${LOOPBACK}.2`] as const;
 const SILENT = `${LOOPBACK}.3.1:7946`;
 const METRICS = `${LOOPBACK}.9.1:9461`;
+
+runAheadOfOtherWork();
 
 describe.skipIf(isSkipped)("metrics of two pools of serf agents", () => {
   const agents: RunningAgent[] = [];

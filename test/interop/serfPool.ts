@@ -9,6 +9,7 @@ import {
   everySees,
   killAndExpectSuspicion,
   listen,
+  runAheadOfOtherWork,
   shownAsListed,
 } from "./watching.ts";
 
@@ -21,6 +22,8 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
     const isSkipped = skip("interop", findAgent(program) !== undefined, `${program} is not installed`);
     const members: RunningAgent[] = [];
     const pools: GuestPool[] = [];
+
+    runAheadOfOtherWork();
 
     beforeAll(async () => {
       if (isSkipped) return;

@@ -5,6 +5,7 @@ import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { flap } from "./flapping.ts";
 import { MergedPool } from "./memberPools.ts";
+import { runAheadOfOtherWork } from "./watching.ts";
 
 const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 // Our 40 members share one thread. If a busy machine starves it for 7 s, a LAN pool rightly declares them failed. A WAN
@@ -16,6 +17,8 @@ const pool = new MergedPool({
   compress: true,
   profile: "wan",
 });
+runAheadOfOtherWork();
+
 afterAll(() => pool.stop());
 
 it.skipIf(isSkipped)(

@@ -1,5 +1,6 @@
 /** Watching real agents in a test: attach, compare what we show with what they list, kill and listen. */
-import { expect } from "vitest";
+import { constants, getPriority, setPriority } from "node:os";
+import { beforeAll, expect } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachGuest } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
@@ -7,6 +8,22 @@ import type { PoolEvent } from "../../engine/view/event.ts";
 import { memberRow, type MemberRow, type PoolType } from "../../engine/view/view.ts";
 import type { AttachRequest } from "../../engine/view/poolProtocol.ts";
 import { eventually, type ListedMember, type RunningAgent } from "../support/agents/agents.ts";
+
+/**
+ * For tests that count on every probe being answered within half a second: this process and the agents that it
+ * starts get the processor before other work. Only root may ask for that.
+ */
+export function runAheadOfOtherWork(): void {
+  beforeAll(() => {
+    const usual = getPriority();
+    try {
+      setPriority(constants.priority.PRIORITY_HIGH);
+    } catch {
+      return undefined;
+    }
+    return () => setPriority(usual);
+  });
+}
 
 export interface Place {
   readonly host: string;
