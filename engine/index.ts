@@ -37,7 +37,8 @@ export type {
   RecordingRequest,
 } from "./observe/recording/recordingProtocol.ts";
 export { MEMBER_NAME, refusalOfPool } from "./observe/client/admission.ts";
-export { coveringRanges, missingRanges, wanSeeds } from "./observe/client/ranges.ts";
+export { contactable, coveringRanges, missingRanges } from "./observe/client/ranges.ts";
+export { isRemembered, memoryOf } from "./observe/client/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
 export type { Confirmation } from "./diagnose/verdict/checks.ts";
 export { waitsForUser } from "./observe/client/problems.ts";
@@ -68,7 +69,7 @@ export type { EventLog, PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isInFinding, roleOf, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
-export { isAnswering, poolVerdict } from "./view/poolVerdict.ts";
+export { isAnswering } from "./view/poolVerdict.ts";
 export { compareReasons, findingsOf, hasReason, outcomeOf, type Outcome } from "./view/verdict.ts";
 export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
@@ -76,8 +77,10 @@ export type { KeyringAnswer } from "./view/keyring.ts";
 export type * from "./view/cluster.ts";
 export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
-export { areLinked, federatedWith, wanAddressesOf } from "./view/federation.ts";
+export { areLinked, lanAddressesOf, wanAddressesOf } from "./view/federation.ts";
 export { isApiOf, listsAgentOf, raftFor } from "./view/sameCluster.ts";
+export { ownDatacenter } from "./view/datacenters.ts";
+export { byProminence, hasOutage } from "./view/clusterVerdict.ts";
 export { WholeCluster, type Place } from "./view/wholeCluster.ts";
 export { isRingView } from "./view/ring.ts";
 
@@ -91,6 +94,7 @@ export type {
   AttachRequest,
   JoinPlan,
   MemberProbe,
+  PoolMemory,
   PoolQuestions,
   PreflightReport,
   ProbeAnswer,

@@ -8,7 +8,7 @@ import { Dashboards } from "./dashboard/dashboards.ts";
 import { registerExplain } from "./explain.ts";
 import { registerLinting } from "./linting/registerLinting.ts";
 import { registerCommands } from "./log.ts";
-import { registerNotices } from "./mergeNotifications.ts";
+import { registerNotices } from "./notifications.ts";
 import { registerLastSession } from "./pools/lastSession.ts";
 import { registerSharedRaft } from "./pools/sharedRaft.ts";
 import { registerRecordingEditor } from "./recording/recordings.ts";

@@ -206,3 +206,8 @@ export function cancellable<T>(
     }),
   );
 }
+
+/** A notification turns `[text](command:…)` into a link, and the text has names from the network. */
+export function withoutLinks(text: string): string {
+  return text.replaceAll("](", "] (");
+}

@@ -6,7 +6,7 @@ import { COMMANDS, STATUS_CLICK } from "./contributions.ts";
 import { onCommand } from "./log.ts";
 import type { Services } from "./services.ts";
 import { onSettingsChange, readSettings } from "./settings.ts";
-import { barSummary } from "./statusSummary.ts";
+import { barSummary, type BarSummary } from "./statusSummary.ts";
 
 const ICONS = { merged: "warning", trouble: "warning", unknown: "question", well: "broadcast" } as const;
 
@@ -28,7 +28,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
     const isAllTest = pools.length > 0 && real.length === 0;
     const summary = barSummary(
       isAllTest ? pools : real,
-      (id) => statuses.clusterOf(id)?.whole?.view ?? sessions.get(id)?.view,
+      (id) => statuses.clusterOf(id)?.whole?.view,
       mergeNotices !== "off",
     );
     poolId = summary.poolId;
@@ -36,11 +36,9 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
       return item.hide();
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
-    const icon = summary.reason?.kind === "silent" ? "warning" : ICONS[summary.outcome];
-    item.text = `$(${isAllTest ? "beaker" : icon}) ${text}`;
-    const isLoud =
-      summary.outcome === "merged" && summary.reason?.finding?.certainty !== "possible" && !isAllTest;
-    item.backgroundColor = isLoud ? new vscode.ThemeColor("statusBarItem.warningBackground") : undefined;
+    const { icon, background } = isAllTest ? { icon: "beaker" } : looksOf(summary);
+    item.text = `$(${icon}) ${text}`;
+    item.backgroundColor = background && new vscode.ThemeColor(`statusBarItem.${background}Background`);
     item.tooltip = [
       ...[...pools].sort((a, b) => compareNames(a.name, b.name)).map(poolText),
       ...running.map(({ session, request }) => t`Recording ${session.pool.name} to ${request.path}`),
@@ -55,6 +53,13 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
     recordings.running.onChange(show),
     onSettingsChange(show),
   );
+}
+
+function looksOf({ outcome, reason }: BarSummary): { icon: string; background?: "error" | "warning" } {
+  if (reason?.isOutage === true) return { icon: "error", background: "error" };
+  if (outcome === "merged" && reason?.finding?.certainty !== "possible")
+    return { icon: "warning", background: "warning" };
+  return { icon: reason?.kind === "silent" ? "warning" : ICONS[outcome] };
 }
 
 function poolText(pool: PoolStatus): string {

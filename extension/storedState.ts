@@ -18,6 +18,7 @@ const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
   "lanekeeper.attachedPools": t`the pools of the last session`,
   "lanekeeper.attachedRanges": t`the IP ranges of the last session`,
+  "lanekeeper.poolMemories": t`remembered members`,
   "lanekeeper.quietPools": t`pools without notifications`,
   "lanekeeper.meantPools": t`which datacenters are one pool`,
   "lanekeeper.runbooks": t`runbooks`,

@@ -3,7 +3,7 @@
   import type { Component } from "svelte";
   import { poolStatus } from "../engine/view/poolStatus.ts";
   import { hasReason } from "../engine/view/verdict.ts";
-  import { isOld, lastAnswerMs } from "../engine/view/poolVerdict.ts";
+  import { isOld } from "../engine/view/poolVerdict.ts";
   import type { PoolView } from "../engine/view/view.ts";
   import { clockText, durationText } from "../engine/view/formatting.ts";
   import Button from "./controls/Button.svelte";
@@ -60,12 +60,12 @@
     if (view === undefined) return undefined;
     const { id, name, environment } = view.info;
     const title = pools.find((each) => each.id === id) ?? { id, name, address: "", environment };
-    return poolStatus(title, view, pool.lack?.kind === "detached", pool.isLive ? nowMs : view.atMs);
+    return poolStatus(title, dashboard.whole);
   });
-  const ageMs = $derived(Math.max(0, nowMs - (view === undefined ? 0 : lastAnswerMs(view))));
+  const ageMs = $derived(Math.max(0, nowMs - (status?.answeredAtMs ?? 0)));
   const isStale = $derived(
     (status !== undefined && hasReason(status, "silent")) ||
-      (pool.isLive && view !== undefined && isOld(view, nowMs)),
+      (pool.isLive && dashboard.whole?.pools.every((each) => isOld(each.view, nowMs)) === true),
   );
   const Shown = $derived(COMPONENTS[page]);
 
@@ -135,7 +135,9 @@
   {:else if cluster !== undefined}
     <ClusterBar {cluster} {status} />
   {/if}
-  <OtherPools pools={pools.filter(({ id, partOf }) => id !== view?.info.id && partOf === undefined)} />
+  <OtherPools
+    pools={pools.filter(({ id, partOf }) => id !== (status?.partOf ?? status?.id) && partOf === undefined)}
+  />
   <Messages />
   <div id="page" class="page page-{page}" role="tabpanel" aria-labelledby={`tab-${page}`}>
     {#if page === "separate" && remedy.runbook !== undefined}

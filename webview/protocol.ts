@@ -70,7 +70,7 @@ export type Push =
       readonly kind: "federation";
       readonly ids: readonly string[];
       readonly changed: readonly PostedView[];
-      readonly wanLog?: EventLog;
+      readonly logs?: readonly (readonly [poolId: string, log: EventLog])[];
     }
   | { readonly kind: "result"; readonly result: CheckResult }
   | { readonly kind: "remediation"; readonly remediation: Remediation }

@@ -20,6 +20,9 @@ import { censusBlocks, findingTitle } from "../diagnose/verdict/diagnosisText.ts
 import { capital } from "../view/formatting.ts";
 import { isSeenWhole, poolVerdict } from "../view/poolVerdict.ts";
 import { leaderSentences } from "../view/servers.ts";
+import { datacentersOf } from "../view/clusterDatacenters.ts";
+import { datacenterLine } from "../view/datacenters.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
 import { hasReason, mergesOf, outcomeOf, type ReasonKind, type Verdict } from "../view/verdict.ts";
 import type { PoolEvent } from "../view/event.ts";
 import { isAboutHealth } from "../view/findingKinds.ts";
@@ -58,7 +61,7 @@ export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
 };
 
 /** The published shape; `version` grows when it changes. */
-export function poolJson(view: PoolView): unknown {
+export function poolJson(view: PoolView, verdict = poolVerdict(view)): unknown {
   const report = preflightReport(view);
   const isRing = isRingView(view);
   return {
@@ -73,7 +76,7 @@ export function poolJson(view: PoolView): unknown {
       attach: view.info.attach,
       isWhole: isSeenWhole(view),
     },
-    ...verdictJson(poolVerdict(view)),
+    ...verdictJson(verdict),
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
@@ -86,6 +89,15 @@ export function poolJson(view: PoolView): unknown {
       return { name, address: ip, port, state, incarnation, tags, datacenter, versions, ...ring };
     }),
   };
+}
+
+export function clusterJson({ view, verdict }: WholeCluster): unknown {
+  const findings = view.findings.map((finding) => namedFinding(view, finding));
+  return { version: 1, cluster: { states: countStates(view), findings, ...verdictJson(verdict) } };
+}
+
+export function datacentersPart(whole: WholeCluster): Block[] {
+  return [rows(datacentersOf(whole).map((each) => [each.name, datacenterLine(each)]))];
 }
 
 export function verdictJson(verdict: Verdict): object {
@@ -145,8 +157,7 @@ export function censusPart({ census, info }: PoolView): Block[] {
 }
 
 /** The verdict, to be printed before the findings; nothing for a merge, whose finding says it all. */
-export function verdictPart(view: PoolView): Block[] {
-  const verdict = poolVerdict(view);
+export function verdictPart({ view, verdict }: WholeCluster): Block[] {
   if (mergesOf(verdict).length > 0) return [];
   const states = shownMembers(view).map(({ state }) => state);
   const counts = [...new Set(states)]

@@ -42,29 +42,45 @@ export interface MemberGroup {
   readonly states?: Uint8Array;
 }
 
-/** `1 of 3 servers · 12 clients, 1 failed`, or without servers `5 members`. */
+/**
+ * `3 of 3 servers · 12 clients, 1 failed · leader a-1 · 1 server to spare`, or without servers `5 members`. What is
+ * wrong comes early, because the sidebar cuts off the end.
+ */
 export function datacenterLine(group: MemberGroup): string {
-  const { view, ids } = group;
+  const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
   if (servers.length === 0) return headCount(group, "member").join(", ");
-  const clients = { ...group, ids: ids.filter((id) => !isServer(view, id)) };
-  const parts = [serversText({ ...group, ids: servers })];
-  if (clients.ids.length > 0) parts.push(headCount(clients, "client").join(", "));
+  const clients = ids.filter((id) => !isServer(view, id));
+  const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
+  // A summary counts only voters. One with more of them is of more than this side, or out of date.
+  const name = shownDatacenter(view, servers[0] ?? 0);
+  const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
+  const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
+  const parts = [t`${running} of ${size}{1 server|# servers}`];
+  if (leader === "") parts.push(t`no leader`);
+  if (clients.length > 0) parts.push(headCount({ ...group, ids: clients }, "client").join(", "));
   else if (view.info.poolType === "wan") parts.push(t`only servers seen`);
+  if (leader) parts.push(t`leader ${leader}`);
+  if (mayFail !== undefined)
+    parts.push(mayFail === 0 ? t`no server to spare` : t`${mayFail}{1 server|# servers} to spare`);
   return parts.join(" · ");
 }
 
-function serversText({ view, ids, states = view.columns.state }: MemberGroup): string {
-  const running = ids.filter((id) => takesPart(stateOf(states[id])));
+function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number {
   const listed = ids.filter((id) => !hasLeft(stateOf(states[id])) || isMissed(view, id));
-  const expected = running.map((id) => Number(tagRecord(view, id)["expect"]) || 0);
-  return t`${running.length} of ${Math.max(listed.length, ...expected)}{1 server|# servers}`;
+  return Math.max(listed.length, ...listed.map((id) => Number(tagRecord(view, id)["expect"]) || 0));
 }
 
 /** `12 clients`, followed by how many of them aren't alive: `1 failed`, `2 left`. */
 export function headCount(group: MemberGroup, noun: "member" | "client"): string[] {
   const { view, ids, states = view.columns.state } = group;
-  const words = { failed: t`failed`, suspect: t`suspect`, leaving: t`leaving`, left: t`left` };
+  const words = {
+    failed: t`failed`,
+    suspect: t`suspect`,
+    leaving: t`leaving`,
+    left: t`left`,
+    unknown: t`unknown`,
+  };
   const others = Object.entries(words).flatMap(([state, word]) => {
     const count = ids.filter((id) => stateOf(states[id]) === state).length;
     return count === 0 ? [] : `${wholeText(count)} ${word}`;

@@ -1,4 +1,9 @@
 /** Which observed pools belong together: a WAN pool, and the LAN pools whose servers are in it. */
+import type { Address } from "../base/address.ts";
+import { groupBy } from "../base/collections.ts";
+import { hasWanPool, productOfRole } from "../base/products.ts";
+import { ownDatacenter } from "./datacenters.ts";
+import { isInPool } from "./memberStates.ts";
 import { roleOf } from "./role.ts";
 import { memberRow, type MemberId, type MemberRow, type PoolView } from "./view.ts";
 
@@ -12,7 +17,7 @@ function serversOf(view: PoolView): MemberRow[] {
  * The same for a server in its LAN pool and in the WAN pool, where its name ends with its datacenter. Its two
  * addresses may differ, so the node id comes first.
  */
-export function serverKey({ name, datacenter, tags, ip }: MemberRow): string {
+function serverKey({ name, datacenter, tags, ip }: MemberRow): string {
   const wanName = name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;
   return `${wanName} ${tags["id"] ?? ip}`;
 }
@@ -23,19 +28,39 @@ export function areLinked(wan: PoolView, lan: PoolView): boolean {
   return serversOf(lan).some((server) => keys.has(serverKey(server)));
 }
 
-/** Those of `others` that are in one federation with `view`. Without the WAN pool, there are none. */
-export function federatedWith(view: PoolView, others: readonly PoolView[]): PoolView[] {
-  const wan = view.info.poolType === "wan" ? view : others.find((other) => areLinked(other, view));
-  return wan === undefined ? [] : others.filter((other) => other === wan || areLinked(wan, other));
-}
-
 /** Where the alive servers of a Consul LAN pool listen for their WAN pool. */
-export function wanAddressesOf(view: PoolView): { readonly ip: string; readonly port: number }[] {
+export function wanAddressesOf(view: PoolView): Address[] {
   return (view.info.poolType === "lan" ? serversOf(view) : []).flatMap(
     ({ state, ip, port: lanPort, tags }) => {
       const port = Number(tags["wan_join_port"]);
-      const isPort = Number.isInteger(port) && port > 0 && port < 65_536 && port !== lanPort;
-      return state === "alive" && isPort ? [{ ip, port }] : [];
+      return state === "alive" && isPort(port) && port !== lanPort ? [{ ip, port }] : [];
     },
   );
+}
+
+/** Each pool that is read takes a thread and a guest's traffic. */
+const DATACENTERS_MAX = 20;
+
+/**
+ * By datacenter, other than that of `lan`, where its servers probably listen for their LAN pool. The WAN pool
+ * doesn't say, so the two ports are taken to be as far apart as in `lan`, or as Consul's defaults.
+ */
+export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<string, Address[]> {
+  const own = lan?.info.poolType === "lan" ? lan : undefined;
+  const [known] = own === undefined ? [] : serversOf(own);
+  const apart = Number(known?.tags["wan_join_port"]) - Number(known?.port) || 1;
+  const servers = serversOf(wan).filter(
+    ({ state, datacenter, tags }) =>
+      isInPool(state) &&
+      hasWanPool(productOfRole(tags["role"]) ?? "serf") &&
+      datacenter !== (own && ownDatacenter(own)),
+  );
+  const addressOf = ({ ip, port, state }: MemberRow): Address[] =>
+    state === "alive" && isPort(port - apart) ? [{ ip, port: port - apart }] : [];
+  const datacenters = [...groupBy(servers, ({ datacenter }) => datacenter)].slice(0, DATACENTERS_MAX);
+  return new Map(datacenters.map(([name, all]) => [name, all.flatMap(addressOf)]));
+}
+
+function isPort(port: number): boolean {
+  return Number.isInteger(port) && port > 0 && port < 65_536;
 }

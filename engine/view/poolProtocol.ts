@@ -6,6 +6,7 @@ import type { Address } from "../base/address.ts";
 import type { RaftKind } from "../base/products.ts";
 import type { Via } from "../base/via.ts";
 import type { CheckResult } from "./checkResult.ts";
+import type { Origin } from "./columns.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
@@ -75,6 +76,13 @@ export interface KubeAccess {
   readonly socket?: string | undefined;
 }
 
+/** What a guest knew of a pool when it last observed it. */
+export interface PoolMemory {
+  readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
+  /** During a merge: where each member came from, by name and address. It counts until then, ms since 1970. */
+  readonly sides?: { readonly untilMs: number; readonly origins: readonly (readonly [string, Origin])[] };
+}
+
 /** Which pool to watch, how, and within which limits. */
 export interface AttachRequest {
   /** Stable id of the attachment, becomes `PoolInfo.id`. */
@@ -86,8 +94,10 @@ export interface AttachRequest {
   readonly environment: PoolInfo["environment"];
   /** The one address that the user named; the host may be a host name. */
   readonly seed: { readonly host: string; readonly port: number };
+  /** Its members are asked if `seed` is down. */
+  readonly memory?: PoolMemory | undefined;
   /** The member that the user says is behind `seed`, a tunnel. It is checked by a ping. */
-  readonly seedMember?: string;
+  readonly seedMember?: string | undefined;
   /** What all TCP connections go through. With it, no UDP is sent, and the far end resolves host names. */
   readonly via?: Via;
   /** The control socket of an `SshLogin` that the caller keeps open; if absent, the process logs in itself. */

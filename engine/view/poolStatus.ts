@@ -1,12 +1,28 @@
-/** A pool's verdict in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
+/** A cluster's verdict in a few words, with its counts: what the status bar, the tree, tabs and pages show. */
 import { series, t, textOf } from "../base/message.ts";
-import { isMerge, titleOf } from "./findingKinds.ts";
+import {
+  byProminence,
+  hasOutage,
+  type ClusterReason,
+  type ClusterVerdict,
+  type JoinedPools,
+} from "./clusterVerdict.ts";
+import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
+import { countsServers, isMerge, titleOf } from "./findingKinds.ts";
 import { durationText } from "./formatting.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs, poolVerdict } from "./poolVerdict.ts";
 import { edgeOfFinding } from "./remediation.ts";
-import { compareReasons, hasReason, type Outcome, type Reason, type ReasonKind } from "./verdict.ts";
-import { countStates, isTest, memberName, type FindingRow, type PoolInfo, type PoolView } from "./view.ts";
+import { hasReason, type Outcome, type ReasonKind } from "./verdict.ts";
+import {
+  countStates,
+  isTest,
+  memberName,
+  type FindingRow,
+  type PoolInfo,
+  type PoolProblem,
+  type PoolView,
+} from "./view.ts";
 
 export interface PoolStatus {
   readonly id: string;
@@ -19,12 +35,14 @@ export interface PoolStatus {
   readonly meant?: readonly MeantPool[];
   /** Other observed pools that have turned out to be this one. */
   readonly sameAs?: readonly Pick<PoolStatus, "id" | "name" | "address">[];
-  /** Set for a WAN pool or an API that adds to another pool: the id of that one, whose status covers both. */
+  /** It is no longer asked, or a problem keeps the observer from asking. */
+  readonly isFailing?: boolean;
+  /** Unless this pool stands for its cluster, the id of the one that does. */
   readonly partOf?: string | undefined;
   /** IP ranges whose members are listed, but not contacted. */
   readonly leftOut?: readonly string[];
-  /** Why the WAN pool that its servers advertise isn't read. */
-  readonly wanNote?: string | undefined;
+  /** Why pools of its cluster aren't read. */
+  readonly unread?: readonly string[];
   /** Whether it belongs to a test cluster, on loopback or in virtual time. */
   readonly isTest: boolean;
   /** Undefined if it is not known. */
@@ -46,6 +64,7 @@ export interface BriefReason {
   readonly label: string;
   readonly sentence: string;
   readonly finding?: Pick<FindingRow, "certainty">;
+  readonly isOutage?: boolean;
 }
 
 /** Two sides that are meant to be one pool. */
@@ -58,7 +77,16 @@ export interface MeantPool {
 /** The parts of a status that don't come from the view. */
 export type PoolTitle = Pick<
   PoolStatus,
-  "id" | "name" | "address" | "environment" | "meant" | "sameAs" | "partOf" | "leftOut" | "wanNote"
+  | "id"
+  | "name"
+  | "address"
+  | "environment"
+  | "meant"
+  | "sameAs"
+  | "partOf"
+  | "leftOut"
+  | "unread"
+  | "isFailing"
 >;
 
 /** The most names that a row or the status bar has room for. */
@@ -67,14 +95,13 @@ export const NAMED_MAX = 2;
 /** One click confirms at most so many IP ranges, because its label has to name them all. */
 export const RANGES_NAMED_MAX = 3;
 
-/** `view` is undefined before the first answer. `isFailing`: a problem keeps the observer from asking. */
+/** `cluster` is undefined before the first answer. */
 export function poolStatus(
   title: PoolTitle,
-  view: PoolView | undefined,
-  isFailing: boolean,
-  nowMs: number,
+  cluster: (JoinedPools & { readonly verdict: ClusterVerdict }) | undefined,
 ): PoolStatus {
-  const { outcome, reasons } = poolVerdict(view, { ...title, nowMs, isFailing });
+  const { view, pools = [] } = cluster ?? {};
+  const { outcome, reasons }: ClusterVerdict = cluster?.verdict ?? poolVerdict(undefined, title);
   const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
   return {
     ...title,
@@ -85,11 +112,12 @@ export function poolStatus(
       .filter(({ kind }, at) => kind !== reasons[at - 1]?.kind)
       .map((reason) => ({
         kind: reason.kind,
-        label: labelOf(reason, view, nowMs),
+        label: labelOf(reason, reason.view ?? view, pools[0]?.nowMs ?? 0),
+        ...(reason.isOutage === true && { isOutage: true }),
         sentence: textOf(reason.sentence),
         ...(reason.finding && { finding: { certainty: reason.finding.certainty } }),
       })),
-    answeredAtMs: view === undefined ? 0 : lastAnswerMs(view),
+    answeredAtMs: Math.max(0, ...pools.map((pool) => lastAnswerMs(pool.view))),
     alive,
     suspect: view?.info.attach === "api" ? undefined : suspect,
     failed,
@@ -97,7 +125,7 @@ export function poolStatus(
 }
 
 function labelOf(
-  { kind, finding, names = [] }: Reason<FindingRow>,
+  { kind, finding, names = [], isOutage = false }: ClusterReason,
   view: PoolView | undefined,
   nowMs: number,
 ): string {
@@ -112,10 +140,14 @@ function labelOf(
       );
     case "problem":
     case "doubt":
-      return finding === undefined ? "" : findingLabel(view, finding);
+      return finding === undefined ? "" : findingLabel(view, finding, isOutage);
     case "silent":
     case "waiting":
       return t`no answer for ${durationText(nowMs - lastAnswerMs(view))}`;
+    case "unheard":
+      return t`no answer from ${view.info.name}`;
+    case "offWan":
+      return t`${named} out of reach over the WAN`;
     case "split":
       return t`split in two`;
     case "failed":
@@ -123,7 +155,10 @@ function labelOf(
     case "suspect":
       return t`${named} suspect`;
     case "election":
-      return t`no leader`;
+      return t`no leader in ${series(
+        (view.servers ?? []).flatMap(({ cluster, leader }) => (leader === "" ? cluster : [])),
+        NAMED_MAX,
+      )}`;
     case "serverLeft":
       return t`${named} just left`;
     case "returned":
@@ -144,11 +179,31 @@ export function mergeLabel(certainty: FindingRow["certainty"] | undefined, other
   return others === "" ? label : t`${label} with ${others}`;
 }
 
-function findingLabel(view: PoolView, finding: FindingRow): string {
+function findingLabel(view: PoolView, finding: FindingRow, isOutage: boolean): string {
   const title = titleOf(finding.kind);
+  const place = datacenterOfFinding(view, finding);
+  if (isOutage && place !== "")
+    return countsServers(finding) ? t`${title} in ${place}` : `${place}: ${textOf(title)}`;
   const names = finding.members.map((id) => memberName(view, id));
   const label = names.length === 0 ? textOf(title) : t`${title}: ${series(names, NAMED_MAX)}`;
   return finding.certainty === "possible" ? `${label}?` : label;
+}
+
+export interface Outage {
+  /** Its datacenter; "" if that is unknown. */
+  readonly place: string;
+  readonly finding: FindingRow;
+}
+
+export function outagesOf({ reasons }: ClusterVerdict): Outage[] {
+  return reasons.flatMap(({ isOutage, view, finding }) =>
+    isOutage && view && finding ? { place: datacenterOfFinding(view, finding), finding } : [],
+  );
+}
+
+function datacenterOfFinding(view: PoolView, { members: [first] }: FindingRow): string {
+  if (first !== undefined) return shownDatacenter(view, first);
+  return view.info.poolType === "lan" ? ownDatacenter(view) : "";
 }
 
 /** The datacenters that have merged, the pool's own first; empty if they are unknown. */
@@ -169,16 +224,23 @@ export function worstText({ reasons }: PoolStatus): string {
   return shown.map(({ label }) => label).join(" · ");
 }
 
+/** When all members are down, one of them says enough. */
+export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
+  const keyOf = (problem: PoolProblem) =>
+    ["noListener", "unreachable", "timeout"].includes(problem.kind) ? "down" : problem;
+  return [...new Map(view?.problems.map((each) => [keyOf(each), each])).values()];
+}
+
 /** Whether it is worth a look even while the user is at another pool. */
 export function isUrgent(status: PoolStatus): boolean {
-  return status.outcome === "merged" || hasReason(status, "silent");
+  return status.outcome === "merged" || hasOutage(status) || hasReason(status, "silent", "unheard");
 }
 
 /** The worst first; equally bad ones by name. Test clusters come last, whatever happens there. */
 export function byUrgency(a: PoolStatus, b: PoolStatus): number {
   return (
     Number(a.isTest) - Number(b.isTest) ||
-    compareReasons(a.reasons[0], b.reasons[0]) ||
+    byProminence(a.reasons[0], b.reasons[0]) ||
     compareNames(a.name, b.name)
   );
 }

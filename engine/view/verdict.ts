@@ -1,6 +1,6 @@
 /**
  * Is this cluster all right? Only `judge` answers that: for an examination (`diagnose/verdict/examine.ts`), and
- * again whenever its view is shown (`poolVerdict.ts`). Screens only put the verdict into words.
+ * for a view at its age (`poolVerdict.ts`). Screens put the verdict of their `WholeCluster` into words.
  *
  * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
  */
@@ -24,8 +24,12 @@ const OUTCOME_OF = {
   problem: "trouble",
   /** The two sides no longer gossip, but still list each other's members. */
   pastMerge: "trouble",
+  /** Servers that run, but that the WAN pool has lost. */
+  offWan: "trouble",
   failed: "trouble",
   suspect: "trouble",
+  /** One pool of the cluster is silent, while others answer. */
+  unheard: "unknown",
   /** A finding that is merely possible, or may be intended, or isn't about the cluster. */
   doubt: "unknown",
   /** Only the user knows whether some groups of members are meant to be one pool. */
@@ -110,11 +114,8 @@ function elections({ findings, seen }: Pick<VerdictFacts<Finding>, "findings" | 
     ? []
     : (seen?.servers ?? []).filter(({ leader }) => leader === "");
   const names = leaderless.map(({ cluster }) => cluster);
-  return aboutMembers(
-    "election",
-    names,
-    msg`There is no leader in ${listed(names)} right now. An election may be under way.`,
-  );
+  const sentence = msg`There is no leader in ${listed(names)} right now. An election may be under way.`;
+  return names.length === 0 ? [] : [{ kind: "election", sentence }];
 }
 
 function weigh<Found extends Finding>(finding: Found, isOver: (merge: Found) => boolean): ReasonKind {
@@ -132,7 +133,7 @@ export function outcomeOf({ kind }: Pick<Reason, "kind">): Outcome {
   return OUTCOME_OF[kind];
 }
 
-interface Ranked {
+export interface Ranked {
   readonly kind: ReasonKind;
   readonly finding?: Pick<Finding, "certainty">;
 }

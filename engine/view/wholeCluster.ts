@@ -1,66 +1,75 @@
 /**
- * A pool and the others of its cluster as one view, so that verdict, counts, members and findings agree. It is only
- * for showing: rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
+ * The pools of one cluster as one list of members with one verdict, which every screen shows. A member's own LAN
+ * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
  */
-import { msg } from "../base/message.ts";
+import { clusterVerdict, type ClusterVerdict, type JudgedPool } from "./clusterVerdict.ts";
 import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
+import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
 import type { EventLog } from "./event.ts";
-import { CERTAINTIES, isMerge } from "./findingKinds.ts";
-import { isDown } from "./memberStates.ts";
+import { CERTAINTIES, countsServers, isAboutHealth, isMerge } from "./findingKinds.ts";
+import { isActive } from "./memberStates.ts";
 import { withoutMeant } from "./poolStatus.ts";
 import { poolVerdict, type Circumstances } from "./poolVerdict.ts";
-import type { ReasonKind } from "./verdict.ts";
+import { isForeign } from "./role.ts";
+import { hasReason } from "./verdict.ts";
 import {
   addressOf,
-  memberDatacenter,
   memberName,
+  stateCode,
   stateOf,
   tagRecord,
   type FindingRow,
   type MemberId,
   type MemberState,
-  type PoolProblem,
   type PoolView,
 } from "./view.ts";
 
-export interface OtherPool extends Circumstances {
+export interface ObservedPool extends Circumstances {
   readonly view: PoolView;
 }
 
-/** A member in the view of its own pool. */
+/** A member in the view of one pool. */
 export interface Place {
   readonly view: PoolView;
   readonly id: MemberId;
 }
 
-/** Reasons that neither a member's state nor a finding carries into the whole. */
-const UNSEEN: readonly ReasonKind[] = ["silent", "split", "question", "incomplete", "gap"];
+interface Source {
+  readonly view: PoolView;
+  readonly finding: FindingRow;
+}
+
+/** Who knows best how a member is doing; the lowest wins. */
+const RANKS = { ownLan: 0, wan: 1, otherLan: 2, silent: 3 } as const;
 
 export class WholeCluster {
+  readonly own: PoolView;
+  /** The first is `own`. */
+  readonly pools: readonly JudgedPool[];
   /** The first pool's members keep their ids. Those of the others follow, so their ids change. */
-  view: PoolView;
-  private readonly added: Place[] = [];
+  readonly view: PoolView;
+  readonly verdict: ClusterVerdict;
+  /** The servers that are alive in their LAN pool, but not in the WAN pool. */
+  readonly offWan: readonly MemberId[];
+  /** Where each row is listed, unless only `own` has it. The first place decides. */
+  private readonly places = new Map<MemberId, Place[]>();
   /** By the id of another pool, the row that stands for each of its members. */
   private readonly rows = new Map<string, readonly (MemberId | undefined)[]>();
-  /** The servers that are in a LAN pool and in the WAN pool. */
-  private readonly pairs: (readonly Place[])[] = [];
-  /** By a finding's id in the whole. */
-  private readonly sources = new Map<string, { readonly view: PoolView; readonly finding: FindingRow }>();
+  private readonly sources = new Map<FindingRow, Source>();
 
-  constructor(
-    readonly own: PoolView,
-    others: readonly OtherPool[] = [],
-  ) {
-    this.view = own;
-    // A server is taken from its LAN pool rather than from the WAN pool.
-    const isWan = ({ view }: OtherPool): number => Number(view.info.poolType === "wan");
-    for (const other of [...others].sort((a, b) => isWan(a) - isWan(b))) this.add(other);
-    if (this.added.length > 0) this.view = withKnownNames(this.view, own);
+  constructor(own: ObservedPool, others: readonly ObservedPool[] = []) {
+    const isWan = ({ view }: ObservedPool): number => Number(view.info.poolType === "wan");
+    this.own = own.view;
+    this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(judged);
+    this.view = others.length === 0 ? own.view : { ...this.joinMembers(), findings: this.joinFindings() };
+    this.offWan = [...this.places.keys()].filter((row) => this.isOffWan(row));
+    const findings = this.view.findings.map((finding) => this.sourceOf(finding).finding);
+    this.verdict = clusterVerdict(this, findings);
   }
 
-  placeOf(id: MemberId): Place {
-    return this.added[id - this.own.count] ?? { view: this.own, id };
+  placeOf(row: MemberId): Place {
+    return this.places.get(row)?.[0] ?? { view: this.own, id: row };
   }
 
   /** The row that shows this member, from whichever pool; undefined if it is gone. */
@@ -69,117 +78,188 @@ export class WholeCluster {
   }
 
   /** The same server in its other pool, LAN or WAN. */
-  otherPlaces({ view, id }: Place): Place[] {
-    const isHere = (place: Place): boolean => place.view.info.id === view.info.id && place.id === id;
-    return this.pairs
-      .filter((pair) => pair.some(isHere))
-      .flatMap((pair) => pair.filter((place) => !isHere(place)));
+  otherPlaces(place: Place): Place[] {
+    const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
+    return all.filter(({ view }) => view.info.poolType !== place.view.info.poolType);
   }
 
-  /** False if another pool shows the same member. */
-  shows(place: Place): boolean {
-    const row = this.rowOf(place);
-    return row !== undefined && this.placeOf(row).view.info.id === place.view.info.id;
+  /** The states of the one list, by the ids of this pool. */
+  statesIn(view: PoolView): Uint8Array {
+    const { state } = this.view.columns;
+    if (view === this.own) return state;
+    return view.columns.state.map((code, id) => state[this.rowOf({ view, id }) ?? -1] ?? code);
   }
 
-  /** False if another pool has the same finding. */
-  showsFinding(view: PoolView, finding: FindingRow): boolean {
-    return view.info.id === this.own.info.id || this.sources.has(idOf(view, finding));
+  sourceOf(finding: FindingRow): Source {
+    return this.sources.get(finding) ?? { view: this.own, finding };
   }
 
-  sourceOf(finding: FindingRow): { readonly view: PoolView; readonly finding: FindingRow } {
-    return this.sources.get(finding.id) ?? { view: this.own, finding };
+  /** Adds to the first pool's events those of the members that other pools decide. `logs`: by pool id. */
+  log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
+    const events = [...own.events];
+    const before = [...own.before];
+    for (const [poolId, log] of Object.entries(logs)) {
+      const names = new Map<string, string>();
+      for (const [row, [place]] of this.places)
+        if (row >= this.own.count && place?.view.info.id === poolId)
+          names.set(memberName(place.view, place.id), memberName(this.view, row));
+      for (const event of log.events) {
+        const member = names.get(event.member);
+        if (member !== undefined && event.atMs > own.fromMs) events.push({ ...event, member });
+      }
+      for (const [name, state] of log.before)
+        if (names.has(name)) before.push([names.get(name) ?? "", state]);
+    }
+    if (events.length === own.events.length) return own;
+    return { ...own, events: events.sort((a, b) => a.atMs - b.atMs), before };
   }
 
-  /** Adds to the first pool's events those of the WAN pool. Other pools may use the same names. */
-  log(own: EventLog, wan: EventLog | undefined): EventLog {
-    const servers = this.added.filter(({ view }) => view.info.poolType === "wan");
-    const names = new Set(servers.map(({ view, id }) => memberName(view, id)));
-    const events = wan?.events.filter(({ member, atMs }) => names.has(member) && atMs > own.fromMs) ?? [];
-    if (wan === undefined || events.length === 0) return own;
-    return {
-      ...own,
-      events: [...own.events, ...events].sort((a, b) => a.atMs - b.atMs),
-      before: [...own.before, ...wan.before.filter(([member]) => names.has(member))],
-    };
-  }
-
-  private add(other: OtherPool): void {
-    const { view } = other;
-    const whole = this.view;
-    const twins = this.twinsOf(view);
-    const ids: MemberId[] = [];
-    const rows = twins.map((twin, id) => {
-      const place = { view, id };
-      if (stateOf(view.columns.state[id]) === "reaped") return twin;
-      const known = twin === undefined ? undefined : this.placeOf(twin);
-      const isPair = known !== undefined && known.view.info.poolType !== view.info.poolType;
-      if (isPair) this.pairs.push([known, place]);
-      // A server can be down in only one of its two pools. It then has a row for each.
-      const isWorse = isPair && isDown(stateAt(place)) && !isDown(stateAt(known));
-      // After a merge is undone, a member has left the pool of another datacenter, and runs in its own.
-      const isHome =
-        known !== undefined &&
-        stateOf(known.view.columns.state[known.id]) === "left" &&
-        memberDatacenter(view, id) === memberDatacenter(view, 0) &&
-        memberDatacenter(view, id) !== memberDatacenter(known.view, 0);
-      return twin !== undefined && !isWorse && !isHome ? twin : whole.count + ids.push(id) - 1;
-    });
-    this.rows.set(view.info.id, rows);
-    for (const id of ids) this.added.push({ view, id });
-    const meant = other.meant?.map(({ finding }) => finding) ?? [];
-    const findings = withoutMeant(view, meant)
-      .findings.filter((finding) => !whole.findings.some((known) => repeats(finding, known, twins)))
-      .map((finding) => {
-        const id = idOf(view, finding);
-        this.sources.set(id, { view, finding });
-        return { ...finding, id, members: finding.members.flatMap((member) => rows[member] ?? []) };
+  private joinMembers(): PoolView {
+    const { own } = this;
+    const byName = new Map(listedIn(own).map((place) => [fullName(place), place.id]));
+    const taken = new Set(listedIn(own).map(({ id }) => memberName(own, id)));
+    let whole = own;
+    for (const { view } of this.pools.slice(1)) {
+      const rows: MemberId[] = [];
+      const copies: Copy[] = [];
+      let { count } = whole;
+      for (const place of listedIn(view)) {
+        const { id } = place;
+        const twin = byName.get(fullName(place));
+        if (twin !== undefined && mayBeSame(place, this.placeOf(twin))) {
+          rows[id] = twin;
+          if (this.addPlace(twin, place)) copies.push({ id, row: twin, name: memberName(whole, twin) });
+          continue;
+        }
+        // Datacenters are often built with the same names.
+        const name = taken.has(memberName(view, id)) ? fullName(place) : memberName(view, id);
+        taken.add(name);
+        byName.set(fullName(place), count);
+        this.places.set(count, [place]);
+        copies.push({ id, row: count, name });
+        rows[id] = count;
+        count += 1;
+      }
+      this.rows.set(view.info.id, rows);
+      const accusations = view.accusations.flatMap((each) => {
+        const accused = copies.find(({ id }) => id === each.accused)?.row;
+        const accuser = rows[each.accuser];
+        return accused === undefined || accuser === undefined ? [] : { ...each, accused, accuser };
       });
-    const accusations = view.accusations.flatMap((each) => {
-      const [accused = -1, accuser] = [rows[each.accused], rows[each.accuser]];
-      return accused < whole.count || accuser === undefined ? [] : [{ ...each, accused, accuser }];
-    });
-    this.view = {
-      ...withRows(whole, view, ids),
-      findings: [...whole.findings, ...findings],
-      accusations: [...whole.accusations, ...accusations],
-      problems: [...whole.problems, ...unseenIn(other)],
-    };
+      whole = {
+        ...withRows(whole, view, copies, count),
+        accusations: [...whole.accusations, ...accusations],
+      };
+    }
+    return withKnownNames(this.withoutOutdated(whole), own);
   }
 
-  /** For each member of `view`, the row that it has already. */
-  private twinsOf(view: PoolView): (MemberId | undefined)[] {
-    const byName = new Map<string, MemberId>();
-    const [nameInOwn, nameInOther] = [fullNames(this.view), fullNames(view)];
-    for (let row = 0; row < this.view.count; row += 1)
-      if (stateOf(this.view.columns.state[row]) !== "reaped") byName.set(nameInOwn(row), row);
-    return Array.from({ length: view.count }, (_, id) => {
-      const row = byName.get(nameInOther(id));
-      return row !== undefined && mayBeSame({ view, id }, this.placeOf(row)) ? row : undefined;
-    });
+  /** Returns whether this place decides from now on. While the pools agree, a row stays with the first. */
+  private addPlace(row: MemberId, place: Place): boolean {
+    const known = this.placeOf(row);
+    const all = this.places.get(row) ?? [known];
+    const isNews = stateAt(place) !== stateAt(known) || this.rankOf(known) === RANKS.silent;
+    const decides = isNews && all.every((each) => this.rankOf(place) < this.rankOf(each));
+    this.places.set(row, decides ? [place, ...all] : [...all, place]);
+    return decides;
+  }
+
+  private rankOf({ view, id }: Place): number {
+    if (this.pools.some((pool) => pool.view === view && pool.isStale)) return RANKS.silent;
+    if (view.info.poolType === "wan") return RANKS.wan;
+    const isAtHome = shownDatacenter(view, id) === ownDatacenter(view) && !isForeign(view, id);
+    return isAtHome ? RANKS.ownLan : RANKS.otherLan;
+  }
+
+  /** Whether the pool is silent while another one answers. */
+  private isOutdated(view: PoolView): boolean {
+    return (
+      this.pools.some((pool) => pool.view === view && pool.isStale) &&
+      this.pools.some(({ isStale }) => !isStale)
+    );
+  }
+
+  private withoutOutdated(view: PoolView): PoolView {
+    if (!this.pools.some(({ isStale }) => isStale)) return view;
+    const state = view.columns.state.map((code, row) =>
+      isActive(stateOf(code)) && this.isOutdated(this.placeOf(row).view) ? stateCode("unknown") : code,
+    );
+    return { ...view, columns: { ...view.columns, state } };
+  }
+
+  private isOffWan(row: MemberId): boolean {
+    const place = this.placeOf(row);
+    const isOff = (other: Place): boolean => this.rankOf(other) === RANKS.wan && stateAt(other) !== "alive";
+    return stateAt(place) === "alive" && this.otherPlaces(place).some(isOff);
+  }
+
+  private joinFindings(): FindingRow[] {
+    for (const { view, meant } of this.pools) {
+      const known = [...this.sources.keys()];
+      for (const finding of withoutMeant(view, meant).findings) {
+        const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);
+        const shown =
+          view === this.own ? finding : { ...finding, id: `${view.info.id} ${finding.id}`, members };
+        if (!this.isOverruled({ view, finding }) && !known.some((each) => this.repeats(shown, each)))
+          this.sources.set(shown, { view, finding });
+      }
+    }
+    return [...this.sources.keys()];
+  }
+
+  /** Only the pool that knows members best counts their servers, or says why they are down. */
+  private isOverruled({ view, finding }: Source): boolean {
+    const isKnownBetter = (id: MemberId): boolean =>
+      (this.places.get(this.rowOf({ view, id }) ?? -1) ?? []).some(
+        (other) =>
+          this.rankOf(other) < this.rankOf({ view, id }) &&
+          (countsServers(finding) || stateAt(other) !== "alive"),
+      );
+    if (!isAboutHealth(finding)) return false;
+    if (finding.members.length === 0) return this.isOutdated(view);
+    // The WAN pool gives up the servers of a lost datacenter one by one.
+    const lost = view.findings.flatMap(({ kind, certainty, members }) =>
+      kind === "wanUnreachable" && certainty !== "possible" ? members : [],
+    );
+    return finding.members.every((id) => isKnownBetter(id) || (countsServers(finding) && lost.includes(id)));
+  }
+
+  /** Whether `finding` adds nothing to `known`. The two pools of a merge each name the other's members. */
+  private repeats(finding: FindingRow, known: FindingRow): boolean {
+    const isSurer = CERTAINTIES.indexOf(finding.certainty) < CERTAINTIES.indexOf(known.certainty);
+    if (finding.kind !== known.kind || isSurer) return false;
+    const source = this.sourceOf(known);
+    if (finding.members.length === 0) return finding.id.endsWith(` ${source.finding.id}`);
+    const named = new Set(known.members);
+    return finding.members.every((row) =>
+      isMerge(finding) ? this.places.get(row)?.some(({ view }) => view === source.view) : named.has(row),
+    );
   }
 }
 
-function idOf({ info }: PoolView, { id }: FindingRow): string {
-  return `${info.id} ${id}`;
-}
-
-/** Whether `finding` adds nothing to `known`. The two pools of a merge each name the other's members. */
-function repeats(finding: FindingRow, known: FindingRow, twins: readonly (MemberId | undefined)[]): boolean {
-  const isSurer = CERTAINTIES.indexOf(finding.certainty) < CERTAINTIES.indexOf(known.certainty);
-  if (finding.kind !== known.kind || isSurer) return false;
-  const named = new Set<MemberId | undefined>(known.members);
-  return finding.members.every((id) => (isMerge(finding) ? twins[id] !== undefined : named.has(twins[id])));
-}
-
-/** `name.datacenter`, as in a WAN pool. A member that failed long ago has no tags, and so no datacenter. */
-function fullNames(view: PoolView): (id: MemberId) => string {
-  const { columns, strings, count } = view;
-  const home = strings[columns.datacenter.subarray(0, count).find((id) => strings[id] !== "") ?? 0] ?? "";
-  return (id) => {
-    const [name, suffix] = [memberName(view, id), `.${memberDatacenter(view, id) || home}`];
-    return name.endsWith(suffix) ? name : name + suffix;
+function judged({ view, ...circumstances }: ObservedPool): JudgedPool {
+  const { meant = [], nowMs = view.atMs } = circumstances;
+  const verdict = poolVerdict(view, circumstances);
+  return {
+    view,
+    verdict,
+    nowMs,
+    isStale: hasReason(verdict, "silent"),
+    meant: meant.map(({ finding }) => finding),
   };
+}
+
+function listedIn(view: PoolView): Place[] {
+  return Array.from({ length: view.count }, (_, id) => ({ view, id })).filter(
+    (place) => stateAt(place) !== "reaped",
+  );
+}
+
+/** `name.datacenter`, as in a WAN pool. */
+function fullName({ view, id }: Place): string {
+  const name = memberName(view, id);
+  const datacenter = shownDatacenter(view, id);
+  return datacenter === "" || name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;
 }
 
 /** Of two namesakes. A server may have another address in the WAN pool, so the node id comes first. */
@@ -196,26 +276,35 @@ function stateAt({ view, id }: Place): MemberState {
   return stateOf(view.columns.state[id]);
 }
 
-function unseenIn({ view, ...circumstances }: OtherPool): PoolProblem[] {
-  return poolVerdict(view, circumstances)
-    .reasons.filter(({ kind }) => UNSEEN.includes(kind))
-    .map(({ sentence }) => ({ kind: "partial", message: msg`${view.info.name}: ${sentence}`, advice: "" }));
+/** The member `id` of another pool, with the row and the name that it gets. */
+interface Copy {
+  readonly id: MemberId;
+  readonly row: MemberId;
+  readonly name: string;
 }
 
-/** Appends these members of `other`. */
-function withRows(view: PoolView, other: PoolView, ids: readonly MemberId[]): PoolView {
-  if (ids.length === 0) return view;
-  const columns = pickRows(other.columns, Uint32Array.from(ids));
-  const moved = (string: number): number => view.strings.length + string;
-  for (const column of textColumns(columns)) column.forEach((string, row) => (column[row] = moved(string)));
-  columns.tags.forEach((set, row) => (columns.tags[row] = view.tagSets.length + set));
+function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], count: number): PoolView {
+  if (copies.length === 0) return view;
+  const columns = pickRows(
+    other.columns,
+    Uint32Array.from(copies, ({ id }) => id),
+  );
+  // A name is looked up by its first string, so these come before those of `other`.
+  const texts = copies.flatMap(({ id, name }) => [name, shownDatacenter(other, id)]);
+  const moved = (string: number): number => view.strings.length + texts.length + string;
+  for (const column of textColumns(columns)) column.set(column.map(moved));
+  copies.forEach(({ row }, at) => {
+    columns.name[at] = row < view.count ? (view.columns.name[row] ?? 0) : view.strings.length + 2 * at;
+    columns.datacenter[at] = view.strings.length + 2 * at + 1;
+  });
+  columns.tags.set(columns.tags.map((set) => view.tagSets.length + set));
   return applyDelta(view, {
     revision: view.revision + 1,
     atMs: Math.max(view.atMs, other.atMs),
-    count: view.count + ids.length,
-    strings: other.strings,
+    count,
+    strings: [...texts, ...other.strings],
     tagSets: other.tagSets.map((set) => set.map(moved)),
-    rows: { ids: Uint32Array.from(ids, (_, row) => view.count + row), columns },
+    rows: { ids: Uint32Array.from(copies, ({ row }) => row), columns },
   });
 }
 

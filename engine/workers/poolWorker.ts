@@ -4,6 +4,8 @@ import { unreachable } from "../base/assert.ts";
 import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
+import { isTransient } from "../observe/client/problems.ts";
+import { contactable } from "../observe/client/ranges.ts";
 import type { PoolProblem } from "../view/view.ts";
 import type { AttachRequest, PoolQuestions, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
 import {
@@ -21,6 +23,10 @@ import { listen, openParentPort } from "./parentPort.ts";
 const port = openParentPort();
 const reply = (message: WorkerReply): void => port.postMessage(message);
 
+/** Between two attempts to reach a pool that is down, ms. */
+const RETRY_MS = 10_000;
+
+let retry: NodeJS.Timeout | undefined;
 let pool: PoolSource | undefined;
 let flush: NodeJS.Timeout | undefined;
 /** The plan for joining that was shown to the user; kept until the user agrees. */
@@ -88,7 +94,11 @@ async function handleCommand(command: WorkerCommand): Promise<void> {
 }
 
 async function preflight(request: AttachRequest): Promise<void> {
-  const attached = await attachPool({ ...request, confirmedCidrs: [], asksServers: false });
+  // Remembered members were confirmed before, and nothing but them is contacted.
+  const members =
+    request.memory?.members.filter(contactable(request.seed.host, request.confirmedCidrs)) ?? [];
+  const confirmedCidrs = members.map(({ ip }) => `${ip}/${ip.includes(":") ? 128 : 32}`);
+  const attached = await attachPool({ ...request, confirmedCidrs, asksServers: false });
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
   reply({ kind: "preflight", report: preflightReport(attached.value.snapshot()) });
   await attached.value.detach();
@@ -107,7 +117,11 @@ async function check({
 async function attach(request: AttachRequest): Promise<void> {
   await pool?.detach();
   const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
-  watch(await attachPool(request, trace), request);
+  const attached = await attachPool(request, trace);
+  if (attached.ok || !isTransient(attached.error)) return watch(attached, request);
+  const advice = t`${attached.error.advice} Lanekeeper keeps trying.`;
+  if (retry === undefined) reply({ kind: "problem", problem: { ...attached.error, advice } });
+  retry = setTimeout(() => onCommand({ kind: "attach", request }), RETRY_MS);
 }
 
 async function planJoin(request: AttachRequest, name: string): Promise<void> {
@@ -147,6 +161,7 @@ function sendChanges(source: PoolSource): void {
 }
 
 async function detach(): Promise<void> {
+  clearTimeout(retry);
   clearTimeout(flush);
   await pool?.detach();
   pool = undefined;

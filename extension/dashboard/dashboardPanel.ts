@@ -197,11 +197,10 @@ export class DashboardPanel {
   private sendRelated(feed: FederationFeed): void {
     this.federation = feed;
     const related = relatedPools(this.services, this.poolId);
-    const wanLog = related.find(({ view }) => view?.info.poolType === "wan")?.mirror.events.log();
     const push = feed.next(
       related.flatMap((session) => this.viewOf(session) ?? []),
       Date.now(),
-      wanLog,
+      (id) => this.services.sessions.get(id)?.mirror.events.log(),
     );
     if (push !== undefined) this.push(push);
   }

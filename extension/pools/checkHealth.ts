@@ -1,5 +1,6 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for a pool of this window, after the user has agreed. */
-import { memberRow, type MemberRow } from "../../engine/index.ts";
+import { hasReason, memberRow, type MemberRow } from "../../engine/index.ts";
+import { listed } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { showResult } from "../documents.ts";
@@ -11,7 +12,7 @@ import { seedText, type KnownPool } from "./pool.ts";
 import { choosePool, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
 
-export function registerCheckHealth({ sessions }: Services): void {
+export function registerCheckHealth({ sessions, statuses }: Services): void {
   onCommand(COMMANDS.checkHealth, async (about?: PoolArgument) => {
     const pools = [...sessions.list().map(({ pool }) => pool), ...sessions.detachedPools()];
     const chosen = await choosePool(pools, about, sessions.inFront);
@@ -21,10 +22,24 @@ export function registerCheckHealth({ sessions }: Services): void {
     const pool = gossipAccess(chosen, session, members);
     if (!(await askToCheck(pool))) return;
     const lastSeen = new Map(members.map(({ name, ip, port }) => [name, { ip, port }]));
+    const { main, parts = [], whole } = statuses.clusterOf(pool.id) ?? {};
+    const judged = whole?.pools.find(({ view }) => view.info.id === pool.id);
+    const isOnePool =
+      judged !== undefined && judged.meant.length > 0 && !hasReason(judged.verdict, "merge", "question");
     const result = await cancellable(t`Checking ${pool.name}`, (cancel) =>
-      sessions.logins.keptDuring(() => sessions.check(pool, lastSeen, cancel)),
+      sessions.logins.keptDuring(() => sessions.check(pool, lastSeen, isOnePool, cancel)),
     );
-    if (result !== undefined) await showResult(pool.id, result);
+    if (result === undefined) return;
+    const others = new Set([main ?? [], parts].flat().map((each) => each.pool.name));
+    others.delete(pool.name);
+    const scope =
+      others.size === 0
+        ? t`Checked ${pool.name}.`
+        : t`Checked only ${pool.name}, not ${listed([...others])}. To check another pool, right-click it in the sidebar.`;
+    await showResult(main?.pool.id ?? pool.id, {
+      ...result,
+      blocks: [{ kind: "title", texts: [scope] }, ...result.blocks],
+    });
   });
 }
 
@@ -44,7 +59,14 @@ function gossipAccess(
   if (pool.api !== undefined)
     throw new Error(t`${pool.name} is read through an API, but the check needs gossip. Observe it at the
       gossip address of a member, and check that.`);
-  if (session?.role !== "followed") return pool;
+  if (session?.role !== "followed") {
+    // The address that was typed may be down, while other members answer.
+    const answering = session?.view?.reporters.find(({ problem }) => problem === undefined)?.address;
+    const member = members.find(({ address }) => address === answering);
+    return member === undefined || session?.role === "member"
+      ? pool
+      : { ...pool, host: member.ip, port: member.port };
+  }
   const info = session.view?.info;
   if (info?.attach !== "cluster" || info.encrypted === true)
     throw new Error(t`Only a test cluster on loopback and without encryption can be checked from here.`);

@@ -21,8 +21,10 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     sessions.ownPools().find(({ id }) => id === poolId && sessions.get(id)?.hasEnded !== false);
 
   const observeAgain = async (poolId: string): Promise<string | undefined> => {
+    const session = sessions.get(poolId);
+    if (session?.isStuck === true) return observePool(sessions, secrets, [], session.pool);
     // A pool that is observed already lacks some access, which another address may give.
-    if (sessions.get(poolId)?.hasEnded === false) return ask();
+    if (session?.hasEnded === false) return ask();
     const ofCluster = await clusters.observeAgain(poolId);
     if (ofCluster !== undefined) return ofCluster;
     const pool = idle(poolId);
@@ -33,10 +35,10 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     return poolId;
   };
 
-  /** Only its first answer shows whether an API belongs to a cluster that is observed already. */
+  /** Only its first answer shows whether a pool belongs to a cluster that is observed already. */
   const mainOf = async (poolId: string): Promise<string> => {
     const session = sessions.get(poolId);
-    if (session?.pool.api === undefined || sessions.list().length === 1) return poolId;
+    if (session?.role !== "guest" || sessions.list().length === 1) return poolId;
     await session.settled();
     statuses.renew();
     return statuses.get(poolId)?.partOf ?? poolId;

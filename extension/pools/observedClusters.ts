@@ -1,16 +1,26 @@
-/** Groups the observed pools by cluster: a pool, its WAN pool, and the APIs of its agents. No VS Code here. */
-import { areLinked, isApiOf, listsAgentOf, missingRanges, WholeCluster } from "../../engine/index.ts";
-import { isNamed, isReachedAlike, namedId, type KnownPool } from "./pool.ts";
+/** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. No VS Code here. */
+import {
+  areLinked,
+  areOnePool,
+  isApiOf,
+  isTest,
+  listsAgentOf,
+  missingRanges,
+  ownDatacenter,
+  WholeCluster,
+  type PoolStatus,
+} from "../../engine/index.ts";
+import { isNamed, isReachedAlike, namedId, seedText, type KnownPool } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
+
+type SameAs = NonNullable<PoolStatus["sameAs"]>;
 
 export interface ObservedCluster {
   /** The pool that stands for it, in lists and as its dashboard. */
   readonly main: PoolSession;
-  /** The pools that are listed below it. */
   readonly parts: readonly PoolSession[];
-  /** Those, and a WAN pool that is listed below another datacenter. */
-  readonly others: readonly PoolSession[];
-  /** Undefined while only `main` has answered, or it hasn't. */
+  readonly sameAs: SameAs;
+  /** Undefined until `main` has answered. */
   readonly whole: WholeCluster | undefined;
 }
 
@@ -23,30 +33,36 @@ export class ClusterFinder {
 
   /** Each session is the main pool or a part of exactly one cluster. */
   find(all: readonly PoolSession[], nowMs: number): ObservedCluster[] {
-    const real = all.filter(({ role }) => role !== "followed");
-    const owners = new Map<PoolSession, PoolSession>();
-    const mainOf = (session: PoolSession): PoolSession => {
-      const owner = owners.get(session);
-      return owner === undefined ? session : mainOf(owner);
-    };
-    // An API adds to a pool that comes before it in this order, so there are no circles.
-    const ordered = [...real].sort((a, b) => Number(isApi(a)) - Number(isApi(b)));
-    ordered.forEach((session, at) => {
-      const owner =
-        ordered.slice(0, at).filter((other) => this.addsTo(session, other))[0] ??
-        ordered.find((lan) => lan !== session && lan.pool.id === namedId(session.pool.id)) ??
-        ordered.find((lan) => isWanOf(session, lan));
-      if (owner !== undefined) owners.set(session, owner);
+    const clusters: PoolSession[][] = [];
+    for (const session of [...all].sort((a, b) => precedence(a) - precedence(b))) {
+      const cluster = clusters.find((pools) => this.belongsTo(session, pools, all));
+      if (cluster === undefined) clusters.push([session]);
+      else cluster.push(session);
+    }
+    const mains = clusters.flatMap((pools) => pools.slice(0, 1));
+    return mains.map((main, at) => {
+      const parts = clusters[at]?.slice(1) ?? [];
+      const sameAs = mains
+        .filter((other) => other !== main && isSamePool(main, other))
+        .map(({ pool }) => ({ id: pool.id, name: pool.name, address: seedText(pool) }));
+      return { main, parts, sameAs, whole: wholeOf(main, parts, sameAs, nowMs) };
     });
-    return all
-      .filter((session) => !owners.has(session))
-      .map((main) => {
-        const parts = real.filter((each) => each !== main && mainOf(each) === main);
-        const others = real.filter(
-          (each) => parts.includes(each) || (real.includes(main) && isWanOf(each, main)),
-        );
-        return { main, parts, others, whole: wholeOf(main, others, nowMs) };
-      });
+  }
+
+  private belongsTo(
+    session: PoolSession,
+    pools: readonly PoolSession[],
+    all: readonly PoolSession[],
+  ): boolean {
+    const [main] = pools;
+    if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
+    if (session.role === "followed") return true;
+    if (main.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
+    if (pools.some(({ pool }) => namedId(pool.id) === namedId(session.pool.id))) return true;
+    if (pools.some((other) => this.addsTo(session, other) || isWanOf(session, other))) return true;
+    // A second pool of one datacenter may be another cluster that has merged with it.
+    const isSecond = pools.some((other) => datacenterOf(other) === datacenterOf(session));
+    return !isSecond && all.some((wan) => isWanOf(wan, session) && (wan === main || isWanOf(wan, main)));
   }
 
   private addsTo(api: PoolSession, { pool, view }: PoolSession): boolean {
@@ -54,10 +70,27 @@ export class ClusterFinder {
     const strangers = this.strangers.get(api.observation) ?? new Set();
     this.strangers.set(api.observation, strangers);
     if (api.view.reporters[0]?.member !== undefined && !listsAgentOf(view, api.view)) strangers.add(pool.id);
-    const environments = new Set([pool, api.pool].flatMap(({ environment }) => environment ?? []));
-    const isMeantApart = strangers.has(pool.id) || environments.size > 1;
-    return !isMeantApart && isReachedAlike(pool, api.pool) && isApiOf(view, api.view);
+    return !strangers.has(pool.id) && isApiOf(view, api.view);
   }
+}
+
+/** The first pool of a cluster stands for it: one that the user named, a LAN pool, a guest. */
+function precedence({ pool }: PoolSession): number {
+  if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
+  return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
+}
+
+function mayBeOne(a: KnownPool, b: KnownPool): boolean {
+  return isReachedAlike(a, b) && new Set([a, b].flatMap(({ environment }) => environment ?? [])).size < 2;
+}
+
+/** The name of the test cluster that a pool is in; its id begins with that. */
+export function testClusterOf({ role, pool }: PoolSession): string | undefined {
+  return role === "followed" ? pool.id.split("/")[0] : undefined;
+}
+
+function datacenterOf({ view }: PoolSession): string | undefined {
+  return view?.info.poolType === "lan" ? ownDatacenter(view) : undefined;
 }
 
 function isApi({ pool }: PoolSession): boolean {
@@ -68,30 +101,42 @@ function isWanOf(wan: PoolSession, lan: PoolSession): boolean {
   return wan.view !== undefined && lan.view !== undefined && areLinked(wan.view, lan.view);
 }
 
-function wholeOf(main: PoolSession, others: readonly PoolSession[], nowMs: number): WholeCluster | undefined {
-  const pools = others.flatMap(({ view, meant, aheadMs, hasEnded, problem }) =>
-    view === undefined
+function wholeOf(
+  main: PoolSession,
+  parts: readonly PoolSession[],
+  sameAs: SameAs,
+  nowMs: number,
+): WholeCluster | undefined {
+  const [own, ...others] = [main, ...parts].flatMap((session) => {
+    const { view, aheadMs, isFailing } = session;
+    return view === undefined
       ? []
-      : {
-          view,
-          meant: [...meant, ...main.meant],
-          nowMs: nowMs + aheadMs,
-          isFailing: hasEnded || problem !== undefined,
-        },
-  );
-  return main.view === undefined || pools.length === 0 ? undefined : new WholeCluster(main.view, pools);
+      : { view, meant: meantIn(session, main), nowMs: nowMs + aheadMs, isFailing };
+  });
+  return main.view && own && new WholeCluster({ ...own, sameAs }, others);
+}
+
+/** An API has the answers that the user gave about its pool. */
+export function meantIn(session: PoolSession, main: PoolSession): PoolSession["meant"] {
+  return session !== main && isApi(session) ? [...session.meant, ...main.meant] : session.meant;
+}
+
+/** Test clusters are skipped, because their pools are known. */
+function isSamePool({ pool, view }: PoolSession, other: PoolSession): boolean {
+  if (view === undefined || other.view === undefined || isTest(view) || isTest(other.view)) return false;
+  return areOnePool({ name: pool.name, view }, { name: other.pool.name, view: other.view });
 }
 
 /** By pool, for as long as its number of members stays: parsing every address takes too long for each delta. */
 const leftOut = new WeakMap<KnownPool, { readonly count: number; readonly ranges: readonly string[] }>();
 
-/** The IP ranges that a guest may not contact, in its own pool and in the WAN pool that came with it. */
+/** The IP ranges that a guest may not contact, in its own pool and in those that came with it. */
 export function rangesLeftOut({ pool, view }: PoolSession, parts: readonly PoolSession[]): readonly string[] {
   if (view?.info.attach !== "shadow" || !isNamed(pool)) return [];
   const views = [
     view,
-    ...parts.flatMap((wan) =>
-      !isNamed(wan.pool) && namedId(wan.pool.id) === pool.id ? (wan.view ?? []) : [],
+    ...parts.flatMap((part) =>
+      !isNamed(part.pool) && namedId(part.pool.id) === pool.id ? (part.view ?? []) : [],
     ),
   ];
   const count = views.reduce((sum, each) => sum + each.count, 0);

@@ -52,28 +52,21 @@ export function poolId(pool: PoolLocation & Pick<KnownPool, "poolType" | "label"
   return `${via}${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
 }
 
-const WAN_OF = "wan-of/";
-
-/**
- * The WAN pool that is observed along with a LAN pool, at `seed` or through the same API. It is never stored, and
- * has no secrets or IP ranges of its own.
- */
-export function wanPoolOf(lan: KnownPool, seed: Pick<KnownPool, "host" | "port">): KnownPool {
+/** The WAN pool that is observed along with a LAN pool. It is never stored, and has no secrets or IP ranges of its own. */
+export function wanPoolOf(lan: KnownPool): KnownPool {
   const name = t`${lan.name.replace(/ LAN$/, "")} WAN`;
-  return {
-    ...lan,
-    host: seed.host,
-    port: seed.port,
-    id: WAN_OF + lan.id,
-    name,
-    kind: "consul",
-    poolType: "wan",
-  };
+  return { ...lan, id: `wan-of/${lan.id}`, name, kind: "consul", poolType: "wan" };
 }
 
-/** The id of the pool that the user named: the same, unless the pool was made by `wanPoolOf`. */
+/** The same for the LAN pool of another datacenter. */
+export function lanPoolOf(named: KnownPool, datacenter: string): KnownPool {
+  const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
+  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan" };
+}
+
+/** The id of the pool that the user named: the same, unless this one is observed along with it. */
 export function namedId(id: string): string {
-  return id.startsWith(WAN_OF) ? id.slice(WAN_OF.length) : id;
+  return id.replace(/^(wan-of|lan-of\/[^/]*)\//, "");
 }
 
 export function isNamed({ id }: KnownPool): boolean {

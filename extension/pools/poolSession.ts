@@ -1,6 +1,7 @@
 /** One attached pool: its worker and the copy of the pool that the worker keeps current. No VS Code here. */
 import type { CancellationToken } from "vscode";
 import {
+  isAnswering,
   MeteredPool,
   unreachable,
   withoutMeant,
@@ -114,6 +115,18 @@ export class PoolSession {
 
   get hasEnded(): boolean {
     return this.state.kind === "ended";
+  }
+
+  get isFailing(): boolean {
+    return this.state.kind !== "watching";
+  }
+
+  /** Whether it is a guest that gets no answer, which another key or a fresh start may mend. */
+  get isStuck(): boolean {
+    return (
+      this.role === "guest" &&
+      (this.view === undefined ? this.problem !== undefined : !isAnswering(this.view))
+    );
   }
 
   /** Resolves when the pool has answered, or failed to. */

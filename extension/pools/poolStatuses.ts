@@ -3,22 +3,29 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
-import { areOnePool, byUrgency, isTest, poolStatus, type PoolStatus } from "../../engine/index.ts";
+import { byUrgency, poolStatus, type PoolStatus } from "../../engine/index.ts";
+import { federationName } from "../../engine/view/clusterDatacenters.ts";
 import { Refresh } from "../trees/tree.ts";
-import { ClusterFinder, rangesLeftOut, type ObservedCluster } from "./observedClusters.ts";
+import {
+  ClusterFinder,
+  meantIn,
+  rangesLeftOut,
+  testClusterOf,
+  type ObservedCluster,
+} from "./observedClusters.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
-import { WanPools } from "./wanPools.ts";
+import { FederatedPools } from "./federatedPools.ts";
 
 /** How often ages are renewed, ms. */
 const LOOK_MS = 5_000;
 
 export class PoolStatuses implements vscode.Disposable {
   private statuses: readonly PoolStatus[] = [];
-  private clusters: readonly ObservedCluster[] = [];
+  clusters: readonly ObservedCluster[] = [];
   private readonly finder = new ClusterFinder();
-  private readonly wanPools: WanPools;
+  private readonly federatedPools: FederatedPools;
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
   readonly onChange = this.changes.event;
@@ -26,7 +33,7 @@ export class PoolStatuses implements vscode.Disposable {
   private readonly subscriptions: vscode.Disposable;
 
   constructor(private readonly sessions: Sessions) {
-    this.wanPools = new WanPools(sessions, Date.now);
+    this.federatedPools = new FederatedPools(sessions, Date.now);
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
@@ -36,7 +43,7 @@ export class PoolStatuses implements vscode.Disposable {
     );
   }
 
-  /** The worst first. That of a cluster's main pool is about the whole cluster. */
+  /** The worst first. Each has the verdict and the counts of its whole cluster. */
   list(): readonly PoolStatus[] {
     return this.statuses;
   }
@@ -56,7 +63,7 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   renew(): void {
-    if (!this.sessions.isClosing) this.wanPools.renew();
+    if (!this.sessions.isClosing) this.federatedPools.renew();
     const sessions = this.sessions.list();
     this.clusters = this.finder.find(sessions, Date.now());
     this.statuses = this.clusters
@@ -69,34 +76,32 @@ export class PoolStatuses implements vscode.Disposable {
     this.changes.fire();
   }
 
-  private statusOf(session: PoolSession, { main, parts, whole }: ObservedCluster): PoolStatus {
-    const { pool, view, problem, aheadMs, hasEnded } = session;
+  private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
+    const { main, parts, sameAs, whole } = cluster;
+    const { pool, isFailing } = session;
     const isMain = session === main;
-    const apart = this.clusters.map((cluster) => cluster.main).filter((other) => other !== main);
     const address = seedText(pool);
-    const isNamesake = (isMain ? apart : this.sessions.list()).some(
-      (other) => other !== session && other.pool.name === pool.name,
-    );
+    const name = isMain ? nameOf(cluster) : pool.name;
+    const isNamesake = this.clusters.some((other) => other.main !== session && nameOf(other) === name);
     const title = {
       id: pool.id,
-      name: isNamesake ? `${pool.name} (${address})` : pool.name,
+      name: isNamesake ? `${name} (${address})` : name,
       address,
-      meant: isMain || pool.api === undefined ? session.meant : [...session.meant, ...main.meant],
-      sameAs: (isMain ? apart : [])
-        .filter((other) => isSamePool(session, other))
-        .map((other) => ({ id: other.pool.id, name: other.pool.name, address: seedText(other.pool) })),
+      isFailing,
+      meant: meantIn(session, main),
+      sameAs: isMain ? sameAs : [],
       environment: pool.environment ?? ("unknown" as const),
       partOf: isMain ? undefined : main.pool.id,
       leftOut: rangesLeftOut(session, parts),
-      wanNote: isMain ? this.wanPools.noteOn(session) : undefined,
+      unread: this.federatedPools.notesOn(session),
     };
-    const shown = isMain ? (whole?.view ?? view) : view;
-    return poolStatus(title, shown, hasEnded || problem !== undefined, Date.now() + aheadMs);
+    return poolStatus(title, whole);
   }
 }
 
-/** Test clusters are skipped, because their pools are known. */
-function isSamePool({ pool, view }: PoolSession, other: PoolSession): boolean {
-  if (view === undefined || other.view === undefined || isTest(view) || isTest(other.view)) return false;
-  return areOnePool({ name: pool.name, view }, { name: other.pool.name, view: other.view });
+/** A name that the user gave stays. */
+function nameOf({ main, parts, whole }: ObservedCluster): string {
+  const { name } = main.pool;
+  if (parts.length === 0 || whole === undefined) return name;
+  return testClusterOf(main) ?? (/ [LW]AN$/.test(name) ? federationName(whole) : undefined) ?? name;
 }

@@ -4,10 +4,9 @@ import {
   edgeOfFinding,
   escapeControlChars,
   fromPublicFields,
-  hasReason,
   mayBeOnePool,
-  poolVerdict,
   toPublicFields,
+  type AttachRequest,
   type MeantPool,
   type PoolEvent,
   type PoolProblem,
@@ -31,6 +30,7 @@ import {
   type AttachSecrets,
   type KnownPool,
 } from "./pool.ts";
+import { PoolMemories } from "./poolMemories.ts";
 import {
   PendingJoin,
   PoolSession,
@@ -69,6 +69,8 @@ export class Sessions implements vscode.Disposable {
 
   readonly logins = new Logins(() => this.list().map(({ pool }) => pool));
 
+  readonly memories: PoolMemories;
+
   /** Pools from other extensions, by the id of their provider. */
   private readonly provided = new Map<string, readonly KnownPool[]>();
 
@@ -88,6 +90,7 @@ export class Sessions implements vscode.Disposable {
     private readonly secrets: PoolSecrets,
     private readonly log: Log,
   ) {
+    this.memories = new PoolMemories(memento);
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(POOLS_SETTING)) this.declared = this.readDeclared();
@@ -147,7 +150,7 @@ export class Sessions implements vscode.Disposable {
     requireNetwork();
     const problem = await this.logins.open(pool);
     if (problem !== undefined) return { ok: false, problem };
-    const request = createAttachRequest(pool, { ...(await this.secretsOf(pool)), ...typed }, readSettings());
+    const request = this.requestFor(pool, { ...(await this.secretsOf(pool)), ...typed });
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
         this.workerPath,
@@ -168,12 +171,11 @@ export class Sessions implements vscode.Disposable {
   async check(
     pool: KnownPool,
     lastSeen: Extract<WorkerCommand, { kind: "check" }>["lastSeen"],
+    isOnePool: boolean,
     cancel: vscode.CancellationToken,
   ): Promise<CheckResult> {
     requireNetwork();
     const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
-    const { view, meant = [] } = this.get(pool.id) ?? {};
-    const isOnePool = meant.length > 0 && !hasReason(poolVerdict(view, { meant }), "merge", "question");
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
         this.workerPath,
@@ -190,7 +192,7 @@ export class Sessions implements vscode.Disposable {
     });
   }
 
-  /** Starts to observe a pool as a guest; does nothing if it is attached already. */
+  /** Starts to observe a pool as a guest; replaces an attempt that fails, but none that works. */
   attach(pool: KnownPool, continued?: PoolSession): Promise<PoolSession> {
     return this.logins.keptDuring(() => this.attachNow(pool, continued));
   }
@@ -198,6 +200,7 @@ export class Sessions implements vscode.Disposable {
   private async attachNow(pool: KnownPool, continued?: PoolSession): Promise<PoolSession> {
     requireNetwork();
     const secrets = await this.secretsOf(pool);
+    if (this.attached.get(pool.id)?.isStuck === true) await this.detach(pool.id);
     // Checked after the `await`, so that two calls at the same time get the same session.
     const existing = this.attached.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
@@ -224,8 +227,12 @@ export class Sessions implements vscode.Disposable {
     );
     const session = new PoolSession(pool, "guest", worker, continued?.observation);
     session.onTrace = (line) => this.log.info(`${pool.name}: ${escapeControlChars(line)}`);
-    worker.send({ kind: "attach", request: createAttachRequest(pool, secrets, readSettings()) });
+    worker.send({ kind: "attach", request: this.requestFor(pool, secrets) });
     return session;
+  }
+
+  private requestFor(pool: KnownPool, secrets: AttachSecrets): AttachRequest {
+    return { ...createAttachRequest(pool, secrets, readSettings()), memory: this.memories.get(pool.id) };
   }
 
   /** Adds a session without remembering its pool. */
@@ -281,6 +288,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   async forget(id: string): Promise<void> {
+    await this.memories.forget(id);
     await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
     await this.memento.update(
       KNOWN_POOLS,
@@ -340,6 +348,8 @@ export class Sessions implements vscode.Disposable {
   private handle(session: PoolSession, update: SessionUpdate): void {
     if (update.kind === "events" && session.role === "member")
       for (const event of update.events) this.log.info(eventText(session.pool, event));
+    if (update.kind === "view" || (update.kind === "delta" && (update.delta.reporters ?? update.delta.edges)))
+      this.memories.update(session);
     if (update.kind === "problem") this.log.warn(`${session.pool.name}: ${textOf(update.problem.message)}`);
     if (update.kind === "ended") {
       if (update.reason !== undefined) this.log.error(`${session.pool.name}: ${update.reason}`);

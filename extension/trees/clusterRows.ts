@@ -1,4 +1,4 @@
-/** The row of a test cluster, with its pools and faults below it. No VS Code here. */
+/** The row of a test cluster, with its datacenters and faults below it. No VS Code here. */
 import type { ClusterStatus } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
@@ -13,8 +13,8 @@ export interface ClusterFacts {
   readonly isRunning: boolean;
 }
 
-/** `pools`: the rows of its observed pools. */
-export function clusterRow(facts: ClusterFacts, pools: readonly TreeRow[]): TreeRow {
+/** `observed`: the row that it would have if it were real. */
+export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): TreeRow {
   const { name, status, failure, isRunning } = facts;
   const state = !isRunning ? "stopped" : (status?.state ?? "starting");
   // With the id that it has while it runs, VS Code would keep the row collapsed then.
@@ -42,14 +42,16 @@ export function clusterRow(facts: ClusterFacts, pools: readonly TreeRow[]): Tree
     const lasting = untilMs === undefined ? t`until you clear it` : t`for ${seconds} s`;
     return { ...below(`fault/${id}`, text, lasting, "fault"), fault: id };
   });
-  const description = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
+  const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
+  const description =
+    observed === undefined ? size : `${observed.description} · ${t`test cluster`} ${paceOf(status)}`;
   return {
     ...{ ...row, contextValue, description },
     id: name,
     expansion: "expanded",
     click: [CLUSTER_COMMANDS.dashboard, { cluster: name }],
-    tooltip: [description, ...status.notes].join("\n"),
-    children: [...faults, ...pools.map((pool) => ({ ...pool, label: pool.label.replace(`${name}: `, "") }))],
+    tooltip: [size, ...status.notes].join("\n"),
+    below: () => [...faults, ...(observed?.below?.() ?? [])],
   };
 }
 

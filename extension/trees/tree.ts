@@ -8,11 +8,6 @@ export type Icon = readonly [icon: string, colour?: string];
 interface TreeSource<Shown extends BaseRow> {
   /** The rows at the top. */
   readonly rows: () => readonly Shown[];
-  /**
-   * For rows whose children are made only when they are opened. Ids of those begin with their parent's and a
-   * slash.
-   */
-  readonly below?: (parent: Shown) => readonly Shown[];
   readonly icons: Readonly<Record<Shown["icon"], Icon>>;
   /** Events after which the rows may have changed. */
   readonly changes: readonly ((listener: () => void) => vscode.Disposable)[];
@@ -30,11 +25,11 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   readonly view: vscode.TreeView<Shown>;
   /** The view's own is empty while its rows are refreshed. */
   selection: readonly Shown[] = [];
-  /** What VS Code last got as the rows below each expanded row, by its id; `""` is the top. */
-  private readonly sentRows = new Map<
-    string,
-    { readonly parent: Shown | undefined; readonly looks: string }
-  >();
+  /** What VS Code last got as the rows at the top, and below each row that it has opened. */
+  private readonly sent = new WeakMap<Shown | this, readonly Shown[]>();
+  /** By the rows that VS Code has, their successors, which know the current rows below. */
+  private readonly latest = new WeakMap<Shown, Shown>();
+  private readonly clicks: Clicks;
   private readonly parts: vscode.Disposable;
 
   constructor(
@@ -42,20 +37,18 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
     private readonly source: TreeSource<Shown>,
     options: Partial<vscode.TreeViewOptions<Shown>> = {},
   ) {
+    this.clicks = new Clicks(id);
     this.view = vscode.window.createTreeView(id, { treeDataProvider: this, ...options });
     this.view.onDidChangeSelection(({ selection }) => (this.selection = selection));
     const refresh = new Refresh(() => this.show());
     const listening = source.changes.map((onChange) => onChange(() => refresh.soon()));
-    this.parts = vscode.Disposable.from(...listening, refresh, this.view, this.emitter);
+    this.parts = vscode.Disposable.from(...listening, refresh, this.clicks, this.view, this.emitter);
     source.renew?.(this.view);
   }
 
   getChildren(parent?: Shown): Shown[] {
     const rows = this.rowsBelow(parent);
-    // VS Code will ask again for everything further below.
-    const below = parent === undefined ? "" : `${parent.id}/`;
-    for (const id of [...this.sentRows.keys()]) if (id.startsWith(below)) this.sentRows.delete(id);
-    this.sentRows.set(parent?.id ?? "", { parent, looks: JSON.stringify(rows) });
+    this.sent.set(parent ?? this, rows);
     return [...rows];
   }
 
@@ -75,8 +68,7 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
       colour === undefined ? undefined : new vscode.ThemeColor(colour),
     );
     item.accessibilityInformation = { label: row.ariaLabel ?? plainText(row, ", ") };
-    if (row.click !== undefined)
-      item.command = { command: row.click[0], title: label, arguments: [row.click[1]] };
+    if (row.click !== undefined) item.command = { command: this.clicks.commandFor(row.click), title: label };
     return Object.assign(item, this.source.item?.(row));
   }
 
@@ -97,18 +89,69 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   }
 
   private rowsBelow(parent: Shown | undefined): readonly Shown[] {
-    return parent === undefined ? this.source.rows() : (parent.children ?? this.source.below?.(parent) ?? []);
+    if (parent === undefined) return this.source.rows();
+    const { children, below } = this.latest.get(parent) ?? parent;
+    return children ?? below?.() ?? [];
   }
 
   /** A refresh closes an open tooltip. A hidden view asks for its rows only when it is shown again. */
   private show(): void {
     this.source.renew?.(this.view);
-    if (!this.view.visible && this.sentRows.size > 0) {
-      this.sentRows.clear();
-      return this.emitter.fire(undefined);
+    if (this.view.visible) this.refreshBelow(undefined);
+    else this.refresh(undefined);
+  }
+
+  /** Only once until VS Code has asked: further events would make a busy window start over. */
+  private refresh(parent: Shown | undefined): void {
+    if (this.sent.delete(parent ?? this)) this.emitter.fire(parent);
+  }
+
+  private refreshBelow(parent: Shown | undefined): void {
+    const before = this.sent.get(parent ?? this);
+    if (before === undefined) return;
+    const rows = this.rowsBelow(parent);
+    if (JSON.stringify(rows) !== JSON.stringify(before)) return this.refresh(parent);
+    before.forEach((row, at) => {
+      this.latest.set(row, rows[at] ?? row);
+      this.refreshBelow(row);
+    });
+  }
+}
+
+/** More than a tree shows at one time. */
+const CLICKS_MAX = 5_000;
+
+/**
+ * VS Code gives a command with arguments a new id at each refresh, and a click on the old one is lost. So each
+ * click is a command of its own, without arguments.
+ */
+class Clicks implements vscode.Disposable {
+  /** The one that was shown last comes last. */
+  private readonly commands = new Map<string, vscode.Disposable>();
+
+  constructor(private readonly viewId: string) {}
+
+  commandFor(click: NonNullable<BaseRow["click"]>): string {
+    const id = `_${this.viewId} ${JSON.stringify(click)}`;
+    const command =
+      this.commands.get(id) ??
+      vscode.commands.registerCommand(id, () => vscode.commands.executeCommand(...click));
+    this.commands.delete(id);
+    this.commands.set(id, command);
+    this.keep(CLICKS_MAX);
+    return id;
+  }
+
+  dispose(): void {
+    this.keep(0);
+  }
+
+  private keep(count: number): void {
+    for (const [id, command] of this.commands) {
+      if (this.commands.size <= count) return;
+      command.dispose();
+      this.commands.delete(id);
     }
-    for (const { parent, looks } of [...this.sentRows.values()])
-      if (JSON.stringify(this.rowsBelow(parent)) !== looks) this.emitter.fire(parent);
   }
 }
 

@@ -1,5 +1,6 @@
 /** The rows of tree views as plain data. No VS Code here. */
 import type { MemberId, MemberState } from "../../engine/index.ts";
+import { COMMANDS } from "../contributions.ts";
 
 export interface BaseRow<Icon extends string = string> {
   /** Stable, so that VS Code keeps the selection and what is expanded. */
@@ -12,6 +13,8 @@ export interface BaseRow<Icon extends string = string> {
   /** Absent if there is nothing below it. */
   readonly expansion?: "collapsed" | "expanded" | undefined;
   readonly children?: readonly this[];
+  /** For children that are made only when the row is opened. */
+  readonly below?: (() => readonly this[]) | undefined;
   /** What a click runs. */
   readonly click?: readonly [command: string, argument: object];
   /** Plain text, and what a screen reader says. Without them, it is the label and the description. */
@@ -33,9 +36,9 @@ export interface TreeRow extends BaseRow<RowIcon> {
 
 export type RowIcon =
   | MemberState
-  | "pool"
+  | "well"
   | "detached"
-  | "attention"
+  | "outage"
   | "group"
   | "problem"
   | "silent"
@@ -49,3 +52,19 @@ export type RowIcon =
   | "file"
   | "record"
   | "recording";
+
+/** The first word of `key` says what the row is. */
+export function plainRow(
+  poolId: string,
+  key: string,
+  icon: RowIcon,
+  label: string,
+  description: string,
+): TreeRow {
+  const [contextValue = ""] = key.split("/");
+  return { id: `${poolId}/${key}`, label, description, icon, contextValue, poolId };
+}
+
+export function openDashboard(poolId: string, target: object = {}): NonNullable<TreeRow["click"]> {
+  return [COMMANDS.openDashboard, { poolId, keepsFocus: true, ...target }];
+}

@@ -5,12 +5,14 @@ import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
 import { setContext } from "../log.ts";
+import { testClusterOf, type ObservedCluster } from "../pools/observedClusters.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../settings.ts";
 import { configRows, conflictCount, summaryText, type ConfigRow } from "./agentConfigRows.ts";
 import { clusterRow } from "./clusterRows.ts";
-import { attentionCount, childRows, detachedRow, memberFacts, poolRow, type PoolFacts } from "./poolRows.ts";
+import { attentionCount, memberFacts } from "./memberRows.ts";
+import { detachedRow, outagesFirst, poolRow, type PoolFacts } from "./poolRows.ts";
 import { recordingRow } from "./recordingRows.ts";
 import { ruleSetRow, runbookRow } from "./remediationRows.ts";
 import { Tree, type Icon } from "./tree.ts";
@@ -22,25 +24,23 @@ export type PoolsView = Tree<TreeRow>;
 export function poolViews(services: Services): readonly [PoolsView, ...PoolsView[]] {
   const { sessions, statuses, recordings, clusters, runbooks, ruleSets } = services;
   const byName = (rows: TreeRow[]): TreeRow[] => rows.sort((a, b) => compareNames(a.label, b.label));
-  const poolRows = (some: Iterable<PoolSession>): TreeRow[] =>
-    byName([...some].map((session) => poolRow(poolFacts(services, session))));
+  const poolRows = (testCluster?: string): TreeRow[] =>
+    statuses.clusters
+      .filter(({ main }) => testClusterOf(main) === testCluster)
+      .map((each) => observedRow(services, each));
   const clusterRows = (): TreeRow[] =>
-    clusters.list().map((cluster) => clusterRow(cluster, poolRows(cluster.sessions.values())));
+    clusters.list().map((each) => clusterRow(each, poolRows(each.name)[0]));
   const remedyRows = (): TreeRow[] => [
     ...runbooks.list().map(runbookRow),
     ...ruleSets.list().map((set) => ruleSetRow(set, Date.now())),
   ];
   const rows = (): TreeRow[] => [
-    ...poolRows(mainPools(services).filter(({ pool }) => clusters.ofPool(pool.id) === undefined)),
+    ...byName(poolRows()).sort(outagesFirst),
     ...clusterRows(),
     ...remedyRows(),
     ...byName(sessions.detachedPools().map(detachedRow)),
     ...recordings.open.list().map(recordingRow),
   ];
-  const below = (parent: TreeRow): TreeRow[] => {
-    const session = sessions.get(parent.poolId);
-    return session === undefined ? [] : childRows(poolFacts(services, session), parent);
-  };
   const tooltip = ({ poolId, member, label }: TreeRow): vscode.MarkdownString | undefined => {
     const view = sessions.get(poolId)?.view;
     if (view === undefined || member === undefined) return undefined;
@@ -51,10 +51,10 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
   };
   const renew = (view: vscode.TreeView<TreeRow>): void => renewBadge(services, view);
   const changes = [
-    ...[sessions.onUpdate, sessions.onListChange, statuses.onChange, clusters.onChange, onSettingsChange],
+    ...[sessions.onListChange, statuses.onChange, clusters.onChange, onSettingsChange],
     ...[recordings.running.onChange, recordings.open.onChange, runbooks.onChange, ruleSets.onChange],
   ];
-  const source = { below, tooltip, changes, icons: POOL_ICONS };
+  const source = { tooltip, changes, icons: POOL_ICONS };
   const tree = new Tree(
     VIEWS.pools,
     { ...source, rows, renew },
@@ -75,10 +75,8 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
 
 /** Also sets the context keys that depend on the same things. */
 function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
-  const { sessions, runbooks, ruleSets } = services;
-  const real = mainPools(services)
-    .flatMap((session) => poolFacts(services, session).view ?? [])
-    .filter((each) => !isTest(each));
+  const { sessions, statuses, runbooks, ruleSets } = services;
+  const real = statuses.clusters.flatMap(({ whole }) => whole ?? []).filter(({ own }) => !isTest(own));
   setContext(CONTEXTS.isAttached, sessions.list().length > 0);
   setContext(CONTEXTS.hasSeenPool, real.length > 0);
   setContext(CONTEXTS.hasRunbook, runbooks.list().length > 0);
@@ -89,25 +87,16 @@ function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-/** One for each cluster. */
-function mainPools({ sessions, statuses }: Services): PoolSession[] {
-  return sessions.list().filter(({ pool }) => statuses.get(pool.id)?.partOf === undefined);
-}
-
-function poolFacts(services: Services, session: PoolSession): PoolFacts {
-  const { statuses, recordings } = services;
-  const { pool, view, problem } = session;
-  const own = {
+function observedRow({ statuses, recordings }: Services, { main, parts, whole }: ObservedCluster): TreeRow {
+  const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,
-    view,
     problem,
+    // The session may have a newer one, which isn't judged yet.
+    view: whole?.pools.find(({ view }) => view.info.id === pool.id)?.view,
     recording: recordings.running.get(pool.id),
     status: statuses.get(pool.id),
-  };
-  const cluster = statuses.clusterOf(pool.id);
-  if (cluster?.main !== session) return own;
-  const { whole, parts } = cluster;
-  return { ...own, view: whole?.view ?? view, whole, parts: parts.map((part) => poolFacts(services, part)) };
+  });
+  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) });
 }
 
 /** The lanes that the workspace's configs describe. */
@@ -133,13 +122,12 @@ function badgeOf(value: number, tooltip: string): vscode.ViewBadge | undefined {
   return value === 0 ? undefined : { value, tooltip };
 }
 
-/** The colour of a member's state is used for nothing else. */
 const POOL_ICONS: Readonly<Record<RowIcon, Icon>> = {
-  pool: ["broadcast"],
+  well: ["check", COLOURS.alive],
   detached: ["debug-disconnect"],
-  attention: ["bell"],
+  outage: ["error", COLOURS.failed],
   group: ["server-environment"],
-  problem: ["warning"],
+  problem: ["warning", COLOURS.suspect],
   silent: ["warning"],
   unsure: ["question"],
   merge: ["git-merge", COLOURS.foreign],

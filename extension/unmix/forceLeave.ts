@@ -17,7 +17,7 @@ import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import { relatedPools } from "../dashboard/federationFeed.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
-import { pickOne, showStatusMessage } from "../quickInput.ts";
+import { pickOne, showStatusMessage, withoutLinks } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
 import { loadTools } from "../tools.ts";
@@ -130,9 +130,4 @@ async function offerLine(services: Services, { view, id }: Place): Promise<void>
 
 function isAlive({ view, id }: Place): boolean {
   return isAnswering(view) && stateOf(view.columns.state[id]) === "alive";
-}
-
-/** A notification turns `[text](command:…)` into a link, and the text has names from the network. */
-function withoutLinks(text: string): string {
-  return text.replaceAll("](", "] (");
 }

@@ -49,7 +49,7 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   expect(await seriousFindings(dashboard)).toEqual([]);
   await workbench.run("Help: Welcome");
   await eventually("the page to be discarded", () => Promise.resolve(dashboard.isDetached()));
-  await page.locator(".tab", { hasText: "dc1 LAN" }).click();
+  await page.locator(".tab", { hasText: "loopback" }).click();
   const again = await workbench.webview(".result");
   await again.getByRole("button", { name: "Close" }).click();
   await again.locator(".result").waitFor({ state: "detached" });

@@ -89,7 +89,7 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     await workbench.run("Lanekeeper: Open Demo");
     const demo = await opening;
     await demo.locator(".squiggly-error").waitFor({ timeout: PATIENCE_MS });
-    await demo.getByRole("tab", { name: /demo: east LAN/ }).waitFor({ timeout: PATIENCE_MS });
+    await demo.getByRole("tab", { name: /demo — Lanekeeper/ }).waitFor({ timeout: PATIENCE_MS });
     expect(await workbench.page.locator(".tabs-container .tab").count()).toBe(0);
   });
 });

@@ -101,18 +101,16 @@ afterAll(async () => {
 describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () => {
   it("is printed by `observe --federation`, within --cidr only", async () => {
     const elected = await leader();
-    expect((await observeOnce()).text).not.toMatch(/leader|west/);
+    expect((await observeOnce()).text).not.toMatch(/west/);
     const unconfirmed = await observeOnce("--federation");
     expect(unconfirmed.text).toContain(`Add --cidr ${EAST}.0/24`);
     expect(unconfirmed.code).toBe(1);
     const { code, text } = await observeOnce("--federation", "--cidr", `${EAST}.0/24`);
-    expect(text).toMatch(
-      new RegExp(`east-c1.*Last leader heard of: ${elected}\\..*WAN.*west-s1\\.west`, "s"),
-    );
+    expect(text).toMatch(new RegExp(`east-c1.*west-s1\\.west.*3 of 3 servers.*leader.* ${elected}`, "s"));
     expect(code).toBe(0);
   });
 
-  it("is one row and one picture after one address and one key, with the last leader heard of", async () => {
+  it("is one row and one picture after one address and one key, with its leader", async () => {
     await workbench.showViews();
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `${EAST}.1:8301`);
@@ -121,7 +119,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     page = await workbench.webview(".drawing");
     await page.locator(".headline h2", { hasText: "6 members are alive in the federation" }).waitFor();
     await foot("6 alive · 0 suspect · 0 failed");
-    await page.getByRole("button", { name: `${await leader()}: last leader heard of` }).waitFor();
+    await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
       .toEqual([expect.stringContaining("6 alive")]);
@@ -136,14 +134,14 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await eventually("a request to west", () => Promise.resolve(isAsked("west-s1")));
   });
 
-  it("takes the leader from an API of the same cluster, in the same row", async () => {
+  it("takes the voters from an API of the same cluster, in the same row", async () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `http://${EAST}.2:8500`);
     await workbench.choice("Consul LAN").click();
     await workbench.quickInput.locator('input[type="password"]').waitFor();
     await workbench.answer();
     await workbench.choice("reads this agent every").click();
-    await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
+    await page.getByText("1 server to spare").waitFor();
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })
       .toEqual([expect.stringContaining("guest + api")]);
@@ -152,21 +150,22 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
 
   it("counts a dead datacenter in headline, footer, findings, recent changes and Members", async () => {
     await agents.get("west-s1")?.stop();
-    await page.locator(".headline", { hasText: "west is unreachable" }).waitFor();
+    await page.locator(".headline", { hasText: "The datacenter west" }).waitFor();
     await foot("5 alive · 0 suspect · 1 failed");
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
     await page.locator(".swimlanes").waitFor();
     expect(await axeFindings(page)).toEqual([]);
     await workbench.screenshot("federation-west-dead");
     await page.getByRole("button", { name: /^west-s1: .*failed/ }).click();
-    await page.getByRole("row", { name: /west-s1\.west.*failed/, selected: true }).waitFor();
-    await page.locator(".details", { hasText: "west-s1.west" }).waitFor();
+    await page.getByRole("row", { name: /west-s1.*failed/, selected: true }).waitFor();
+    await page.locator(".details", { hasText: "west-s1" }).waitFor();
     await workbench.screenshot("federation-members");
     await page.getByRole("tab", { name: "Overview" }).click();
   });
 
   it("gives the force-leave command of one failed member, which works", async () => {
     await agents.get("east-c1")?.stop();
+    await workbench.row(/^1 client1 failed/).click();
     await workbench
       .row(/^east-c1.*failed/)
       .first()
@@ -184,8 +183,8 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   });
 
   it("is observed again after a reload, with its key, its ranges and its API", async () => {
-    await workbench.page.reload();
-    await workbench.row(/^east LAN.*4 alive.*guest \+ api/).waitFor();
+    await workbench.reload();
+    await workbench.row(/^API of east-s2/).waitFor();
     await topRows().click();
     page = await workbench.webview(".drawing");
     await foot("4 alive · 0 suspect · 1 failed · 1 left");

@@ -52,7 +52,10 @@ describe.skipIf(isSkipped)("a pool under a hostile member", () => {
     await workbench.showViews();
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `${IP}:7946`);
-    await workbench.row("Needs attention").first().waitFor();
+    await workbench
+      .row(/\d alive/)
+      .first()
+      .waitFor();
     await workbench.run("Lanekeeper: Open Dashboard");
     const dashboard = await workbench.webview(".foot");
     await dashboard.getByRole("tab", { name: "Members" }).click();

@@ -7,7 +7,7 @@ import { PoolWords } from "../../engine/cli/input/accessArguments.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import { typedJson } from "../../engine/cli/commands/dashboard/poolPages.ts";
 import { NO_EVENTS } from "../../engine/view/event.ts";
-import { poolStatus, type PoolStatus } from "../../engine/view/poolStatus.ts";
+import { type PoolStatus } from "../../engine/view/poolStatus.ts";
 import { answerRequest, encodePush } from "../../webview/channel.ts";
 import { ADVANCED_PAGES, ALL_POOLS, PAGES, type Push } from "../../webview/protocol.ts";
 import { skip } from "../support/agents/agents.ts";
@@ -21,6 +21,7 @@ import { seriousFindings } from "../support/vscode/accessibility.ts";
 import { canBoot, CHROMIUM, CHROMIUM_FLAGS, PATIENCE_MS } from "../support/vscode/workbench.ts";
 import { samplePush } from "../webview/sampleDay.ts";
 import { samplePool } from "../webview/samplePool.ts";
+import { statusAt } from "../engine/view/judged.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const SCREENSHOTS = ".vscode-test/screenshots";
@@ -118,7 +119,7 @@ const now = Date.now();
 const merged = samplePool(500, now);
 const small = { ...samplePool(3, now), info: { ...merged.info, id: "stage", name: "stage LAN" } };
 const statusOf = (id: string, name: string, view: typeof merged, isFailing = false): PoolStatus =>
-  poolStatus({ id, name, address: "10.1.0.1:8301", environment: "unknown" }, view, isFailing, now);
+  statusAt({ id, name, address: "10.1.0.1:8301", environment: "unknown" }, view, isFailing, now);
 const pools = [
   statusOf(merged.info.id, "dc1 LAN", merged),
   statusOf("prod", "prod LAN", small, true),

@@ -105,7 +105,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await look(page, "federation");
 
     agents.get("west-s1")?.signal("SIGSTOP");
-    await headline(page, "west is unreachable: 0 of 1 servers alive");
+    await headline(page, "The datacenter west");
     await page.locator(".line.kind-broken").waitFor({ state: "attached" });
     await look(page, "unreachable");
     agents.get("west-s1")?.signal("SIGCONT");

@@ -74,7 +74,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.run("Lanekeeper: Open Dashboard");
     const dashboard = await workbench.webview(".foot");
     await dashboard.locator(".headline", { hasText: "dc1 and dc2 have merged" }).waitFor();
-    await workbench.row("6 members of dc2").first().waitFor();
+    await workbench.row("Merged pools").first().waitFor();
     await workbench.screenshot("readme-dashboard");
     await dashboard.locator(".link-label.kind-merge").click();
     await dashboard.locator(".rules pre").waitFor();
@@ -86,7 +86,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.run("View: Close All Editors");
     await workbench.run("Lanekeeper: Start Test Cluster…");
     await workbench.row("Two Consul datacenters, and a Serf cluster").click();
-    await workbench.row("33 members on loopback").first().waitFor();
+    await workbench.row("33 alive").first().waitFor();
     await workbench.run("Lanekeeper: Inject Fault…");
     await workbench.quickInput.locator("input.input").first().fill("dc1-client-3");
     await workbench.row("dc1-client-3").first().waitFor();

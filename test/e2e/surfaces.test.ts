@@ -77,7 +77,7 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
   it("finds a member by a filter", async () => {
     await workbench.run("Lanekeeper: Find Member…");
     await workbench.quickInput.locator("input.input").first().fill("state:alive name:web-2");
-    await workbench.row("web-2").first().waitFor();
+    await workbench.choice("web-2").waitFor();
     await workbench.screenshot("surface-find");
     await workbench.answer();
     const dashboard = await workbench.webview(".foot");

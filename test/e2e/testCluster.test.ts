@@ -29,7 +29,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.choice("Two Consul datacenters").click();
     const dashboard = await workbench.webview(".drawing");
     await dashboard.getByText("33 members are alive in dc1, dc2 and cache").waitFor();
-    await workbench.row("dc1 LAN15 alive").waitFor();
+    await workbench.row("loopback33 alive").waitFor();
     expect(workbench.violations).toEqual([]);
   });
 
@@ -76,7 +76,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.screenshot("cluster-failed");
     await workbench.run("Lanekeeper: Clear Faults");
     await workbench
-      .row(/dc1 LAN\S+ came back · 15 alive/)
+      .row(/loopback\S+ came back · 33 alive/)
       .first()
       .waitFor();
   });
@@ -104,7 +104,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.row("loopbacktest cluster · stopped").waitFor();
     expect(await workbench.page.locator(".sidebar .codicon-pass-filled").count()).toBe(0);
     await dashboard.getByRole("button", { name: "Observe Again" }).click();
-    await workbench.row("dc1 LAN15 alive").waitFor();
+    await workbench.row("loopback33 alive").waitFor();
     await workbench.run("View: Close All Editors");
   });
 

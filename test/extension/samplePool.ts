@@ -1,6 +1,9 @@
 /** A pool that the user named, as the tests of sessions and trees need one. */
+import { poolStatus, type PoolTitle } from "../../engine/view/poolStatus.ts";
+import type { MainFacts } from "../../extension/trees/poolRows.ts";
 import type { KnownPool } from "../../extension/pools/pool.ts";
 import { PoolSession } from "../../extension/pools/poolSession.ts";
+import { wholeOf } from "../engine/view/judged.ts";
 
 export const KNOWN_POOL: KnownPool = {
   id: "lan/10.1.0.1:8301",
@@ -12,6 +15,19 @@ export const KNOWN_POOL: KnownPool = {
   label: "",
   confirmedCidrs: [],
 };
+
+/** What the tree gets for a cluster of these pools. */
+export function factsOf(pools: Parameters<typeof wholeOf>, title: Partial<PoolTitle> = {}): MainFacts {
+  const whole = wholeOf(...pools);
+  const about = (view: typeof whole.own) => ({
+    pool: { ...KNOWN_POOL, id: view.info.id },
+    view,
+    problem: undefined,
+    status: undefined,
+  });
+  const status = poolStatus({ ...whole.own.info, address: "", ...title }, whole);
+  return { ...about(whole.own), status, whole, parts: whole.pools.slice(1).map(({ view }) => about(view)) };
+}
 
 /** A session whose worker does nothing. */
 export function idleSession(pool = KNOWN_POOL): PoolSession {

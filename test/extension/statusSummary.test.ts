@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
-import { poolStatus } from "../../engine/view/poolStatus.ts";
 import { stateCode, type FindingRow, type MemberState, type PoolView } from "../../engine/view/view.ts";
-import { isSameMerge, urgentMerges } from "../../extension/mergeAlarm.ts";
+import { isSameMerge, Outages, urgentMerges } from "../../extension/alarms.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
+import { poolOf, withFinding as found } from "../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../webview/samplePool.ts";
+import { statusAt, wholeOf } from "../engine/view/judged.ts";
 
 const view = samplePool(500);
 const withFinding = (change: Partial<FindingRow>): PoolView => ({
@@ -25,16 +26,16 @@ function bar(
   nowMs = SAMPLE_MS,
 ) {
   const statuses = Object.entries(pools).map(([name, of]) =>
-    poolStatus({ id: name, name, address: "10.1.0.1:8301", environment: "unknown" }, of, false, nowMs),
+    statusAt({ id: name, name, address: "10.1.0.1:8301", environment: "unknown" }, of, false, nowMs),
   );
   return barSummary(statuses, (id) => pools[id], areMergesShown);
 }
 
 it("interrupts for pools that are merged or likely merged, also if they were so before", () => {
-  expect(urgentMerges(view)).toHaveLength(1);
-  expect(urgentMerges(withFinding({ certainty: "certain" }))).toHaveLength(1);
-  expect(urgentMerges(withFinding({ certainty: "possible" }))).toEqual([]);
-  expect(urgentMerges(withFinding({ certainty: "certain", kind: "nameConflict" }))).toEqual([]);
+  expect(urgentMerges(wholeOf(view))).toHaveLength(1);
+  expect(urgentMerges(wholeOf(withFinding({ certainty: "certain" })))).toHaveLength(1);
+  expect(urgentMerges(wholeOf(withFinding({ certainty: "possible" })))).toEqual([]);
+  expect(urgentMerges(wholeOf(withFinding({ certainty: "certain", kind: "nameConflict" })))).toEqual([]);
 });
 
 it("names the merged datacenters in the status bar, each merge once, or the pool if none is known", () => {
@@ -43,7 +44,7 @@ it("names the merged datacenters in the status bar, each merge once, or the pool
   expect(bar({ a: view })).toMatchObject({ text: "likely merged: dc1+dc2", outcome: "merged", poolId: "a" });
   expect(bar({ "dc1 LAN": { ...certain, edges: [] } }).text).toBe("merged: dc1 LAN");
   expect(bar({ a: certain }, false).text).not.toContain("merged");
-  const status = poolStatus(
+  const status = statusAt(
     { id: "a", name: "a", address: "", environment: "unknown" },
     certain,
     false,
@@ -75,12 +76,31 @@ it("names failed and suspect members with their state, and opens their pool", ()
   expect(bar({ many }).text).toMatch(/^[\w-]+, [\w-]+ and 1 more failed · srv-3 suspect$/);
 });
 
-it("names a server once that has failed in its LAN pool and in the WAN pool", () => {
-  const lan = withStates({ 2: "failed" });
-  const strings = lan.strings.map((text) => (text === "srv-3" ? "srv-3.dc1" : text));
-  const wan: PoolView = { ...lan, strings, info: { ...lan.info, poolType: "wan" } };
-  expect(bar({ wan, lan }).text).toBe("srv-3 failed");
-  expect(bar({ wan }).text).toBe("srv-3.dc1 failed");
+const FRA = poolOf("lan", { fra: "fra-s1:failed fra-s2:failed fra-s3 fra-c1" });
+
+it("puts an outage before a merge elsewhere, and a server that is gone before a failed client", () => {
+  expect(bar({ a: view, fra: found(FRA, "quorumLost", /s[12]/) })).toMatchObject({
+    text: "Quorum lost in fra",
+    reason: { isOutage: true },
+    poolId: "fra",
+  });
+  expect(bar({ fra: poolOf("lan", { fra: "fra-s1:left fra-s2 fra-c1:failed" }) })).toMatchObject({
+    text: "fra-s1 just left · fra-c1 failed",
+    outcome: "trouble",
+  });
+});
+
+it("interrupts once for an outage, whatever its findings are, and again for a later one", () => {
+  const outages = new Outages();
+  const alarms = (kind: string, seconds: number): number =>
+    outages.newIn(wholeOf(found(FRA, kind, /s[12]/)), 1_000 * seconds).length;
+  expect([
+    alarms("serversDown", 0),
+    alarms("noLeader", 10),
+    alarms("quorumLost", 100),
+    alarms("quorumLost", 200),
+    alarms("quorumLost", 900),
+  ]).toEqual([0, 1, 0, 0, 1]);
 });
 
 it("is calm only about pools that have answered, and adds up no members of several", () => {

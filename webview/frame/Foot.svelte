@@ -3,6 +3,7 @@
   import { countStates, type PoolView } from "../../engine/view/view.ts";
   import { wholeText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
   import { countText } from "../words.ts";
 
   let { view, isStale }: { view: PoolView; isStale: boolean } = $props();
@@ -13,14 +14,21 @@
       ? t`${wholeText(alive)} alive · ${failed} failed · ${left} left · an API doesn't report suspicions`
       : t`${wholeText(alive)} alive · ${suspect} suspect · ${failed} failed · ${left} left`,
   );
-  const answering = $derived(view.reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length);
+  /** A server that is asked in two pools counts once. */
+  const reporters = $derived.by(() => {
+    const views = dashboard.whole?.pools.map((pool) => pool.view) ?? [view];
+    return views
+      .filter(({ info }) => info.poolType === view.info.poolType && info.attach === view.info.attach)
+      .flatMap((each) => each.reporters);
+  });
+  const answering = $derived(reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length);
 </script>
 
 <footer class="foot">
   <span>{isStale ? t`Last known: ${counts}` : counts}</span>
   <span class="quiet">
-    {answering === view.reporters.length
+    {answering === reporters.length
       ? t`as seen by ${countText(answering, "member")}`
-      : t`as seen by ${answering} of ${countText(view.reporters.length, "member")} asked`}
+      : t`as seen by ${answering} of ${countText(reporters.length, "member")} asked`}
   </span>
 </footer>

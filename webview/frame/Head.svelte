@@ -1,5 +1,6 @@
 <script lang="ts">
   /** Which pool this is, its verdict, how it is watched, and how old the picture is. */
+  import { hasOutage } from "../../engine/view/clusterVerdict.ts";
   import { worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
@@ -50,6 +51,7 @@
         type="button"
         class="trouble"
         class:is-merged={status?.outcome === "merged"}
+        class:is-outage={status !== undefined && hasOutage(status)}
         title={t`Show the findings`}
         onclick={() => dashboard.goTo("overview")}
       >

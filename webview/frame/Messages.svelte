@@ -1,5 +1,6 @@
 <script lang="ts">
   /** Problems that the reader should know of before the picture: one sentence each, with what to do. */
+  import { distinctProblems } from "../../engine/view/poolStatus.ts";
   import { untestedBuilds } from "../../engine/view/testedBuilds.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
@@ -38,7 +39,7 @@
     <Button label={t`Dismiss`} look="link" onclick={acceptBuilds} />
   </p>
 {/if}
-{#each pool.view?.problems ?? [] as problem, at (at)}
+{#each distinctProblems(pool.view) as problem, at (at)}
   <p class="message" role="status">
     ⚠ {t`${problem.message} ${problem.advice}`}
     {#if problem.mayNeedVia && pool.isLive}<ConnectVia look="link" />{/if}

@@ -162,7 +162,8 @@
             {:else if key === "accusers"}
               <div role="gridcell" class="number">{accusers.get(id) ?? "–"}</div>
             {:else}
-              {@const text = (key === "role" && raftText(view, id)) || cellText(view, id, key)}
+              {@const place = dashboard.whole?.placeOf(id) ?? { view, id }}
+              {@const text = (key === "role" && raftText(place.view, place.id)) || cellText(view, id, key)}
               <div role="gridcell" class:number={isNumber} title={text}>{text}</div>
             {/if}
           {/each}

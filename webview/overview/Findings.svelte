@@ -19,7 +19,13 @@
   import { CERTAINTY_LABELS, toBeCertainText } from "../words.ts";
   import { actionsOf, type FindingAction } from "./findingActions.ts";
 
-  let { whole, findings }: { whole: WholeCluster; findings: readonly FindingRow[] } = $props();
+  interface Props {
+    whole: WholeCluster;
+    findings: readonly FindingRow[];
+    /** A first step that the page has already. */
+    stepAbove?: FindingRow["firstStep"] | undefined;
+  }
+  let { whole, findings, stepAbove }: Props = $props();
   const { view, own } = $derived(whole);
 
   const FINDINGS_MAX = 5;
@@ -33,6 +39,13 @@
     isObserved: pool.playback === undefined && pool.lack?.kind !== "detached",
     hasRunbook: remedy.runbook?.now !== undefined,
   });
+
+  const step = $derived(remedy.runbook?.steps.find(({ state }) => state === "current"));
+  const isOutage = (shown: FindingRow): boolean =>
+    whole.verdict.reasons.some(
+      (each) => each.isOutage === true && each.finding === whole.sourceOf(shown).finding,
+    );
+  const sorted = $derived([...findings].sort((a, b) => Number(isOutage(b)) - Number(isOutage(a))));
 
   const poolOf = (finding: FindingRow): string => whole.sourceOf(finding).view.info.id;
   const command = (name: PoolCommand) => (finding: FindingRow) =>
@@ -81,7 +94,7 @@
 </script>
 
 <ul class="findings">
-  {#each isAllShown ? findings : findings.slice(0, FINDINGS_MAX) as finding (finding.id)}
+  {#each isAllShown ? sorted : sorted.slice(0, FINDINGS_MAX) as finding (finding.id)}
     {@const { certainty, members, evidence } = finding}
     {@const source = whole.sourceOf(finding)}
     {@const isOwn = source.view === own}
@@ -90,8 +103,9 @@
       const [label, run] = ACTIONS[id];
       return { id, label, run: () => run(finding) };
     })}
-    {@const buttons = actions[1]?.id === "rules" && isIsolationNext(own, finding) ? 2 : 1}
-    <li class="finding" class:is-merge={isMerge(finding)}>
+    {@const buttons =
+      actions[1]?.id === "rules" && step === undefined && isIsolationNext(own, finding) ? 2 : 1}
+    <li class="finding" class:is-merge={isMerge(finding)} class:is-outage={isOutage(finding)}>
       <p class="finding-sentence">
         <span class="certainty certainty-{certainty}">{CERTAINTY_LABELS[certainty]}</span>
         <Sentence text={finding.sentence} />
@@ -114,12 +128,17 @@
           {#if contact?.through !== undefined}· {t`probably through ${contact.through}`}{/if}
         </span>
       </p>
+      {#if step !== undefined && isMerge(finding) && (isOwn || members.every((id) => id < own.count))}
+        <p>
+          <strong>{t`Current step of the runbook:`}</strong>
+          <Sentence text={remedy.runbook?.alarm || step.title} />
+        </p>
+      {:else if finding.firstStep !== "" && finding.firstStep !== stepAbove}
+        <p><strong>{t`First step:`}</strong> <Sentence text={finding.firstStep} /></p>
+      {/if}
       {#if finding.toBeCertain !== ""}<p class="quiet">
           <Sentence text={toBeCertainText(source.view, source.finding)} />
         </p>{/if}
-      {#if finding.firstStep !== ""}
-        <p><strong>{t`First step:`}</strong> <Sentence text={finding.firstStep} /></p>
-      {/if}
       {#if finding === firstMerge && remedy.current.joinLines !== undefined}
         <JoinLines found={remedy.current.joinLines} />
       {/if}

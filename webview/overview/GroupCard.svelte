@@ -36,6 +36,7 @@
     "group",
     {
       "is-down": card.isDown,
+      "is-outage": card.hasOutage,
       "is-old": card.isStale,
       "is-unplaced": card.by === "unplaced",
     },

@@ -1,7 +1,5 @@
 <script lang="ts">
   /** If groups could each be a cluster, asks whether they are one pool; and shows the answers given before. */
-  import { poolVerdict } from "../../engine/view/poolVerdict.ts";
-  import { hasReason } from "../../engine/view/verdict.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -13,7 +11,9 @@
 
   const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
   const { question, groups } = $derived(view.census ?? { question: undefined, groups: [] });
-  const isOpen = $derived(question !== undefined && hasReason(poolVerdict(view, { meant }), "question"));
+  const isOpen = $derived(
+    dashboard.whole?.verdict.reasons.some((reason) => reason.kind === "question" && reason.view === view),
+  );
 </script>
 
 {#if question !== undefined && isOpen}

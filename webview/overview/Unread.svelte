@@ -11,7 +11,7 @@
   const ranges = $derived(status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
 </script>
 
-{#if status?.wanNote !== undefined}<p class="quiet"><Sentence text={status.wanNote} /></p>{/if}
+{#each status?.unread ?? [] as text (text)}<p class="quiet"><Sentence {text} /></p>{/each}
 {#if ranges.length > 0}
   <p class="offers-row">
     <span class="quiet">{t`Some members are listed, but not contacted.`}</span>

@@ -1,6 +1,5 @@
 /** The members of a group that the picture draws with their names, and what it says about each. */
 import { suspectingIds } from "../../engine/view/beliefs.ts";
-import { serverKey } from "../../engine/view/federation.ts";
 import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { isActive, isDown } from "../../engine/view/memberStates.ts";
@@ -9,7 +8,6 @@ import { returnedIds } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
 import {
   memberDatacenter,
-  memberRow,
   shownName,
   stateCode,
   stateOf,
@@ -18,6 +16,7 @@ import {
   type MemberState,
   type PoolView,
 } from "../../engine/view/view.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t, textOf } from "../l10n.ts";
 import { STATE_WORDS } from "../words.ts";
 import type { Group } from "./groups.ts";
@@ -55,13 +54,27 @@ export function shortName(view: PoolView, id: MemberId): string {
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
-/** By member, the title of the first of these findings that names it, or else that it came back from a failure. */
-export function warningsOf(view: PoolView, findings: readonly FindingRow[]): Map<MemberId, string> {
+/** By member of the group, the title of the first of these findings that names it, or what else the verdict says. */
+export function warningsOf(
+  whole: WholeCluster,
+  findings: readonly FindingRow[],
+  { view, ids }: Group,
+): Map<MemberId, string> {
   const named = [...findings].reverse().flatMap((finding) => {
     const title = isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
     return finding.members.map((id) => [id, title] as const);
   });
-  return new Map([...returnedIds(view, view.atMs).map((id) => [id, t`Came back`] as const), ...named]);
+  const byRow = new Map([
+    ...returnedIds(whole.view, whole.view.atMs).map((row) => [row, t`Came back`] as const),
+    ...whole.offWan.map((row) => [row, t`Down in WAN`] as const),
+    ...named,
+  ]);
+  const warnings = new Map<MemberId, string>();
+  for (const id of ids) {
+    const warning = byRow.get(whole.rowOf({ view, id }) ?? -1);
+    if (warning !== undefined) warnings.set(id, warning);
+  }
+  return warnings;
 }
 
 /**
@@ -134,19 +147,6 @@ function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
   const isTestCluster = view.info.attach === "cluster" || view.info.attach === "simulation";
   return heard.length === 0 && isTestCluster ? suspectingIds(view, id) : heard.map(({ accuser }) => accuser);
-}
-
-/** Adds to the servers of a LAN pool what the WAN pool holds against them. `wanDots`: of the same datacenter. */
-export function withWanTroubles(dots: readonly Dot[], wanDots: readonly Dot[]): Dot[] {
-  const keyOf = ({ view, id }: Dot): string => serverKey(memberRow(view, id));
-  const troubled = new Map(wanDots.filter(isTroubled).map((dot) => [keyOf(dot), dot]));
-  const merged = dots.map((dot) => {
-    const twin = dot.isServer ? troubled.get(keyOf(dot)) : undefined;
-    if (twin === undefined) return dot;
-    troubled.delete(keyOf(dot));
-    return isTroubled(dot) ? dot : { ...dot, warning: t`WAN: ${twin.warning || STATE_WORDS[twin.state]}` };
-  });
-  return [...troubled.values(), ...merged];
 }
 
 export function isTroubled({ state, warning }: Dot): boolean {

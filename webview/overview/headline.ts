@@ -1,36 +1,35 @@
-/** The verdicts on the pools of the picture, in its words: what is wrong and where, the worst first. */
+/** The cluster's verdict in the picture's words: what is wrong and where, the worst first. */
 import type { CheckResult } from "../../engine/view/checkResult.ts";
-import { clockText, escapeControlChars, listed, wholeText } from "../../engine/view/formatting.ts";
-import { seenIn } from "../../engine/view/poolVerdict.ts";
-import { uncheckedBy } from "../../engine/view/unchecked.ts";
-import { compareReasons, findingsOf, outcomeOf, type Reason } from "../../engine/view/verdict.ts";
-import { findMember, isTest, stateCode, type FindingRow } from "../../engine/view/view.ts";
-import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { datacentersOf } from "../../engine/view/clusterDatacenters.ts";
+import type { ClusterReason } from "../../engine/view/clusterVerdict.ts";
+import {
+  clockText,
+  escapeControlChars,
+  listed,
+  wholeText,
+  type Message,
+} from "../../engine/view/formatting.ts";
+import { findingsOf, outcomeOf } from "../../engine/view/verdict.ts";
+import { countStates, memberName, stateOf } from "../../engine/view/view.ts";
 import { t, textOf } from "../l10n.ts";
 import { shortName } from "./dots.ts";
-import type { Group } from "./groups.ts";
 import type { Link, LinkKind } from "./links.ts";
-import type { DividedPool, Picture } from "./picture.ts";
+import type { Picture } from "./picture.ts";
 
 export interface Headline {
   readonly kind: LinkKind;
   readonly text: string;
+  /** A finding's card may be below the picture, out of sight. */
+  readonly firstStep?: Message;
 }
 
 const KINDS = { merged: "merge", trouble: "degraded", unknown: "question", well: "well" } as const;
 
-/**
- * Never empty. What two pools both show is said once, by the one from which the whole cluster has it. A check sees
- * more than observing does, so there is no all-clear above a result that has none.
- */
+/** Never empty. A check sees more than observing does, so there is no all-clear above a result that has none. */
 export function headlinesOf(picture: Picture, check?: CheckResult): Headline[] {
-  const { whole, pools, hidden } = picture;
-  const reasons = pools
-    .flatMap((pool) => pool.verdict.reasons.map((reason) => ({ pool, reason })))
-    .filter(({ pool, reason }) => !isRepeated(reason, pool, whole))
-    .sort((a, b) => compareReasons(a.reason, b.reason));
-  const said = reasons.flatMap(({ pool, reason }) => linesOf(reason, pool, picture));
-  const lines = [
+  const { whole, hidden } = picture;
+  const said = whole.verdict.reasons.flatMap((reason) => linesOf(reason, picture));
+  const lines: Headline[] = [
     ...(said.length === 0 ? [aboutCheck(check) ?? allAlive(picture)] : said),
     ...(hidden === 0
       ? []
@@ -38,13 +37,7 @@ export function headlinesOf(picture: Picture, check?: CheckResult): Headline[] {
   ];
   return lines
     .filter(({ text }, at) => lines.findIndex((other) => other.text === text) === at)
-    .map(({ kind, text }) => ({ kind, text: escapeControlChars(text) }));
-}
-
-/** What an all-clear about the picture doesn't cover. A test cluster has nothing but its gossip. */
-export function uncheckedText({ whole, pools }: Picture): string {
-  const poolTypes = pools.map(({ view }) => view.info.poolType);
-  return isTest(whole.own) ? "" : textOf(uncheckedBy({ ...seenIn(whole.own), poolTypes }).sentence);
+    .map((line) => ({ ...line, text: escapeControlChars(line.text) }));
 }
 
 function aboutCheck(check: CheckResult | undefined): Headline | undefined {
@@ -55,76 +48,64 @@ function aboutCheck(check: CheckResult | undefined): Headline | undefined {
   };
 }
 
-function isRepeated(
-  { kind, finding, names = [] }: Reason<FindingRow>,
-  { view }: DividedPool,
-  whole: WholeCluster,
-): boolean {
-  if (finding !== undefined) return !whole.showsFinding(view, finding);
-  return (
-    kind === "returned" && !names.some((name) => whole.shows({ view, id: findMember(view, name) ?? -1 }))
-  );
-}
-
 /** A link that shows the reason has the better words for it: it knows the names of both ends. */
-function linesOf(reason: Reason<FindingRow>, pool: DividedPool, { whole, links }: Picture): Headline[] {
-  const { name } = pool.view.info;
-  const kind = KINDS[outcomeOf(reason)];
+function linesOf(reason: ClusterReason, picture: Picture): Headline[] {
+  const { whole, pools, links } = picture;
+  const { view, finding, sentence } = reason;
+  if (view === undefined) return aboutMembers(reason, picture);
+  const advice = reason.kind === "problem" && finding !== undefined && { firstStep: finding.firstStep };
+  if (reason.isOutage === true) return [{ kind: "broken", text: textOf(sentence), ...advice }];
+  const kind =
+    KINDS[reason.kind === "election" && whole.verdict.outcome === "trouble" ? "trouble" : outcomeOf(reason)];
   if (reason.kind === "silent")
-    return [{ kind, text: t`No current data from ${name}: this is its last known state.` }];
-  const shown = pool.links
+    return [{ kind, text: t`No current data from ${view.info.name}: this is its last known state.` }];
+  const shown = (pools.find((pool) => pool.view === view)?.links ?? [])
     .filter((link) => isAbout(link, reason))
     // The pools of both sides have the same link, and the picture draws one of them.
     .map((link) => links.find(({ key, kind: drawn }) => key === link.key && drawn === link.kind) ?? link)
-    .flatMap(({ kind: drawn, sentence }) =>
-      sentence === undefined ? [] : [{ kind: drawn, text: sentence }],
-    );
-  if (reason.finding !== undefined && shown.length === 0) {
-    const isDoubtful = reason.finding.certainty === "possible";
-    return [{ kind, text: isDoubtful ? t`Possibly: ${reason.sentence}` : textOf(reason.sentence) }];
-  }
-  const line = (text: string): Headline => ({
-    kind,
-    text: pool.view === whole.own ? text : `${name} · ${text}`,
-  });
-  if (reason.kind === "failed" || reason.kind === "suspect")
-    return [...shown, ...aboutOthers(pool, reason.kind, whole).map(line)];
-  return shown.length > 0 ? shown : [line(textOf(reason.sentence))];
+    .flatMap((link) => (link.sentence === undefined ? [] : { kind: link.kind, text: link.sentence }));
+  if (shown.length > 0) return shown;
+  const text = finding?.certainty === "possible" ? t`Possibly: ${sentence}` : textOf(sentence);
+  const isPlaced =
+    view === whole.own || finding !== undefined || ["unheard", "election"].includes(reason.kind);
+  return [{ kind, text: isPlaced ? text : `${view.info.name} · ${text}`, ...advice }];
 }
 
-function isAbout(link: Link, { kind, finding }: Reason<FindingRow>): boolean {
+function isAbout(link: Link, { kind, finding }: ClusterReason): boolean {
   if (finding !== undefined) return link.finding === finding;
-  if (kind === "split") return link.to.by === "split";
-  if (kind === "failed") return link.kind === "broken" && link.to.by !== "split";
-  return kind === "question" && link.kind === "question";
+  return kind === "split" ? link.to.by === "split" : kind === "question" && link.kind === "question";
 }
 
-/** The members in this state for which no link or finding has said why, in one sentence or none. */
-function aboutOthers(
-  { view, groups, links, verdict }: DividedPool,
-  state: "failed" | "suspect",
-  whole: WholeCluster,
-): string[] {
-  const isExplained = (group: Group): boolean =>
-    links.some(({ to, kind }) => to === group && to.by !== "split" && ["broken", "separated"].includes(kind));
-  const named = new Set(findingsOf(verdict, "problem").flatMap(({ members }) => members));
-  const code = stateCode(state);
-  const ids = groups
-    .filter((group) => !isExplained(group))
-    .flatMap(({ ids, states }) => ids.filter((id) => states[id] === code && !named.has(id)))
-    .filter((id) => whole.shows({ view, id }));
-  if (ids.length === 0) return [];
-  const names = listed(ids.map((id) => shortName(view, id)));
-  return [
-    state === "failed"
-      ? t`${names} ${ids.length}{has|have} failed.`
-      : t`${names} ${ids.length}{is|are} suspected.`,
-  ];
+/** One line for each datacenter, without the members for which a finding or a split says why. */
+function aboutMembers(reason: ClusterReason, { whole, cards }: Picture): Headline[] {
+  const { view, verdict } = whole;
+  const causes = findingsOf(verdict, "problem", "pastMerge");
+  const open = new Set(reason.names);
+  for (const finding of view.findings.filter((each) => causes.includes(whole.sourceOf(each).finding)))
+    for (const row of finding.members) open.delete(memberName(view, row));
+  for (const half of cards.filter(({ by }) => by === "split"))
+    for (const id of half.ids.filter((each) => stateOf(half.states[each]) === "alive"))
+      open.delete(memberName(view, whole.rowOf({ view: half.view, id }) ?? -1));
+  const kind = verdict.outcome === "trouble" ? "degraded" : KINDS[outcomeOf(reason)];
+  if (reason.kind !== "failed" && reason.kind !== "suspect")
+    return open.size === 0 ? [] : [{ kind, text: textOf(reason.sentence) }];
+  return datacentersOf(whole).flatMap(({ name, rows }, _, all) => {
+    const places = rows.filter((row) => open.has(memberName(view, row))).map((row) => whole.placeOf(row));
+    const names = places.map((place) => shortName(place.view, place.id));
+    const isPlaced = all.length === 1 || names.every((each) => each.includes(name));
+    const who = isPlaced ? listed(names) : t`${listed(names)} in ${name}`;
+    const text =
+      reason.kind === "failed"
+        ? t`${who} ${names.length}{has|have} failed.`
+        : t`${who} ${names.length}{is|are} suspected.`;
+    const firstStep = t`Check whether ${names.length}{it runs|they run}, and whether the gossip port is open.`;
+    return names.length === 0 ? [] : { kind, text, ...(reason.kind === "failed" && { firstStep }) };
+  });
 }
 
-function allAlive({ cards, links, hidden }: Picture): Headline {
+function allAlive({ whole, cards, links, hidden }: Picture): Headline {
   if (hidden > 0) return { kind: "well", text: t`No problems seen.` };
-  const alive = cards.reduce((sum, { counts }) => sum + counts.alive, 0);
+  const { alive } = countStates(whole.view);
   const members = alive === 1 ? t`1 member is alive` : t`${wholeText(alive)} members are alive`;
   const where = listed(cards.map(({ title }) => title));
   const ends = links

@@ -1,13 +1,17 @@
 /** The links between the groups of one pool, and how each is doing. */
+import { wanTrouble } from "../../engine/view/clusterDatacenters.ts";
+import type { JudgedPool } from "../../engine/view/clusterVerdict.ts";
+import { ownDatacenter } from "../../engine/view/datacenters.ts";
 import { clockText } from "../../engine/view/formatting.ts";
-import { hasTwoSides, isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
-import { isOver, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
-import { hasReason, mergesOf } from "../../engine/view/verdict.ts";
+import { hasTwoSides } from "../../engine/view/findingKinds.ts";
+import { isOver } from "../../engine/view/poolVerdict.ts";
+import { mergesOf } from "../../engine/view/verdict.ts";
 import { edgeOfFinding, mergeStart } from "../../engine/view/remediation.ts";
-import type { FindingRow, PoolView } from "../../engine/view/view.ts";
+import type { FindingRow } from "../../engine/view/view.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t, textOf } from "../l10n.ts";
 import type { RulesSubject } from "../protocol.ts";
-import { countGroup, hasLeft, type Group } from "./groups.ts";
+import { hasLeft, type Group } from "./groups.ts";
 import { roundTripText } from "./roundTrips.ts";
 
 /** `question`: the groups may be meant to be one pool. `separated`: a merge whose sides no longer gossip. */
@@ -45,15 +49,21 @@ type Described = Omit<Link, "key">;
  * Each datacenter is linked to the first, from which the pool is seen, and each side to the first side of its
  * datacenter. Lanekeeper can't see the link between two other datacenters, so it draws none.
  */
-export function linksOf(view: PoolView, groups: readonly Group[], verdict: PoolVerdict): Link[] {
+export function linksOf(
+  { view, verdict, isStale }: JudgedPool,
+  groups: readonly Group[],
+  whole: WholeCluster,
+): Link[] {
   const merges = mergesOf(verdict);
-  const [home, ...others] = groups;
+  // A WAN pool is seen from the first member that runs, which may be of another datacenter than the page.
+  const own = view.info.poolType === "wan" ? ownDatacenter(whole.own) : undefined;
+  const home = groups.find(({ key }) => key === own) ?? groups[0];
   if (home === undefined) return [];
-  const links = others.flatMap((to) => {
-    if (to.by === "unplaced" || hasLeft(to)) return [];
+  const links = groups.flatMap((to) => {
+    if (to === home || to.by === "unplaced" || hasLeft(to)) return [];
     const from = groups.find(({ key }) => key === to.datacenter) ?? to;
     if (from !== to) return to.by === "split" ? splitLink(from, to) : sidesLink(from, to, merges);
-    return view.info.poolType === "wan" ? wanLink(home, to, merges) : lanLink(home, to, merges);
+    return view.info.poolType === "wan" ? wanLink(home, to, merges, whole) : lanLink(home, to, merges);
   });
   const keyOf = ({ from, to }: Described): string =>
     [view.info.poolType, ...[from.key, to.key].sort()].join("\t");
@@ -61,7 +71,7 @@ export function linksOf(view: PoolView, groups: readonly Group[], verdict: PoolV
   return links.map((link) => ({
     ...link,
     key: keyOf(link),
-    ...(hasReason(verdict, "silent") && link.kind === "well" ? unknown : {}),
+    ...(isStale && link.kind === "well" ? unknown : {}),
   }));
 }
 
@@ -129,27 +139,16 @@ function mergeLink(from: Group, to: Group, finding: FindingRow | undefined): Des
   return { ...ends, kind: "merge", label, detail, sentence };
 }
 
-function wanLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
+function wanLink(from: Group, to: Group, merges: readonly FindingRow[], whole: WholeCluster): Described {
   const federations = merges.filter(({ kind }) => kind === "federation");
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
   if (merge !== undefined) return { ...mergeLink(from, to, merge), sentence: textOf(merge.sentence) };
-  const troubles = [to, from].flatMap((end) => troubleOf(end) ?? []);
-  const trouble = troubles.find(({ kind }) => kind === "broken") ?? troubles[0];
-  return { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to), ...trouble };
-}
-
-/** What is wrong with a datacenter's servers in the WAN pool, if anything. */
-function troubleOf(group: Group): Omit<Described, "from" | "to"> | undefined {
-  const { view, ids, title } = group;
-  const { alive, suspect, failed } = countGroup(group);
-  const count = t`${alive} of ${alive + suspect + failed} servers alive`;
-  const finding = view.findings
-    .filter(isAboutHealth)
-    .find(({ members }) => members.some((id) => ids.includes(id)));
-  if (failed > 0 && alive + suspect === 0) {
-    const sentence = t`${title} is unreachable: ${count}.`;
-    return { kind: "broken", label: t`unreachable`, detail: count, sentence, finding };
-  }
-  if (failed + suspect > 0) return { kind: "degraded", label: t`degraded`, detail: `${title}: ${count}` };
-  return finding && { kind: "degraded", label: t`degraded`, detail: textOf(titleOf(finding.kind)) };
+  const endWith = (trouble: string): Group | undefined =>
+    [to, from].find(({ view, datacenter }) => wanTrouble(whole, view, datacenter) === trouble);
+  const lost = endWith("unreachable");
+  if (lost !== undefined) return { from, to, kind: "broken", label: t`unreachable`, detail: lost.title };
+  const weak = endWith("degraded");
+  if (weak !== undefined)
+    return { from, to, kind: "degraded", label: t`degraded`, detail: t`in ${weak.title}` };
+  return { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) };
 }

@@ -1,21 +1,18 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
+import type { JudgedPool } from "../../engine/view/clusterVerdict.ts";
 import { datacenterLine } from "../../engine/view/datacenters.ts";
-import { poolVerdict, type PoolVerdict } from "../../engine/view/poolVerdict.ts";
+import { compareNames } from "../../engine/view/nameOrder.ts";
+import { outagesOf } from "../../engine/view/poolStatus.ts";
 import type { MemberId, PoolView, StateCounts } from "../../engine/view/view.ts";
-import { WholeCluster, type OtherPool } from "../../engine/view/wholeCluster.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
-import { crowdOf, dotKey, dotsOf, warningsOf, withWanTroubles, type Dot } from "./dots.ts";
+import { crowdOf, dotKey, dotsOf, warningsOf, type Dot } from "./dots.ts";
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
-export interface DividedPool {
-  readonly view: PoolView;
-  /** It no longer answers, or is no longer observed. */
-  readonly isStale: boolean;
-  readonly verdict: PoolVerdict;
+export interface DividedPool extends JudgedPool {
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
-  readonly warnings: ReadonlyMap<MemberId, string>;
 }
 
 export interface Card extends Group {
@@ -26,6 +23,7 @@ export interface Card extends Group {
   readonly crowd: readonly MemberId[];
   /** No member is running, and some have failed. */
   readonly isDown: boolean;
+  readonly hasOutage: boolean;
   readonly warnings: ReadonlyMap<MemberId, string>;
   readonly isStale: boolean;
 }
@@ -50,24 +48,28 @@ const BRIEF_FROM = 5;
 /** More would hide the members. Those who suspected first are drawn first. */
 const ARROWS_MAX = 5;
 
-/** The first of the pools is the page's own. */
-export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]): Picture {
-  const divided = [own, ...others].map(divide);
+export function pictureOf(whole: WholeCluster): Picture {
+  const divided = whole.pools.map((pool) => divide(pool, whole));
   const all = chooseGroups(divided);
-  const groups = all.slice(0, CARDS_MAX);
+  const groups = all
+    .slice(0, CARDS_MAX)
+    .map((group) => (group.by === "split" ? group : { ...group, states: whole.statesIn(group.view) }));
   const isBrief = groups.length >= BRIEF_FROM;
-  const wan = divided.find(({ view }) => view.info.poolType === "wan");
+  // The members of a finding that a link shows are just a side, and none of them is at fault.
+  const onLinks = divided.flatMap((each) => each.links).map(({ finding }) => finding);
+  const findings = whole.view.findings.filter((each) => !onLinks.includes(whole.sourceOf(each).finding));
   const cards = groups.map((group): Card => {
-    const { isStale = false, warnings = new Map() } = divided.find(({ view }) => view === group.view) ?? {};
+    const warnings = warningsOf(whole, findings, group);
+    const { isStale = false } = divided.find(({ view }) => view === group.view) ?? {};
     const counts = countGroup(group);
     const isDown = counts.failed > 0 && counts.alive + counts.suspect === 0;
     const dots = isBrief && isDown ? [] : dotsOf(group, warnings, isBrief);
-    const twin = wan?.view === group.view ? undefined : wan?.groups.find(({ key }) => key === group.key);
     return {
       ...group,
       counts,
       isDown,
-      dots: twin && wan?.isStale === false ? withWanTroubles(dots, dotsOf(twin, wan.warnings, true)) : dots,
+      hasOutage: outagesOf(whole.verdict).some(({ place }) => place === group.datacenter),
+      dots,
       crowd: crowdOf(group, dots),
       warnings,
       isStale,
@@ -79,7 +81,7 @@ export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]
     .filter(({ key }, index, others) => others.findIndex((other) => other.key === key) === index)
     .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key));
   return {
-    whole: new WholeCluster(own.view, others),
+    whole,
     pools: divided,
     cards,
     hidden: all.length - groups.length,
@@ -89,21 +91,10 @@ export function pictureOf([own, ...others]: readonly [OtherPool, ...OtherPool[]]
   };
 }
 
-function divide({ view, meant = [], sameAs = [], isFailing: isStale = false }: OtherPool): DividedPool {
-  const answered = meant.map(({ finding }) => finding);
-  const groups = groupsOf(view, answered);
-  const verdict = poolVerdict(view, { isFailing: isStale, meant, sameAs });
-  const links = linksOf(view, groups.slice(0, CARDS_MAX), verdict);
-  // The members of a finding that a link shows are just a side, and none of them is at fault.
-  const findings = view.findings.filter((each) => !links.some(({ finding }) => finding === each));
-  return {
-    view,
-    verdict,
-    groups,
-    links,
-    isStale,
-    warnings: warningsOf(view, findings),
-  };
+function divide(pool: JudgedPool, whole: WholeCluster): DividedPool {
+  const groups = groupsOf(pool.view, pool.meant);
+  const links = linksOf(pool, groups.slice(0, CARDS_MAX), whole);
+  return { ...pool, groups, links };
 }
 
 /**
@@ -120,7 +111,8 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
   ];
   const sources = new Map(preferred.reverse().map(({ datacenter, view }) => [datacenter, view]));
   const wanFirst = [...pools].sort((a, b) => Number(isLan(a)) - Number(isLan(b)));
-  const order = [own?.groups.slice(0, 1) ?? [], ...wanFirst.map(({ groups }) => groups)].flat();
+  const byName = ({ groups }: DividedPool): Group[] => [...groups].sort((a, b) => compareNames(a.key, b.key));
+  const order = [own?.groups.slice(0, 1) ?? [], ...wanFirst.map(byName)].flat();
   const places = new Map(
     [...new Set(order.map(({ datacenter }) => datacenter))].map((name, at) => [name, at]),
   );
@@ -131,7 +123,9 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
 }
 
 export function countsText(card: Card): string {
-  return card.isStale ? t`last known: ${datacenterLine(card)}` : datacenterLine(card);
+  return card.isStale && card.counts.unknown === 0 && !card.isDown
+    ? t`last known: ${datacenterLine(card)}`
+    : datacenterLine(card);
 }
 
 function suspicionsOf(cards: readonly Card[]): Picture["suspicions"] {

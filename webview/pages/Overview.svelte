@@ -1,7 +1,8 @@
 <script lang="ts">
   /** The Overview page: what is wrong and where, in a sentence, in a picture, and in findings. */
   import { offersRules } from "../../engine/view/remediation.ts";
-  import type { PoolView } from "../../engine/view/view.ts";
+  import { isTest, type PoolView } from "../../engine/view/view.ts";
+  import { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -10,7 +11,7 @@
   import { t } from "../l10n.ts";
   import Drawing from "../overview/Drawing.svelte";
   import Findings from "../overview/Findings.svelte";
-  import { headlinesOf, uncheckedText } from "../overview/headline.ts";
+  import { headlinesOf } from "../overview/headline.ts";
   import Legend from "../overview/Legend.svelte";
   import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import { isOwn } from "../overview/open.ts";
@@ -25,13 +26,15 @@
   let { view }: { view: PoolView } = $props();
 
   const HEADLINES_MAX = 4;
-  const { pool, federation } = dashboard;
-  const others = $derived(federation.views.map((each) => dashboard.observed(each)));
-  const picture = $derived(pictureOf([dashboard.observed(view), ...others]));
-  const { whole } = $derived(picture);
+  const { pool } = dashboard;
+  const whole = $derived(dashboard.whole ?? new WholeCluster({ view }));
+  const picture = $derived(pictureOf(whole));
   const result = $derived(pool.isLive && dashboard.result?.health ? dashboard.result : undefined);
   const [headline, ...more] = $derived(headlinesOf(picture, result));
-  const unchecked = $derived(headline?.kind === "well" ? uncheckedText(picture) : "");
+  /** A test cluster has nothing but its gossip. */
+  const unchecked = $derived(
+    headline?.kind === "well" && !isTest(view) ? whole.verdict.unchecked.sentence : "",
+  );
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
@@ -54,6 +57,10 @@
     <div>
       <h2><Sentence text={headline?.text ?? ""} /></h2>
       {#if unchecked !== ""}<p class="quiet"><Sentence text={unchecked} /></p>{/if}
+      {#if headline?.firstStep}<p class="headline-step">
+          <strong>{t`First step:`}</strong>
+          <Sentence text={headline.firstStep} />
+        </p>{/if}
       {#each more.slice(0, HEADLINES_MAX - 1) as { text } (text)}<p><Sentence {text} /></p>{/each}
       {#if more.length >= HEADLINES_MAX}<p class="quiet">
           {t`and ${more.length - HEADLINES_MAX + 1} more`}
@@ -98,7 +105,7 @@
   {#if whole.view.findings.length > 0}
     <section aria-label={t`Findings`}>
       <h2>{t`Findings`}</h2>
-      <Later><Findings findings={whole.view.findings} {whole} /></Later>
+      <Later><Findings findings={whole.view.findings} {whole} stepAbove={headline?.firstStep} /></Later>
     </section>
   {/if}
   <Later><RecentChanges view={whole.view} {nowMs} /></Later>

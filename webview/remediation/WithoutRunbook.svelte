@@ -4,7 +4,6 @@
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
-  import { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
@@ -25,7 +24,7 @@
   );
 </script>
 
-{#if findings.length > 0}<Findings whole={new WholeCluster(view)} {findings} />{/if}
+{#if findings.length > 0 && dashboard.whole}<Findings whole={dashboard.whole} {findings} />{/if}
 <section class="card remedy" aria-labelledby="remedies-title">
   <h2 id="remedies-title">{t`Separate any two sides`}</h2>
   {#if !findings.some(isMerge)}

@@ -4,9 +4,8 @@
 import { onMount } from "svelte";
 import type { CheckResult } from "../../engine/view/checkResult.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
-import { hasReason } from "../../engine/view/verdict.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
-import { WholeCluster, type OtherPool, type Place } from "../../engine/view/wholeCluster.ts";
+import { WholeCluster, type ObservedPool, type Place } from "../../engine/view/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
 import {
   pageOf,
@@ -22,6 +21,9 @@ import { Announcer } from "./announcer.svelte.ts";
 import { FilterState, PictureState, RemedyState, SelectionState } from "./choices.svelte.ts";
 import { FederationState } from "./federation.svelte.ts";
 import { MomentState, PoolState } from "./pool.svelte.ts";
+
+/** A verdict also changes with the age of its view. */
+const JUDGED_EVERY_MS = 5_000;
 
 class Dashboard {
   private readonly channel = new PageChannel(
@@ -63,16 +65,17 @@ class Dashboard {
   cluster = $state.raw<ShownCluster | undefined>();
   /** Of the last check, until the user closes it. */
   result = $state.raw<CheckResult | undefined>();
-  /** The pool with the others of its cluster, as the pages show and count it. */
+  private readonly judgedAtMs = $derived(this.nowMs - (this.nowMs % JUDGED_EVERY_MS));
+  /** The members and the verdict that all pages show. */
   readonly whole = $derived(
     this.pool.view &&
       new WholeCluster(
-        this.pool.view,
+        this.observed(this.pool.view),
         this.federation.views.map((view) => this.observed(view)),
       ),
   );
   /** The events of `whole`. */
-  readonly log = $derived(this.whole?.log(this.pool.log, this.federation.wanLog) ?? this.pool.log);
+  readonly log = $derived(this.whole?.log(this.pool.log, this.federation.logs) ?? this.pool.log);
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(
     [
@@ -88,12 +91,12 @@ class Dashboard {
   }
 
   /** A pool with what its view doesn't know about itself. */
-  observed(view: PoolView): OtherPool {
+  private observed(view: PoolView): ObservedPool {
     const { pool } = this;
-    const status = this.statusOf(view.info.id);
-    const isSilent = status !== undefined && hasReason(status, "silent") && pool.isLive;
-    const isFailing = isSilent || (view === pool.view && pool.lack?.kind === "detached");
-    return { view, meant: status?.meant ?? [], sameAs: status?.sameAs ?? [], isFailing };
+    const { meant = [], sameAs = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
+    const isDetached = view === pool.view && pool.lack?.kind === "detached";
+    const nowMs = pool.isLive ? Math.max(view.atMs, this.judgedAtMs) : view.atMs;
+    return { view, meant, sameAs, nowMs, isFailing: isDetached || (isFailing && pool.isLive) };
   }
 
   /** For the outermost component: listens to the extension while that is mounted. */

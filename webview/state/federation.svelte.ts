@@ -1,4 +1,4 @@
-/** The other observed pools of this pool's cluster and federation. */
+/** The other observed pools of this pool's cluster. */
 import type { EventLog } from "../../engine/view/event.ts";
 import type { PoolView } from "../../engine/view/view.ts";
 import { decodeView } from "../channel.ts";
@@ -6,11 +6,12 @@ import type { PostedPush } from "../protocol.ts";
 
 export class FederationState {
   views = $state.raw<readonly PoolView[]>([]);
-  wanLog = $state.raw<EventLog | undefined>();
+  /** By pool id. */
+  logs = $state.raw<Readonly<Record<string, EventLog>>>({});
 
-  handle({ ids, changed, wanLog }: Extract<PostedPush, { kind: "federation" }>): void {
+  handle({ ids, changed, logs = [] }: Extract<PostedPush, { kind: "federation" }>): void {
     const known = [...changed.map(decodeView), ...this.views];
     this.views = ids.flatMap((id) => known.find(({ info }) => info.id === id) ?? []);
-    this.wanLog = wanLog ?? this.wanLog;
+    this.logs = { ...this.logs, ...Object.fromEntries(logs) };
   }
 }

@@ -211,6 +211,18 @@ export const OUTPUT_SCHEMA = {
       "observe --federation --format json: a line with the last leader heard of",
       record({ version, lastElected: { type: ["string", "null"] } }),
     ),
+    cluster: about(
+      "observe --federation --format json: a line about all its pools together",
+      record({
+        version,
+        cluster: record({
+          states: { type: "object", additionalProperties: whole },
+          findings: { type: "array", items: foundLive },
+          verdict,
+          assessment,
+        }),
+      }),
+    ),
     end: about(
       "replay --format json: the last line",
       record({

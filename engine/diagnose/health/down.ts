@@ -242,7 +242,7 @@ function headCount({ running, size, raft, tolerance }: Servers): Message {
   if (
     raft?.leader === "" &&
     tolerance < 0 &&
-    raft.missing.length !== size - running.length &&
+    raft.missing.length > size - running.length &&
     raft.peers.length > 0
   )
     return msg`${raft.missing.length} of Raft's ${raft.peers.length} peers ${raft.missing.length}{is|are} missing`;

@@ -22,7 +22,7 @@ export interface Examination {
   readonly servers: readonly ServerSummary[];
   /**
    * `gaps`: what the source failed to read, and no finding explains. `shown`: what it has proved otherwise. A
-   * live view's verdict also depends on its age, so `view/poolVerdict.ts` renews it wherever the view is shown.
+   * live view's verdict also depends on its age, so screens take it from their `WholeCluster`.
    */
   readonly verdict: (gaps: readonly Message[], shown: Message) => Verdict<Finding>;
 }

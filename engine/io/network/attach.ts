@@ -29,8 +29,9 @@ import {
   type JoinIdentity,
 } from "../../observe/client/admission.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import { withTriedKeys } from "../../observe/client/problems.ts";
-import { coveringRanges } from "../../observe/client/ranges.ts";
+import { isTransient, withTriedKeys } from "../../observe/client/problems.ts";
+import { isRemembered } from "../../observe/client/poolMemory.ts";
+import { contactable, coveringRanges } from "../../observe/client/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/tunnels.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
 import {
@@ -49,7 +50,25 @@ export function attachPool(
   request: AttachRequest,
   trace?: (line: string) => void,
 ): Promise<Result<PoolSource, PoolProblem>> {
-  return request.api === undefined ? attachGuest(request, trace) : attachApi(request, request.api);
+  return request.api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, request.api);
+}
+
+/** If the seed is down, tries the remembered members. The problem is always the seed's, which the user knows. */
+async function attachAtAnyMember(
+  request: AttachRequest,
+  trace?: (line: string) => void,
+): Promise<Result<PoolSource, PoolProblem>> {
+  const { memory, seed, confirmedCidrs } = request;
+  const atSeed = await attachGuest(request, trace);
+  if (atSeed.ok || memory === undefined || !isTransient(atSeed.error)) return atSeed;
+  for (const { ip, port } of memory.members.filter(contactable(seed.host, confirmedCidrs))) {
+    if (ip === seed.host && port === seed.port) continue;
+    const attached = await attachGuest({ ...request, seed: { host: ip, port } }, trace);
+    if (!attached.ok) continue;
+    if (isRemembered(memory, attached.value.snapshot())) return attached;
+    await attached.value.detach();
+  }
+  return atSeed;
 }
 
 /** Attaches as a guest; `trace` gets a line for each packet and stream. */
@@ -227,6 +246,7 @@ function createGuestPool(
     intervalMs: request.intervalMs,
     membersMax: request.membersMax,
     tunnel,
+    sides: request.memory?.sides,
     isSeedTunnel: request.seedMember !== undefined,
     ...(request.bindIp === undefined ? {} : { bindIp: request.bindIp }),
     ...(trace === undefined ? {} : { trace }),

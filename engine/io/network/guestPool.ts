@@ -8,7 +8,7 @@ import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 import { ServerPoll, type Suspicion } from "../../observe/client/serverPoll.ts";
-import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
+import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic, ReportedRaft } from "../../view/view.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
@@ -41,6 +41,7 @@ export interface GuestPoolOptions {
   /** The address of this machine that we send from; if absent, the system chooses. */
   readonly bindIp?: string;
   readonly membersMax?: number | undefined;
+  readonly sides?: PoolMemory["sides"];
   readonly tunnel?: Tunnel | undefined;
   /** The user said that `seed` is a tunnel. */
   readonly isSeedTunnel?: boolean;
@@ -87,7 +88,7 @@ export class GuestPool extends FedPool implements PoolSource {
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
-    this.observer = new Observer(info, options.membersMax);
+    this.observer = new Observer(info, options.membersMax, options.sides);
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
     this.feed = new PoolFeed(
       this.observer.viewBuilder,

@@ -15,6 +15,7 @@ import { decodeTags, type ListedMember, type Tags } from "../../protocol/serf/ta
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { isGone } from "../../view/memberStates.ts";
+import type { PoolMemory } from "../../view/poolProtocol.ts";
 import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem } from "../../view/view.ts";
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
@@ -43,7 +44,6 @@ import { Silence, Reporters } from "./reporters.ts";
 type OwnProbe = Pick<Probe, "over" | "outcome" | "rttMs">;
 
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
-
 const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
 
 /** Where a report comes from: the address that was asked, or the member that accused another one. */
@@ -65,12 +65,12 @@ export class Observer {
   onSuspicion: (member: string) => void = () => undefined;
 
   /** `membersMax` limits the members in the view; the default is 20,000. */
-  constructor(info: PoolInfo, membersMax?: number) {
+  constructor(info: PoolInfo, membersMax?: number, sides?: PoolMemory["sides"]) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
     this.findings = new LiveFindings(this.viewBuilder);
     this.raft = new KnownRaft(this.viewBuilder, this.findings);
-    this.origins = new Origins(this.viewBuilder);
+    this.origins = new Origins(this.viewBuilder, sides);
     this.silence = new Silence(this.viewBuilder, this.reporters);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
   }
@@ -386,8 +386,9 @@ export class Observer {
 
   private setState(nowMs: number, id: MemberId, state: MemberState, incarnation: number): void {
     const held = this.viewBuilder.state(id);
-    // The first answer doesn't say how old a state is. Only `suspect` and `leaving` must have just begun.
-    const isOld = held === "unknown" && LASTING.has(state) && this.reporters.answeredAtMs === 0;
+    // The first answer doesn't say how old a state is, and a later one may be the first to list an old failure.
+    const isUnwatched = this.reporters.answeredAtMs === 0 || this.viewBuilder.address(id) === UNKNOWN_ADDRESS;
+    const isOld = held === "unknown" && LASTING.has(state) && isUnwatched;
     this.viewBuilder.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
     if (state !== "suspect") this.accusations.drop(id);
     if (held === state) return;

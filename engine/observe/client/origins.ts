@@ -8,6 +8,7 @@ import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { Origin } from "../../view/columns.ts";
 import { isGone } from "../../view/memberStates.ts";
+import type { PoolMemory } from "../../view/poolProtocol.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import { ApiOrigins } from "./apiOrigins.ts";
@@ -22,6 +23,7 @@ import {
   type JoinSigns,
   type Newcomer,
 } from "./newcomer.ts";
+import { originKey } from "./poolMemory.ts";
 
 /** The announcements that one event causes arrive within this time, ms. */
 const BURST_MS = 30_000;
@@ -114,10 +116,15 @@ export class Origins {
   private answeredAtMs = -Infinity;
   /** When members of another pool were last present. */
   private mergedUntilMs = -Infinity;
+  /** The members that are remembered to have come from another pool before observing began. */
+  private cameBefore: readonly MemberId[] = [];
 
   private readonly apiOrigins: ApiOrigins;
 
-  constructor(private readonly viewBuilder: ViewBuilder) {
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    private remembered?: PoolMemory["sides"],
+  ) {
     this.apiOrigins = new ApiOrigins(viewBuilder);
   }
 
@@ -264,12 +271,14 @@ export class Origins {
   /** Writes each newcomer's origin, taking into account the members that appeared with it. */
   private writeOrigins(nowMs: number): boolean {
     const foreigners = [...this.newcomers].filter(([, each]) => this.provesMerge(each));
-    const isMerged = foreigners.some(([id]) => isPresent({ state: this.viewBuilder.state(id) }));
+    const isMerged = [...foreigners.map(([id]) => id), ...this.cameBefore].some((id) =>
+      isPresent({ state: this.viewBuilder.state(id) }),
+    );
     if (isMerged) this.mergedUntilMs = nowMs;
     const mergeTimes = new Set(foreigners.map(([, { seenMs }]) => Math.floor(seenMs / 1_000) * 1_000));
     const isAtMerge = (ms: number, forMs = MERGE_MS): boolean =>
       [...mergeTimes].some((atMs) => Math.abs(ms - atMs) <= forMs);
-    const firstMergeMs = Math.min(...mergeTimes);
+    const firstMergeMs = this.cameBefore.length > 0 ? 0 : Math.min(...mergeTimes);
     const isBetween = (ms: number): boolean =>
       isAtMerge(ms) || (ms > firstMergeMs && ms <= this.mergedUntilMs);
     const inviters = [...this.again].flatMap(([id, { atMs }]) => (isAtMerge(atMs, BURST_MS) ? [id] : []));
@@ -357,7 +366,7 @@ export class Origins {
 
   /**
    * Starts over, when observing begins or all agents restarted without their data. All present members belong
-   * here.
+   * here, unless a merge is remembered: a member that is new since then may be of either side.
    */
   private begin(reading: Reading, known: SerfState["known"]): boolean {
     this.readings = [reading];
@@ -367,11 +376,25 @@ export class Origins {
     this.again.clear();
     this.mergedUntilMs = -Infinity;
     this.seen = this.viewBuilder.table.count;
+    const origins = this.recall(reading.atMs);
+    this.cameBefore = [...origins.keys()].filter((id) => origins[id] === "elsewhere");
     let isChanged = false;
     for (let id = 0; id < this.seen; id += 1) {
+      const origin = this.cameBefore.length === 0 ? "unknown" : (origins[id] ?? "either");
       this.announced.set(id, known.get(this.viewBuilder.table.name(id)) ?? 0);
-      isChanged = this.viewBuilder.setOrigin(id, "unknown") || isChanged;
+      isChanged = this.viewBuilder.setOrigin(id, origin) || isChanged;
     }
     return isChanged;
+  }
+
+  /** The remembered origins by member, only once. */
+  private recall(nowMs: number): (Origin | undefined)[] {
+    const { remembered, viewBuilder } = this;
+    this.remembered = undefined;
+    if (remembered === undefined || nowMs > remembered.untilMs) return [];
+    const origins = new Map(remembered.origins);
+    return Array.from({ length: this.seen }, (_, id) =>
+      origins.get(originKey(viewBuilder.table.name(id), viewBuilder.address(id))),
+    );
   }
 }

@@ -181,6 +181,11 @@ export function waitsForUser({ kind }: PoolProblem): boolean {
   ].includes(kind);
 }
 
+/** Problems that may go away by themselves, unlike a wrong key. */
+export function isTransient({ kind }: PoolProblem): boolean {
+  return ["unresolved", "noListener", "unreachable", "timeout", "stalled"].includes(kind);
+}
+
 /** Problems with the key, which all members of a pool share. */
 export function isAboutKey({ kind }: PoolProblem): boolean {
   return kind === "wrongKey" || kind === "keyNeeded" || kind === "keyNotNeeded";

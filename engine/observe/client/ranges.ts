@@ -10,8 +10,6 @@ import {
   type Address,
 } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
-import { wanAddressesOf } from "../../view/federation.ts";
-import type { PoolView } from "../../view/view.ts";
 
 /** Why nothing may be sent to an address, whatever ranges were confirmed. */
 export function refusalToContact(address: Address, isSeedLoopback: boolean): string | undefined {
@@ -25,15 +23,13 @@ export function refusalToContact(address: Address, isSeedLoopback: boolean): str
 }
 
 /**
- * Where the WAN pool of this LAN pool may be asked. A guest asks its seed whatever the ranges are, but members
- * named these addresses, not the user. `seedHost` is the one that the user named.
+ * Which addresses may serve as seeds. A guest asks its seed whatever the ranges are, but members named these
+ * addresses, not the user. `seedHost` is the one that the user named.
  */
-export function wanSeeds(view: PoolView, seedHost: string, confirmed: readonly string[]): Address[] {
-  return wanAddressesOf(view).filter(
-    (address) =>
-      refusalToContact(address, isLoopback(seedHost)) === undefined &&
-      missingRanges([address.ip], confirmed).length === 0,
-  );
+export function contactable(seedHost: string, confirmed: readonly string[]): (address: Address) => boolean {
+  return (address) =>
+    refusalToContact(address, isLoopback(seedHost)) === undefined &&
+    missingRanges([address.ip], confirmed).length === 0;
 }
 
 /** The most ranges to propose. They are /24 for IPv4 and /64 for IPv6, which a person can still review. */

@@ -10,6 +10,7 @@ import { pictureOf } from "../../../webview/overview/picture.ts";
 import { crowdPaths, gridFor } from "../../../webview/overview/shapes.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { waits, type WaitTimes } from "./waits.ts";
+import { wholeOf } from "../../engine/view/judged.ts";
 
 const MEMBERS = 10_000;
 const WIDTH_PX = 800;
@@ -43,7 +44,7 @@ function changed(view: PoolView, round: number): PoolView {
 function measure(): PageTimes {
   const view = samplePool(MEMBERS);
   const update = timed((round) => {
-    const picture = pictureOf([{ view: changed(view, round) }]);
+    const picture = pictureOf(wholeOf({ view: changed(view, round) }));
     headlinesOf(picture);
     for (const card of picture.cards) crowdPaths(card, gridFor(card.ids.length, WIDTH_PX, 260), () => true);
   });

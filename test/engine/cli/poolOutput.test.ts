@@ -9,6 +9,7 @@ import {
   verdictPart,
 } from "../../../engine/cli/poolOutput.ts";
 import { samplePool } from "../../webview/samplePool.ts";
+import { wholeOf } from "../view/judged.ts";
 
 it("says which members are servers, and what they run", () => {
   expect(toTerminal(membersPart(samplePool(5))).trimEnd()).toMatchInlineSnapshot(`
@@ -70,15 +71,15 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 
 it("gives an all-clear only for a whole list without a merge", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
-  expect(toTerminal(verdictPart(pool)).trimEnd()).toMatch(
+  expect(toTerminal(verdictPart(wholeOf(pool))).trimEnd()).toMatch(
     /^srv-2 is suspected\. Members: 3 alive, 1 suspect\.\n\n {2}Not checked: Raft's leader/,
   );
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
-  expect(toTerminal(verdictPart({ ...pool, reporters })).trimEnd()).toMatch(
+  expect(toTerminal(verdictPart(wholeOf({ ...pool, reporters }))).trimEnd()).toMatch(
     /^srv-2 is suspected\. Can't tell[^.]*\. Members/,
   );
   const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
-  expect(toTerminal(verdictPart({ ...pool, problems })).trimEnd()).toMatch(
+  expect(toTerminal(verdictPart(wholeOf({ ...pool, problems }))).trimEnd()).toMatch(
     /^srv-2 is suspected\. Can't tell[^.]*\. Members/,
   );
 });

@@ -21,3 +21,12 @@ it("counts the servers that a finding misses, although they have left or lost th
   expect(lineOf(withFinding(pool, "quorumLost", /s[23]/))).toBe("1 of 3 servers");
   expect(shownDatacenter(pool, 2)).toBe("a");
 });
+
+it.each([
+  ["a-s1", 0, "2 of 3 servers · 1 client · leader a-s1 · no server to spare"],
+  ["a-s1", undefined, "2 of 3 servers · 1 client · leader a-s1"],
+  ["", undefined, "2 of 3 servers · no leader · 1 client"],
+])("has what the servers say: leader '%s', %s may fail", (leader, mayFail, line) => {
+  const servers = [{ cluster: "a", size: 3, running: 2, leader, mayFail, areFollowersRead: true }];
+  expect(lineOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-c1" }), servers })).toBe(line);
+});

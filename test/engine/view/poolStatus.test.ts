@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { stateCode, type FindingRow, type PoolView } from "../../../engine/view/view.ts";
-import { byUrgency, poolStatus, statusText, type PoolStatus } from "../../../engine/view/poolStatus.ts";
+import { byUrgency, statusText, type PoolStatus } from "../../../engine/view/poolStatus.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
+import { statusAt } from "./judged.ts";
 
 const sample = samplePool(500);
 const view = {
@@ -18,7 +19,7 @@ function statusOf(
   name = "dc1 LAN",
   isFailing = false,
 ): PoolStatus {
-  return poolStatus({ id: name, name, address: "", environment: "unknown" }, of, isFailing, nowMs);
+  return statusAt({ id: name, name, address: "", environment: "unknown" }, of, isFailing, nowMs);
 }
 function found(change: Partial<FindingRow>): PoolView {
   return { ...view, findings: view.findings.map((finding) => ({ ...finding, ...change })) };

@@ -12,7 +12,6 @@ import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../engine/observe/metrics/poolMeter.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
-import { poolStatus } from "../../../engine/view/poolStatus.ts";
 import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
 import { judge, type Outcome } from "../../../engine/view/verdict.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
@@ -25,6 +24,7 @@ import { KNOWN_POOL } from "../../extension/samplePool.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
 import { answersTo } from "./sources.ts";
 import { runsOf } from "../../support/longRun.ts";
+import { statusAt, wholeOf } from "./judged.ts";
 
 const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
 
@@ -114,17 +114,17 @@ function reading(text: string, patterns: Partial<Record<Outcome, RegExp>>): stri
 
 /** What a user of each surface would take the verdict to be. */
 function shownOutcomes(view: PoolView): Record<string, string> {
-  const status = poolStatus(
+  const status = statusAt(
     { id: "a", name: "a", address: "", environment: "unknown" },
     view,
     false,
     view.atMs,
   );
   const metrics = expositionText(poolFamilies([{ name: "a", id: "a", view, counters: new PoolMeter() }]));
-  const [headline] = headlinesOf(pictureOf([{ view }]));
+  const [headline] = headlinesOf(pictureOf(wholeOf({ view })));
   return {
     // Also what assistants get. The findings follow, and say it all for a merge.
-    terminal: reading(toTerminal(verdictPart(view)).trim(), {
+    terminal: reading(toTerminal(verdictPart(wholeOf(view))).trim(), {
       merged: /^$/,
       trouble: /^(Found a problem|node-.* failed\.)/,
       unknown: /^Can't tell/,
@@ -136,12 +136,16 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       trouble: /degraded|broken/,
       unknown: /question/,
     }),
-    tree: reading(poolRow({ pool: KNOWN_POOL, view, status, problem: undefined }).icon ?? "", {
-      merged: /merge/,
-      trouble: /problem/,
-      unknown: /unsure|silent/,
-      well: /pool/,
-    }),
+    tree: reading(
+      poolRow({ pool: KNOWN_POOL, view, status, problem: undefined, whole: wholeOf(view), parts: [] }).icon ??
+        "",
+      {
+        merged: /merge/,
+        trouble: /problem|outage/,
+        unknown: /unsure|silent/,
+        well: /well/,
+      },
+    ),
     statusBar: barSummary([status], () => view, true).outcome,
     allPools: reading(summaryOf([status]), {
       merged: /is merged/,
@@ -255,7 +259,7 @@ it("calls neither of two observed pools well if they are one", () => {
     Array(2).fill('verdict="unknown"'),
   );
   const sameAs = [{ id: "b", name: "b", address: "" }];
-  expect(headlinesOf(pictureOf([{ view, sameAs }]))).toMatchObject([{ kind: "question" }]);
+  expect(headlinesOf(pictureOf(wholeOf({ view, sameAs })))).toMatchObject([{ kind: "question" }]);
 });
 
 describe("a finding", () => {

@@ -1,19 +1,12 @@
 import { expect, it } from "vitest";
 import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
-import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
-import { countStates, memberName, memberRow, type PoolView } from "../../../engine/view/view.ts";
-import { WholeCluster } from "../../../engine/view/wholeCluster.ts";
+import { countStates, memberName, memberRow } from "../../../engine/view/view.ts";
+import type { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import { askedAt, namesakeOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { wholeOf } from "./judged.ts";
 
 const EAST = poolOf("lan", { east: "east-s1 east-s2 east-c1" });
 const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1:failed west-s2:failed" });
-
-function wholeOf(own: PoolView, ...others: PoolView[]): WholeCluster {
-  return new WholeCluster(
-    own,
-    others.map((view) => ({ view })),
-  );
-}
 
 function names({ view }: WholeCluster): string {
   return Array.from({ length: view.count }, (_, id) => memberName(view, id)).join(" ");
@@ -23,7 +16,7 @@ it("counts the dead servers of another datacenter, and its own servers once", ()
   const whole = wholeOf(EAST, WAN);
   expect(names(whole)).toBe("east-s1 east-s2 east-c1 west-s1.west west-s2.west");
   expect(countStates(whole.view)).toMatchObject({ alive: 3, failed: 2 });
-  expect(poolVerdict(whole.view).outcome).toBe("trouble");
+  expect(whole.verdict.outcome).toBe("trouble");
   expect(memberRow(whole.view, 4)).toEqual({ ...memberRow(WAN, 3), id: 4 });
   expect(whole.placeOf(4)).toEqual({ view: WAN, id: 3 });
   expect([1, 3].map((id) => whole.rowOf({ view: WAN, id }))).toEqual([1, 4]);
@@ -37,12 +30,17 @@ it("takes a server from its own LAN pool, if that is observed too", () => {
 it("shows a server that is down in the WAN pool only, and knows that it runs", () => {
   const wan = poolOf("wan", { east: "east-s1 east-s2:failed" });
   const whole = wholeOf(EAST, wan);
-  expect(names(whole)).toBe("east-s1 east-s2 east-c1 east-s2.east");
+  expect(names(whole)).toBe("east-s1 east-s2 east-c1");
+  expect(whole.verdict).toMatchObject({
+    outcome: "trouble",
+    reasons: [{ kind: "offWan", names: ["east-s2"] }],
+  });
   expect(whole.otherPlaces({ view: wan, id: 1 })).toEqual([{ view: EAST, id: 1 }]);
 });
 
 it("counts a server once that failed before observing began, and so has no tags", () => {
   const lan = poolOf("lan", { east: "east-s1", "": "old:failed" });
+  lan.columns.ip[1] = 0;
   const wan = poolOf("wan", { east: "east-s1 old:failed" });
   expect(names(wholeOf(lan, wan))).toBe("east-s1 old");
 });
@@ -68,10 +66,10 @@ it("has each finding once, but drops none that names other members or is surer",
 
 it("isn't well while its WAN pool doesn't answer, or its API has a finding", () => {
   const wan = poolOf("wan", { east: "east-s1", west: "west-s1" });
-  expect(poolVerdict(wholeOf(EAST, wan).view).outcome).toBe("well");
-  expect(poolVerdict(new WholeCluster(EAST, [{ view: wan, isFailing: true }]).view).outcome).toBe("unknown");
+  expect(wholeOf(EAST, wan).verdict.outcome).toBe("well");
+  expect(wholeOf(EAST, { view: wan, isFailing: true }).verdict.outcome).toBe("unknown");
   const api = withFinding(askedAt(EAST, "east-s1", "api"), "quorumLost", /^$/);
-  expect(poolVerdict(wholeOf(EAST, api).view).outcome).toBe("trouble");
+  expect(wholeOf(EAST, api).verdict.outcome).toBe("trouble");
 });
 
 it("has the events of other datacenters' servers, and those of its own once", () => {
@@ -82,7 +80,7 @@ it("has the events of other datacenters' servers, and those of its own once", ()
   const wan = { ...NO_EVENTS, events: [failed("west-s1.west", 1), failed("east-s1.east", 3)] };
   expect(
     wholeOf(EAST, WAN)
-      .log(own, wan)
+      .log(own, { [WAN.info.id]: wan })
       .events.map(({ member }) => member),
   ).toEqual(["west-s1.west", "east-s1"]);
 });
@@ -93,4 +91,49 @@ it("keeps its column of names while no member is added, so that they aren't sort
   expect(names(wholeOf(EAST, poolOf("wan", { east: "east-s1 east-s2", north: "n-s1 n-s2" })))).toContain(
     "n-s2.north",
   );
+});
+
+it("lets only a datacenter's own LAN pool count its servers, from whichever pool it is seen", () => {
+  const lan = withFinding(
+    poolOf("lan", { east: "east-s1:failed east-s2 east-s3:left" }),
+    "quorumLost",
+    /s[13]/,
+  );
+  const wan = withFinding(poolOf("wan", { east: "east-s1 east-s2 east-s3:failed" }), "serversDown", /s3/);
+  for (const { view, verdict } of [wholeOf(lan, wan), wholeOf(wan, lan)]) {
+    expect(countStates(view)).toMatchObject({ alive: 1, failed: 1, left: 1 });
+    expect(view.findings.map(({ kind }) => kind)).toEqual(["quorumLost"]);
+    expect(verdict.reasons[0]?.isOutage).toBe(true);
+  }
+});
+
+it("is well after a separation, although each pool lists the other's members as left", () => {
+  const east = poolOf("lan", { east: "east-s1", cache: "cache-1:left" });
+  const cache = poolOf("lan", { east: "east-s1:left", cache: "cache-1" });
+  const { view, verdict } = wholeOf(east, { ...cache, info: { ...cache.info, id: "cache" } });
+  expect([view.count, countStates(view).alive, verdict.outcome]).toEqual([2, 2, "well"]);
+});
+
+it("takes the WAN pool's word once a LAN pool is silent, and calls none of its clients alive", () => {
+  const wan = withFinding(
+    poolOf("wan", { east: "east-s1:failed east-s2:failed", west: "west-s1" }),
+    "wanUnreachable",
+    /east/,
+  );
+  const { view, verdict } = wholeOf({ view: EAST, isFailing: true }, wan);
+  expect(countStates(view)).toMatchObject({ alive: 1, failed: 2, unknown: 1 });
+  expect([verdict.outcome, verdict.reasons[0]?.isOutage]).toEqual(["trouble", true]);
+});
+
+it("tells members of one name in two datacenters apart", () => {
+  const whole = wholeOf(poolOf("lan", { east: "web-1" }), poolOf("lan", { west: "web-1:failed web-2" }));
+  expect(whole.verdict.reasons).toMatchObject([{ kind: "failed", names: ["web-1.west"] }]);
+});
+
+it("says at once that another datacenter has no leader, before a failed client", () => {
+  const servers = [
+    { cluster: "west", size: 1, running: 1, leader: "", mayFail: undefined, areFollowersRead: true },
+  ];
+  const { verdict } = wholeOf(EAST, { ...poolOf("lan", { west: "west-s1 west-c1:failed" }), servers });
+  expect(verdict.reasons.map(({ kind }) => kind)).toEqual(["election", "failed"]);
 });

@@ -12,7 +12,13 @@ const API = askedAt(EAST, "east-s2", "api");
 
 function observing(view: PoolView, more: Partial<KnownPool> = {}): PoolSession {
   const api = view.info.attach === "api" ? { api: { kind: "consulHttp", url: "" } as const } : {};
-  const session = idleSession({ ...KNOWN_POOL, id: view.info.id, ...api, ...more });
+  const session = idleSession({
+    ...KNOWN_POOL,
+    id: view.info.id,
+    poolType: view.info.poolType,
+    ...api,
+    ...more,
+  });
   session.handle({ kind: "snapshot", view });
   return session;
 }
@@ -29,10 +35,10 @@ it("a LAN pool, its WAN pool and an API are one row, whichever came first", () =
   ]);
 });
 
-it("two datacenters keep their rows, and both count the WAN pool", () => {
+it("two datacenters of a federation are one row", () => {
   const sessions = [EAST, WAN, poolOf("lan", { west: "west-s1" })].map((view) => observing(view));
-  expect(rows(sessions)).toEqual(["east LAN + east WAN", "west LAN"]);
-  expect(new ClusterFinder().find(sessions, EAST.atMs).map(({ whole }) => whole?.view.count)).toEqual([3, 3]);
+  expect(rows(sessions)).toEqual(["east LAN + west LAN + east WAN"]);
+  expect(new ClusterFinder().find(sessions, EAST.atMs).map(({ whole }) => whole?.view.count)).toEqual([3]);
 });
 
 it.each<[string, PoolView, Partial<KnownPool>]>([

@@ -3,7 +3,8 @@ import { expect, it } from "vitest";
 import type { ClusterStatus } from "../../../engine/view/cluster.ts";
 import { clusterRow } from "../../../extension/trees/clusterRows.ts";
 import { poolRow } from "../../../extension/trees/poolRows.ts";
-import { KNOWN_POOL } from "../samplePool.ts";
+import { poolOf } from "../../webview/overview/scenes.ts";
+import { factsOf } from "../samplePool.ts";
 
 const STATUS: ClusterStatus = {
   name: "loopback",
@@ -37,21 +38,15 @@ const STATUS: ClusterStatus = {
 
 const running = { name: "loopback", status: STATUS, failure: undefined, isRunning: true };
 
-it("has its faults with their time and its pools below it, and its notes in the tooltip", () => {
-  const pool = poolRow({
-    pool: { ...KNOWN_POOL, name: "loopback: dc1 LAN" },
-    view: undefined,
-    problem: undefined,
-  });
-  expect(clusterRow(running, [pool])).toMatchObject({
-    description: "test cluster · 2 members on loopback",
-    contextValue: "cluster.running.sockets",
-    tooltip: expect.stringContaining("a note") as string,
-    children: [
-      { label: "kill dc1-client-1", description: "for 30 s", cluster: "loopback", fault: 3 },
-      { label: "dc1 LAN", poolId: KNOWN_POOL.id },
-    ],
-  });
+it("has its faults with their time and its datacenters below it, and its notes in the tooltip", () => {
+  const row = clusterRow(running, poolRow(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1:failed" })])));
+  expect(row.description).toMatch(/^dc1-c1 failed · 1 alive.* · test cluster on loopback$/);
+  expect(row.contextValue).toBe("cluster.running.sockets");
+  expect(row.tooltip).toContain("a note");
+  expect(row.below?.()).toMatchObject([
+    { label: "kill dc1-client-1", description: "for 30 s", cluster: "loopback", fault: 3 },
+    { label: "dc1", poolId: "dc1 LAN" },
+  ]);
 });
 
 it.each([
@@ -60,11 +55,11 @@ it.each([
   [{ state: "paused" as const }, "simulated, paused"],
 ])("says how fast simulated time runs: %o", (changed, pace) => {
   const status = { ...STATUS, runs: "simulated" as const, ...changed };
-  expect(clusterRow({ ...running, status }, []).description).toBe(`test cluster · 2 members ${pace}`);
+  expect(clusterRow({ ...running, status }, undefined).description).toBe(`test cluster · 2 members ${pace}`);
 });
 
 it("shows no members of a stopped cluster, starts it on a click, and says why one didn't start", () => {
-  const stopped = clusterRow({ ...running, isRunning: false }, []);
+  const stopped = clusterRow({ ...running, isRunning: false }, undefined);
   expect(stopped).toMatchObject({
     description: "test cluster · stopped",
     click: ["lanekeeper.pool.observe", { poolId: "loopback/" }],
@@ -72,7 +67,7 @@ it("shows no members of a stopped cluster, starts it on a click, and says why on
   expect(stopped.children).toBeUndefined();
   const failed = clusterRow(
     { name: "a", status: undefined, failure: "address in use", isRunning: false },
-    [],
+    undefined,
   );
   expect(failed.description).toBe("failed: address in use");
 });

@@ -1,182 +1,126 @@
 import { expect, it } from "vitest";
-import { poolStatus } from "../../../engine/view/poolStatus.ts";
-import { stateCode } from "../../../engine/view/view.ts";
-import {
-  attentionCount,
-  CHILDREN_MAX,
-  childRows,
-  detachedRow,
-  memberFacts,
-  poolRow,
-  type PoolFacts,
-} from "../../../extension/trees/poolRows.ts";
-import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
+import { countStates, stateCode, type PoolView } from "../../../engine/view/view.ts";
 import { rangesLeftOut } from "../../../extension/pools/observedClusters.ts";
-import { idleSession, KNOWN_POOL } from "../samplePool.ts";
+import { attentionCount, memberFacts, MEMBERS_MAX } from "../../../extension/trees/memberRows.ts";
+import { detachedRow, poolRow } from "../../../extension/trees/poolRows.ts";
+import type { TreeRow } from "../../../extension/trees/treeRow.ts";
+import { wholeOf } from "../../engine/view/judged.ts";
+import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
+import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
+import { factsOf, idleSession, KNOWN_POOL as pool } from "../samplePool.ts";
 
-const pool = { ...KNOWN_POOL, confirmedCidrs: ["10.0.0.0/8"] };
+const below = (row: TreeRow): readonly TreeRow[] => row.below?.() ?? [];
+const all = (row: TreeRow): TreeRow[] => [row, ...below(row).flatMap(all)];
+const topOf = (...pools: Parameters<typeof wholeOf>): TreeRow => poolRow(factsOf(pools));
 
-function factsOf(count: number): PoolFacts {
-  return { pool, view: samplePool(count), problem: undefined };
+/** What is seen without a click. */
+function drawn(row: TreeRow): string[] {
+  const children = row.expansion === "expanded" ? below(row).flatMap(drawn) : [];
+  const line = `[${row.icon}] ${row.label}: ${row.description.replace(/ at [\d :-]+/, "")}`;
+  return [line.trimEnd(), ...children.map((each) => `  ${each}`)];
 }
 
-function rowsBelow(facts: PoolFacts, contextValue: string) {
-  const parent = childRows(facts, poolRow(facts)).find((row) => row.contextValue === contextValue);
-  return parent === undefined ? [] : childRows(facts, parent);
-}
-
-it("has no row that offers firewall rules while Raft may be shared", () => {
-  const view = samplePool(500);
-  const findings = view.findings.map((finding) => ({ ...finding, kind: "raft" }));
-  const facts = { pool, view: { ...view, findings }, problem: undefined };
-  const rows = childRows(facts, poolRow(facts));
-  expect(rows.map(({ contextValue }) => contextValue)).toEqual(["merge.noRules", "attention", "dc", "dc"]);
-});
-
-it("names failed and suspect members beside the pool's name, and puts what needs attention first", () => {
-  const facts = factsOf(500);
-  const title = { id: "a", name: "a", address: "", environment: "unknown" } as const;
-  const row = poolRow({ ...facts, status: poolStatus(title, facts.view, false, SAMPLE_MS) });
-  expect(row.description).toMatch(
-    /^likely merged with dc2 · [\w-]+.* failed · [\w-]+.* suspect · \d+ alive · guest$/,
-  );
-  const children = childRows(facts, row);
-  expect(children.map(({ contextValue }) => contextValue)).toEqual([
-    "merge",
-    "attention",
-    "dc",
-    "dc.foreign",
+it("is cluster, datacenters and members, with an outage first and open", () => {
+  const ams = poolOf("lan", { ams: "ams-s1 ams-c1" });
+  const fra = poolOf("lan", { fra: "fra-s1:failed fra-s2 fra-s3:left fra-c1 fra-c2:failed" });
+  const wan = poolOf("wan", { ams: "ams-s1", fra: "fra-s1 fra-s2 fra-s3:failed", lon: "lon-s1" });
+  const top = topOf(ams, withFinding(fra, "quorumLost", /s[13]/), wan);
+  expect(drawn(top)).toEqual([
+    "[outage] ams LAN: Quorum lost in fra",
+    "  [outage] fra: 1 of 3 servers · 2 clients, 1 failed",
+    "    [failed] fra-s1: failed",
+    "    [left] fra-s3: left",
+    "    [alive] fra-s2:",
+    "    [group] 2 clients: 1 failed",
+    "  [well] ams: 1 of 1 server · 1 client",
+    "  [well] lon: 1 of 1 server · only servers seen",
+    "  [problem] WAN: fra degraded",
   ]);
-  expect(children[0]?.tooltip).toContain("First step: stop deployments");
-  expect(children[3]?.description).toBe("4 members · other datacenter");
-  expect(rowsBelow(facts, "dc.foreign")[0]?.description).toMatch(/^alive · other side/);
+  const withCommands = below(top).filter(({ contextValue }) => contextValue.startsWith("pool.attached"));
+  expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN", "ams WAN"]);
 });
 
-it("keeps each member that needs attention in its place when its state changes", () => {
-  const facts = factsOf(500);
-  const before = rowsBelow(facts, "attention");
-  expect(new Set(before.map(({ description }) => description.split(" ")[0]))).toEqual(
-    new Set(["suspect", "failed"]),
-  );
-  for (const { member = 0, icon } of before)
-    facts.view?.columns.state.fill(stateCode(icon === "failed" ? "suspect" : "failed"), member, member + 1);
-  expect(rowsBelow(facts, "attention").map(({ id }) => id)).toEqual(before.map(({ id }) => id));
+it("lists the members of a pool without datacenters directly, and moves none for a suspicion", () => {
+  expect(drawn(topOf(poolOf("lan", { "": "a b:suspect c:failed" }))).slice(1)).toEqual([
+    "  [failed] c: failed",
+    "  [alive] a:",
+    "  [suspect] b: suspect",
+  ]);
 });
 
-it("leaves the rows of members alone while only time passes", () => {
+it("shows a merge with its sides, but offers no firewall rules while Raft may be shared", () => {
   const view = samplePool(500);
-  const rowsAt = (atMs: number) =>
-    rowsBelow({ pool, view: { ...view, atMs }, problem: undefined }, "attention");
-  expect(rowsAt(view.atMs).map(({ description }) => description)).toContainEqual(
-    expect.stringMatching(/^failed since [\d :-]+ ·/),
+  const menus = (of: PoolView): string[] => below(topOf(of)).map(({ contextValue }) => contextValue);
+  expect(drawn(topOf(view))[0]).toMatch(
+    /^\[merge\] .*: likely merged with dc2 · .* failed · .* suspect · \d+ alive · guest$/,
   );
-  expect(rowsAt(view.atMs + 5_000)).toEqual(rowsAt(view.atMs));
+  expect(menus(view)).toEqual(["merge", "dc", "dc.foreign"]);
+  expect(below(topOf(view))[2]?.description).toBe("4 members · other datacenter");
+  const findings = view.findings.map((finding) => ({ ...finding, kind: "raft" }));
+  expect(menus({ ...view, findings })).toEqual(["merge.noRules", "dc", "dc"]);
 });
 
-it("shows no member as alive once the pool has stopped answering", () => {
-  const facts = factsOf(5);
-  expect(rowsBelow(facts, "dc").map(({ icon }) => icon)).toContain("alive");
-  const title = { ...pool, address: "", environment: "unknown" } as const;
-  const silent = { ...facts, status: poolStatus(title, facts.view, true, SAMPLE_MS) };
-  for (const stale of [silent, { ...facts, problem: { message: "Stopped.", advice: "" } }]) {
-    expect(new Set(rowsBelow(stale, "dc").map(({ icon }) => icon))).toEqual(new Set(["unknown"]));
-    expect(rowsBelow(stale, "dc")[0]?.description).toMatch(/^was alive/);
-  }
+it("leaves its rows alone while only time passes", () => {
+  const view = samplePool(500);
+  expect(JSON.stringify(all(topOf({ ...view, atMs: view.atMs + 5_000 })))).toBe(
+    JSON.stringify(all(topOf(view))),
+  );
+});
+
+it("shows nothing as alive or well once the pool has stopped answering", () => {
+  expect(drawn(topOf({ view: poolOf("lan", { a: "a-s1" }), isFailing: true }))).toEqual([
+    "[silent] a LAN: no answer for 0 s",
+    "  [silent] a: last known: 1 of 1 server",
+    "    [unknown] a-s1: was alive",
+  ]);
 });
 
 it("offers to contact members outside the allowed ranges, for as long as there are some", () => {
   const session = idleSession({ ...pool, confirmedCidrs: ["10.1.0.0/16"] });
-  session.handle({ kind: "snapshot", view: samplePool(5) });
-  const title = {
-    ...pool,
-    address: "",
-    environment: "unknown",
-    leftOut: rangesLeftOut(session, []),
-  } as const;
-  const facts = { ...factsOf(5), status: poolStatus(title, session.view, false, 0) };
-  expect(
-    childRows(facts, poolRow(facts)).find(({ contextValue }) => contextValue === "leftOut"),
-  ).toMatchObject({
+  const view = samplePool(5);
+  session.handle({ kind: "snapshot", view });
+  expect(below(poolRow(factsOf([view], { leftOut: rangesLeftOut(session, []) }))).at(-1)).toMatchObject({
     label: "Include 10.2.0.0/24",
-    click: ["lanekeeper.pool.includeMembers", { poolId: pool.id, ranges: ["10.2.0.0/24"] }],
+    click: ["lanekeeper.pool.includeMembers", { poolId: view.info.id, ranges: ["10.2.0.0/24"] }],
   });
-});
-
-it("doesn't repeat a pool as its only datacenter", () => {
-  const facts = factsOf(3);
-  expect(childRows(facts, poolRow(facts))).toEqual([]);
 });
 
 it("observes a pool on a click", () => {
   expect(detachedRow(pool).click).toEqual(["lanekeeper.pool.observe", { poolId: pool.id }]);
 });
 
-it("counts a merge once in the badge, however many members it has", () => {
-  const view = samplePool(500);
-  const members = rowsBelow(factsOf(500), "attention").length;
-  expect([attentionCount(view, true), attentionCount(view, false)]).toEqual([members + 1, members]);
+it("counts in the badge each member that is down, and a merge once", () => {
+  const view = samplePool(3_000);
+  const { failed, suspect } = countStates(view);
+  expect(attentionCount(wholeOf(view), true)).toBe(failed + suspect + 1);
+  view.columns.state.fill(stateCode("failed"));
+  expect(attentionCount(wholeOf(view), false)).toBe(3_000);
 });
 
 it("shows the commands in a finding without backticks, because a tree shows no Markdown", () => {
   const view = samplePool(500);
-  const findings = view.findings.map((each) => ({ ...each, firstStep: "run `consul members`" }));
-  const facts = { ...factsOf(500), view: { ...view, findings } };
-  expect(childRows(facts, poolRow(facts))[0]?.tooltip).toContain("First step: run consul members");
+  const findings = view.findings.map((each) => ({ ...each, sentence: "see `consul members`" }));
+  expect(below(topOf({ ...view, findings }))[0]?.tooltip).toBe("see consul members");
 });
 
 it.each([5, 500, 10_000])(
-  "has a row or a count for each member, and at most 200 children anywhere, %i members",
+  "has a row or a count for each of %i members, and at most 200 in one place",
   (count) => {
-    const facts = factsOf(count);
-    const seen = new Set<string>();
-    let members = 0;
-    const walk = (rows: ReturnType<typeof childRows>): void => {
-      expect(rows.length).toBeLessThanOrEqual(CHILDREN_MAX);
-      for (const row of rows) {
-        expect(seen.has(row.id)).toBe(false);
-        seen.add(row.id);
-        if (row.id.includes("/dc/m")) members += 1;
-        if (row.id.includes("/more/dc/")) members += Number.parseInt(row.label);
-        if (row.expansion !== undefined) walk(childRows(facts, row));
-      }
-    };
-    walk([poolRow(facts)]);
-    expect(members).toBe(count);
+    const rows = all(topOf(samplePool(count)));
+    const members = (some: readonly TreeRow[]): number =>
+      some.filter(({ member }) => member !== undefined).length;
+    const more = rows.filter(({ contextValue }) => contextValue === "more");
+    expect(more.reduce((sum, { label }) => sum + Number.parseInt(label), members(rows))).toBe(count);
+    expect(Math.max(...rows.map(below).map(members))).toBeLessThanOrEqual(MEMBERS_MAX);
+    expect(new Set(rows.map(({ id }) => id)).size).toBe(rows.length);
   },
 );
 
-it("counts all members that need attention, even those without a row", () => {
-  const facts = factsOf(3_000);
-  facts.view?.columns.state.fill(stateCode("failed"));
-  const attention = childRows(facts, poolRow(facts)).find(({ contextValue }) => contextValue === "attention");
-  expect(attention?.description).toBe("3000");
-  expect(facts.view === undefined ? 0 : attentionCount(facts.view, false)).toBe(3_000);
-});
-
-it("says in the pool's own row, which is all of it when collapsed, that it is merged or silent", () => {
-  const title = {
-    id: pool.id,
-    name: "dc1 LAN (10.1.0.1:8301)",
-    address: "",
-    environment: "unknown",
-  } as const;
-  const facts = factsOf(500);
-  const merged = poolRow({ ...facts, status: poolStatus(title, facts.view, false, SAMPLE_MS) });
-  expect(merged).toMatchObject({ label: title.name, icon: "merge" });
-  expect(merged.description).toMatch(/^likely merged with dc2 · .*\d+ alive/);
-  const quiet = facts.view && { ...facts.view, findings: [] };
-  const silent = poolRow({ ...facts, status: poolStatus(title, quiet, true, SAMPLE_MS) });
-  expect(silent.icon).toBe("silent");
-  expect(silent.description).toMatch(/^no answer for .+ · last \d+ alive/);
-});
-
 it("says what to do when there is no answer", () => {
   const problem = { message: "10.1.0.1:8301 refused the connection.", advice: "Check the port." };
-  const facts: PoolFacts = { pool, view: undefined, problem };
-  expect(poolRow(facts).description).toBe("no answer");
-  expect(childRows(facts, poolRow(facts))).toMatchObject([
-    { label: problem.message, description: problem.advice },
-  ]);
+  const top = poolRow({ pool, problem, view: undefined, status: undefined, whole: undefined, parts: [] });
+  expect(top.description).toBe("no answer");
+  expect(below(top)).toMatchObject([{ label: problem.message, description: problem.advice }]);
 });
 
 it("states whose view a member's tooltip is", () => {
@@ -189,20 +133,15 @@ it("states whose view a member's tooltip is", () => {
 it("calls members foreign that came into the pool, even if they outnumber its own", () => {
   const view = samplePool(500);
   const edges = view.edges.map((edge) => ({ ...edge, from: edge.to, to: edge.from }));
-  const facts = { ...factsOf(500), view: { ...view, edges } };
-  const foreign = childRows(facts, poolRow(facts)).filter(
+  const foreign = below(topOf({ ...view, edges })).filter(
     ({ contextValue }) => contextValue === "dc.foreign",
   );
   expect(foreign.map(({ label }) => label)).toEqual([view.edges[0]?.from]);
 });
 
-it("says first that two observed pools are the same one", () => {
+it("says that two observed pools are the same one", () => {
   const sameAs = [{ id: "b", name: "dc2 LAN", address: "10.2.0.1:8301" }];
-  const title = { id: "a", name: "a", address: "", environment: "unknown", sameAs } as const;
-  const facts = { ...factsOf(5), status: poolStatus(title, samplePool(5), false, SAMPLE_MS) };
-  expect(childRows(facts, poolRow(facts))[0]).toMatchObject({
-    label: "Same pool as dc2 LAN",
-    description: "10.2.0.1:8301: each lists the other as alive",
-    icon: "merge",
-  });
+  expect(drawn(poolRow(factsOf([samplePool(5)], { sameAs })))).toContain(
+    "  [merge] Same pool as dc2 LAN: 10.2.0.1:8301: each lists the other as alive",
+  );
 });

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import type { Playback } from "../../../engine/view/playback.ts";
-import { childRows, poolRow, type PoolFacts } from "../../../extension/trees/poolRows.ts";
+import { poolRow } from "../../../extension/trees/poolRows.ts";
 import { recordingRow } from "../../../extension/trees/recordingRows.ts";
+import { factsOf } from "../samplePool.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 const playback: Playback = {
@@ -38,27 +39,15 @@ it("lists open recordings by file, with their length, their moment and what is w
 });
 
 it("shows below its pool that one is being recorded, and where to", () => {
-  const facts: PoolFacts = {
-    pool: {
-      id: "lan/a",
-      name: "dc1",
-      kind: "consul",
-      poolType: "lan",
-      host: "10.1.0.1",
-      port: 8301,
-      label: "",
-      confirmedCidrs: [],
-      environment: "production",
-    },
-    view: samplePool(5),
-    problem: undefined,
+  const facts = {
+    ...factsOf([samplePool(5)]),
     recording: { length: 1_234_567, request: { path: "/tmp/b.lkrec", isRedacted: false } },
   };
   const parent = poolRow(facts);
   expect(parent.contextValue).toBe("pool.attached.shadow.recording");
-  expect(childRows(facts, parent)[0]).toMatchObject({
+  expect(parent.below?.().at(-1)).toMatchObject({
     description: "b.lkrec · 1.2 MB · with names",
     contextValue: "recording.running",
-    poolId: "lan/a",
+    poolId: facts.pool.id,
   });
 });

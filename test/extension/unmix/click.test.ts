@@ -1,19 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { parseClick, sidesOfClick } from "../../../extension/unmix/click.ts";
-import { childRows, poolRow, type PoolFacts } from "../../../extension/trees/poolRows.ts";
+import { poolRow } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { splitMembers, type SidesRule } from "../../../engine/diagnose/census/sides.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { samplePool } from "../../webview/samplePool.ts";
-import { KNOWN_POOL } from "../samplePool.ts";
+import { factsOf } from "../samplePool.ts";
 
 const view = samplePool(12);
 const poolId = view.info.id;
-const facts: PoolFacts = {
-  pool: { ...KNOWN_POOL, id: poolId },
-  view,
-  problem: undefined,
-};
+const facts = factsOf([view]);
 
 function sizes(sides: SidesRule | undefined): unknown {
   if (sides === undefined) return undefined;
@@ -21,9 +17,9 @@ function sizes(sides: SidesRule | undefined): unknown {
   return { [sides.a.name]: a.length, [sides.b.name]: b.length, unassigned: unassigned.length };
 }
 
-const rows = childRows(facts, poolRow(facts));
+const rows = poolRow(facts).below?.() ?? [];
 const rowOf = (contextValue: RegExp): TreeRow => {
-  const found = [...rows, ...rows.flatMap((row) => childRows(facts, row))].find((row) =>
+  const found = [...rows, ...rows.flatMap((row) => row.below?.() ?? [])].find((row) =>
     contextValue.test(row.contextValue),
   );
   if (found === undefined) throw new Error(`no row ${contextValue.source}`);
@@ -49,7 +45,7 @@ describe("what was clicked becomes two sides", () => {
   });
 
   it("members of the tree: these against the rest", () => {
-    const row = childRows(facts, rowOf(/^dc\.foreign/))[0] ?? poolRow(facts);
+    const row = rowOf(/^dc\.foreign/).below?.()[0] ?? poolRow(facts);
     expect(sizes(sidesOfClick(view, parseClick(row, [row])))).toEqual({
       dc1: 11,
       dc2: 1,

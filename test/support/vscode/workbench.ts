@@ -163,14 +163,23 @@ export class Workbench {
           language,
         );
       await page.goto(server.url());
-      await page.locator('.statusbar [id="status.host"]').waitFor();
-      // A spinner would be drawn sixty times a second.
-      await page.addStyleTag({ content: "* { animation: none !important }" });
+      await workbench.loaded();
       return workbench;
     } catch (error) {
       await server.stop();
       throw error;
     }
+  }
+
+  async reload(): Promise<void> {
+    await this.page.reload();
+    await this.loaded();
+  }
+
+  private async loaded(): Promise<void> {
+    await this.page.locator('.statusbar [id="status.host"]').waitFor();
+    // A spinner would be drawn sixty times a second.
+    await this.page.addStyleTag({ content: "* { animation: none !important }" });
   }
 
   async close(): Promise<void> {

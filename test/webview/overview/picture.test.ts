@@ -1,18 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { ORIGINS } from "../../../engine/view/columns.ts";
-import type { Coordinate, PoolView } from "../../../engine/view/view.ts";
+import type { Coordinate } from "../../../engine/view/view.ts";
 import { dotText } from "../../../webview/overview/dots.ts";
-import type { OtherPool } from "../../../engine/view/wholeCluster.ts";
 import { headlinesOf } from "../../../webview/overview/headline.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { idsOf, numbered, poolOf, withFinding, withMerge, withSplit } from "./scenes.ts";
+import { wholeOf } from "../../engine/view/judged.ts";
 
 /** The picture as lines of text. */
-function read(own: PoolView | OtherPool, ...others: (PoolView | OtherPool)[]) {
-  const observed = (pool: PoolView | OtherPool): OtherPool => ("view" in pool ? pool : { view: pool });
-  const picture = pictureOf([observed(own), ...others.map(observed)]);
+function read(...pools: Parameters<typeof wholeOf>) {
+  const picture = pictureOf(wholeOf(...pools));
   return {
     picture,
     headlines: headlinesOf(picture).map(({ kind, text }) => `${kind}: ${text}`),
@@ -57,8 +56,8 @@ describe("a federation", () => {
 
   it("has a broken link to a datacenter whose only server has failed", () => {
     expect(read(EAST, poolOf("wan", { east: "east-s1", west: "west-s1:failed" }))).toMatchObject({
-      headlines: ["broken: west is unreachable: 0 of 1 servers alive."],
-      links: ["east west broken 0 of 1 servers alive"],
+      headlines: ["degraded: west-s1 has failed."],
+      links: ["east west broken west"],
     });
   });
 
@@ -67,8 +66,8 @@ describe("a federation", () => {
       poolOf("lan", { west: "west-s1" }),
       poolOf("wan", { east: "east-s1", west: "west-s1:failed" }),
     );
-    expect(headlines).toEqual(["broken: west is unreachable: 0 of 1 servers alive."]);
-    expect(dots).toContain("west-s1: server, alive, WAN: failed");
+    expect(headlines).toEqual(["degraded: west-s1 runs, but is out of reach over the WAN."]);
+    expect(dots).toContain("west-s1: server, alive, Down in WAN");
   });
 
   it("has a degraded link while some servers are suspected or failed, and none to a datacenter that left", () => {
@@ -78,10 +77,7 @@ describe("a federation", () => {
       c: "c-s1 c-s2:failed c-s3:left",
       d: "d-s1:left",
     });
-    expect(read(wan).links).toEqual([
-      "a b degraded b: 0 of 1 servers alive",
-      "a c degraded c: 1 of 2 servers alive",
-    ]);
+    expect(read(wan).links).toEqual(["a b degraded in b", "a c degraded in c"]);
   });
 
   it("has no healthy link in a pool that no longer answers", () => {

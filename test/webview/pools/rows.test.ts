@@ -1,12 +1,13 @@
 import { expect, it } from "vitest";
-import { poolStatus, type PoolStatus } from "../../../engine/view/poolStatus.ts";
+import { type PoolStatus } from "../../../engine/view/poolStatus.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { nextStepOf, summaryOf } from "../../../webview/pools/rows.ts";
 import { SAMPLE_MS, samplePool } from "../samplePool.ts";
+import { statusAt } from "../../engine/view/judged.ts";
 
 const merged = samplePool(500);
 const status = (view: PoolView | undefined, isFailing = false): PoolStatus =>
-  poolStatus({ id: "a", name: "a", address: "", environment: "unknown" }, view, isFailing, SAMPLE_MS);
+  statusAt({ id: "a", name: "a", address: "", environment: "unknown" }, view, isFailing, SAMPLE_MS);
 const small = samplePool(3);
 
 it("leads from each pool to the page that helps next", () => {

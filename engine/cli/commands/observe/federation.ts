@@ -1,14 +1,17 @@
-/** `observe --federation`: after a LAN pool, its last elected leader and the WAN pool that its servers advertise. */
-import { formatAddress } from "../../../base/address.ts";
+/** `observe --federation`: with a LAN pool, its WAN pool and the LAN pools of the other datacenters. */
+import type { Address } from "../../../base/address.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { jsonText } from "../../../base/json.ts";
 import { t } from "../../../base/message.ts";
-import { missingRanges, wanSeeds } from "../../../observe/client/ranges.ts";
-import { wanAddressesOf } from "../../../view/federation.ts";
+import { attachPool } from "../../../io/network/attach.ts";
+import { contactable, missingRanges } from "../../../observe/client/ranges.ts";
+import { WatchedSource } from "../../../observe/recording/updateSink.ts";
+import { ownDatacenter } from "../../../view/datacenters.ts";
+import { areLinked, lanAddressesOf, wanAddressesOf } from "../../../view/federation.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isLastElected } from "../../../view/role.ts";
 import { memberName, type PoolType, type PoolView } from "../../../view/view.ts";
-import { exitWith, warn } from "../../terminal.ts";
+import { problemText, warn } from "../../terminal.ts";
 
 interface FederationOptions {
   readonly federation?: boolean;
@@ -29,40 +32,65 @@ export function wrongFederation(pools: number, options: FederationOptions): stri
   return undefined;
 }
 
-/**
- * `observeWan` observes at a gossip address, or without one through the same API, and returns its exit code: 1
- * if there was no answer. So does this.
- */
-export async function observeFederation(
-  lan: PoolView,
-  { api, seed, confirmedCidrs }: AttachRequest,
-  output: FederationOptions["output"],
-  observeWan: (address: string | undefined) => Promise<number>,
-): Promise<number> {
+export interface Federation {
+  /** The WAN pool, then the LAN pools. */
+  readonly pools: readonly WatchedSource[];
+  /** Set if there is a WAN pool that wasn't read: the servers at which it may be asked. */
+  readonly unreadAt?: readonly Address[];
+}
+
+/** Warns of each pool that it can't read. */
+export async function attachFederation(lan: PoolView, request: AttachRequest): Promise<Federation> {
+  const { api, seed, confirmedCidrs } = request;
   const advertised = wanAddressesOf(lan);
   if (advertised.length === 0) {
     warn(t`No alive server of this pool advertises a WAN pool.`);
-    return 0;
+    return { pools: [] };
   }
-  if (api !== undefined) return observeWan(undefined);
-  process.stdout.write(`${leaderText(lan, output)}\n`);
-  const seeds = wanSeeds(lan, seed.host, confirmedCidrs);
+  const mayContact = contactable(seed.host, confirmedCidrs);
+  const seeds = api === undefined ? advertised.filter(mayContact) : [{ ip: seed.host, port: seed.port }];
   if (seeds.length === 0) {
     const ranges = missingRanges(
       advertised.map(({ ip }) => ip),
       confirmedCidrs,
     );
-    const advice = ranges.length === 0 ? "" : t`Add --cidr ${ranges.join(" ")}.`;
-    return exitWith(1, t`The WAN pool isn't read, because no server may be contacted. ${advice}`.trimEnd());
+    const advice = ranges.length === 0 ? "" : t`Add --cidr ${ranges.join(",")}.`;
+    warn(t`The WAN pool isn't read, because no server may be contacted. ${advice}`.trimEnd());
   }
-  for (const address of seeds.slice(0, TRIES_MAX)) {
-    const code = await observeWan(formatAddress(address));
-    if (code !== 1) return code;
-  }
-  return 1;
+  const wan = await attachAtFirst({ ...request, poolType: "wan" }, "WAN", seeds, (view) =>
+    areLinked(view, lan),
+  );
+  if (wan === undefined) return { pools: [], unreadAt: seeds };
+  const wanView = wan.snapshot();
+  const lans = [...(api === undefined ? lanAddressesOf(wanView, lan) : [])].map(([name, addresses]) => {
+    const fits = (view: PoolView): boolean => ownDatacenter(view) === name && areLinked(wanView, view);
+    return attachAtFirst(request, `${name} LAN`, addresses.filter(mayContact), fits);
+  });
+  return { pools: [wan, ...(await Promise.all(lans)).filter((pool) => pool !== undefined)] };
 }
 
-function leaderText(view: PoolView, output: FederationOptions["output"]): string {
+async function attachAtFirst(
+  request: AttachRequest,
+  poolName: string,
+  seeds: readonly Address[],
+  fits: (view: PoolView) => boolean,
+): Promise<WatchedSource | undefined> {
+  for (const { ip: host, port } of seeds.slice(0, TRIES_MAX)) {
+    const attached = await attachPool({
+      ...request,
+      poolId: poolName,
+      poolName,
+      seed: { host, port },
+      seedMember: undefined,
+    });
+    if (attached.ok && fits(attached.value.snapshot())) return new WatchedSource(attached.value);
+    warn(`${poolName}: ${attached.ok ? t`Another pool answered on its port.` : problemText(attached.error)}`);
+    if (attached.ok) await attached.value.detach();
+  }
+  return undefined;
+}
+
+export function leaderText(view: PoolView, output: FederationOptions["output"]): string {
   const { lastElected = -1 } = view;
   const name = isLastElected(view, lastElected) ? memberName(view, lastElected) : null;
   if (output === "json") return jsonText({ version: 1, lastElected: name });
@@ -70,5 +98,5 @@ function leaderText(view: PoolView, output: FederationOptions["output"]): string
     name === null
       ? t`No leader heard of. A member that joined after the last election doesn't know it: ask a server.`
       : t`Last leader heard of: ${escapeControlChars(name)}. Gossip doesn't show whether it still leads.`;
-  return `\n${text}\n`;
+  return `\n${text}`;
 }

@@ -19,10 +19,7 @@ export function addCommand(program: Command): void {
       "with --attach member: name to join under; without it, nothing joins and the effects are explained",
     )
     .option("--bind <ip:port>", "with --attach member: address to listen on (default: chosen automatically)")
-    .option(
-      "--federation",
-      "also show Consul's last elected leader and the WAN pool; its servers must be in --cidr",
-    )
+    .option("--federation", "show all of a Consul federation as one cluster, as far as it is in --cidr")
     .option("--once", "print the members and exit (exit code 3: pools have merged)")
     .addOption(
       new Option(

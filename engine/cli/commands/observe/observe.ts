@@ -2,21 +2,21 @@
  * `lanekeeper observe HOST:PORT`, `--http`, `--rpc`: prints the members of a live pool, once or as they change.
  * Adds nobody to it.
  */
-import { hostname } from "node:os";
 import { paragraph, type Document } from "../../../base/document.ts";
 import { textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
-import { parseHostPort } from "../../../base/address.ts";
+import { formatAddress } from "../../../base/address.ts";
 import { jsonText } from "../../../base/json.ts";
-import { fail, ok, type Result } from "../../../base/result.ts";
+import { ok, type Result } from "../../../base/result.ts";
 import { escapeControlChars } from "../../../base/controlChars.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
-import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
+import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import type { ViewDelta } from "../../../view/delta.ts";
 import { leaderSentences } from "../../../view/servers.ts";
 import { alarmReceiver, sendTestAlarm, type WebhookOptions } from "./alarmReceiver.ts";
-import { observeFederation, wrongFederation } from "./federation.ts";
+import { attachWithRetry, joinPool } from "./attaching.ts";
+import { attachFederation, leaderText, wrongFederation, type Federation } from "./federation.ts";
 import { HealthSummary } from "./healthSummary.ts";
 import { PoolAlarm } from "./poolAlarm.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
@@ -29,20 +29,23 @@ import { assignFailed, likelySides } from "../../../remediate/firewall/sideChoic
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
-import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import { isMerge } from "../../../view/findingKinds.ts";
-import { poolVerdict } from "../../../view/poolVerdict.ts";
-import { fromPublicKind, toCheckVerdict } from "../../../view/publicNames.ts";
+import { PoolMirror } from "../../../view/poolMirror.ts";
+import { seenIn } from "../../../view/poolVerdict.ts";
+import { WholeCluster } from "../../../view/wholeCluster.ts";
+import { toCheckVerdict } from "../../../view/publicNames.ts";
 import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
 import { mergesOf } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
-import type { FindingRow, PoolProblem, PoolView } from "../../../view/view.ts";
+import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { PoolWords, withoutLogin } from "../../input/accessArguments.ts";
 import {
   censusPart,
+  datacentersPart,
   eventText,
   findingParts,
   namedFinding,
+  clusterJson,
   poolJson,
   membersPart,
   verdictPart,
@@ -52,17 +55,6 @@ import { withDefaultPool } from "../../input/poolArguments.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { eventSentence } from "../../../view/eventWords.ts";
 import { clockText } from "../../../view/formatting.ts";
-
-/** Time between two attempts to reach a pool that is down, ms. */
-const RETRY_MS = 30_000;
-/** Problems that may go away by themselves, unlike a wrong key. */
-const TRANSIENT_PROBLEMS: readonly PoolProblem["kind"][] = [
-  "unresolved",
-  "noListener",
-  "unreachable",
-  "timeout",
-  "stalled",
-];
 
 export interface ObserveOptions extends PoolAccess, WebhookOptions {
   readonly attach?: "shadow" | "member";
@@ -98,8 +90,10 @@ export interface Watch {
   /** Compares this pool with the others; absent if it is the only one. */
   readonly comparison?: PoolComparison | undefined;
   readonly alarm?: PoolAlarm | undefined;
-  /** Called once its members are printed. */
-  readonly onShown?: (view: PoolView, request: AttachRequest) => void;
+  /** With `--federation`: the watch of another pool of its cluster. */
+  readonly along?: (name: string) => Watch;
+  /** The view without the findings that another pool of its cluster overrules. */
+  readonly inCluster?: (view: PoolView) => PoolView;
 }
 
 /** The exit codes of `--once` for merged pools, and with `--alarm-on trouble` for all else. */
@@ -137,24 +131,24 @@ export async function observeOnePool(
     return exitWith(2, recording.error);
   }
   let code = 0;
+  let federation: Federation = { pools: [] };
   try {
-    const view = pool.snapshot();
-    for (const problem of view.problems) warn(problemText(problem));
-    const words = new PoolWords(address, options);
-    print(
-      options.output === "json" ? jsonText(poolJson(view)) : firstText(view, { ...watch, words }, options),
+    if (watch.along !== undefined) federation = await attachFederation(pool.snapshot(), request.value);
+    const own = { ...watch, words: new PoolWords(address, options) };
+    const whole = new WholeCluster(
+      { view: pool.snapshot() },
+      federation.pools.map((each) => ({ view: each.snapshot() })),
     );
-    if (options.once === true && options.output === "text" && watch.comparison === undefined)
-      printVerdict(view, watch.title, options.kube === undefined ? words : undefined);
-    watch.onShown?.(view, request.value);
-    const compared = compare(view, options, { ...watch, words });
-    if (options.once === true) code = exitCodeOf(view, compared, options);
-    else await follow(pool, options, stopped, { ...watch, words });
+    printFirst(whole, options, own);
+    const compared = compare(whole.own, options, own);
+    if (options.once === true) code = exitCodeOf(whole, compared, options);
+    else await followCluster(pool, federation, options, stopped, own);
   } finally {
     watch.alarm?.end();
     recording.value?.stop();
-    await pool.detach();
+    await Promise.all([pool, ...federation.pools].map((each) => each.detach()));
   }
+  if (federation.unreadAt !== undefined) return worstCode([code, 1]);
   return recording.value?.hasFailed() === true ? worstCode([code, 2]) : code;
 }
 
@@ -164,48 +158,12 @@ function worstCode(codes: readonly number[]): number {
 
 /** `compared` are the findings about this pool and another one. */
 function exitCodeOf(
-  view: PoolView,
+  { verdict }: WholeCluster,
   compared: readonly OnePoolFinding[],
   { alarmOn }: ObserveOptions,
 ): number {
-  const rows = compared.map((finding) => ({
-    ...finding,
-    kind: fromPublicKind(finding.kind),
-    id: "",
-    members: [],
-    sinceMs: view.atMs,
-  }));
-  const verdict = poolVerdict({ ...view, findings: [...view.findings, ...rows] });
-  if (mergesOf(verdict).length > 0) return MERGED;
+  if (compared.length + mergesOf(verdict).length > 0) return MERGED;
   return alarmOn === "trouble" ? TROUBLE_CODES[toCheckVerdict(verdict)] : 0;
-}
-
-/** Retries until the pool answers or the command is stopped: metrics and alarms have to outlast an outage. */
-async function attachWithRetry(
-  request: AttachRequest,
-  stopped: Promise<void>,
-): Promise<Result<PoolSource, PoolProblem> | undefined> {
-  let isStopped = false;
-  let wake = (): void => undefined;
-  void stopped.then(() => {
-    isStopped = true;
-    wake();
-  });
-  for (let tries = 0; !isStopped; tries += 1) {
-    const attached = await attachPool(request);
-    if (attached.ok || !TRANSIENT_PROBLEMS.includes(attached.error.kind)) return attached;
-    if (tries === 0)
-      warn(`${problemText(attached.error)} Lanekeeper asks it again every ${RETRY_MS / 1_000} s.`);
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, RETRY_MS);
-      wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-      if (isStopped) wake();
-    });
-  }
-  return undefined;
 }
 
 function startRecording(
@@ -217,32 +175,41 @@ function startRecording(
     : record(pool, path, redact !== false, Date.now(), (message) => warn(message));
 }
 
-/** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */
-async function joinPool(
-  request: AttachRequest,
-  { yesJoin, bind }: ObserveOptions,
-): Promise<Result<PoolSource, PoolProblem>> {
-  if (request.api !== undefined)
-    return fail(
-      notJoining(
-        "Joining as a member needs a gossip port, not an API.",
-        "Give a member's HOST:PORT: without --attach, this command lists them.",
-      ),
+async function followCluster(
+  own: WatchedSource,
+  { pools, unreadAt: [unread] = [] }: Federation,
+  options: ObserveOptions,
+  stopped: Promise<void>,
+  watch: Watch,
+): Promise<unknown> {
+  if (streams().stderr.isTTY === true) warn("watching for changes until you press Ctrl-C; --once exits here");
+  const { along } = watch;
+  if (along === undefined) return follow(own, options, stopped, watch);
+  const mirrors: PoolMirror[] = [];
+  const inCluster = (view: PoolView): PoolView => {
+    const others = mirrors.flatMap((each) =>
+      each.view && each.view.info.id !== view.info.id ? { view: each.view } : [],
     );
-  const name = yesJoin ?? `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`;
-  const address = bind === undefined ? ok(undefined) : parseHostPort(bind, 0);
-  if (!address.ok) return fail(notJoining(`--bind: ${address.error}.`, "Write it like 10.0.0.9:7946."));
-  const access =
-    address.value === undefined ? { name } : { name, ip: address.value.host, port: address.value.port };
-  const plan = await planMember(request, access);
-  if (!plan.ok) return plan;
-  for (const line of plan.value.consequences.split("\n")) warn(line);
-  if (yesJoin !== undefined) return attachMember(request, plan.value);
-  return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));
-}
-
-function notJoining(message: string, advice: string): PoolProblem {
-  return { kind: "refused", message, advice };
+    const { findings } = new WholeCluster({ view }, others).view;
+    return { ...view, findings: view.findings.filter((each) => findings.includes(each)) };
+  };
+  const following = [own, ...pools].map(async (pool): Promise<unknown> => {
+    const { info, reporters } = pool.snapshot();
+    const address = info.attach === "api" ? undefined : reporters[0]?.address;
+    const words = new PoolWords(address, { ...options, poolType: info.poolType });
+    const its = pool === own ? watch : { ...along(info.name), words };
+    const mirror = new PoolMirror(() => undefined);
+    mirrors.push(mirror);
+    for (const sink of [mirror, its.metered, its.alarm]) if (sink !== undefined) pool.add(sink);
+    await follow(pool, options, stopped, options.output === "text" ? { ...its, inCluster } : its);
+    return its.alarm?.end();
+  });
+  // Metrics and alarms keep trying.
+  if (unread !== undefined && (watch.metered ?? watch.alarm) !== undefined) {
+    const address = own.snapshot().info.attach === "api" ? undefined : formatAddress(unread);
+    following.push(observeOnePool(address, { ...options, poolType: "wan" }, stopped, along("WAN")));
+  }
+  return Promise.all(following);
 }
 
 /** Prints a line for each change until the command is stopped, and then a summary. */
@@ -252,9 +219,9 @@ async function follow(
   stopped: Promise<void>,
   watch: Watch,
 ): Promise<void> {
-  if (streams().stderr.isTTY === true) warn("watching for changes until you press Ctrl-C; --once exits here");
+  const snapshot = (): PoolView => watch.inCluster?.(pool.snapshot()) ?? pool.snapshot();
   pool.takeEvents();
-  const first = pool.snapshot();
+  const first = snapshot();
   const summary = new HealthSummary(first);
   let { revision } = first;
   let lastPlan = planCommand(first, watch);
@@ -272,10 +239,13 @@ async function follow(
     const isCompared = watch.comparison !== undefined && events.some(({ kind }) => kind === "memberJoined");
     const view =
       isCompared || delta?.findings !== undefined || events.some(({ finding }) => finding !== undefined)
-        ? pool.snapshot()
+        ? snapshot()
         : undefined;
     for (const event of events) {
       const finding = view?.findings.find(({ id }) => id === event.finding);
+      const isAboutFinding = event.kind === "healthFound" || event.kind === "healthEnded";
+      if (watch.inCluster && isAboutFinding && finding === undefined && !summary.hasSeen(event.finding))
+        continue;
       const named = view === undefined || finding === undefined ? undefined : namedFinding(view, finding);
       if (options.output === "text" && streams().stdout.isTTY === true)
         printForPeople(event, watch.title, finding);
@@ -292,7 +262,7 @@ async function follow(
     if (isCompared) compare(view, options, watch);
   });
   await stopped;
-  if (options.output === "text") printBelow(summary.document(pool.snapshot(), watch.title, watch.words));
+  if (options.output === "text") printBelow(summary.document(snapshot(), watch.title, watch.words));
 }
 
 /** These lines go to standard error, because scripts read the events. */
@@ -345,23 +315,34 @@ function compare(
   return findings;
 }
 
-/** The verdict comes after the table, because a terminal shows the end of a long text. */
-function firstText(view: PoolView, watch: Watch, { rowsMax }: ObserveOptions): string {
-  const plan = planCommand(view, watch);
-  const pool = [
-    [paragraph(watch.title), ...membersPart(view, rowsMax)],
-    censusPart(view),
+/** JSON has a line for each pool. In text, the verdict comes last, because a terminal shows the end. */
+function printFirst(whole: WholeCluster, options: ObserveOptions, watch: Watch): void {
+  const { own, view, verdict, pools } = whole;
+  for (const problem of pools.flatMap((pool) => pool.view.problems)) warn(problemText(problem));
+  const leader =
+    watch.along !== undefined && own.info.attach !== "api" ? [leaderText(own, options.output)] : [];
+  if (options.output === "json") {
+    const [first = "", ...others] = pools.map((pool) => jsonText(poolJson(pool.view, pool.verdict)));
+    const cluster = others.length === 0 ? [] : [jsonText(clusterJson(whole))];
+    // The WAN pool, which is the last, is the second in released output.
+    return [first, ...leader, ...others.reverse(), ...cluster].forEach(print);
+  }
+  const title = watch.along === undefined ? watch.title : "";
+  const document = [
+    [paragraph(title), ...membersPart(view, options.rowsMax)],
+    pools.length > 1 && own.census?.groups.length === 1 ? [] : censusPart(own),
+    pools.length > 1 ? datacentersPart(whole) : [],
     // A pool that looks fine by itself may still be the same as the next one.
-    watch.comparison === undefined ? verdictPart(view) : [],
+    watch.comparison === undefined ? verdictPart(whole) : [],
     ...findingParts(view.findings),
   ];
-  return `${toTerminal(pool, terminalOf(streams().stdout))}${plan}`.trimEnd();
-}
-
-function printVerdict(view: PoolView, pool: string, words: PoolWords | undefined): void {
-  const line = verdictLine(poolVerdict(view).outcome);
-  const next = view.findings.length === 0 ? words?.howToPing(view) : undefined;
-  printBelow([[paragraph(next ?? ""), paragraph(pool === "" ? line : `${pool}: ${line}`)]]);
+  print(`${toTerminal(document, terminalOf(streams().stdout))}${planCommand(own, watch)}`.trimEnd());
+  if (!seenIn(own).isLeaderRead) leader.forEach(print);
+  if (options.once !== true || watch.comparison !== undefined) return;
+  const line = verdictLine(verdict.outcome);
+  const next =
+    view.findings.length === 0 && options.kube === undefined ? watch.words?.howToPing(own) : undefined;
+  printBelow([[paragraph(next ?? ""), paragraph(title === "" ? line : `${title}: ${line}`)]]);
 }
 
 function printBelow(document: Document): void {
@@ -413,19 +394,12 @@ export async function runObserve(
       if (alarm !== undefined && comparison !== undefined) alarms.push(alarm);
       return { title, metered, comparison, alarm };
     };
-    const codes = given.map(async ({ name, address, api }) => {
-      const own = { ...options, ...api };
-      let wanCode = Promise.resolve(0);
-      const onShown: Watch["onShown"] = (view, request) => {
-        if (options.federation !== true) return;
-        const watch = watchOf(`${name} WAN`);
-        wanCode = observeFederation(view, request, options.output, (seed) =>
-          observeOnePool(seed, { ...own, poolType: "wan" }, stopped, watch),
-        );
-      };
-      return [await observeOnePool(address, own, stopped, { ...watchOf(name), onShown }), await wanCode];
+    const codes = given.map(({ name, address, api }) => {
+      const along = (other: string): Watch => watchOf(other === "WAN" ? `${name} WAN` : other);
+      const watch = { ...watchOf(name), ...(options.federation === true && { along }) };
+      return observeOnePool(address, { ...options, ...api }, stopped, watch);
     });
-    return worstCode((await Promise.all(codes)).flat());
+    return worstCode(await Promise.all(codes));
   } finally {
     await metrics?.end();
   }

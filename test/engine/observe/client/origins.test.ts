@@ -61,3 +61,33 @@ it("an agent that brings an old clock along, and who joins after it, are not cal
 it("an agent that joins while another one restarts again and again is not called so", () => {
   expect(originOf([60, 45, { b1: 20 }])).toBe("unknown");
 });
+
+it.each([
+  [1_000, "unknown elsewhere either either"],
+  [-1, "unknown unknown unknown here"],
+])(
+  "a merge that is remembered until %i gives old, new and later members the origins %s",
+  (untilMs, expected) => {
+    const viewBuilder = newViewBuilder();
+    const origins = new Origins(viewBuilder, {
+      untilMs,
+      origins: [
+        ["a1 :0", "unknown"],
+        ["b1 :0", "elsewhere"],
+      ],
+    });
+    const first = { a1: 1, b1: 2, meanwhile: 3 };
+    for (const [atMs, members] of [
+      [0, first],
+      [60_000, { ...first, later: 4 }],
+    ] as const) {
+      const known = new Map(Object.entries(members));
+      for (const name of known.keys())
+        viewBuilder.setBelief(viewBuilder.table.idOf(name, atMs), "alive", 1, 0);
+      origins.handleAnswer(atMs, "10.1.0.1:7946", { time: known.size + 1, known, left: new Set() });
+    }
+    expect([...viewBuilder.table.columns.origin.subarray(0, 4)].map((code) => ORIGINS[code]).join(" ")).toBe(
+      expected,
+    );
+  },
+);

@@ -4,10 +4,10 @@ import { toTerminal } from "../../../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../../../engine/cli/commands/observe/healthSummary.ts";
 import { PoolWords } from "../../../../../engine/cli/input/accessArguments.ts";
 import type { PoolView } from "../../../../../engine/view/view.ts";
-import { poolStatus } from "../../../../../engine/view/poolStatus.ts";
 import { barSummary } from "../../../../../extension/statusSummary.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
+import { statusAt } from "../../../view/judged.ts";
 
 const pool = startPool(5, 1);
 const [first, sick] = pool.members;
@@ -46,7 +46,7 @@ it("still names a finding that has ended", () => {
 
 it("shows the member and the cause in the status bar, but not as a merge", () => {
   const title = { id: "p", name: "p", address: "", environment: "unknown" } as const;
-  const status = poolStatus(title, blocked, false, blocked.atMs);
+  const status = statusAt(title, blocked, false, blocked.atMs);
   expect(barSummary([status], () => blocked, true)).toMatchObject({
     text: "TCP blocked: m1",
     outcome: "trouble",

@@ -1,19 +1,25 @@
 /**
- * Shows one notification per merge, however many pools and findings show it, even if it happened before observing began.
+ * Shows one notification per merge and per outage, however many pools and findings show it, even if it began
+ * before observing did.
  */
 import * as vscode from "vscode";
 import {
+  clockText,
   copyNotice,
   edgeOfFinding,
   isIsolationNext,
   isTest,
   type FindingRow,
+  type Outage,
   type PoolView,
 } from "../engine/index.ts";
+import type { JudgedPool } from "../engine/view/clusterVerdict.ts";
+import { titleOf } from "../engine/view/findingKinds.ts";
 import { t, textOf } from "../webview/l10n.ts";
-import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "./contributions.ts";
+import { REMEDY_COMMANDS, STATUS_CLICK, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { isSameMerge, urgentMerges } from "./mergeAlarm.ts";
+import { isSameMerge, Outages, urgentMerges } from "./alarms.ts";
+import { withoutLinks } from "./quickInput.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 
@@ -26,12 +32,14 @@ const SETTLE_MS = 2_000;
 const QUIET_POOLS = "lanekeeper.quietPools";
 
 export function registerNotices(services: Services, dashboards: Dashboards): vscode.Disposable {
-  const { sessions, workspaceState: memento } = services;
+  const { statuses, workspaceState: memento } = services;
   const notified = new Set<string>();
-  return sessions.onUpdate(({ session }) => {
-    const { view } = session;
-    if (view === undefined || isTest(view) || readSettings().mergeNotices !== "notify") return;
-    if (memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id)) return;
+  const outages = new Outages();
+  const isWanted = (view: PoolView): boolean =>
+    !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
+  const pools = (): JudgedPool[] => statuses.clusters.flatMap(({ whole }) => whole?.pools ?? []);
+  const announceMerges = (pool: JudgedPool): void => {
+    const { view } = pool;
     const keyOf = ({ id }: FindingRow): string => `${view.info.id}\n${id}`;
     for (const finding of view.findings) {
       const isWarning = finding.kind === "reusedAddress" && finding.certainty !== "possible";
@@ -39,24 +47,39 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
       notified.add(keyOf(finding));
       void warnBeforeMerge(view, finding, dashboards);
     }
-    for (const merge of urgentMerges(view)) {
+    for (const merge of urgentMerges(pool)) {
       const key = keyOf(merge);
       if (notified.has(key)) continue;
       const announced = new Set(
-        urgentMerges(view).flatMap((each) => (notified.has(keyOf(each)) ? each.members : [])),
+        urgentMerges(pool).flatMap((each) => (notified.has(keyOf(each)) ? each.members : [])),
       );
       notified.add(key);
       if (merge.members.some((id) => announced.has(id))) continue;
-      const others = sessions.list().flatMap((other) => (other === session ? [] : (other.view ?? [])));
-      if (others.some((other) => urgentMerges(other).length > 0 && isSameMerge(view, merge, other))) continue;
+      const isKnownIn = (other: JudgedPool): boolean =>
+        urgentMerges(other).some(({ id }) => notified.has(`${other.view.info.id}\n${id}`)) &&
+        isSameMerge(view, merge, other.view);
+      if (pools().some((other) => other !== pool && isKnownIn(other))) continue;
       setTimeout(() => {
-        const now = sessions.list().includes(session) ? session.view : undefined;
+        const now = pools().find((each) => each.view.info.id === view.info.id);
         const settled = now && urgentMerges(now).find(({ id }) => id === merge.id);
-        if (now !== undefined && settled !== undefined) void notify(now, settled, services, dashboards);
+        if (now !== undefined && settled !== undefined) void notify(now.view, settled, services, dashboards);
         else notified.delete(key);
       }, SETTLE_MS);
     }
+  };
+  return statuses.onChange(() => {
+    if (readSettings().mergeNotices !== "notify") return;
+    for (const pool of pools()) if (isWanted(pool.view)) announceMerges(pool);
+    for (const { whole } of statuses.clusters)
+      if (whole !== undefined && isWanted(whole.own))
+        for (const outage of outages.newIn(whole, Date.now())) announceOutage(whole.own, outage);
   });
+}
+
+/** It can't be changed or taken back, so it has no counts, and no button, with which it would stay on screen. */
+function announceOutage({ info }: PoolView, { place, finding }: Outage): void {
+  const message = t`Outage in ${place || info.name}, seen at ${clockText(finding.sinceMs)}: ${titleOf(finding.kind)}.`;
+  void vscode.window.showErrorMessage(`${withoutLinks(message)} [${t`Show`}](command:${STATUS_CLICK})`);
 }
 
 async function warnBeforeMerge({ info }: PoolView, { sentence }: FindingRow, dashboards: Dashboards) {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { PoolProblem, PoolView } from "../../../engine/view/view.ts";
 import { wanPoolOf, type KnownPool } from "../../../extension/pools/pool.ts";
 import { PoolSession } from "../../../extension/pools/poolSession.ts";
-import { WanPools } from "../../../extension/pools/wanPools.ts";
+import { FederatedPools } from "../../../extension/pools/federatedPools.ts";
 import { askedAt, namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
 import { idleSession, KNOWN_POOL } from "../samplePool.ts";
 
@@ -29,11 +29,14 @@ function windowWith(confirmedCidrs: string[], answer: PoolView | PoolProblem["ki
     return Promise.resolve(wan);
   };
   const adopt = (wan: PoolSession): void => void state.listed.push(wan);
-  const pools = new WanPools({ list: () => state.listed, observeUnlisted, adopt }, () => state.nowMs);
+  const pools = new FederatedPools(
+    { memories: new Map(), list: () => state.listed, observeUnlisted, adopt },
+    () => state.nowMs,
+  );
   const run = async (): Promise<void> => {
     for (let round = 0; round < 5; round += 1) await turn(pools.renew());
   };
-  return Object.assign(state, { run, note: () => pools.noteOn(lan) });
+  return Object.assign(state, { run, note: () => pools.notesOn(lan).join() });
 }
 
 it("observes the WAN pool with the LAN pool's key and ranges, and for as long as that one", async () => {
@@ -76,7 +79,7 @@ it("reads the WAN pool through a server's API only until a guest reads it", asyn
   const window = windowWith([], WAN, askedAt(EAST, "east-s1", "api"));
   await window.run();
   expect(window.listed[1]?.pool).toMatchObject({ poolType: "wan", api: { kind: "consulHttp" } });
-  const guest = idleSession(wanPoolOf({ ...KNOWN_POOL, id: "another" }, KNOWN_POOL));
+  const guest = idleSession(wanPoolOf({ ...KNOWN_POOL, id: "another" }));
   guest.handle({ kind: "snapshot", view: WAN });
   window.listed.push(guest);
   await window.run();
@@ -88,4 +91,17 @@ it("doesn't list a WAN pool that lacks this pool's servers", async () => {
   await window.run();
   expect(window.listed).toHaveLength(1);
   expect(window.note()).toContain("Another pool answered");
+});
+
+it("asks for the LAN pool of another datacenter only within the ranges, and lists no other pool as that", async () => {
+  const at = (view: PoolView, port: number): PoolView => ({
+    ...view,
+    columns: { ...view.columns, port: view.columns.port.map(() => port) },
+  });
+  const outside = windowWith(["10.1.0.1/32"], at(WAN, 8302), at(EAST, 8301));
+  const within = windowWith(["10.1.0.0/24"], at(WAN, 8302), at(EAST, 8301));
+  await Promise.all([outside.run(), within.run()]);
+  expect(outside.asked).toHaveLength(1);
+  expect(within.asked[1]).toBe("10.1.0.2:8301 with the key of lan/10.1.0.1:8301");
+  expect(within.note()).toContain("west LAN isn't read: Another pool answered");
 });

@@ -1,0 +1,60 @@
+/** What a guest keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
+import { ORIGINS } from "../../view/columns.ts";
+import type { PoolMemory } from "../../view/poolProtocol.ts";
+import { isForeign, roleOf } from "../../view/role.ts";
+import {
+  addressOf,
+  findMember,
+  idsWith,
+  memberDatacenter,
+  memberName,
+  memberRow,
+  stateCode,
+  type MemberId,
+  type PoolView,
+} from "../../view/view.ts";
+import { contactable } from "./ranges.ts";
+
+/** So many members of so many groups, because the servers of a datacenter tend to fail together. */
+const EACH_MAX = 3;
+const HOUR_MS = 3_600_000;
+/** After a longer pause, members may have been moved to the other side on purpose. */
+const SIDES_KEPT_MS = 24 * HOUR_MS;
+
+export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly string[]): PoolMemory {
+  const mayContact = contactable(seedHost, confirmed);
+  const kept = new Map<string, PoolMemory["members"]>();
+  for (const id of idsWith(view, view.columns.state, stateCode("alive"))) {
+    const group = roleOf(view, id) === "server" ? memberDatacenter(view, id) : "";
+    const before = kept.get(group) ?? [];
+    if (before.length === EACH_MAX || isForeign(view, id)) continue;
+    const { name, ip, port, tags } = memberRow(view, id);
+    if (mayContact({ ip, port })) kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
+  }
+  const members = [...kept.values()].slice(0, EACH_MAX).flat();
+  if (view.edges.every(({ expected }) => expected)) return { members };
+  const entryOf = (id: MemberId) =>
+    [
+      originKey(memberName(view, id), addressOf(view, id)),
+      ORIGINS[view.columns.origin[id] ?? 0] ?? "unknown",
+    ] as const;
+  // In whole hours, so that it seldom has to be stored again.
+  const untilMs = view.atMs - (view.atMs % HOUR_MS) + SIDES_KEPT_MS;
+  return { members, sides: { untilMs, origins: [...Array(view.count).keys()].map(entryOf) } };
+}
+
+export function originKey(name: string, address: string): string {
+  return `${name} ${address}`;
+}
+
+/** Addresses are reused, and agents move: the one that answered must be the same, and list most of the others. */
+export function isRemembered({ members }: PoolMemory, view: PoolView): boolean {
+  const asked = view.reporters[0]?.member;
+  if (asked === undefined) return false;
+  const { name, ip, tags } = memberRow(view, asked);
+  const isSame = members.some(
+    (each) => each.name === name && each.ip === ip && each.nodeId === (tags["id"] ?? ""),
+  );
+  const listed = members.filter((each) => findMember(view, each.name) !== undefined);
+  return isSame && 2 * listed.length > members.length;
+}

@@ -1,0 +1,122 @@
+/** The one verdict on a cluster: what its list says of members, and what each pool has found or can't see. */
+import { joinMessages, listed, msg } from "../base/message.ts";
+import { hasWanPool } from "../base/products.ts";
+import { ownDatacenter } from "./datacenters.ts";
+import { isOutage } from "./findingKinds.ts";
+import { isInPool } from "./memberStates.ts";
+import { poolVerdict, seenIn, type PoolVerdict } from "./poolVerdict.ts";
+import { uncheckedBy, type Unchecked } from "./unchecked.ts";
+import { aboutMembers, compareReasons, outcomeOf, type Ranked, type Reason } from "./verdict.ts";
+import {
+  memberDatacenter,
+  memberName,
+  stateOf,
+  type FindingRow,
+  type MemberId,
+  type PoolView,
+} from "./view.ts";
+
+export interface JudgedPool {
+  readonly view: PoolView;
+  /** On this pool alone, at `nowMs`. */
+  readonly verdict: PoolVerdict;
+  readonly nowMs: number;
+  /** It no longer answers, or is no longer observed. */
+  readonly isStale: boolean;
+  /** The ids of the merges and questions that the user has marked as intended. */
+  readonly meant: readonly string[];
+}
+
+export interface ClusterReason extends Reason<FindingRow> {
+  /** The pool that gives it, whose ids its finding has. Absent if it is about members of the one list. */
+  readonly view?: PoolView;
+  readonly isOutage?: boolean;
+}
+
+export interface ClusterVerdict extends PoolVerdict {
+  /** In the order of `byProminence`. */
+  readonly reasons: readonly ClusterReason[];
+}
+
+export interface JoinedPools {
+  readonly pools: readonly JudgedPool[];
+  readonly view: PoolView;
+  readonly offWan: readonly MemberId[];
+}
+
+/** `findings`: those of the pools that count. */
+export function clusterVerdict(cluster: JoinedPools, findings: readonly FindingRow[]): ClusterVerdict {
+  const { pools } = cluster;
+  const isAnyCurrent = pools.some(({ isStale }) => !isStale);
+  const ofPools = pools
+    .flatMap((pool) => reasonsOfPool(pool, isAnyCurrent))
+    .filter(({ finding }) => finding === undefined || findings.includes(finding));
+  const reasons = [...ofPools, ...reasonsOfMembers(cluster)].sort(compareReasons);
+  const asked = pools.flatMap(({ view }) => view.reporters).filter(({ answeredAtMs }) => answeredAtMs > 0);
+  return {
+    outcome: reasons[0] === undefined ? "well" : outcomeOf(reasons[0]),
+    reasons: reasons.sort(byProminence),
+    established:
+      ofPools.length > 0 ? undefined : msg`No problem found (${asked.length}{one member|# members} asked).`,
+    unchecked: uncheckedIn(cluster),
+  };
+}
+
+/** While another pool answers, a silent one is a gap, and what the others say is current. */
+function reasonsOfPool({ view, verdict, isStale }: JudgedPool, isAnyCurrent: boolean): ClusterReason[] {
+  return verdict.reasons
+    .filter(({ kind, names }) => names === undefined && !(isStale && kind === "election"))
+    .map((reason) => {
+      const { kind, finding } = reason;
+      if (kind === "silent" && isAnyCurrent)
+        return { view, kind: "unheard", sentence: msg`No member of ${view.info.name} answers.` };
+      const isCurrent = kind === "problem" && !isStale;
+      return { ...reason, view, isOutage: isCurrent && finding !== undefined && isOutage(finding) };
+    });
+}
+
+function reasonsOfMembers({ pools: [own], view, offWan }: JoinedPools): ClusterReason[] {
+  const { reasons } =
+    view === own?.view ? own.verdict : poolVerdict(view, { nowMs: own?.nowMs ?? view.atMs });
+  const off = offWan.map((row) => memberName(view, row));
+  const sentence = msg`${listed(off)} ${off.length}{runs, but is|run, but are} out of reach over the WAN.`;
+  return [...reasons.filter(({ names }) => names !== undefined), ...aboutMembers("offWan", off, sentence)];
+}
+
+function uncheckedIn({ pools, view }: JoinedPools): Unchecked {
+  const lans = pools.map((pool) => pool.view).filter(({ info }) => info.poolType === "lan");
+  const seen = { ...seenIn(view), poolTypes: pools.map((pool) => pool.view.info.poolType) };
+  if (lans.length === 0 || !hasWanPool(seen.kind)) return uncheckedBy(seen);
+  const withLeader = lans.filter((lan) => seenIn(lan).isLeaderRead).map(ownDatacenter);
+  const read = lans.map(ownDatacenter);
+  const { parts, sentence } = uncheckedBy({
+    ...seen,
+    servers: lans.flatMap(({ servers = [] }) => servers),
+    isLeaderRead: read.every((name) => withLeader.includes(name)),
+  });
+  const unread = new Set<string>();
+  for (const { view: wan } of pools.filter((pool) => !lans.includes(pool.view)))
+    for (let id = 0; id < wan.count; id += 1)
+      if (isInPool(stateOf(wan.columns.state[id]))) unread.add(memberDatacenter(wan, id));
+  for (const name of [...read, ""]) unread.delete(name);
+  if (unread.size === 0) return { parts, sentence };
+  return {
+    parts: [...parts, "clients"],
+    sentence: joinMessages([msg`Of ${listed([...unread].sort())}, only the servers are seen.`, sentence]),
+  };
+}
+
+type Shown = Ranked & Pick<ClusterReason, "isOutage">;
+
+/** The order on a screen: an outage first, and a server or leader that is gone before any client. */
+export function byProminence(a: Shown | undefined, b: Shown | undefined): number {
+  const asShown = (reason: Shown | undefined): Ranked | undefined =>
+    reason?.kind === "serverLeft" || reason?.kind === "election" ? { kind: "offWan" } : reason;
+  return (
+    Number(b?.isOutage === true) - Number(a?.isOutage === true) || compareReasons(asShown(a), asShown(b))
+  );
+}
+
+export function hasOutage({ reasons }: { readonly reasons: readonly Shown[] }): boolean {
+  return reasons[0]?.isOutage === true;
+}
