@@ -268,6 +268,12 @@ export const KINDS = {
     supersedes: [UNREACHABLE],
     step: "ownAddress",
   },
+  renamed: {
+    title: msg`An old name is left`,
+    severity: "trouble",
+    supersedes: [UNREACHABLE],
+    step: "removeOldName",
+  },
   reusedAddress: {
     title: msg`A pod address was reused`,
     severity: "trouble",

@@ -101,8 +101,8 @@ export const CAUSES: readonly Cause[] = [
       /Member '(?<member>[^']+)' has conflicting node ID '(?<id>[^']*)' with (?:this agent's ID|member '[^']*')/,
     example: "Member 'web-3' has conflicting node ID '4876afa8' with this agent's ID",
     means:
-      "{member} has the same node ID as another agent. Either a host was cloned with its data directory, or LAN and WAN were joined and an agent meets itself under its WAN name.",
-    todo: "If {member} is the agent's own WAN name, correct the port in the join list. If a host was renamed, force-leave its old name. Otherwise give the clone a new node ID.",
+      "{member} has the same node ID as another agent. The host was renamed, or cloned with its data directory, or an agent meets itself under its WAN name.",
+    todo: "If {member} is a client's old name, run `consul force-leave -prune` with that name. If it is this agent's WAN name, correct the port in the join list. A clone needs a new node ID.",
     source: "consul agent/consul/merge.go, lanMergeDelegate.NotifyMerge",
   },
   {

@@ -1,7 +1,13 @@
 /** What logs show of Raft: peers with their own history, or a foreign leader. */
-import { listed, msg } from "../../base/message.ts";
+import { listed, msg, term } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
-import { factsOf, strangersWithHistory, type FactOf } from "../evidence/memberEvents.ts";
+import {
+  BURST_MS,
+  factsOf,
+  memberEvents,
+  strangersWithHistory,
+  type FactOf,
+} from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";
@@ -9,14 +15,25 @@ import { RAFT_UNREAD } from "../verdict/words.ts";
 
 export const raftInLogs: Detector = {
   *inLog(log) {
-    const found = addedWithHistory(log) ?? bootstrapConflict(log) ?? foreignLeader(log) ?? overruled(log);
+    const found =
+      addedWithHistory(log) ??
+      bootstrapConflict(log) ??
+      foreignLeader(log) ??
+      overruled(log) ??
+      strangerLeads(log);
     if (found !== undefined) yield found;
   },
   inAll: ({ evidence }) => twoLeaders(evidence.logs),
 };
 
-function mergedRaft({ from }: AgentLog, { atMs }: LogFact): Omit<Detection, "sentence" | "evidence"> {
-  const checks = ["raftBothSides", "lanes"] as const;
+/** After a merge, all servers list the same peers. Only the stranger's log shows that it had a leader before. */
+function mergedRaft(
+  { from, product }: AgentLog,
+  { atMs }: LogFact,
+  stranger = "",
+): Omit<Detection, "sentence" | "evidence"> {
+  const ownElection = msg`run \`journalctl -u ${term(product === "nomad" ? product : "consul")} | grep -iE 'election won|leader elected|MemberJoin'\` on ${stranger} and the servers that came with it: an election before yours joined confirms it`;
+  const checks = [stranger === "" ? "raftBothSides" : ownElection, "lanes"] as const;
   return { ...merge("raft", from), certainty: "likely", checks, raft: "merged", sinceMs: atMs };
 }
 
@@ -53,7 +70,7 @@ function addedWithHistory(log: AgentLog): Detection | undefined {
   if (first === undefined || hasWanNames || (peers.length < 2 && !wasAlone)) return undefined;
   const promoted = factsOf(log, "raftPeerPromoted").find(({ address }) => peers.includes(address));
   return {
-    ...mergedRaft(log, first),
+    ...mergedRaft(log, first, ipOf(first.address)),
     sentence: msg`${peers.length}{One server|# servers} with a Raft history of ${peers.length}{its|their} own ${peers.length}{was|were} added to this Raft cluster: two server sets merged.`,
     evidence: [
       msg`${log.from}, line ${first.line}: ${listed(peers)} added, and their logs overwritten from index ${first.next} on`,
@@ -68,6 +85,7 @@ function bootstrapConflict(log: AgentLog): Detection | undefined {
   if (first === undefined) return undefined;
   const servers = [...new Set(conflicts.flatMap(({ node, other }) => [node, other]))].sort();
   // Two such servers may be two clusters. More are one cluster whose servers all have the same setting.
+  if (servers.length > 2 && log.isOutdated) return undefined;
   if (servers.length > 2)
     return {
       id: `raft/split/${log.from}`,
@@ -133,7 +151,7 @@ function overruled(log: AgentLog): Detection | undefined {
     );
     if (hasPeers && wasThere) continue;
     return {
-      ...mergedRaft(log, next),
+      ...mergedRaft(log, next, ipOf(next.leader)),
       ...merge("raft", `leader/${log.from}`),
       certainty: hasPeers ? "possible" : "likely",
       sentence: hasPeers
@@ -142,6 +160,35 @@ function overruled(log: AgentLog): Detection | undefined {
       evidence: [
         msg`${log.from}, line ${won.line}: elected with ${won.votes}{one vote|# votes}`,
         msg`line ${next.line}: follows ${next.leader}, and had not lost its quorum`,
+      ],
+    };
+  }
+  return undefined;
+}
+
+/** A new server gets its vote only after some seconds. One that leads at once was a leader before it came. */
+function strangerLeads(log: AgentLog): Detection | undefined {
+  const eventsByName = grouped(memberEvents(log), ({ name }) => name);
+  const elections = factsOf(log, "leaderElected");
+  for (const [index, election] of elections.entries()) {
+    const before = elections[index - 1];
+    const join = eventsByName.get(election.leader)?.[0];
+    if (before === undefined || before.leader === election.leader || join?.kind !== "memberJoined") continue;
+    const isAtOnce = Math.abs((election.atMs ?? NaN) - (join.atMs ?? NaN)) <= BURST_MS;
+    if (!isAtOnce || join.line < before.line) continue;
+    // An excerpt may begin while a voter is away, and then the old leader goes.
+    if (
+      eventsByName
+        .get(before.leader)
+        ?.some(({ kind, line }) => kind !== "memberJoined" && line > before.line && line < election.line)
+    )
+      continue;
+    return {
+      ...mergedRaft(log, join, join.name),
+      certainty: log.hasStart ? "likely" : "possible",
+      sentence: msg`${join.name} took the lead from ${before.leader} the moment it first joined, so it brought a Raft cluster of its own.`,
+      evidence: [
+        msg`${log.from}: ${join.name} joins in line ${join.line}, and leads in line ${election.line}`,
       ],
     };
   }

@@ -56,13 +56,33 @@ function* atOneAddress(pool: Pool, members: readonly Member[], ip: string): Gene
   if (countNames(members) < 2 || !members.some(isPresent) || isRingRestart(pool, members, ip)) return;
   // A newcomer often gets an address before the member that had it has failed everywhere.
   if (laterArrivals(pool, members).length > 0) return;
-  const besideFailed = DOCKER.test(ip) || isLoopback(ip) || countNames(members) > 2 ? "likely" : "possible";
-  yield {
-    ...badAddress(ip, pool.from),
-    certainty: members.filter(isPresent).length > 1 ? "certain" : besideFailed,
-    sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
-    checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
-    members,
+  if (isRename(pool, members, ip)) yield renamed(pool, members, ip);
+  else
+    yield {
+      ...badAddress(ip, pool.from),
+      certainty: members.filter(isPresent).length > 1 ? "certain" : "likely",
+      sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
+      checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
+      members,
+    };
+}
+
+/** Every machine of VirtualBox has this address. */
+const VIRTUALBOX = "10.0.2.15";
+
+/** One living name and one failed one, at an address that only one host has. */
+function isRename(pool: Pool, members: readonly Member[], ip: string): boolean {
+  if (isRing(pool) || DOCKER.test(ip) || isLoopback(ip) || ip === VIRTUALBOX) return false;
+  return countNames(members) === 2 && members.filter(isPresent).length === 1;
+}
+
+function renamed({ from }: Pool, members: readonly Member[], ip: string): Detection {
+  const old = members.filter((member) => !isPresent(member));
+  return {
+    ...badAddress(ip, from),
+    kind: "renamed",
+    sentence: msg`${namesOf(old)} has failed, and ${namesOf(members.filter(isPresent))} runs at its address, ${ip}: the host was renamed, or the address was reused.`,
+    members: old,
   };
 }
 

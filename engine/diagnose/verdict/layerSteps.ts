@@ -10,6 +10,7 @@ import {
 } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { roleOfPort } from "../evidence/failure.ts";
+import { isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "./checks.ts";
 import type { Situation, StepWords } from "./finding.ts";
 
@@ -139,6 +140,12 @@ export const LAYER_STEPS = {
       ? `\`${raftProductOf(program).api.addressVariable}\``
       : msg`the client's address`;
     return msg`Run \`ss -ltnp 'sport = :${port}'\` there. Start the agent, or set ${option} to where it listens. Then run \`${askFor(program).members.command}\`.`;
+  },
+  removeOldName: ({ program, members: [old] = [] }) => {
+    const { commands } = PRODUCTS[program];
+    return old === undefined || commands === undefined || isServer(old)
+      ? msg`${readPeers(program)} Force-leave the old name only if the other voters are a majority without this host: that can take the host out of Raft.`
+      : msg`Unless ${old.name} still runs on another host, run \`${commands.forceLeave} -prune ${quoteIfNeeded(old.name)}\`.`;
   },
   awaitMove: msg`Nothing, unless it lasts for minutes. In that case, check whether an agent with this name still runs at the old address.`,
 } as const satisfies Readonly<Record<string, StepWords>>;
