@@ -41,11 +41,13 @@ export interface Facts {
     | "stopped"
     | undefined;
   /** Why the servers have no leader. */
-  readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | undefined;
+  readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
   /** A ring's page was held against the pods, which show whether an instance may be forgotten. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. */
   readonly mayBe?:
+    | "cutOff"
+    | "deadPeer"
     | "intended"
     | "misnamed"
     | "oneAgent"
@@ -133,6 +135,7 @@ const VAGUE_LAYER = { ...LAYER, isLastResort: true } as const;
 const FIND_PODS = { platform: "kubernetes", step: "findPods" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
 const START_CONSUL = { mayBe: "noConsul", step: "startConsul" } as const;
+const DEAD_PEER = { mayBe: "deadPeer", step: "startOrRemovePeer" } as const;
 const PUBLISH_PORT = { platform: "docker", step: "publishPort" } as const;
 
 export const KINDS = {
@@ -318,6 +321,8 @@ export const KINDS = {
       { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },
       { cause: "oldAddresses", step: "awaitAddresses" },
       { cause: "portBlocked", step: "openRpc" },
+      { cause: "ownEntry", step: "correctPeers" },
+      { mayBe: "cutOff", step: "reopenRpc" },
     ],
     step: "readPeers",
   },
@@ -417,11 +422,17 @@ export const KINDS = {
     step: "ownAddress",
   },
   cutOffHost: { ...VAGUE_LAYER, title: msg`No way out`, when: [FIND_PODS], step: "checkThisHost" },
-  noAnswer: { ...VAGUE_LAYER, title: msg`No answer`, when: [FIND_PODS, PUBLISH_PORT], step: "openPort" },
+  noAnswer: {
+    ...VAGUE_LAYER,
+    title: msg`No answer`,
+    when: [DEAD_PEER, FIND_PODS, PUBLISH_PORT],
+    step: "openPort",
+  },
   nothingListens: {
     ...VAGUE_LAYER,
     title: msg`Connection refused`,
     when: [
+      DEAD_PEER,
       { mayBe: "wrongJoin", step: "correctJoin" },
       { mayBe: "wrongPort", step: "checkPort" },
       FIND_PODS,

@@ -22,6 +22,8 @@ export interface RaftAnswer {
   readonly leader?: string | undefined;
   /** The member that has just given this answer, or "" if that is unknown. Absent in pasted text. */
   readonly member?: string;
+  /** Only in a log: the server's own `ip:port` and the peer that should stand for it, but doesn't fit. */
+  readonly misfit?: { readonly address: string; readonly entry: RaftPeer | undefined };
   /** Only the addresses of the peers were read. Their IDs, names and votes come from the members' tags. */
   readonly hasOnlyAddresses?: boolean;
   /** The agent gave another answer less than `SETTLED_MS` ago. */

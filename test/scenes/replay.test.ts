@@ -6,14 +6,10 @@ import { findFailures } from "./rules.ts";
 
 const FOLDER = "test/fixtures/scenes";
 
-type Need = "Raft's own word" | "the reading of logs" | "a line after the cure";
+type Need = "Raft's own word" | "a line after the cure";
 
 /** The failures that aren't mended yet, by capture. */
 const KNOWN: Record<string, Record<string, Need>> = {
-  "consul-follower-blocked": {
-    "falseAlarm targetLog": "the reading of logs",
-    "falseAlarm members+detailed+peers+log+targetLog+clientLog": "the reading of logs",
-  },
   // The logs end with the last warning, just as they do while UDP is still blocked.
   "consul-udp-reopened": {
     "falseAlarm targetLog": "a line after the cure",

@@ -115,25 +115,29 @@ function joinsOutside({ failures, logs }: Evidence): Detection | undefined {
 /** So many hosts rarely fail together. */
 const ALL_TARGETS_MIN = 3;
 
-function unreached({ failures, lists, logs }: Evidence): Detection | undefined {
+function unreached({ failures, lists, logs, warnings }: Evidence): Detection | undefined {
   const failed = failedWith(failures, "notSent", "noAnswer", "refused").filter(
     (one) => roleOf(one) !== "api",
   );
   const peers = failed.filter((one) => roleOf(one) === "rpc");
-  if (failedWith(failures, "noLeader").length > 0 && peers.length > 0)
-    return aboutFailures(
-      "quorumLost",
-      peers,
-      ({ port }, hosts) =>
-        msg`The servers have no leader, and ${hosts} can't be reached on the RPC port ${port}.`,
-    );
+  // One log can't tell a lost quorum from a server that is cut off.
+  const leaderless = aboutFailures(
+    "noLeader",
+    peers,
+    ({ port }, hosts) => msg`This agent finds no leader, and can't reach ${hosts} on the RPC port ${port}.`,
+    "cutOff",
+  );
+  // With this id, it takes the place of the plain "no leader" of failedWork.ts.
+  if (leaderless && failedWith(failures, "noLeader").length > 0) return { ...leaderless, id: "noLeader/" };
+  const isOfRaft = warnings.some(({ id, end }) => id === "raft-heartbeat-failed" && end === undefined);
+  const mayBe = isOfRaft && peers[0] === failed[0] ? "deadPeer" : undefined;
   const same = failed.filter(({ error, port }) => error === failed[0]?.error && port === failed[0].port);
   if (same[0]?.error === "refused")
     return aboutFailures(
       "nothingListens",
       same,
       ({ port }, hosts) => msg`Nothing listens on port ${port} of ${hosts}.`,
-      same[0].purpose === "join" && roleOfPort(same[0].port) === undefined ? "wrongPort" : undefined,
+      same[0].purpose === "join" && roleOfPort(same[0].port) === undefined ? "wrongPort" : mayBe,
     );
   const isAlone =
     lists.length === 0 && logs.every((log) => factsOf(log, "joinSucceeded", "ringJoined").length === 0);
@@ -148,6 +152,7 @@ function unreached({ failures, lists, logs }: Evidence): Detection | undefined {
         "noAnswer",
         same,
         ({ port }, hosts) => msg`This agent gets no answer from ${hosts} on port ${port}.`,
+        mayBe,
       );
 }
 

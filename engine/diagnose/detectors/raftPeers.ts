@@ -61,7 +61,8 @@ export const strayRaftPeer: Detector = {
     for (const server of members.filter(({ state }) => state === "left")) {
       const { name, ip } = server;
       const call = evidence.warnings.find(
-        ({ id, first }) =>
+        ({ id, first, end }) =>
+          end === undefined &&
           id === "raft-heartbeat-failed" &&
           [" ", "="].some((before) => first.text.includes(`${before}${ip}:`)),
       )?.first;

@@ -4,7 +4,14 @@ import { poolKindOf, PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import { findCauses } from "../health/findCauses.ts";
-import { listingInLog, listingOf, onePoolHint, signalsOf, statesOf } from "../health/fromEvidence.ts";
+import {
+  listingInLog,
+  listingOf,
+  onePoolHint,
+  signalsOf,
+  statesInLogs,
+  statesOf,
+} from "../health/fromEvidence.ts";
 import type { Signal } from "../evidence/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
@@ -39,6 +46,7 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[]
     all.lanes.length > 0 ? [] : logs.filter((log) => log.hasStart && !log.isOutdated).map(listingInLog);
   const [first = inLogs, ...others] = comparisons(lists, all);
   const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence.raft);
+  if (poolType === "lan") states.push(...statesInLogs(all.evidence));
   return [
     ...findCauses({ ...pool, signals: [...pool.signals, ...first, ...states] }),
     ...others.flatMap((signals) => findCauses({ ...pool, signals })),

@@ -1,5 +1,6 @@
 /** What a line of an agent's log says about who is in which pool. */
 import type { Product, RaftKind } from "../../base/products.ts";
+import type { RaftPeer } from "../../view/servers.ts";
 import type { PoolType } from "../../view/view.ts";
 
 /** Why a member was refused. Source: consul agent/consul/merge.go; memberlist net.go, state.go. */
@@ -120,6 +121,13 @@ export interface Symptom extends Omit<At, "line"> {
   readonly ip: string;
 }
 
+/** A server's own `ip:port` and node ID ("" if not logged), and its peers if it has had no leader since its start. */
+export interface RaftStart {
+  readonly address: string;
+  readonly id: string;
+  readonly peers: readonly RaftPeer[];
+}
+
 /** The log of one agent, or the part of it that was pasted. */
 export interface AgentLog {
   readonly from: string;
@@ -133,6 +141,7 @@ export interface AgentLog {
   readonly product: Product | "ring";
   /** A program that has memberlist inside, and neither `serf members` nor the page /memberlist. */
   readonly program?: "swarm" | "metallb" | "alertmanager" | undefined;
+  readonly raftStart: RaftStart;
   readonly facts: readonly LogFact[];
   /** Oldest first. Of a long log, only the latest are kept. */
   readonly symptoms?: readonly Symptom[];

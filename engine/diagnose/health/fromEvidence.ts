@@ -3,8 +3,9 @@ import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
-import type { MemberList, RaftConfiguration } from "../evidence/evidence.ts";
-import { distinctRafts } from "../evidence/raft.ts";
+import type { Evidence, MemberList, RaftConfiguration } from "../evidence/evidence.ts";
+import { failedWith } from "../evidence/failure.ts";
+import { distinctRafts, ipOf } from "../evidence/raft.ts";
 import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
@@ -67,6 +68,23 @@ export function statesOf(lists: readonly MemberList[], raft: readonly RaftConfig
     .filter((answer) => !lists.some(({ members }) => isAnswerOf(answer, members)))
     .map((answer): Signal => ({ kind: "states", members: [], isComplete: false, raft: [answer] }));
   return [...states, ...withoutList];
+}
+
+/** A log's word on Raft, where it shows why the server has no leader. Pasted peers are newer. */
+export function statesInLogs({ logs, failures, raft }: Evidence): Signal[] {
+  return logs.flatMap(({ from, isOutdated, raftStart: { peers, address, id } }): Signal[] => {
+    const open = failedWith(failures, "noLeader", "noPeers").filter(({ first }) => first.from === from);
+    if (raft.length > 0 || isOutdated || open.length === 0 || peers.length === 0 || address === "") return [];
+    const onHost = peers.filter((peer) => ipOf(peer.address) === ipOf(address));
+    const entry =
+      peers.find((peer) => peer.id === id) ??
+      onHost.find((peer) => peer.address === address || onHost.length === 1);
+    // Raft looks for its own entry by ID, and holds no election without it.
+    const hasOtherId = entry?.voter === true && entry.id !== id && failedWith(open, "noPeers").length > 0;
+    if (entry?.address === address && !hasOtherId) return [];
+    const answer = { from, peers, leader: "", misfit: { address, entry } };
+    return [{ kind: "states", members: [], isComplete: false, raft: [answer] }];
+  });
 }
 
 /** The list that an agent had when its log ended. Only a log from its start has all members. */

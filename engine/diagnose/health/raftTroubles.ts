@@ -28,7 +28,7 @@ export function noLeader(tally: Tally): Found[] {
       affected: down.map(({ name }) => name),
       about: raft.peers.map(peerName).sort().join(",") || servers.cluster,
       sentence: joinMessages([
-        SENTENCES[cause](servers, raft),
+        SENTENCES[raft.answers[0]?.misfit ? "ownEntry" : cause](servers, raft),
         haveAllAnswered || asked.length === 0 ? "" : msg`Only ${namesOf(asked)} answered.`,
       ]),
       evidence: raft.answers
@@ -58,6 +58,14 @@ const SENTENCES = {
     return moved.length === 0
       ? lost
       : msg`${lost} ${namesOf(moved)} now ${moved.length}{runs|run} at ${listed(moved.map(({ ip }) => ip))}.`;
+  },
+  ownEntry(_: Servers, { answers, peers }: RaftCluster): Message {
+    const { address = "", entry } = answers[0]?.misfit ?? {};
+    if (entry === undefined)
+      return msg`This server, ${address}, isn't among its own Raft peers, ${listed(peers.map(peerName))}: it had left, or its address has changed.`;
+    return entry.address === address
+      ? msg`Raft knows this server as ${entry.id}, not by its node ID, so it holds no election.`
+      : msg`Raft has this server at ${entry.address}, but it runs at ${address}.`;
   },
   portBlocked: (_: Servers, { peers }: RaftCluster): Message =>
     msg`There is no leader among ${listed(peers.map(peerName))}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`,

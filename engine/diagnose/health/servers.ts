@@ -5,7 +5,7 @@ import type { Facts } from "../../view/findingKinds.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { ServerSummary } from "../../view/servers.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
-import { isSameServer } from "../evidence/raft.ts";
+import { ipOf, isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { haveAllMoved, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
 
@@ -52,6 +52,11 @@ export function summaryOf({ cluster, size, running, tolerance, raft }: Servers):
 /** Undefined if there is a leader, or may be one. Only a lost majority shows without an answer of a server. */
 export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["cause"] {
   if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
+  const misfit = raft.answers[0]?.misfit;
+  if (misfit !== undefined) {
+    const hasMoved = misfit.entry !== undefined && ipOf(misfit.entry.address) !== ipOf(misfit.address);
+    return hasMoved ? "oldAddresses" : "ownEntry";
+  }
   // An empty replacement has no peers either.
   if (raft.peers.length === 0) return tolerance < 0 && down.length > 0 ? "majorityGone" : "neverElected";
   if (states.members.length === 0 && haveAllMoved(raft)) return "oldAddresses";

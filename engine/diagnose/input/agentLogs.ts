@@ -4,7 +4,8 @@ import { hasRaft } from "../../base/products.ts";
 import type { BareFact } from "../catalog/entry.ts";
 import type { BareSymptom } from "../catalog/symptoms.ts";
 import type { TextLine } from "../evidence/evidence.ts";
-import type { AgentLog, LogFact } from "../evidence/logFact.ts";
+import type { AgentLog, LogFact, RaftStart } from "../evidence/logFact.ts";
+import { ipOf } from "../evidence/raft.ts";
 import type { Block } from "./block.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { timeIn } from "./logLine.ts";
@@ -26,6 +27,7 @@ interface OpenLog {
   ip: string;
   product: AgentLog["product"];
   program: Writer;
+  raftStart: RaftStart;
   facts: Sighting[];
   readonly symptoms: (Pick<LogLine, "time" | "poolType"> & { readonly symptom: BareSymptom })[];
   readonly unread: TextLine[];
@@ -45,6 +47,7 @@ function newLog(reporter: string, run: number): OpenLog {
     ip: "",
     product: "serf",
     program: undefined,
+    raftStart: { peers: [], address: "", id: "" },
     hasStart: false,
     isPartial: false,
     ...empty,
@@ -86,7 +89,12 @@ export class AgentLogs {
     if (host !== "") log.hostLines += 1;
     log.hasStart ||= reading.isStart;
     log.isPartial ||= isPartial;
-    log.ip ||= reading.ownIp;
+    const { ownAddress: address, initialPeers: peers } = reading;
+    if (address !== "") {
+      log.ip ||= ipOf(address);
+      log.raftStart = { ...log.raftStart, address };
+    }
+    if (peers !== undefined) log.raftStart = { ...log.raftStart, peers };
     log.reporter ||= reading.ownName;
     // The WAN pool has the servers of other datacenters.
     if (poolType !== "wan")
@@ -113,11 +121,12 @@ export class AgentLogs {
     if (this.size > this.compactAt || this.logs.length > LOGS_MAX) this.shorten();
   }
 
-  addBanner({ name, ip, started }: Block & { readonly kind: "banner" }, agent: string): void {
+  addBanner({ name, ip, nodeId, started }: Block & { readonly kind: "banner" }, agent: string): void {
     const log = this.logOf("", agent);
     log.hasStart ||= started !== undefined;
     if (started !== undefined && started !== "serf") log.product = started;
     if (name !== "") log.reporter = copyText(name);
+    if (nodeId !== undefined) log.raftStart = { ...log.raftStart, id: copyText(nodeId) };
     if (ip !== "") log.ip = copyText(ip);
   }
 
@@ -134,6 +143,7 @@ export class AgentLogs {
     return this.logs.map((log) => ({
       from,
       run: log.run,
+      raftStart: log.raftStart,
       mentioned: [...log.mentioned].map(([name, line]) => ({ name, line })),
       hasStart: log.hasStart,
       isPartial: log.isPartial,

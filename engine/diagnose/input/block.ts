@@ -98,6 +98,7 @@ export type Block = {
       readonly kind: "banner";
       readonly name: string;
       readonly ip: string;
+      readonly nodeId?: string;
       readonly started?: AgentLog["product"];
     }
   | { readonly kind: "leftOut" }

@@ -145,6 +145,7 @@ export function readBanner(lines: readonly string[], at: number): Block | undefi
   if (line.startsWith("==> ")) return banner;
   const [, label, value = ""] = /^ {4,}([A-Za-z][\w .()/-]{2,40}): '?([^' ]*)/.exec(line) ?? [];
   if (label === undefined) return undefined;
+  if (/^Node ID$/i.test(label)) return { ...banner, nodeId: value };
   const address = label === "Bind addr" ? parseHostPort(value, 1) : undefined;
   const ip = address?.ok === true ? address.value.host : label === "Cluster Addr" ? value : "";
   return { ...banner, name: /^Node name$/i.test(label) ? value : "", ip };

@@ -1,5 +1,6 @@
 /** Reads one log message: what the catalog knows of it, and what it says about the agent and its pool. */
 import { copyText, memoize, memoizeByText } from "../../base/collections.ts";
+import type { RaftPeer } from "../../view/servers.ts";
 import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
 import { poolTypeNamed } from "../catalog/facts.ts";
 import { factOf, findCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
@@ -8,6 +9,7 @@ import { peerIn, turnsOf, type Turn } from "../catalog/turns.ts";
 import { openContinuation } from "./envelope.ts";
 import type { Line, LogLine } from "./line.ts";
 import { readUnknownFormat, timeIn } from "./logLine.ts";
+import { initialPeersIn } from "./raftStart.ts";
 import { hasOpenQuote, HEAD_CHARS, IPV4 } from "./tokens.ts";
 
 export interface Reading extends Meaning {
@@ -16,8 +18,9 @@ export interface Reading extends Meaning {
   readonly turns: readonly Turn[];
   /** The other agent that it is about, "" if it names none. */
   readonly peer: string;
-  /** The agent's own address and name, where the message has them; else "". */
-  readonly ownIp: string;
+  readonly initialPeers?: readonly RaftPeer[] | undefined;
+  /** The agent's own `ip:port` for Raft and its name, where the message has them; else "". */
+  readonly ownAddress: string;
   readonly ownName: string;
   /** An agent writes it only when it starts. */
   readonly isStart: boolean;
@@ -33,7 +36,7 @@ export interface Reading extends Meaning {
 const NAMES_MEMBER =
   /\bEventMember(?:Join|Failed|Leave)\b|\bAdding LAN server\b|\badding server: (?!name=)|\bcommand=Add(?:Nonv|V)oter\b/i;
 const MAY_NAME_MEMBER = /\b(?:EventMember|memberlist: |server="|Server \(|joining|peer)/;
-const OWN_ADDRESS = /local-address=(\S+?):\d+|\bNode at (\S+?):\d+ \[/;
+const OWN_ADDRESS = /local-address=(\S+:\d+)|\bNode at (\S+:\d+) \[/;
 const OWN_NAME = /Member '([^']{1,256})' has conflicting node ID '[^']*' with this agent's ID/;
 /** Nomad's second line about a server that joins; the first has all that counts. */
 const NOMAD_ADDS =
@@ -73,7 +76,7 @@ const NOTHING = {
   symptom: undefined,
   turns: [],
   peer: "",
-  ownIp: "",
+  ownAddress: "",
   ownName: "",
   isStart: false,
   mentioned: [],
@@ -86,6 +89,7 @@ const countedOnly = memoize((of: CatalogEntry): Reading => ({ ...NOTHING, match:
 /** An agent writes to the catalog only through a leader. */
 const synced = memoize((of: CatalogEntry): Reading => ({
   ...countedOnly(of),
+  initialPeers: [],
   turns: [{ kind: "served", peer: "" }],
 }));
 
@@ -107,15 +111,17 @@ function readAnew(message: string): Reading {
   const causes = findCauses(whole);
   const fact = factOf(text, match);
   const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
+  const turns = turnsOf(text, facts);
   const own = OWN_ADDRESS.exec(text);
   return {
     match,
     causes,
     facts,
     symptom: symptomOf(match),
-    turns: turnsOf(text, facts),
+    turns,
     peer: peerIn(text),
-    ownIp: own?.[1] ?? own?.[2] ?? "",
+    initialPeers: initialPeersIn(text, turns),
+    ownAddress: own?.[1] ?? own?.[2] ?? "",
     ownName: OWN_NAME.exec(whole)?.[1] ?? "",
     isStart: START.test(text),
     mentioned: facts.length === 0 ? findMentions(text) : [],

@@ -122,9 +122,9 @@ export const LAYER_STEPS = {
   checkJoinList: ({ program }) =>
     msg`Check that ${setting(program, "join")} names a running member. The lines about the join after the agent's start have the reason.`,
   reopenRpc: ({ program, port = 0 }) =>
-    msg`${readPeers(program)} If none has a leader, start those servers again, or open port ${port} to them. Don't force-leave or delete any data. If the peers run at other addresses now, ${RECOVERY}`,
+    msg`${readPeers(program)} Open port ${port} between those that run. If none has a leader, start the others again. Don't force-leave or delete any data. If they are gone for good or have moved, ${RECOVERY}`,
   readPeers: ({ program }) =>
-    msg`${readPeers(program)} If none has a leader, start the peers that are down. If there are no peers, fewer servers than \`bootstrap_expect\` have met on the RPC port. Don't delete any data.`,
+    msg`${readPeers(program)} If none has a leader, start the peers that are down. If a server doesn't list itself, it must join the others. Don't delete any data.`,
   readRing: ({ program, ringPage }) =>
     msg`Open the page ${ringPage ?? ingestersPage(program)}. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
   readMembers: msg`Open its page /memberlist. If that lists no ingester, the join fails: check that \`join_members\` leads to them, and that no firewall or service mesh is in the way of port 7946.`,

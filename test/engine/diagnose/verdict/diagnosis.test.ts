@@ -29,7 +29,7 @@ const EXPECTED: Readonly<Record<string, readonly string[]>> = {
   "consul-1.8.7-mingle-repair-loses-raft.log": ["lan-wan certain"],
   "consul-1.8.7-peers-json-recovery.log": [],
   "consul-1.8.7-plain-client-hears-ciphertext.log": ["one-sided likely"],
-  "consul-1.8.7-same-dc-cut-quorum-lost.log": ["quorumLost likely"],
+  "consul-1.8.7-same-dc-cut-quorum-lost.log": ["noLeader likely"],
   "consul-1.8.7-same-dc-merge-winner.log": ["raft likely"],
   "serf-0.10.1-cut-in-out-prune.log": ["pools possible"],
   "serf-0.9.4-force-leave-alive-refuted.log": [],

@@ -59,8 +59,8 @@ it.each([
     [at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)],
     ["loggedError"],
   ],
-  ["voters that don't answer", [ELECTION, VOTE], ["quorumLost"]],
-  ["a vote that doesn't arrive, which only a server without a leader asks for", [VOTE], ["quorumLost"]],
+  ["voters that don't answer", [ELECTION, VOTE], ["noLeader"]],
+  ["a vote that doesn't arrive, which only a server without a leader asks for", [VOTE], ["noLeader"]],
   [
     "a command that doesn't reach its API",
     [
