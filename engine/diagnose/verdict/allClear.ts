@@ -4,6 +4,7 @@ import type { Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
 import { namesIn, type Examination } from "./examine.ts";
 import {
+  idleInstances,
   incompleteLists,
   missingList,
   serversOutsideWan,
@@ -28,6 +29,7 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   serversOutsideWan,
   emptyLanes,
   unusedPods,
+  idleInstances,
   // The logs account for every member that they name, and have no warning that is left unexplained.
   gapsInLogs,
   unexplainedWarnings,

@@ -2,9 +2,11 @@
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
+import { hostOf } from "../../view/ring.ts";
 import { environmentOf } from "../census/names.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
+import { isOutOfRing } from "../evidence/pods.ts";
 import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
@@ -20,7 +22,7 @@ import {
   type Pool,
   type Pools,
 } from "./pools.ts";
-import { isClient, isLanSelf, isServer } from "../evidence/member.ts";
+import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
 import { ASK, askFor, askMembers, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
 
@@ -133,6 +135,22 @@ export function* missingList(given: Case): Generator<Gap> {
     count?.failed === 0 ? msg`The agent counts ${count.members}{only itself|#, and none has failed}.` : "",
   ]);
   yield { what, ask: askFor(program).members };
+}
+
+/** A ring's page calls a crashed instance active for minutes, and can't show whether a start will end. */
+export function* idleInstances({ pools }: Case): Generator<Gap> {
+  const members = pools.flatMap(({ ring, present }) => (ring === "members" ? present : []));
+  const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
+  const isIdle = (one: Member): boolean =>
+    isOutOfRing(one) || !(running.has(one.name) || running.has(one.ip));
+  for (const { from, ring, present } of members.length === 0 ? [] : pools) {
+    const idle = ring === "instances" ? present.filter(isIdle) : [];
+    if (idle.length > 0)
+      yield {
+        what: msg`${from}: ${namesOf(idle)} ${idle.length}{is|are} in the ring, but not active or not in the pool. Writes may fail.`,
+        ask: { command: "lanekeeper check-pool --kube NAMESPACE", where: "" },
+      };
+  }
 }
 
 /** Lists that are known to lack members, or to hide their addresses. */

@@ -8,6 +8,7 @@ import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { FINDING_KINDS, KINDS, type FindingKind } from "../../../../engine/view/findingKinds.ts";
+import { memberlistPage, ringPage } from "../../../support/pods.ts";
 
 const at = (minute: number, text: string): string => `2026-03-01T09:0${minute}:00.000Z ${text}`;
 const SERF = "[INFO]  agent.server.serf.lan: serf:";
@@ -324,4 +325,14 @@ it("sends a Nomad client that can't ask Consul for servers to Consul, until it h
   );
   expect(diagnosed([refused]).findings).toMatchObject([{ kind: "joinFailed", step: "startConsul" }]);
   expect(diagnosed([refused, at(2, "[INFO]  client: node registration complete")]).findings).toEqual([]);
+});
+
+it.each([
+  { state: "ACTIVE", inPool: 3, outcome: "well" },
+  { state: "PENDING", inPool: 3, outcome: "unknown" },
+  { state: "ACTIVE", inPool: 2, outcome: "unknown" },
+])("a pasted ring of three $state instances, $inPool of them in the pool, is $outcome", (row) => {
+  const instances = [0, 1, 2].map((n) => `mimir-ingester-${n} 10.1.0.1${n} ${row.state}`);
+  const pages = [memberlistPage(instances.slice(0, row.inPool)), ringPage(instances)];
+  expect(diagnosed(pages).verdict.outcome).toBe(row.outcome);
 });
