@@ -53,7 +53,7 @@ export interface Exchange {
 
 interface OpenStream {
   readonly exchange: Exchange;
-  readonly reading: PendingAnswer;
+  readonly pending: PendingAnswer;
   readonly seqNo: number;
 }
 
@@ -137,8 +137,8 @@ export class Requests {
     const { name: node, endpoint } = request.to;
     if (request.kind === "list" || request.kind === "tcp") {
       const stream = this.transport.dial(endpoint, out);
-      const reading = new PendingAnswer(stream, endpoint, this.security, now + ANSWER_TIMEOUT_MS);
-      this.streams.set(stream, { exchange, reading, seqNo });
+      const pending = new PendingAnswer(stream, endpoint, this.security, now + ANSWER_TIMEOUT_MS);
+      this.streams.set(stream, { exchange, pending, seqNo });
       return;
     }
     this.pings.set(seqNo, exchange);
@@ -180,17 +180,17 @@ export class Requests {
 
   private handleData(stream: StreamId, bytes: Uint8Array, out: Outbox<unknown>): void {
     const open = this.streams.get(stream);
-    const plain = open?.reading.push(bytes);
+    const plain = open?.pending.push(bytes);
     if (open === undefined || plain === undefined) return;
     out.close(stream);
     this.streams.delete(stream);
-    const { exchange, reading } = open;
-    const address = reading.endpoint.text;
+    const { exchange, pending } = open;
+    const address = pending.endpoint.text;
     const hasKey = this.keys.length > 0;
-    const encryption = reading.framing.find((wrapper) => wrapper.layer === "encryption");
+    const encryption = pending.framing.find((wrapper) => wrapper.layer === "encryption");
     const key = encryption === undefined ? undefined : this.security.keyring?.all[encryption.keyIndex];
     exchange.result = "answered";
-    if (!plain.ok) exchange.problem = wireProblem(address, plain.error, reading.head, hasKey);
+    if (!plain.ok) exchange.problem = wireProblem(address, plain.error, pending.head, hasKey);
     else if (!acceptAnswer(open, plain.value)) exchange.problem = noState(address, plain.value, hasKey);
     if (key === undefined) {
       if (exchange.problem !== undefined && isAboutKey(exchange.problem)) exchange.key = UNKNOWN_KEY;
@@ -213,21 +213,21 @@ export class Requests {
     if (open === undefined) return;
     this.streams.delete(stream);
     open.exchange.result = reason === "refused" ? "refused" : "silent";
-    open.exchange.problem = open.reading.problemAtEnd(reason, this.keys.length > 0, false);
+    open.exchange.problem = open.pending.problemAtEnd(reason, this.keys.length > 0, false);
   }
 }
 
-function dueAt({ exchange, reading }: OpenStream): Instant {
-  return reading.head.length > 0 ? exchange.sentAt + LIST_TIMEOUT_MS : reading.dueAt;
+function dueAt({ exchange, pending }: OpenStream): Instant {
+  return pending.head.length > 0 ? exchange.sentAt + LIST_TIMEOUT_MS : pending.dueAt;
 }
 
 /** Returns whether the message is the answer that the request asked for, and keeps it if it is a list. */
-function acceptAnswer({ exchange, reading, seqNo }: OpenStream, plain: Uint8Array): boolean {
+function acceptAnswer({ exchange, pending, seqNo }: OpenStream, plain: Uint8Array): boolean {
   if (exchange.request.kind === "tcp") {
     const message = decodeStreamMessage(plain);
     return message.ok && message.value.kind === "ackResp" && message.value.seqNo === seqNo;
   }
   const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
-  if (rows?.ok === true) exchange.list = readMemberList(rows.value, reading.endpoint.text);
+  if (rows?.ok === true) exchange.list = readMemberList(rows.value, pending.endpoint.text);
   return rows?.ok === true;
 }

@@ -131,7 +131,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   /**
    * Push/pulls in progress. There is usually one, but a silent member doesn't hold up requests to the others.
    */
-  private readonly readings = new Map<StreamId, PendingAnswer & Read>();
+  private readonly pendingAnswers = new Map<StreamId, PendingAnswer & Read>();
   private nextPingAt: Instant = 0;
   private keyRefusals = 0;
   /** Members whose error made the guest switch keys, until they answer. */
@@ -169,7 +169,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   get deadline(): Instant {
     if (this.isStopped) return NEVER;
     let at = this.reads.deadline;
-    for (const { dueAt, openDueAt } of this.readings.values()) at = earliest(at, earliest(dueAt, openDueAt));
+    for (const { dueAt, openDueAt } of this.pendingAnswers.values())
+      at = earliest(at, earliest(dueAt, openDueAt));
     for (const { sentAt } of this.pings.values()) at = earliest(at, sentAt + this.options.pingTimeoutMs);
     return earliest(earliest(at, this.nextPingAt), this.probes.deadline);
   }
@@ -181,15 +182,15 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         this.handlePacket(now, input.from, input.bytes, out);
         break;
       case "streamOpened":
-        if (this.readings.has(input.stream)) this.askForState(input.stream, out);
+        if (this.pendingAnswers.has(input.stream)) this.askForState(input.stream, out);
         else this.probes.streamOpened(input.stream, out);
         break;
       case "streamData":
-        if (this.readings.has(input.stream)) this.readOn(now, input.stream, input.bytes, out);
+        if (this.pendingAnswers.has(input.stream)) this.readOn(now, input.stream, input.bytes, out);
         else this.probes.streamData(now, input.stream, input.bytes, out);
         break;
       case "streamClosed":
-        if (this.readings.has(input.stream)) this.readEnded(now, input.stream, input.reason, out);
+        if (this.pendingAnswers.has(input.stream)) this.readEnded(now, input.stream, input.reason, out);
         else this.probes.streamClosed(input.stream, out);
         break;
       case "deadline":
@@ -209,7 +210,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         this.transport.addSeed(command.address);
         return this.rounds.begin(command.address);
       case "stop":
-        for (const stream of this.readings.keys()) out.close(stream);
+        for (const stream of this.pendingAnswers.keys()) out.close(stream);
         this.isStopped = true;
         return;
       default:
@@ -219,14 +220,14 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
 
   private due(now: Instant, out: Outbox<GuestEvent>): void {
     if (this.isStopped) return;
-    for (const reading of [...this.readings.values()]) {
-      if (now >= reading.openDueAt) {
-        reading.openDueAt = NEVER;
-        this.missedOverTcp(reading, "silent", out);
+    for (const pending of [...this.pendingAnswers.values()]) {
+      if (now >= pending.openDueAt) {
+        pending.openDueAt = NEVER;
+        this.missedOverTcp(pending, "silent", out);
       }
-      if (now < reading.dueAt) continue;
-      out.close(reading.stream);
-      this.readEnded(now, reading.stream, "timeout", out);
+      if (now < pending.dueAt) continue;
+      out.close(pending.stream);
+      this.readEnded(now, pending.stream, "timeout", out);
     }
     this.expirePings(now, out);
     this.startReading(now, out);
@@ -242,17 +243,17 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (read === undefined) return;
     const stream = this.transport.dial(read.endpoint, out);
     const dueAt = now + this.options.streamTimeoutMs;
-    const reading = Object.assign(
+    const pending = Object.assign(
       new PendingAnswer(stream, read.endpoint, this.options.security, dueAt),
       read,
     );
-    reading.openDueAt = now + OPEN_MS_MAX;
-    this.readings.set(stream, reading);
+    pending.openDueAt = now + OPEN_MS_MAX;
+    this.pendingAnswers.set(stream, pending);
   }
 
   private askForState(stream: StreamId, out: Outbox<GuestEvent>): void {
-    const reading = this.readings.get(stream);
-    if (reading !== undefined) [reading.isOpen, reading.openDueAt] = [true, NEVER];
+    const pending = this.pendingAnswers.get(stream);
+    if (pending !== undefined) [pending.isOpen, pending.openDueAt] = [true, NEVER];
     this.transport.ask(stream, out);
   }
 
@@ -272,17 +273,17 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   }
 
   private isBeingRead({ text }: Endpoint): boolean {
-    return [...this.readings.values()].some(({ endpoint }) => endpoint.text === text);
+    return [...this.pendingAnswers.values()].some(({ endpoint }) => endpoint.text === text);
   }
 
   private readOn(now: Instant, stream: StreamId, bytes: Uint8Array, out: Outbox<GuestEvent>): void {
-    const reading = this.readings.get(stream);
-    const plain = reading?.push(bytes);
-    if (reading === undefined || plain === undefined) return;
+    const pending = this.pendingAnswers.get(stream);
+    const plain = pending?.push(bytes);
+    if (pending === undefined || plain === undefined) return;
     out.close(stream);
-    this.readings.delete(stream);
-    const { endpoint, framing, head } = reading;
-    this.reads.ended(now, reading, reading.receivedBytes);
+    this.pendingAnswers.delete(stream);
+    const { endpoint, framing, head } = pending;
+    this.reads.ended(now, pending, pending.receivedBytes);
     const isError = plain.ok && plain.value[0] === MESSAGE_TYPE.err;
     // An agent that can't decrypt a request encrypts its error with its own key. If we have that key, we
     // retry with it, but only once: otherwise members with different keys would make us switch forever.
@@ -291,8 +292,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       return;
     }
     if (plain.ok && !isError) this.poolProblems.answered(endpoint.text, framing, out);
-    if (plain.ok) return this.answered(now, reading, plain.value, out);
-    this.unanswered(now, reading, wireProblem(endpoint.text, plain.error, head, this.hasKey), out);
+    if (plain.ok) return this.answered(now, pending, plain.value, out);
+    this.unanswered(now, pending, wireProblem(endpoint.text, plain.error, head, this.hasKey), out);
   }
 
   /**
@@ -306,37 +307,37 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   }
 
   private readEnded(now: Instant, stream: StreamId, reason: StreamEnd, out: Outbox<GuestEvent>): void {
-    const reading = this.readings.get(stream);
-    if (reading === undefined) return;
-    this.readings.delete(stream);
-    const { endpoint } = reading;
-    this.reads.ended(now, reading, reading.receivedBytes);
+    const pending = this.pendingAnswers.get(stream);
+    if (pending === undefined) return;
+    this.pendingAnswers.delete(stream);
+    const { endpoint } = pending;
+    this.reads.ended(now, pending, pending.receivedBytes);
     const { hasAnswered = false, failures = 0 } = this.reads.at(endpoint.text) ?? {};
-    if (!reading.isOpen) this.missedOverTcp(reading, reason === "refused" ? "refused" : "silent", out);
+    if (!pending.isOpen) this.missedOverTcp(pending, reason === "refused" ? "refused" : "silent", out);
     // One closed connection proves nothing: a stopping member closes them too. The member is still asked
     // afterwards, because a proxy may close connections for a long time.
-    if (this.mayGetLabel && reading.isTurnedAway(reason) && failures > 0)
-      return this.unanswered(now, reading, labelAppeared(endpoint.text), out, false);
-    this.unanswered(now, reading, reading.problemAtEnd(reason, this.hasKey, hasAnswered), out);
+    if (this.mayGetLabel && pending.isTurnedAway(reason) && failures > 0)
+      return this.unanswered(now, pending, labelAppeared(endpoint.text), out, false);
+    this.unanswered(now, pending, pending.problemAtEnd(reason, this.hasKey, hasAnswered), out);
   }
 
   private answered(
     now: Instant,
-    reading: PendingAnswer & Read,
+    pending: PendingAnswer & Read,
     plain: Uint8Array,
     out: Outbox<GuestEvent>,
   ): void {
-    const { endpoint } = reading;
+    const { endpoint } = pending;
     const rows = plain[0] === MESSAGE_TYPE.pushPull ? decodePushPullColumns(plain) : undefined;
     if (rows?.ok !== true)
-      return this.unanswered(now, reading, noState(endpoint.text, plain, this.hasKey), out);
+      return this.unanswered(now, pending, noState(endpoint.text, plain, this.hasKey), out);
     this.transport.tally.countReceived(MESSAGE_TYPE.pushPull);
     const serf = decodeSerfState(rows.value.userState);
-    if (!this.rounds.fits(rows.value)) return this.misfit(now, reading, out);
+    if (!this.rounds.fits(rows.value)) return this.misfit(now, pending, out);
     this.keyRefusals = 0;
     this.misfits.delete(endpoint.text);
     this.keyFollowed.delete(endpoint.text);
-    this.reads.answered(endpoint, reading.receivedBytes);
+    this.reads.answered(endpoint, pending.receivedBytes);
     if (this.reach.answered(endpoint.text, rows.value)) this.poolProblems.notify(out);
     this.rounds.learn(now, rows.value, serf.ok ? serf.value?.left : undefined);
     const store = decodeRingStore(rows.value.userState);
