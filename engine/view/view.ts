@@ -94,7 +94,7 @@ export interface ReportedRaft {
   /** ms since 1970. */
   readonly readAtMs: number;
   readonly peers: readonly RaftPeer[];
-  /** The member that answered. Only a guest has it, of the APIs that are read beside it. */
+  /** The member that answered. Set only in a guest's view, which gets Raft from the cluster's APIs. */
   readonly self?: string;
 }
 
@@ -283,7 +283,8 @@ export interface MemberRow {
 export function addressOf({ columns, strings }: PoolView, id: MemberId): string {
   const ip = strings[columns.ip[id] ?? 0] ?? "";
   const port = columns.port[id] ?? 0;
-  return ip === "" ? "" : ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
+  if (ip === "") return "";
+  return ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
 export function memberName({ columns, strings }: PoolView, id: MemberId): string {
@@ -335,14 +336,14 @@ export function memberRow(view: PoolView, id: MemberId): MemberRow {
   const rttMs = columns.rttMs[id];
   return {
     id,
-    name: strings[columns.name[id] ?? 0] ?? "",
+    name: memberName(view, id),
     address: addressOf(view, id),
     ip: strings[columns.ip[id] ?? 0] ?? "",
     port: columns.port[id] ?? 0,
     state: stateOf(columns.state[id]),
     incarnation: columns.incarnation[id] ?? 0,
     tags: tagRecord(view, id),
-    datacenter: strings[columns.datacenter[id] ?? 0] ?? "",
+    datacenter: memberDatacenter(view, id),
     versions: [...columns.versions.subarray(6 * id, 6 * id + 6)],
     rttMs: rttMs === undefined || Number.isNaN(rttMs) ? undefined : rttMs,
     stateSinceMs: columns.stateSinceMs[id] ?? 0,

@@ -186,7 +186,7 @@ export class LintService implements LintQuestions {
     this.restart();
   }
 
-  /** Whether the committed texts have changed. */
+  /** Reads the texts of `HEAD` again, and returns whether they have changed. */
   private async readBase(): Promise<boolean> {
     const { texts, failure } = await this.head.read(this.start.isTrusted ? this.texts : new Map(), (name) =>
       this.fileOf(name),
@@ -199,7 +199,7 @@ export class LintService implements LintQuestions {
     return true;
   }
 
-  /** A commit changes no file, so `HEAD` is looked at after edits, and for as long as a warning rests on it. */
+  /** A commit changes no file, so `HEAD` is polled: once after an edit, and as long as a warning depends on it. */
   private watchBase(hasWarning: boolean): void {
     const look = async (): Promise<void> => {
       if (await this.readBase()) this.scheduleRound();
@@ -312,16 +312,13 @@ export class LintService implements LintQuestions {
     const { all, fresh } = this.filtered();
     const here = fresh.filter((finding) => finding.path === name);
     const proof = new FixVerifier(this.session, this.refine);
-    const isWanted = (finding: LintFinding): boolean =>
-      wanted?.some(
-        ({ rule, line, column }) =>
-          rule === finding.rule && line === finding.line && column === finding.column,
-      ) === true;
-    const isOwn = ({ fix }: LintFinding): boolean =>
+    const hasSafeLocalFix = ({ fix }: LintFinding): boolean =>
       fix?.isSafe === true && fix.edits.every((edit) => edit.path === name);
-    if (wanted === undefined) return proof.together(here.filter(isOwn));
-    const asked = here.filter(isWanted);
-    // What was committed needs no proof. An error on the changed line offers it too.
+    if (wanted === undefined) return proof.together(here.filter(hasSafeLocalFix));
+    const asked = here.filter(({ rule, line, column }) =>
+      wanted.some((key) => key.rule === rule && key.line === line && key.column === column),
+    );
+    // Restoring the committed value needs no proof. Any finding on the changed line can offer that fix.
     const changed = all.filter((finding) => finding.path === name && isAboutChange(finding));
     const restoring = changed.flatMap(({ line, choices = [] }) => {
       const finding = asked.find((each) => each.line === line);
@@ -333,25 +330,25 @@ export class LintService implements LintQuestions {
 
   private createBaseline(add: FindingStart | undefined): string {
     const { all, fresh, fingerprints } = this.filtered();
-    const loud = all.filter(isErrorOrWarning);
-    const here = fresh
-      .filter(isErrorOrWarning)
-      .filter(
-        ({ path: name, line, column }) => name === add?.path && line === add.line && column === add.column,
-      );
-    return add === undefined
-      ? writeBaseline(loud, fingerprints)
-      : writeBaseline(here, fingerprints, this.baseline);
+    if (add === undefined) return writeBaseline(all.filter(isErrorOrWarning), fingerprints);
+    const here = fresh.filter(
+      (each) => each.path === add.path && each.line === add.line && each.column === add.column,
+    );
+    return writeBaseline(here.filter(isErrorOrWarning), fingerprints, this.baseline);
   }
 
   private rehearseWorkspace(): RehearsalPage {
     const texts = new Map([...this.texts].filter(([name]) => this.isWanted(name)));
-    const twice = rehearseWithFixes(texts, { rules: RULES, settings: this.config.settings }, this.refine);
+    const rehearsals = rehearseWithFixes(
+      texts,
+      { rules: RULES, settings: this.config.settings },
+      this.refine,
+    );
     const missing = [...this.unreadable].filter((name) => !texts.has(name));
     const caveat = missing.length === 0 ? "" : t`Not read, and so not rehearsed: ${missing.join(", ")}.`;
     return {
-      markdown: rehearsalMarkdown(twice, caveat),
-      verdict: `${verdict(twice.asIs)} ${caveat}`.trimEnd(),
+      markdown: rehearsalMarkdown(rehearsals, caveat),
+      verdict: `${verdict(rehearsals.asIs)} ${caveat}`.trimEnd(),
     };
   }
 

@@ -2,13 +2,13 @@
  * Merged pools of Loki, Tempo, Mimir and Alertmanager, by their members and their stores. Heartbeats under
  * the keys of two products are proof. Names or keys alone are only signs.
  */
-import { listed, msg } from "../../base/message.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
 import { capital } from "../../view/formatting.ts";
 import { hostOf, isAlertmanager, ringBit, systemOfRings } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { environmentOf } from "../census/names.ts";
 import type { SeenStore } from "../evidence/evidence.ts";
-import { sidesByOrigin, systemOfMember } from "../evidence/member.ts";
+import { sidesByOrigin, systemOfMember, type Member } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
 import { grouped, largestFirst, type Pool, type Pools } from "../verdict/pools.ts";
@@ -16,10 +16,11 @@ import { namedAll } from "../verdict/words.ts";
 
 export const ringMembers: Detector = {
   *inPool(pool, all) {
-    if (pool.product !== "serf" || pool.present.some(({ agent }) => agent.datacenter !== "")) return;
-    const products = twoProducts(pool);
-    yield* products;
-    if (products.length > 0 || areInOneLane(all.lanes, pool.present)) return;
+    const mayBeRing = pool.product === "serf" && pool.present.every(({ agent }) => agent.datacenter === "");
+    if (!mayBeRing) return;
+    const mixed = twoProducts(pool);
+    yield* mixed;
+    if (mixed.length > 0 || areInOneLane(all.lanes, pool.present)) return;
     // Pods show the sides better than names and times do.
     if (wholeInstallations(pool.present).length > 1) return;
     if (pool.program !== "serf") yield* twoEnvironments(pool);
@@ -34,36 +35,39 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   // A ring sends requests to its unhealthy instances too.
   const [first, ...others] = largestFirst(grouped(ring === "instances" ? all : present, systemOfMember));
   if (first === undefined) return [];
+  const [mainProduct, mainMembers] = first;
   const areAllKnown = present.every((member) => systemOfMember(member) !== "");
-  return others.map((second) => {
-    const proofs = [second, first].flatMap(([system, named]) => {
-      const proven = named.filter((member) => member.system !== undefined);
-      if (proven.length === 0) return [];
-      return system === "mimir"
-        ? msg`heartbeats in a ring that only Mimir, Cortex, and Pyroscope have: ${namedAll(proven)}`
-        : msg`heartbeats in a ring that only ${capital(system)} has: ${namedAll(proven)}`;
-    });
-    const [product, members] = second;
-    const own = capital(first[0]);
+  return others.map(([product, members]) => {
+    const proofs = [...proofOfProduct(product, members), ...proofOfProduct(mainProduct, mainMembers)];
+    const own = capital(mainProduct);
     const other = capital(product);
     const count = members.length;
     const isProven = proofs.length === 2;
-    const proven = areAllKnown
+    const byProof = areAllKnown
       ? msg`${count}{One member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`
       : msg`At least ${count}{one member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`;
     const byName = areAllKnown
       ? msg`${count}{One member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`
       : msg`At least ${count}{one member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`;
     return {
-      ...merge("pools", first[0], product),
+      ...merge("pools", mainProduct, product),
       certainty: isProven ? "certain" : "likely",
-      sentence: isProven ? proven : byName,
+      sentence: isProven ? byProof : byName,
       evidence: [msg`${from}: ${namedAll(members)}`, ...proofs],
       checks: ["lanes"],
       program: "ring",
       members,
     };
   });
+}
+
+/** Empty if only their names show the members' product. */
+function proofOfProduct(system: string, members: readonly Member[]): Message[] {
+  const proven = members.filter((member) => member.system !== undefined);
+  if (proven.length === 0) return [];
+  return system === "mimir"
+    ? [msg`heartbeats in a ring that only Mimir, Cortex, and Pyroscope have: ${namedAll(proven)}`]
+    : [msg`heartbeats in a ring that only ${capital(system)} has: ${namedAll(proven)}`];
 }
 
 function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
@@ -129,7 +133,7 @@ function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): G
   };
 }
 
-/** A store keeps foreign keys after a separation, so pasted keys count only where names leave it open. */
+/** A store keeps foreign keys after a separation, so pasted keys count only if the names don't show the products. */
 function* keysOfTwoProducts(
   { from, system, keys, strays }: SeenStore,
   pools: readonly Pool[],
@@ -141,7 +145,8 @@ function* keysOfTwoProducts(
   const named = new Set(
     pools.flatMap(({ ring, present }) => (ring === "instances" ? [] : present.map(systemOfMember))),
   );
-  if (!isLive && !named.has("") && systems.some((each) => named.has(each))) return;
+  const doNamesDecide = !named.has("") && systems.some((each) => named.has(each));
+  if (!isLive && doNamesDecide) return;
   yield {
     ...merge("pools", ...systems),
     certainty: isLive ? "likely" : "possible",

@@ -33,7 +33,7 @@ export interface Member {
   /** Only on the page of a ring: its zone, and whether it is still pending or joining. */
   readonly zone?: string;
   readonly isJoining?: true;
-  /** It is new in the ring, so no write is meant for it yet. */
+  /** The instance is new in the ring, and gets no writes yet. */
   readonly hasNoTokens?: true;
   /** Its installation in Kubernetes, such as `prod/loki`, or `NO_POD`; "" or absent if no pods show it. */
   readonly release?: string;
@@ -87,7 +87,7 @@ export function agentIn(kind: PoolKind, cluster: string): AgentFacts {
 }
 
 /**
- * Gossip soon has only the names of the dead. In a WAN pool, a name tells where its server was: `srv-1.dc2`.
+ * Gossip soon forgets the tags of a failed member. In a WAN pool, the name still has the datacenter: `srv-1.dc2`.
  * Neither datacenters nor regions have dots in their names.
  */
 export function placedByName(member: Member, kind: PoolKind, poolType: PoolType): Member {

@@ -2,7 +2,7 @@
 import { productNamed } from "../../base/products.ts";
 import type { Clues } from "../evidence/evidence.ts";
 
-/** The first that fits counts. Other programs talk to Consul's API, so that says least. */
+/** The first match wins. Consul's API and bare name come late, because other programs log them too. */
 const PROGRAMS = [
   ["consul", /:830[012]\b|\bconsul (?:members|join|agent|info)\b/],
   ["nomad", /:464[678]\b|\bnomad(?:\[\d+\]|\.\w+:| [a-z]+\b)|\bNomad agent/],
@@ -15,11 +15,11 @@ const PROGRAMS = [
   ],
 ] as const;
 
-/** At its start, as a source file, or in the name of a part. A bare name may be that of a tenant or a query. */
+/** `starting loki`, `loki.go:` or `loki-ingester`. A bare `loki` may be a tenant, or part of a query. */
 const RING_PRODUCT =
   /(?<=starting )(?:loki|mimir|tempo)\b|\b(?:loki|mimir|tempo)(?=\.go:|-(?:ingester|distribut|quer|compactor|write|read|backend|memberlist|gossip))/g;
 
-/** Kubernetes' own networks, and the names that charts give to pods. Docker's bridge, and its prefixes of logs. */
+/** Each platform's commands, default networks, and typical pod names or log prefixes. The last row is systemd. */
 const PLATFORMS = [
   [
     "kubernetes",

@@ -1,4 +1,4 @@
-/** The last stage: gives each line to the first reader that knows it, and collects the results. */
+/** The last stage of reading a text: gives each line to the first reader that knows it, and collects the results. */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
 import type { Block, BlockReader } from "./block.ts";
 import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
@@ -135,29 +135,25 @@ export class Parser {
   /** People paste messages without time and level. Tables, prompts and headings are no messages. */
   private countBareLine(cursor: Cursor, block: Block | undefined): void {
     const { line, part, at, index } = cursor;
-    if (index < this.uncounted || line.text === "" || (block !== undefined && block.next !== at + 1)) return;
-    const mayBeAnything = block === undefined || block.kind === "banner" || block.kind === "found";
+    const isMultiLineBlock = block !== undefined && block.next !== at + 1;
+    if (index < this.uncounted || line.text === "" || isMultiLineBlock) return;
+    const countsIfUnknown = block === undefined || block.kind === "banner" || block.kind === "found";
     const below = readContinuation(part.lines, at);
     for (const opened of openEnvelope(line.text)) {
       const message = withContinuation(readBareLine(opened), below);
       const reading = readMessage(message.text);
-      if (isJsonPart(opened.text) || (!mayBeAnything && reading.match === undefined)) continue;
-      this.counter.add(
-        { ...message, isFrame: [OF_BANNER, OF_SYSTEMD].some((frame) => frame.test(line.text)) },
-        reading,
-        cursor,
-        below.length,
-        this.builder.logs.run,
-      );
+      if (isJsonPart(opened.text) || (!countsIfUnknown && reading.match === undefined)) continue;
+      const isFrame = BANNER_LINE.test(line.text) || SYSTEMD_LINE.test(line.text);
+      this.counter.add({ ...message, isFrame }, reading, cursor, below.length, this.builder.logs.run);
       this.uncounted = index + 1 + below.length;
     }
   }
 }
 
-const OF_SYSTEMD = /\bsystemd\[\d+\]: |^-- (?:Logs|Journal|Boot|Reboot|No entries)|^[●×○] \S+\.service\b/;
+const SYSTEMD_LINE = /\bsystemd\[\d+\]: |^-- (?:Logs|Journal|Boot|Reboot|No entries)|^[●×○] \S+\.service\b/;
 
-/** Not every line after `==>`: an agent that can't start says why in the same way. */
-const OF_BANNER =
+/** The banner that an agent prints at its start. `==>` alone isn't enough: fatal errors begin with it too. */
+const BANNER_LINE =
   /(?:^|[:|]) {4,}[A-Z][\w .()/-]{2,40}: |==> (?:Starting|Load|Log data|View and|Newer|\w+ agent )/;
 
 function withContinuation(message: LogLine, below: readonly string[]): LogLine {

@@ -47,12 +47,12 @@ const CELLS = {
   rest: ".*",
 };
 
-/** A pattern of a row: `build:word?` is a column `build` with a word, which some rows lack. */
+/** Builds a row's pattern. A column is `name:kind`, or just a `kind` of `CELLS`; with `?`, it is optional. */
 function row(columns: string, end = ""): RegExp {
   const cells = columns.split(" ").map((column, at) => {
-    const [, name = "", kind = name, lacks = ""] = /^(\w+)(?::(\w+))?(\??)$/.exec(column) ?? [];
+    const [, name = "", kind = name, optional = ""] = /^(\w+)(?::(\w+))?(\??)$/.exec(column) ?? [];
     const cell = `(?<${name}>${CELLS[kind as keyof typeof CELLS]})`;
-    return `(?:${at === 0 ? "" : String.raw`\s+`}${cell})${lacks}`;
+    return `(?:${at === 0 ? "" : String.raw`\s+`}${cell})${optional}`;
   });
   return new RegExp(String.raw`^\s{0,12}${cells.join("")}${end}`, "s");
 }
@@ -64,7 +64,7 @@ interface Table<Value> {
   /** What the header says of the rows below it. */
   readonly headOf: (words: readonly string[]) => TableHead;
   readonly forms: readonly TableForm[];
-  /** A row, and of which form it is. `head` is the header above, or what the rows above it have shown. */
+  /** Parses one row. `head` is the header above, or what the rows above it have shown. */
   readonly rowOf: (
     line: string,
     head: TableHead | undefined,
@@ -74,7 +74,7 @@ interface Table<Value> {
 const PLAIN_HEAD = { hasPartitions: false, hasDatacenters: true };
 const LINE_CHARS_MAX = 4_000;
 
-/** Reads the header and the rows below it, or rows without one, up to a line that is none. */
+/** Reads a table, with or without its header, up to the first line that isn't a row. */
 function readTable<Value>(
   { header, headOf, forms, rowOf }: Table<Value>,
   lines: readonly string[],
@@ -98,7 +98,7 @@ function readTable<Value>(
     form = read.form;
     rows.push({ at: next, value: read.value, ...(read.isTruncated === true ? { isTruncated: true } : {}) });
     if (end === line.length) continue;
-    // The header is read next.
+    // The next table's header begins in this line.
     rest = line.slice(end);
     break;
   }
@@ -145,10 +145,8 @@ const SERVERS: Table<Member> = {
   rowOf: (line, head) => {
     const whole = SERVER.exec(line)?.groups;
     // The leader's column came with Nomad 0.3. Without it and without a header, a row could be anything.
-    const cells: Cells | undefined =
-      whole?.["flag"] === undefined && head === undefined
-        ? undefined
-        : (whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups);
+    if (whole?.["flag"] === undefined && head === undefined) return undefined;
+    const cells: Cells | undefined = whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups;
     if (cells === undefined) return undefined;
     const { name = "", address = "", port, state = "", tags } = cells;
     const { build = "", datacenter = "", region = "" } = cells;
@@ -199,14 +197,15 @@ function maskedAgent(whole: string, head: TableHead | undefined): ReturnType<typ
   // The mask may be wider than the address was.
   const line = whole.replace(SINGLE_SPACE_BEFORE_STATE, "  ");
   const cells = cellsOf(line);
-  const state = cells.findIndex(({ text }, index) => index > 0 && STATE_CELL.test(text));
-  const [name, address] = [cells[0], state > 1 ? (cells[1]?.text ?? "") : ""];
-  // Without columns, it is a sentence unless a port stands before the state.
+  const stateAt = cells.findIndex(({ text }, index) => index > 0 && STATE_CELL.test(text));
+  const [name] = cells;
+  const address = stateAt > 1 ? (cells[1]?.text ?? "") : "";
+  // A line without columns is prose, unless a port stands before the state.
   const isRow = hasColumns(line) ? head !== undefined || isMasked(address) : /:\d{1,5}$/.test(address);
-  if (name === undefined || state < 1 || state > 2 || !isRow) return undefined;
+  if (name === undefined || stateAt < 1 || stateAt > 2 || !isRow) return undefined;
   const port = Number(/:(\d{1,5})$/.exec(address)?.[1] ?? 0);
-  const found = { name: name.text, ip: "", port, state: cells[state]?.text ?? "" };
-  return agentOf(found, line.slice(cells[state + 1]?.start ?? line.length), head);
+  const found = { name: name.text, ip: "", port, state: cells[stateAt]?.text ?? "" };
+  return agentOf(found, line.slice(cells[stateAt + 1]?.start ?? line.length), head);
 }
 
 function agentOf(
@@ -235,7 +234,7 @@ function agentOf(
   return { form: "tags", value: { ...seen, agent, known: "tags" }, isTruncated };
 }
 
-/** `unknown` has only the first column. */
+/** A row of the type `unknown` has no build, datacenter or partition. */
 function typeFacts(
   { type = "", build = "", datacenter = "", partition = "" }: Cells,
   hasPartitions: boolean,
@@ -267,6 +266,7 @@ export const readJoinedRows: BlockReader = (lines, at) => {
   const between = ROW_WITH_PORT.test(line) ? BEFORE_ROW : BEFORE_NOMAD_ROW;
   const rows = line.includes("\\n") ? line.split(/(?:\\r)?\\n/) : line.trim().split(between);
   const count = rows.filter((one) => TABLE_ROW.test(one)).length;
-  if (count < (TABLE_HEADER.test(rows[0] ?? "") && rows.length > 1 ? 1 : 2)) return undefined;
+  const hasHeader = TABLE_HEADER.test(rows[0] ?? "") && rows.length > 1;
+  if (count < (hasHeader ? 1 : 2)) return undefined;
   return { kind: "outputs", next, texts: [rows.join("\n")], unreadAt: [] };
 };

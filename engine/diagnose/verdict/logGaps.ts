@@ -1,7 +1,6 @@
 /**
- * What logs leave open. A log names a member only when it joins or leaves, so it shows the whole pool only
- * from the agent's start on. These rules ask what the text accounts for, so whatever a reader missed fails
- * them.
+ * Why logs don't prove that a pool is well. A log names a member only when it joins or leaves, so it shows the
+ * whole pool only from the agent's start on. The rules demand proof: a line that wasn't understood leaves a gap.
  */
 import { isLoopback, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
@@ -46,7 +45,7 @@ function aboutWarning({ first, count, means, todo }: LoggedWarning, given: Case)
   };
 }
 
-/** If `gaps` only say that the logs are excerpts: their worst line, or that none shows trouble. */
+/** When the only gaps are that the logs are excerpts, reports their worst line, or that no line shows trouble. */
 export function shownByExcerpt(given: Case, gaps: readonly Gap[]): Gap[] {
   const { warnings, logs } = given.evidence;
   const [first] = gaps;
@@ -58,14 +57,8 @@ export function shownByExcerpt(given: Case, gaps: readonly Gap[]): Gap[] {
   const other = groups.find((group) => group.match === undefined && WARNING_LEVEL.test(group.first.level));
   if (other?.lines[0] !== undefined) {
     const what = msg`This warning doesn't mention gossip, and Lanekeeper doesn't know it.`;
-    return [
-      {
-        what,
-        ask: first.ask,
-        evidence: quoted({ ...other.lines[0], text: errorIn(other) }, other.count),
-        todo,
-      },
-    ];
+    const evidence = quoted({ ...other.lines[0], text: errorIn(other) }, other.count);
+    return [{ what, ask: first.ask, evidence, todo }];
   }
   const isQuiet =
     groups.some((group) => group.isAboutPool && isHarmless(group)) &&
@@ -118,8 +111,9 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
   }
   // A whole list shows who is there now. Logs alone have to show more.
   if (pools.some(({ isPartial }) => !isPartial)) return;
-  const selves = evidence.logs.flatMap((log) => (log.hasStart ? memberEvents(log).slice(0, 1) : []));
-  for (const [ip, same] of grouped(selves, (self) => (isLoopback(self.ip) ? "" : self.ip)))
+  // The first member event after a start is the agent's own join.
+  const ownJoins = evidence.logs.flatMap((log) => (log.hasStart ? memberEvents(log).slice(0, 1) : []));
+  for (const [ip, same] of grouped(ownJoins, (self) => (isLoopback(self.ip) ? "" : self.ip)))
     if (same.some(({ name }) => name !== same[0]?.name))
       yield {
         what: msg`${namesOf(same)} advertise one address, ${ip}. That works only on one host.`,
@@ -144,9 +138,9 @@ const TRUNCATED = /^\s*\d{4}[/-][\d/-]*(?:[ T][\d:.Z]*(?: \[\w*\]?(?: +\S*)?)?)?
 /** A message of Serf or a join that the catalog doesn't know, or what is left of a truncated one. */
 function mayBeMemberEvent({ match, first: { level, logger, text } }: MessageGroup): boolean {
   if (match !== undefined || /^(?:DEBUG|TRACE)/.test(level)) return false;
-  return level === ""
-    ? TRUNCATED.test(text)
-    : /\bserf\b|\bagent: joi/.test(`${logger} ${text}`) || !/ |^caller=/.test(text);
+  if (level === "") return TRUNCATED.test(text);
+  const isLoneWord = !/ |^caller=/.test(text);
+  return isLoneWord || /\bserf\b|\bagent: joi/.test(`${logger} ${text}`);
 }
 
 /** Several servers joined at once. They may replace the old ones, or be another cluster. */
@@ -178,17 +172,16 @@ const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   const events = memberEvents(log);
   const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
   const isNew = ({ name }: MemberEvent): boolean => firstKinds.get(name) === "memberJoined";
-  // The rest of its pool may follow a newcomer in the text's last line.
-  const joined = singleEvents(events.filter(({ kind }) => kind === "memberJoined")).filter(
-    (event) =>
-      !isNew(event) ||
-      event.line < (log.facts.at(-1)?.line ?? 0) ||
-      events.some((other) => other !== event && subnetOf(other.ip) === subnetOf(event.ip)),
-  );
-  const gone = singleEvents(events.filter(({ kind }) => kind !== "memberJoined")).filter(
-    (event) => !isNew(event),
-  );
-  return new Set([...joined, ...gone.slice(0, joined.filter(isNew).length)].map(({ name }) => name));
+  // A newcomer from a new network in the log's last line may be the first of a whole pool.
+  const mayLeadPool = (event: MemberEvent): boolean =>
+    isNew(event) &&
+    event.line >= (log.facts.at(-1)?.line ?? 0) &&
+    !events.some((other) => other !== event && subnetOf(other.ip) === subnetOf(event.ip));
+  const joins = singleEvents(events.filter(({ kind }) => kind === "memberJoined"));
+  const departures = singleEvents(events.filter(({ kind }) => kind !== "memberJoined"));
+  const joined = joins.filter((event) => !mayLeadPool(event));
+  const replaced = departures.filter((event) => !isNew(event)).slice(0, joined.filter(isNew).length);
+  return new Set([...joined, ...replaced].map(({ name }) => name));
 });
 
 /** Every member that the text names must have joined in it, or be part of a rolling restart. */
@@ -202,43 +195,43 @@ function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | u
     return msg`Nothing in ${from} shows the members of a pool.`;
   const known = new Set(joins.flatMap(({ name, ip }) => [/^[\w.-]*/.exec(name)?.[0], subnetOf(ip)]));
   const [first] = logs.flatMap((log) => {
-    const [events, rolledNames] = [memberEvents(log), rolledMembers(log)];
-    const rolled = new Set(events.flatMap(({ name, ip }) => (rolledNames.has(name) ? [name, ip] : [])));
-    const firsts = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
-    return [
-      ...firsts.filter(
-        ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
-      ),
-      ...log.mentioned.filter(
-        ({ name }) => ![name, subnetOf(name)].some((one) => known.has(one) || rolled.has(one)),
-      ),
-    ];
+    const events = memberEvents(log);
+    const rolled = new Set(
+      events.flatMap(({ name, ip }) => (rolledMembers(log).has(name) ? [name, ip] : [])),
+    );
+    const firstEvents = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
+    const goneWithoutJoin = firstEvents.filter(
+      ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
+    );
+    const isAccounted = (key: string): boolean => known.has(key) || rolled.has(key);
+    const onlyMentioned = log.mentioned.filter(
+      ({ name }) => !isAccounted(name) && !isAccounted(subnetOf(name)),
+    );
+    return [...goneWithoutJoin, ...onlyMentioned];
   });
-  return (
-    first && msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`
-  );
+  if (first === undefined) return undefined;
+  return msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`;
 }
 
-/** More members at once than a set of servers are a whole pool: the agent's own, or another one. */
+/** A set of servers may join at once. A larger burst is a whole pool: the agent's own, or another one. */
 const BURST_MAX = 3;
 
 /** Several networks belong to one pool if an agent met them at its start, or one by one. */
 function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | undefined {
   const networksOf = (some: readonly AgentLog[]): Set<string> =>
     new Set(some.flatMap((log) => memberEvents(log).map(({ ip }) => subnetOf(ip))));
-  const whole = logs.filter(showsWholeStart);
+  const explained = networksOf(logs.filter(showsWholeStart));
   const isRolling = (log: AgentLog): boolean =>
     rolledMembers(log).size === new Set(memberEvents(log).map(({ name }) => name)).size;
   const networks = networksOf(logs);
-  if (networks.size > Math.max(1, networksOf(whole).size) && !(logs.length === 1 && logs.every(isRolling)))
+  const isRollingRestart = logs.length === 1 && logs.every(isRolling);
+  if (networks.size > Math.max(1, explained.size) && !isRollingRestart)
     return msg`${from}: members of ${listed([...networks])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
   const burst = logs
     .map((log) => (log.hasStart || beginsWithOwnJoin(log) ? [] : burstFrom(memberEvents(log), 0)))
     .find(({ length }) => length > BURST_MAX);
-  return (
-    burst &&
-    msg`${from}, line ${burst[0]?.line ?? 0}: ${burst.length} members joined at once. The log doesn't show who was there before.`
-  );
+  if (burst === undefined) return undefined;
+  return msg`${from}, line ${burst[0]?.line ?? 0}: ${burst.length} members joined at once. The log doesn't show who was there before.`;
 }
 
 const YEAR_MS = 366 * 86_400_000;
@@ -246,11 +239,11 @@ const YEAR_MS = 366 * 86_400_000;
 /** Whether the log has the agent's start, its first join's addresses, and a time for each event. */
 function showsWholeStart(log: AgentLog): boolean {
   const [firstJoin] = factsOf(log, "joinStarted", "joinSucceeded");
-  // A line without a date counts from 1970.
-  const hasDate = new Set(
-    memberEvents(log).map(({ atMs }) => (atMs === undefined ? undefined : atMs > YEAR_MS)),
-  );
-  return log.hasStart && firstJoin?.kind !== "joinSucceeded" && hasDate.size < 2 && !hasDate.has(undefined);
+  if (!log.hasStart || firstJoin?.kind === "joinSucceeded") return false;
+  const times = memberEvents(log).map(({ atMs }) => atMs);
+  if (!times.every((atMs) => atMs !== undefined)) return false;
+  // A time without a date counts from 1970, and can't be compared with one that has a date.
+  return times.every((atMs) => atMs > YEAR_MS) || times.every((atMs) => atMs <= YEAR_MS);
 }
 
 /** An agent that starts logs its own join, and then joins the others. */

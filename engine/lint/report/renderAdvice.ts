@@ -10,20 +10,21 @@ const COMMANDS_MAX = 6;
 /** The one command that would check the rest, if there is one. */
 export function renderAdvice(coverage: Coverage, fleet: Fleet, command: "lint" | "rehearse"): string[] {
   const paths = [...new Set(gapsOf(coverage).map(({ at }) => at.path))];
-  const known = [
+  const renderers = [
     ...new Set(paths.flatMap((path) => rendererOf(fleet.shownPath(path), fleet.text(path)) ?? [])),
   ];
   // All outputs go to one run, because a merge shows only between them.
-  const pipes = known.slice(0, COMMANDS_MAX).map((renderer) => `<(${renderer})`);
-  if (known.length > COMMANDS_MAX) pipes.push("…");
-  if (known.length === 0 && paths.some((path) => /\.(?:tf|tftpl|tfvars)$/.test(path)))
+  const pipes = renderers.slice(0, COMMANDS_MAX).map((renderer) => `<(${renderer})`);
+  if (renderers.length > COMMANDS_MAX) pipes.push("…");
+  if (renderers.length === 0 && paths.some((path) => /\.(?:tf|tftpl|tfvars)$/.test(path)))
     pipes.push("prod=<(terraform show -json PROD_PLAN)", "staging=<(terraform show -json STAGING_PLAN)");
   return pipes.length === 0 ? [] : [t`To check the rest: ${`lanekeeper ${command} ${pipes.join(" ")}`}`];
 }
 
 /** The command that prints the file's settings as an agent gets them. */
 function rendererOf(path: string, text: string): string | undefined {
-  const [file, folder] = [quoteIfNeeded(path), quoteIfNeeded(folderOf(path) || ".")];
+  const file = quoteIfNeeded(path);
+  const folder = quoteIfNeeded(folderOf(path) || ".");
   if (KUSTOMIZATION.test(path)) return `kustomize build ${folder}`;
   if (/(?:^|\/)main\.jsonnet$/.test(path)) return `tk show --dangerous-allow-redirect ${folder}`;
   if (path.endsWith(".libsonnet")) return "tk show --dangerous-allow-redirect ENVIRONMENT";

@@ -50,9 +50,8 @@ export function chartOfValues(values: ObjectNode): string | undefined {
 }
 
 /**
- * If the chart ignores the block `key` of `parent`, the place to use instead. `chart`: the chart whose values
- * `parent` is. Source: the `config` in values.yaml of the charts loki, mimir-distributed and
- * tempo-distributed.
+ * Where the block `key` belongs, if the chart ignores it in `parent`. `chart` is set if `parent` is the top of a
+ * chart's values. Source: `config` in values.yaml of the charts loki, mimir-distributed and tempo-distributed.
  */
 export function placeInsteadOf(
   key: string,
@@ -65,9 +64,11 @@ export function placeInsteadOf(
   return key === "extraMemberlistConfig" && isReplaced ? "loki.memberlistConfig" : undefined;
 }
 
-/** Where a ring's settings can be added: before `first`, below the keys that are `missing` there. */
+/** Where a fix can insert a ring's settings. */
 export interface RingPlace {
+  /** The entry to insert before. */
   readonly first: Span;
+  /** The parent keys that the fix has to create. */
   readonly missing: readonly string[];
 }
 

@@ -14,12 +14,12 @@ import { problem } from "./problems.ts";
 export function readMembersPage(reporter: string, body: string): Result<AgentReading, PoolProblem> {
   const json = parseJson(body);
   const cluster = json.ok ? asRecord(field(asRecord(json.value), "cluster")) : undefined;
+  const isAlertmanager = cluster !== undefined;
   const { lists, stores } = json.ok ? findRecords(cluster ?? json.value, NO_COMMAND) : readHtml(body);
-  const list = lists.find(({ ring }) => ring === "members" || cluster !== undefined);
-  if (list === undefined)
-    return fail(noMembers(reporter, cluster !== undefined || /use memberlist/.test(body)));
+  const list = lists.find(({ ring }) => ring === "members" || isAlertmanager);
+  if (list === undefined) return fail(noMembers(reporter, isAlertmanager || /use memberlist/.test(body)));
   const running = list.members.filter(isPresent);
-  const rings = cluster === undefined ? 0 : ringBit("sil");
+  const rings = isAlertmanager ? ringBit("sil") : 0;
   return ok({
     reporter,
     self: asText(field(cluster, "name")),
@@ -38,9 +38,11 @@ export function readMembersPage(reporter: string, body: string): Result<AgentRea
     raft: undefined,
     coordinates: [],
     rings: {
-      isAlertmanager: cluster !== undefined,
+      isAlertmanager,
       members: new Map(running.map(({ name }) => [name, { rings, ageMs: 0 }])),
-      ...{ keys: [], strays: [], partitions: [] },
+      keys: [],
+      strays: [],
+      partitions: [],
     },
     stores: stores.map((store) => ({ ...store, from: reporter })),
   });
@@ -64,15 +66,15 @@ export function readReplicas(metrics: string): number | undefined {
   return count === undefined ? undefined : Number(count);
 }
 
-/** Fewer may all date from restarts. */
+/** Restarts alone can explain fewer reconnections than this. */
 const RECONNECTIONS_MIN = 3;
 
 /** A peer that has just joined is announced a few times before its first ping. */
 const ANNOUNCEMENTS_MIN = 20;
 
 /**
- * An Alertmanager keeps reconnecting to a configured address that no member advertises. That is a harmless alias if
- * every peer has answered a ping, which needs both advertised addresses, and none was lost and found again.
+ * Looks for a wrong advertised address in Alertmanager's metrics. Reconnections alone don't show one, because a
+ * harmless alias in the peer list causes them too. A peer that never answered a ping, or that rejoined, does.
  * Source: alertmanager cluster/cluster.go, reconnect; cluster/delegate.go.
  */
 export function problemsInMetrics(

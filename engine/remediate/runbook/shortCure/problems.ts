@@ -7,7 +7,7 @@ import { leaveLine, resumeLine, startAgainLine } from "./commands.ts";
 import { runningMembers, runningServers, runningVoters } from "./members.ts";
 import type { Report } from "./report.ts";
 
-/** A lost leader; or else what the server shows of the other side, and a client that is still paused. */
+/** The problems of one server. A lost leader is reported alone, because it has to be repaired first. */
 export function serverProblems(journal: Journal, decision: Decision, report: Report): Message[] {
   const { members } = journal.case;
   const { agent, peers, listed, isClientPaused = false } = report;
@@ -23,14 +23,14 @@ export function serverProblems(journal: Journal, decision: Decision, report: Rep
       msg`${name} has no leader, and its Raft still counts ${memberNames(inRaft)}. Start them again: \`${startAgainLine(journal, decision)}\`. Then run on each in turn: \`${leaveLine(journal, decision)}\``,
     ];
   }
-  return [
-    ...(inRaft.length === 0 ? [] : [msg`The Raft of ${name} still has ${memberNames(inRaft)}.`]),
-    ...(peers.some(({ id }) => id === undefined) ? [msg`The Raft of ${name} has an unknown server.`] : []),
-    ...(inGossip.length === 0 ? [] : [msg`${name} still lists ${memberNames(inGossip)}.`]),
-    ...(isClientPaused
-      ? [msg`The client of ${name} is still paused. Run there: \`${resumeLine(decision)}\``]
-      : []),
-  ];
+  const problems: Message[] = [];
+  if (inRaft.length > 0) problems.push(msg`The Raft of ${name} still has ${memberNames(inRaft)}.`);
+  if (peers.some(({ id }) => id === undefined))
+    problems.push(msg`The Raft of ${name} has an unknown server.`);
+  if (inGossip.length > 0) problems.push(msg`${name} still lists ${memberNames(inGossip)}.`);
+  if (isClientPaused)
+    problems.push(msg`The client of ${name} is still paused. Run there: \`${resumeLine(decision)}\``);
+  return problems;
 }
 
 /** The members and voters that a side has lost. Clients of the side that stays may come and go. */
@@ -43,14 +43,12 @@ export function sideProblems(journal: Journal, side: SideKey, report: Report): M
   const withoutVote = runningVoters(journal, side).filter(
     (server) => !absent.includes(server) && !report.peers.some(({ id, voter }) => id === server.id && voter),
   );
-  return [
-    ...(absent.length === 0
-      ? []
-      : [msg`Not back in ${name}: ${memberNames(absent)}. Start what is stopped, and check again.`]),
-    ...(withoutVote.length === 0
-      ? []
-      : [msg`Not voting in ${name}: ${memberNames(withoutVote)}. Check again in a minute.`]),
-  ];
+  const problems: Message[] = [];
+  if (absent.length > 0)
+    problems.push(msg`Not back in ${name}: ${memberNames(absent)}. Start what is stopped, and check again.`);
+  if (withoutVote.length > 0)
+    problems.push(msg`Not voting in ${name}: ${memberNames(withoutVote)}. Check again in a minute.`);
+  return problems;
 }
 
 function hasLeader({ peers }: Report): boolean {

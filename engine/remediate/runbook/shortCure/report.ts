@@ -1,7 +1,8 @@
 /**
- * Reads what `cure.sh` prints on a server. A report names its server, so several can be pasted at once. It stays
- * English, like the script.
+ * Reads what `cure.sh` prints on a server. A report names its server, so several can be pasted at once. The script's
+ * output stays English.
  */
+import { chunks } from "../../../base/collections.ts";
 import { t } from "../../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -21,7 +22,7 @@ export interface SavedFile {
   readonly takenAtMs: number;
   /** The index of the last log entry in it. */
   readonly index: number;
-  /** Whether it was taken for this report, and so shows what the server holds. */
+  /** Whether the snapshot was taken for this report, and so shows what the server holds. */
   readonly isCurrent: boolean;
   /** The sides whose mark is in its data. */
   readonly marks: readonly SideKey[];
@@ -37,9 +38,9 @@ export interface Report {
   readonly isRefused: boolean;
   readonly files: readonly SavedFile[];
   readonly peers: readonly RaftMember[];
-  /** Members that it lists as running in its own pool. */
+  /** Members that the server lists as running in its own pool. */
   readonly alive: readonly number[];
-  /** Members that it hasn't given up on, in any pool: all but those that have left. */
+  /** Members that the server lists in any pool, except those that have left. */
   readonly listed: readonly number[];
   /** Running members that aren't in the runbook. Untrusted text, like `datacenters`. */
   readonly unknownMembers: readonly string[];
@@ -67,8 +68,8 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Repo
     .join("\n")
     .split(BEGIN);
   const reports: Report[] = [];
-  for (let at = 0; at < parts.length; at += 4) {
-    const [task, runbook, agent, rest = ""] = parts.slice(at, at + 4);
+  // For each report, `split` gives the three groups of `BEGIN`, and the text that follows.
+  for (const [task, runbook, agent, rest = ""] of chunks(parts, 4)) {
     const server = runbookCase.members[Number(agent)];
     if (runbook !== runbookCase.id || server === undefined || !isServer(server))
       return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
@@ -100,12 +101,12 @@ function readBody(
   const isLeaderless = task === "check" && lines.includes("no leader");
   const { lists, raft } = readPaste(tables, "cure.sh").evidence;
   const members = readMembers(lists, runbookCase);
+  const hasPeers = raft.length === 1 || (task === "save" && lines.includes("no peers"));
+  const listsExpected = task === "check" && hasWanPool(runbookCase.poolKind) ? 2 : 1;
   // Every server lists itself. An empty answer must not pass for one without the other side.
-  const isWhole =
-    (raft.length === 1 || (task === "save" && lines.includes("no peers"))) &&
-    lists.length === (task === "check" && hasWanPool(runbookCase.poolKind) ? 2 : 1) &&
-    (task === "save" ? members.listed : members.alive).includes(agent) &&
-    [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
+  const listsItself = (task === "save" ? members.listed : members.alive).includes(agent);
+  const isAllRead = [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
+  const isWhole = hasPeers && lists.length === listsExpected && listsItself && isAllRead;
   if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
   return {
     agent,

@@ -1,9 +1,9 @@
-/** What the tasks of `cure.sh` check before they change anything. It stays English, like all commands. */
+/** What the tasks of `cure.sh` check before they change anything. The script stays English. */
 import type { RaftProduct } from "../../../../base/products.ts";
 import { stopLine } from "../../agentText.ts";
 import { DIALECTS } from "./dialect.ts";
 
-/** Whether this is the time and the host for a task. These ask no agent. */
+/** Shell functions that refuse a task on the wrong host or at the wrong step. They ask no agent. */
 export const HOST_GUARDS = `say() { printf 'cure.sh: %s\\n' "$*" >&2; }
 
 fail() { say "$@"; exit 1; }
@@ -67,7 +67,10 @@ not_yet() {
   return 1
 }`;
 
-/** What the agent says about Raft. */
+/**
+ * Shell functions that ask the agent about Raft. The awk of `has_quorum` reads the member list, a line `==`, and
+ * then the peers, whose columns are Node ($1), Address ($3) and Voter ($5).
+ */
 export function raftGuards({ program, api, commands, raft }: RaftProduct): string {
   return `use_token() {
   [ -z "$1" ] || { unset ${api.tokenVariable}_FILE; export ${api.tokenVariable}="$1"; }
