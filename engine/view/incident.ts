@@ -97,14 +97,10 @@ export function incidentSummary(incident: Incident, response: Response, appendix
 function contactLines({ contact, fromMs }: Incident): string[] {
   if (contact === undefined) return [];
   const { atMs, member, through } = contact;
-  return [
-    atMs === undefined
-      ? t`First contact: before observing began at ${utcText(fromMs)}`
-      : member === undefined
-        ? t`First contact: ${utcText(atMs)}, several members at once`
-        : t`First contact: ${utcText(atMs)}, ${member.name} (${member.address})`,
-    through === undefined ? t`Joined through: unknown` : t`Joined through: probably ${through}`,
-  ];
+  const joined = through === undefined ? t`Joined through: unknown` : t`Joined through: probably ${through}`;
+  if (atMs === undefined) return [t`First contact: before observing began at ${utcText(fromMs)}`, joined];
+  if (member === undefined) return [t`First contact: ${utcText(atMs)}, several members at once`, joined];
+  return [t`First contact: ${utcText(atMs)}, ${member.name} (${member.address})`, joined];
 }
 
 /** Only a finished runbook proves that the pools are separate, and only while the view shows no merge. */

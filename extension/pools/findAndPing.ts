@@ -111,11 +111,11 @@ function answerText(probe: MemberProbe, answer: ProbeAnswer, isInCluster: boolea
   switch (answer.kind) {
     case "reached": {
       const ms = answer.rttMs.toFixed(1);
-      return helper === undefined
-        ? isInCluster
-          ? t`${member} answered another member after ${ms} ms.`
-          : t`${member} answered over TCP after ${ms} ms.`
-        : t`${helper} reached ${member} over UDP, in both directions. The answer took ${ms} ms.`;
+      if (helper !== undefined)
+        return t`${helper} reached ${member} over UDP, in both directions. The answer took ${ms} ms.`;
+      return isInCluster
+        ? t`${member} answered another member after ${ms} ms.`
+        : t`${member} answered over TCP after ${ms} ms.`;
     }
     case "notReached":
       if (helper === undefined) return t`${member} didn't answer another member.`;

@@ -49,11 +49,8 @@ function showBar(item: vscode.StatusBarItem, all: readonly OpenRunbook[]): void 
   if (shown === undefined || text === undefined) return item.hide();
   const isAlarm = shown.status.alarm !== "";
   item.text = `$(${isAlarm ? "error" : "shield"}) ${text}`;
-  item.backgroundColor = isAlarm
-    ? new vscode.ThemeColor("statusBarItem.errorBackground")
-    : shown.needsPerson
-      ? new vscode.ThemeColor("statusBarItem.warningBackground")
-      : undefined;
+  const background = isAlarm ? "statusBarItem.errorBackground" : "statusBarItem.warningBackground";
+  item.backgroundColor = isAlarm || shown.needsPerson ? new vscode.ThemeColor(background) : undefined;
   item.tooltip = isAlarm ? shown.status.alarm : textOf(shown.status.check.progress);
   setCommand(item, {
     command: UNMIX_COMMANDS.openRunbook,

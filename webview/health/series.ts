@@ -57,12 +57,8 @@ export function healthCharts(
 ): readonly HealthChart[] {
   const steps = stepsWithin(samples, view.atMs, spanMs);
   const whose = sourceOf(view);
-  const missing =
-    view.vitals === undefined
-      ? notCounted(view)
-      : steps.length === 0
-        ? t`Collecting data. The first values appear after 10 seconds.`
-        : "";
+  const waiting = steps.length === 0 ? t`Collecting data. The first values appear after 10 seconds.` : "";
+  const missing = view.vitals === undefined ? notCounted(view) : waiting;
   const times = steps.map(({ atMs }) => atMs);
   const rates = (way: "received" | "sent", kind: MessageKind): readonly number[] => {
     const index = MESSAGE_KINDS.indexOf(kind);

@@ -27,12 +27,9 @@ export class Announcer {
     const [first] = this.waiting;
     if (first === undefined || nowMs - this.announcedAtMs < PAUSE_MS) return;
     const more = this.waiting.length - 1;
-    this.sentence =
-      more === 0
-        ? first
-        : more === 1
-          ? t`${first} And 1 more finding.`
-          : t`${first} And ${more} more findings.`;
+    if (more === 0) this.sentence = first;
+    else
+      this.sentence = more === 1 ? t`${first} And 1 more finding.` : t`${first} And ${more} more findings.`;
     this.waiting = [];
     this.announcedAtMs = nowMs;
   }

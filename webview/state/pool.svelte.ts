@@ -55,11 +55,8 @@ export class PoolState {
 
   /** The moment at which the pages stand still, ms since 1970; undefined while they are live, or play. */
   get shownMs(): number | undefined {
-    return this.playback === undefined
-      ? this.pastMs
-      : this.playback.speed > 0
-        ? undefined
-        : this.playback.atMs;
+    if (this.playback === undefined) return this.pastMs;
+    return this.playback.speed > 0 ? undefined : this.playback.atMs;
   }
 
   private show(): void {

@@ -47,17 +47,22 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
       checks: [msg`run \`ss -tnp\` on ${senders[0] ?? ""} to see which program connects`],
       mayBe: "scraper",
     };
-  return {
-    ...refusedJoin(log, refused, senders),
-    sentence:
-      log.product !== "ring" && refused[0]?.refusal === "encryption"
-        ? msg`This agent refuses ${listed(senders)}: their gossip keys differ, or only one has a key.`
-        : log.product === "ring"
-          ? msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its join addresses, or still in its list.`
-          : senders.length === 1
-            ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
-            : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`,
-  };
+  const found = refusedJoin(log, refused, senders);
+  if (log.product === "ring")
+    return {
+      ...found,
+      sentence: msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its join addresses, or still in its list.`,
+    };
+  if (refused[0]?.refusal === "encryption")
+    return {
+      ...found,
+      sentence: msg`This agent refuses ${listed(senders)}: their gossip keys differ, or only one has a key.`,
+    };
+  const sentence =
+    senders.length === 1
+      ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`
+      : msg`Agents at ${listed(senders)} try to join this pool and are refused. They have a member of this pool in their join lists, or another gossip key.`;
+  return { ...found, sentence };
 }
 
 function refusedJoin(

@@ -194,15 +194,16 @@ function peerOf(value: unknown): RaftPeer | undefined {
   if (!isPeer || !/:\d{1,5}$/.test(address) || address.endsWith(":8201")) return undefined;
   const role = textOf(fields, "suffrage", "nodetype", "status", "state").toLowerCase();
   const isTrue = (name: string): boolean => fields.get(name) === true || /^true$/i.test(textOf(fields, name));
+  const isVoter = (): boolean => {
+    if (fields.has("voter")) return isTrue("voter");
+    if (fields.has("nonvoter")) return !isTrue("nonvoter");
+    return role === "voter" || role === "leader";
+  };
   return {
     id: textOf(fields, "id"),
     node: textOf(fields, "node", "name"),
     address,
-    voter: fields.has("voter")
-      ? isTrue("voter")
-      : fields.has("nonvoter")
-        ? !isTrue("nonvoter")
-        : role === "voter" || role === "leader",
+    voter: isVoter(),
     leader: isTrue("leader") || [fields.get("status"), fields.get("state")].includes("leader"),
   };
 }

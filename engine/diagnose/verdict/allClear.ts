@@ -57,11 +57,13 @@ export function judgeText(
 function headline(given: Case, failed: number): Message {
   const { pools, lanes, evidence, texts } = given;
   const lines = texts.reduce((sum, text) => sum + text.lines, 0);
-  const isQuiet = failed === 0 && evidence.warnings.length === 0;
-  const answer = isQuiet
-    ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
-    : failed === 0
-      ? msg`No open problem in ${lines}{this line|these # lines}.`
+  const withoutFailed =
+    evidence.warnings.length === 0
+      ? msg`Nothing wrong in ${lines}{this line|these # lines}.`
+      : msg`No open problem in ${lines}{this line|these # lines}.`;
+  const answer =
+    failed === 0
+      ? withoutFailed
       : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
   if (pools.length === 0) return answer;
   const lists = pools.filter(
@@ -70,12 +72,10 @@ function headline(given: Case, failed: number): Message {
   const hasUnrelatedLists = [...grouped(lists, ({ kind }) => kind).values()].some(
     (ofKind) => ofKind.length > 1 && ofKind.every((pool) => counterparts(pool, given).length === 0),
   );
-  const separate =
-    lanes.filter(({ allBut }) => allBut === undefined).length > 1
-      ? msg`The lanes are separate: no list has members of two.`
-      : hasUnrelatedLists
-        ? msg`The pools are separate: their lists have no member in common.`
-        : "";
+  let separate: Message = "";
+  if (lanes.filter(({ allBut }) => allBut === undefined).length > 1)
+    separate = msg`The lanes are separate: no list has members of two.`;
+  else if (hasUnrelatedLists) separate = msg`The pools are separate: their lists have no member in common.`;
   return joinMessages([answer, separate, lanes.length > 0 ? "" : federationIn(pools)]);
 }
 

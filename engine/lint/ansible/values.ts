@@ -176,14 +176,10 @@ export function memberOf(object: Value, key: Value): Value {
   if (object instanceof Lookup) return object.get(key instanceof Text && key.isKnown ? key : UNKNOWN);
   if (object instanceof Unknown) return (name === "address" ? object.address : undefined) ?? object;
   if (name === undefined) return UNKNOWN;
-  const found =
-    object instanceof Map
-      ? object.get(name)
-      : Array.isArray(object) && typeof key === "number"
-        ? object.at(key)
-        : object instanceof Text
-          ? UNKNOWN
-          : undefined;
+  if (object instanceof Text) return UNKNOWN;
+  let found: Value | undefined;
+  if (object instanceof Map) found = object.get(name);
+  else if (Array.isArray(object) && typeof key === "number") found = object.at(key);
   return found === undefined ? new Unknown("unknown", "undefined") : found;
 }
 

@@ -102,12 +102,9 @@ function joinLine(fleet: Fleet, agent: Agent, join: Join): string {
   if (owner === undefined) return t`${hideSecrets(join.text)}: no file describes an agent at this address.`;
   const lane = fleet.laneOf(owner);
   const noun = PRODUCTS[owner.product].clusterNoun;
-  const whose =
-    lane === undefined
-      ? t`an unknown ${noun}`
-      : lane === fleet.laneOf(agent)
-        ? t`this ${noun}`
-        : t`another ${noun}, "${lane.name}"`;
+  let whose = t`an unknown ${noun}`;
+  if (lane !== undefined)
+    whose = lane === fleet.laneOf(agent) ? t`this ${noun}` : t`another ${noun}, "${lane.name}"`;
   const [text, home] = [hideSecrets(join.text), fleet.describe(owner.home)];
   return others.length === 0
     ? t`${text}: an agent of ${whose}, in ${home}.`

@@ -46,11 +46,7 @@ export class Source {
     /** Finds where a span was written, if this text has substitutions. */
     private readonly originOf?: (span: Span) => Location,
   ) {
-    this.lineEnd = saved.includes("\r\n")
-      ? "\r\n"
-      : saved.includes("\n") || !saved.includes("\r")
-        ? "\n"
-        : "\r";
+    this.lineEnd = lineEndOf(saved);
     this.text = saved.replaceAll(this.lineEnd, "\n").replaceAll("\r", " ");
   }
 
@@ -169,6 +165,11 @@ export class Source {
     const end = this.text.indexOf("\n");
     return this.where(0, end === -1 ? this.text.length : end);
   }
+}
+
+function lineEndOf(text: string): Source["lineEnd"] {
+  if (text.includes("\r\n")) return "\r\n";
+  return text.includes("\r") && !text.includes("\n") ? "\r" : "\n";
 }
 
 function lineStarts(text: string, end = "\n"): number[] {

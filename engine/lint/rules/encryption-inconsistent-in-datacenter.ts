@@ -24,12 +24,11 @@ export const encryptionInconsistentInDatacenter: Rule = {
       );
       if (other === undefined) continue;
       const [location, noun] = [fleet.describe(other.at), PRODUCTS[lane.product].clusterNoun];
-      const differs =
-        use.setting === undefined
-          ? t`Gossip key is missing here, but ${location} has one in the same ${noun}.`
-          : other.setting === undefined
-            ? t`Gossip key is set here, but ${location} has none in the same ${noun}.`
-            : t`Gossip key differs from ${location} in the same ${noun}.`;
+      let differs = t`Gossip key differs from ${location} in the same ${noun}.`;
+      if (use.setting === undefined)
+        differs = t`Gossip key is missing here, but ${location} has one in the same ${noun}.`;
+      else if (other.setting === undefined)
+        differs = t`Gossip key is set here, but ${location} has none in the same ${noun}.`;
       yield {
         at: use.at,
         message: t`${differs} Agents with different keys can't gossip. Use one key.`,

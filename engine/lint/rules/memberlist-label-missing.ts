@@ -64,15 +64,12 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
     };
     return;
   }
+  const fix = () => (list.written === "chart" ? fixInValues(agent, fleet) : fixOf(agent, list.entry, fleet));
   yield {
     at: agent.joins[0]?.at ?? list.at,
     severity: isAmongOthers && agent.joins.length > 0 ? "warning" : "information",
     message: t`${systemName(agent)} has no \`${labelName(agent)}\`. If another pool reaches one of its addresses, for example after a pod's IP is reused, the two merge. Set a label.`,
-    ...(list.from !== "file"
-      ? {}
-      : list.written === "chart"
-        ? fixInValues(agent, fleet)
-        : fixOf(agent, list.entry, fleet)),
+    ...(list.from === "file" ? fix() : {}),
   };
 }
 

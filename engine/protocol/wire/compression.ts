@@ -98,12 +98,14 @@ export function snappyDecompress(packed: Uint8Array, sizeBytesMax: number): Resu
     const kind = tag & 3;
     const isLiteral = kind === 0;
     const short = tag >> 2;
-    const length = isLiteral
-      ? 1 + (short < 60 ? short : number(short - 59))
-      : kind === 1
-        ? 4 + (short & 7)
-        : 1 + short;
-    const back = isLiteral ? 0 : kind === 1 ? (tag >> 5) * 256 + number(1) : number(kind === 2 ? 2 : 4);
+    let length = 1 + short;
+    let back = 0;
+    if (isLiteral) {
+      if (short >= 60) length = 1 + number(short - 59);
+    } else if (kind === 1) {
+      length = 4 + (short & 7);
+      back = (tag >> 5) * 256 + number(1);
+    } else back = number(kind === 2 ? 2 : 4);
     const isInside =
       written + length <= size && (isLiteral ? at + length <= packed.length : back > 0 && back <= written);
     if (!isInside) return broken("the snappy block refers to bytes that are not there", at);

@@ -189,16 +189,18 @@ export function oneCluster(roster: Roster, { a, b }: Split): PolicyRefusal | und
   const names = namesText(torn.members);
   const choices = sideChoices(roster);
   const better = choices.find((pair) => pair.a.isWhole && pair.b.isWhole) ?? choices[0];
+  const reason = (): Message => {
+    if (torn.kind === "release")
+      return msg`These sides don't follow the pods: ${names} and the other members of ${lineText(torn.members[0]?.release ?? "")} are one installation.`;
+    if (torn.kind === "server")
+      return msg`These sides can't each be a cluster: ${names} and the other servers are one set.`;
+    return roster.kind === "ring"
+      ? msg`These sides can't each be a cluster: ${names} would lose all ingesters.`
+      : msg`These sides can't each be a cluster: ${names} would lose all servers.`;
+  };
   return {
     kind: "oneCluster",
-    message:
-      torn.kind === "release"
-        ? msg`These sides don't follow the pods: ${names} and the other members of ${lineText(torn.members[0]?.release ?? "")} are one installation.`
-        : torn.kind === "server"
-          ? msg`These sides can't each be a cluster: ${names} and the other servers are one set.`
-          : roster.kind === "ring"
-            ? msg`These sides can't each be a cluster: ${names} would lose all ingesters.`
-            : msg`These sides can't each be a cluster: ${names} would lose all servers.`,
+    message: reason(),
     advice:
       better === undefined
         ? msg`Put each cluster on one side, with all its members. To remove members that don't belong to any, stop them.`

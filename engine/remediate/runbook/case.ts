@@ -83,10 +83,10 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   if (refused !== undefined) return fail(refused);
   const isShared =
     sharedRaft({ ...split, lanes: rule }, roster.raft) !== undefined && options.kind !== "lan-wan";
-  const detected = isLanWanMerged
-    ? { kind: "lan-wan" as const, certainty: "certain" as const }
-    : isShared
-      ? { kind: "raft" as const, certainty: "certain" as const }
+  const provenKind = isLanWanMerged ? "lan-wan" : "raft";
+  const detected =
+    isLanWanMerged || isShared
+      ? ({ kind: provenKind, certainty: "certain" } as const)
       : chooseKind(roster, split, options);
   const unread = unreadRows(roster);
   if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);

@@ -63,20 +63,19 @@ export function isolationFaults(
   results: readonly PairResult[],
   lists: ListsSay = UNREAD,
 ): readonly IsolationFault[] {
-  const decided = results.filter(({ verdict }) => verdict.kind !== "unknown");
-  const open = decided.filter(({ verdict }) => verdict.kind === "open");
-  const judge =
-    decided.length === 0
-      ? (): Judgement => ["unknown", t`No answers yet.`]
-      : open.length === decided.length
-        ? judgeOpen(decided)
-        : open.length === 0
-          ? judgeBlocked(results, lists)
-          : judgePartlyOpen(decided, open);
+  const judge = judgeFor(results, lists);
   return ISOLATION_FAULTS.map((id) => {
     const [standing, why] = judge(id);
     return { id, name: textOf(NAMES[id]), standing, why: textOf(why) };
   });
+}
+
+function judgeFor(results: readonly PairResult[], lists: ListsSay): (id: IsolationFault["id"]) => Judgement {
+  const decided = results.filter(({ verdict }) => verdict.kind !== "unknown");
+  const open = decided.filter(({ verdict }) => verdict.kind === "open");
+  if (decided.length === 0) return () => ["unknown", t`No answers yet.`];
+  if (open.length === decided.length) return judgeOpen(decided);
+  return open.length === 0 ? judgeBlocked(results, lists) : judgePartlyOpen(decided, open);
 }
 
 type Judgement = readonly [IsolationFault["standing"], Message];

@@ -74,11 +74,9 @@ export class PlannedPools {
   private titleOf(agent: Agent): string {
     const { product, site, isDev } = agent;
     const name = (isDev ? undefined : clusterOf(agent)) ?? agentName(agent);
-    const pool = hasWanPool(product)
-      ? t`${PRODUCTS[product].name} LAN pool of ${name}`
-      : PRODUCTS[product].onlyServersGossip && !isDev
-        ? t`${PRODUCTS[product].name} pool`
-        : t`${PRODUCTS[product].name} pool of ${name}`;
+    let pool = t`${PRODUCTS[product].name} pool of ${name}`;
+    if (hasWanPool(product)) pool = t`${PRODUCTS[product].name} LAN pool of ${name}`;
+    else if (PRODUCTS[product].onlyServersGossip && !isDev) pool = t`${PRODUCTS[product].name} pool`;
     const title = pool + inSite(site);
     const unique = this.titles.has(title) ? t`${title}, with ${agentName(agent)}` : title;
     this.titles.add(unique);

@@ -177,17 +177,18 @@ const BARRIER_WORDS: Readonly<Record<Barrier, Message>> = {
 };
 
 function describeHeldJoin(crossing: SimulatedJoin): Message {
-  const { place, text, by, from, to, barriers, unguarded, result } = crossing;
+  const { place, text, by, from, to, barriers, result } = crossing;
   const because = listed(barriers.map((barrier) => BARRIER_WORDS[barrier]));
-  const otherwise =
-    unguarded?.firstMs === undefined
-      ? ""
-      : unguarded.wholeMs === undefined
-        ? t`Otherwise the pools would begin to merge after ${seconds(unguarded.firstMs)}.`
-        : t`Otherwise their ${unguarded.members} members would form one pool within ${seconds(unguarded.wholeMs)}.`;
   const reason = result.refusals[0] === undefined ? "" : ` (“${result.refusals[0]}”)`;
   const join = msg`${place}: ${code(text)} takes ${by} from the ${from.title} to the ${to.title}. It is refused because ${because}${reason}.`;
-  return joinMessages([join, otherwise]);
+  return joinMessages([join, withoutBarriers(crossing)]);
+}
+
+function withoutBarriers({ unguarded }: SimulatedJoin): string {
+  if (unguarded?.firstMs === undefined) return "";
+  return unguarded.wholeMs === undefined
+    ? t`Otherwise the pools would begin to merge after ${seconds(unguarded.firstMs)}.`
+    : t`Otherwise their ${unguarded.members} members would form one pool within ${seconds(unguarded.wholeMs)}.`;
 }
 
 function firstOf(all: readonly Message[]): readonly Message[] {

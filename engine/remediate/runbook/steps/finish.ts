@@ -40,18 +40,17 @@ export const lift: Step = {
     const isKept = hasStatement(journal, "lift", "kept");
     const isLifted = hasStatement(journal, "lift") && journal.liftedAtMs !== undefined;
     const obstacle = liftObstacle(context);
+    const hold = journal.leftAtMs === undefined ? {} : { untilMs: journal.leftAtMs + HOLD_MS };
+    if (isKept) return { isDone: true, progress: msg`the rules stay`, missing: [], ...hold };
+    if (isLifted) return { isDone: true, progress: msg`lifted, as you confirmed`, missing: [], ...hold };
+    if (obstacle !== undefined)
+      return { isDone: false, progress: msg`the rules must stay for now`, missing: [obstacle], ...hold };
     return {
-      isDone: isKept || isLifted,
-      progress: isKept
-        ? msg`the rules stay`
-        : isLifted
-          ? msg`lifted, as you confirmed`
-          : obstacle === undefined
-            ? msg`may be lifted`
-            : msg`the rules must stay for now`,
-      missing: isKept || isLifted ? [] : [obstacle ?? CONFIRM_LIFTED],
-      ...(isKept || isLifted || obstacle !== undefined ? {} : { confirm: CONFIRM_LIFTED }),
-      ...(journal.leftAtMs === undefined ? {} : { untilMs: journal.leftAtMs + HOLD_MS }),
+      isDone: false,
+      progress: msg`may be lifted`,
+      missing: [CONFIRM_LIFTED],
+      confirm: CONFIRM_LIFTED,
+      ...hold,
     };
   },
 };

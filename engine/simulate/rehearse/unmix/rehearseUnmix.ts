@@ -255,12 +255,11 @@ class Performance {
     const alive = this.aliveAcrossSides(seen);
     if (alive !== "") return this.result(false, t`The pools are still merged: ${alive}`);
     const { kind } = this.selection.case;
-    const when =
-      kind === "lan-wan"
-        ? t`two minutes after the start, no list shows a name twice.`
-        : this.journal.liftedAtMs === undefined
-          ? t`no member sees the other side while the rules are in place.`
-          : t`two minutes after the rules were removed, no member sees the other side.`;
+    const ofSides =
+      this.journal.liftedAtMs === undefined
+        ? t`no member sees the other side while the rules are in place.`
+        : t`two minutes after the rules were removed, no member sees the other side.`;
+    const when = kind === "lan-wan" ? t`two minutes after the start, no list shows a name twice.` : ofSides;
     return this.result(true, t`It holds: ${when}`);
   }
 
