@@ -19,15 +19,15 @@ import { WARNING_LEVEL } from "../input/messageGroups.ts";
 /** In the order in which they are listed. */
 const RANK = { act: 0, watch: 1, unknown: 2, ended: 3, normal: 4 };
 
-/** A line that is harmless alone counts if it is a warning, repeats, or was picked out. */
+/** A line without a level ranks like a warning, because the user has picked it out. */
 function rankOf({ answer, causes, first: { level }, count, end }: Explained, isWell: boolean): number {
   const weight = answer.kind === "known" ? answer.explanation.of.weight : undefined;
-  const isLoud = level === "" || WARNING_LEVEL.test(level);
+  const isWarning = level === "" || WARNING_LEVEL.test(level);
   if (end !== undefined) return RANK.ended;
-  if (isWell && !isLoud) return RANK.normal;
+  if (isWell && !isWarning) return RANK.normal;
   if (weight === "act" || causes.length > 0) return RANK.act;
-  if (weight === "watch" && (isLoud || count > 2)) return RANK.watch;
-  return weight === undefined && isLoud ? RANK.unknown : RANK.normal;
+  if (weight === "watch" && (isWarning || count > 2)) return RANK.watch;
+  return weight === undefined && isWarning ? RANK.unknown : RANK.normal;
 }
 
 const LISTED_MAX = 5;
@@ -62,14 +62,15 @@ function explanations(
   const sorted = [...explained].sort((a, b) => rankOf(a, isWell) - rankOf(b, isWell));
   const logged = sorted.filter(({ isFrame }) => !isFrame);
   const unusual = logged.filter((one) => rankOf(one, isWell) < RANK.normal);
+  // Routine lines are listed only if nothing is unusual, and banners only if nothing was logged.
   const chosen = [unusual, logged].find(({ length }) => length > 0) ?? sorted;
   const listed = all ? sorted : chosen.slice(0, LISTED_MAX);
   const hasSeveralTexts = new Set(explained.map(({ from }) => from)).size > 1;
   const layout = { all, isAlone: messages === 1, hasSeveralTexts, hasAnswer: answer.length > 0 };
-  const once = withoutRepeats(toTerminal(answer));
+  const dropRepeats = repeatFilter(toTerminal(answer));
   const rest = messages - listed.reduce((sum, { count }) => sum + count, 0);
   return [
-    ...listed.map((one) => explanation(one, layout, once)),
+    ...listed.map((one) => explanation(one, layout, dropRepeats)),
     paragraph(
       isCutOff ? t`Incomplete: only the first ${explained.length} kinds of messages are explained.` : "",
     ),
@@ -79,8 +80,8 @@ function explanations(
   ];
 }
 
-/** Drops the sentences that the answer has, or an earlier line. */
-function withoutRepeats(answer: string): (words: Message) => string {
+/** Returns a filter that drops each sentence that the answer or an earlier explanation has already said. */
+function repeatFilter(answer: string): (words: Message) => string {
   const said = new Set([NOTHING]);
   const isNew = (sentence: string): boolean => {
     if (answer.includes(sentence) || said.has(sentence)) return false;
@@ -109,30 +110,31 @@ function placeOf({ first, from, count, others }: Explained, { hasSeveralTexts }:
   return t`${where} and ${count - 1} more like it, also about ${series(others)}`;
 }
 
-function explanation(explained: Explained, layout: Layout, once: (words: Message) => string): Block[] {
+function explanation(explained: Explained, layout: Layout, dropRepeats: (words: Message) => string): Block[] {
   const { first, answer, causes, end } = explained;
   const { all, isAlone, hasAnswer } = layout;
   const place = isAlone ? "" : ` (${placeOf(explained, layout)})`;
   // An unknown message may say little without its error, as `module failed` does.
   const text = answer.kind === "unknown" ? [first.text, ...first.more].join(": ") : first.text;
-  const line = logLine(literal(`${shown(text)}${place}`));
-  const row = (name: string, words: Message): Row => [name, literal(once(words))];
+  const line = logLine(literal(`${shortened(text)}${place}`));
+  const row = (name: string, words: Message): Row => [name, literal(dropRepeats(words))];
   if (answer.kind === "unknown" && causes.length === 0) {
-    // Not their meaning, because they may mean the contrary.
-    const similar = answer.nearest.map(({ example }) => row(t`Similar`, shown(example)));
+    // Similar lines are quoted but not explained, because they may mean the opposite.
+    const similar = answer.nearest.map(({ example }) => row(t`Similar`, shortened(example)));
     return [line, rows([[t`Unknown`, t`Lanekeeper has no explanation.`], ...similar], NAME_WIDTH)];
   }
   const entry = answer.kind === "known" ? answer.explanation : undefined;
   const parts = entry === undefined ? causes : [entry, ...causes];
-  // The answer has compared the failures, and its step is for this product and platform.
+  // For failed connections, the answer above has better advice: it knows the product and the platform.
   const isAnswered =
     hasAnswer && !all && causes.length > 0 && causes.every(({ of }) => of.fails !== undefined);
   const means = row(t`Means`, joinMessages(parts.map((part) => part.means)));
   const advice = isAnswered ? "" : joinMessages(parts.map((part) => part.todo));
   const todo: Row = end === undefined ? row(t`Do`, advice) : [t`Over`, literal(t`That ended when ${end}.`)];
-  return [line, rows([means, todo, [t`Source`, literal(all ? (entry?.of.source ?? "") : "")]], NAME_WIDTH)];
+  const source = all && entry !== undefined ? entry.of.source : "";
+  return [line, rows([means, todo, [t`Source`, literal(source)]], NAME_WIDTH)];
 }
 
-function shown(text: string): string {
+function shortened(text: string): string {
   return text.length > SHOWN_CHARS_MAX ? `${text.slice(0, SHOWN_CHARS_MAX)}…` : text;
 }

@@ -12,14 +12,22 @@ const NAME = /^(?:node|name|instance id)$/i;
 const ADDRESS = /^(?:addr|address|ip|ip address)$/i;
 /** A third column that shows what kind of table this is. */
 const KIND = /^(?:dc|datacenter|state|status|serfstatus|voter|suffrage|type|tags)$/i;
+const REQUIRED_COLUMNS = [NAME, ADDRESS, KIND];
+const LINE_CHARS_MAX = 4_000;
 
-interface HeadedTable {
-  readonly records: readonly Readonly<Record<string, unknown>>[];
-  /** Indexes of lines that may be rows. */
+type Row = Readonly<Record<string, unknown>>;
+
+interface Rows {
+  readonly records: readonly Row[];
+  /** The index of the first line after the rows. */
+  readonly next: number;
+}
+
+interface Table extends Rows {
+  /** Indexes of lines that may be rows, but couldn't be read. */
   readonly unread: readonly number[];
   /** `nomad node status`: clients don't gossip, so they are in no pool. */
   readonly isOfNomadClients?: boolean;
-  readonly next: number;
 }
 
 /** Rows without a header, whose columns the command has named. */
@@ -27,25 +35,26 @@ export function readChosenColumns(
   lines: readonly string[],
   at: number,
   columns: readonly string[],
-): HeadedTable | undefined {
-  const records: Record<string, unknown>[] = [];
-  for (;;) {
-    const cells = (lines[at + records.length] ?? "").slice(0, 4_000).match(/[^\s,;|"]+/g) ?? [];
-    if (cells.length !== columns.length || /[{}$#]/.test(cells[0] ?? "")) break;
-    records.push(Object.fromEntries(columns.map((column, cell) => [column, cells[cell]])));
-  }
-  const next = at + records.length;
-  const isEnd = (lines[next] ?? "") === "" || promptOf(lines[next] ?? "") !== undefined;
-  return next === at ? undefined : { records, next, unread: isEnd ? [] : [next] };
+): Table | undefined {
+  const { records, next } = rowsFrom(lines, at, (line) => {
+    const cells = line.match(/[^\s,;|"]+/g) ?? [];
+    const isJsonOrPrompt = /[{}$#]/.test(cells[0] ?? "");
+    return cells.length === columns.length && !isJsonOrPrompt ? rowOf(columns, cells) : undefined;
+  });
+  if (records.length === 0) return undefined;
+  const after = lines[next] ?? "";
+  return { records, next, unread: after === "" || isPrompt(after) ? [] : [next] };
 }
 
-/** What programs print for each member, as in memberlist's README, perhaps through Go's logger. */
+/** `Member: NAME ADDRESS` as in memberlist's README, or a Go struct. Go's logger may put a time before either. */
 const PRINTED = /^[\d/:. ]{0,30}(?:member: (\S+) \(?(\d[\d.:]+)\)?|(?:\w+:? )?&?[\w.]*(\{.*\}),?)$/i;
+const MAY_BE_PRINTED = /^[^{]{0,60}(?:\{\W?Name|member: )/i;
 
-/** Other output may stand between two of them. */
-const PRINTED_APART_MAX = 5;
+/** Other output may interrupt the members. One more within this many lines makes the list incomplete. */
+const LOOKAHEAD_LINES = 5;
 
-export function readPrinted(lines: readonly string[], at: number): HeadedTable | undefined {
+/** The members that a program printed, one in each line. A single member is no list. */
+export function readPrinted(lines: readonly string[], at: number): Table | undefined {
   const { records, next } = rowsFrom(lines, at, (line) => {
     const [, name, address, value] = PRINTED.exec(line) ?? [];
     const record = value === undefined ? undefined : readNotation(value).value;
@@ -53,72 +62,102 @@ export function readPrinted(lines: readonly string[], at: number): HeadedTable |
     return name === undefined ? undefined : { name, address, state: "alive", tags: null };
   });
   if (records.length === 0) return undefined;
-  const below = lines.slice(next, next + PRINTED_APART_MAX);
-  const more = below.findIndex(
-    (line) => promptOf(line) !== undefined || /^[^{]{0,60}(?:\{\W?Name|member: )/i.test(line),
-  );
-  const unread = more < 0 || promptOf(below[more] ?? "") !== undefined ? [] : [next + more];
-  return records.length + unread.length < 2 ? undefined : { records, next, unread };
+  for (const [offset, line] of lines.slice(next, next + LOOKAHEAD_LINES).entries()) {
+    if (isPrompt(line)) break;
+    if (MAY_BE_PRINTED.test(line)) return { records, next, unread: [next + offset] };
+  }
+  return records.length > 1 ? { records, next, unread: [] } : undefined;
 }
 
-/** Name, address, role and datacenter, as `jq` prints them. Nothing shows whom it left out. */
+/** Name, address, role and datacenter, as `jq` prints them. Nothing shows which members its filter left out. */
 const PICKED = /^(\S+)\s+(\d[\d.:]+)\s+(consul|node|server|client)\s+([\w-]+)$/;
 
-export function readPicked(lines: readonly string[], at: number): Omit<HeadedTable, "unread"> {
+export function readPicked(lines: readonly string[], at: number): Rows {
   return rowsFrom(lines, at, (line) => {
     const [, name, address, role, dc] = PICKED.exec(line) ?? [];
     return name === undefined || STATE_CELL.test(dc ?? "") ? undefined : { name, address, role, dc };
   });
 }
 
-function rowsFrom(
-  lines: readonly string[],
-  at: number,
-  recordOf: (line: string) => HeadedTable["records"][number] | undefined,
-): Omit<HeadedTable, "unread"> {
-  const records: HeadedTable["records"][number][] = [];
-  for (;;) {
-    const record = recordOf((lines[at + records.length] ?? "").slice(0, 4_000));
-    if (record === undefined) return { records, next: at + records.length };
+/** Reads up to the first line that `parse` refuses. */
+function rowsFrom(lines: readonly string[], at: number, parse: (line: string) => Row | undefined): Rows {
+  const records: Row[] = [];
+  for (let next = at; ; next += 1) {
+    const record = parse((lines[next] ?? "").slice(0, LINE_CHARS_MAX));
+    if (record === undefined) return { records, next };
     records.push(record);
   }
 }
 
-export function readHeadedTable(lines: readonly string[], at: number): HeadedTable | undefined {
+/** Any table whose header has a name, an address, and a column of `KIND`. */
+export function readHeadedTable(lines: readonly string[], at: number): Table | undefined {
   const header = (lines[at] ?? "").slice(0, 1_000);
-  if (!/addr|\bip\b/i.test(header)) return undefined;
-  // PowerShell underlines each column, and may leave a single space between two.
-  const ruler = /^-+(?: +-+){2,} *$/.exec(lines[at + 1] ?? "")?.[0] ?? "";
-  const starts = cellsOf(header).map(({ start }) => start);
-  if (ruler !== "") starts.splice(0, Infinity, ...[...ruler.matchAll(/-+/g)].map(({ index }) => index));
-  const columns = header.includes("\t") ? splitAtTabs(header) : splitAt(header, starts);
-  if (![NAME, ADDRESS, KIND].every((column) => columns.some((text) => column.test(text)))) return undefined;
-  // `awk` and `cut` leave single spaces. So does a sentence, but it has other words too.
-  const isNarrow = ruler === "" && !hasColumns(header);
-  if (isNarrow && !columns.every((text) => [NAME, ADDRESS, KIND].some((one) => one.test(text))))
-    return undefined;
-  const records: Record<string, unknown>[] = [];
+  const layout = layoutOf(header, lines[at + 1] ?? "");
+  if (layout === undefined) return undefined;
+  const { columns, hasRuler } = layout;
+  const records: Row[] = [];
   const unread: number[] = [];
-  let next = at + (ruler === "" ? 1 : 2);
+  let next = at + (hasRuler ? 2 : 1);
   for (let index = next; index < lines.length; index += 1) {
-    const line = (lines[index] ?? "").slice(0, 4_000);
+    const line = (lines[index] ?? "").slice(0, LINE_CHARS_MAX);
     if (line.trim() === "") continue;
-    if (promptOf(line) !== undefined || isRemark(line) || line === header) break;
-    const cells = isNarrow
-      ? line.trim().split(/\s+/)
-      : header.includes("\t")
-        ? splitAtTabs(line)
-        : splitAt(line, starts);
-    const isRow = isNarrow
-      ? cells.length === columns.length
-      : cells.filter((text) => text !== "").length > 1 && (hasColumns(line) || ruler !== "");
-    if (!isRow && (next !== index || !mayBeRow(line, "columns") || line.includes(": "))) break;
-    if (isRow) records.push(Object.fromEntries(columns.map((column, cell) => [column, cells[cell] ?? ""])));
-    else unread.push(index);
+    if (isPrompt(line) || isRemark(line) || line === header) break;
+    const cells = cellsOfRow(line, layout);
+    const followsBlankLine = index > next;
+    if (cells !== undefined) records.push(rowOf(columns, cells));
+    else if (!followsBlankLine && mayBeDamagedRow(line)) unread.push(index);
+    else break;
     next = index + 1;
   }
   const isOfNomadClients = columns.includes("Drain") || columns.includes("Eligibility");
   return { records, unread, next, isOfNomadClients };
+}
+
+interface Layout {
+  readonly columns: readonly string[];
+  /** PowerShell underlines each column, and may leave a single space between two. */
+  readonly hasRuler: boolean;
+  /** `awk` and `cut` leave single spaces between the cells. */
+  readonly isNarrow: boolean;
+  readonly split: (line: string) => string[];
+}
+
+function layoutOf(header: string, below: string): Layout | undefined {
+  if (!/addr|\bip\b/i.test(header)) return undefined;
+  const hasRuler = /^-+(?: +-+){2,} *$/.test(below);
+  const starts = hasRuler
+    ? [...below.matchAll(/-+/g)].map(({ index }) => index)
+    : cellsOf(header).map(({ start }) => start);
+  const split = header.includes("\t") ? splitAtTabs : (line: string) => splitAt(line, starts);
+  const columns = split(header);
+  if (!REQUIRED_COLUMNS.every((pattern) => columns.some((text) => pattern.test(text)))) return undefined;
+  const isNarrow = !hasRuler && !hasColumns(header);
+  const hasOtherWords = columns.some((text) => !REQUIRED_COLUMNS.some((pattern) => pattern.test(text)));
+  const isSentence = isNarrow && hasOtherWords;
+  return isSentence ? undefined : { columns, hasRuler, isNarrow, split };
+}
+
+/** Undefined if the line isn't a row of this table. */
+function cellsOfRow(line: string, { columns, hasRuler, isNarrow, split }: Layout): string[] | undefined {
+  if (isNarrow) {
+    const words = line.trim().split(/\s+/);
+    return words.length === columns.length ? words : undefined;
+  }
+  if (!hasRuler && !hasColumns(line)) return undefined;
+  const cells = split(line);
+  return cells.filter((text) => text !== "").length > 1 ? cells : undefined;
+}
+
+function mayBeDamagedRow(line: string): boolean {
+  return mayBeRow(line, "columns") && !line.includes(": ");
+}
+
+function rowOf(columns: readonly string[], cells: readonly string[]): Row {
+  return Object.fromEntries(columns.map((column, index) => [column, cells[index] ?? ""]));
+}
+
+function isPrompt(line: string): boolean {
+  return promptOf(line) !== undefined;
 }
 
 function splitAtTabs(line: string): string[] {
