@@ -2,7 +2,7 @@
 
 /** The optional parts of the engine: their folders, and the files of `io` that only they need. */
 const OPTIONAL_PARTS = {
-  linter: "lint/|io/files/(workspaceFiles|baseCommit|whoChanged|rulePages)",
+  linter: "lint/|io/files/(workspaceFiles|git|baseCommit|whoChanged|rulePages)",
   separation: "remediate/|io/files/(runbookFolder|confirmedAccess)|io/network/readAgents",
   simulation: "simulate/",
   recordings: "observe/recording/|io/files/(recordings|playedRecording)",
