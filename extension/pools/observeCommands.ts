@@ -1,4 +1,4 @@
-/** *Observe Pool…*, for a new address or for a pool that this window knows, and its older names. */
+/** The command *Observe Pool…* and its aliases. It takes a new address, or a pool that this window knows. */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS } from "../../webview/protocol.ts";
@@ -15,52 +15,49 @@ import { noPool, type PoolArgument } from "./poolPick.ts";
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {
   const { sessions, statuses, secrets, linting, clusters } = services;
-  const ask = (known?: KnownPool): Promise<string | undefined> =>
+  const askAndObserve = (known?: KnownPool): Promise<string | undefined> =>
     observePool(sessions, secrets, workspaceSeeds(linting.fleet), known, known !== undefined);
-  const idle = (poolId: string | undefined): KnownPool | undefined =>
+  const stoppedPool = (poolId: string | undefined): KnownPool | undefined =>
     sessions.ownPools().find(({ id }) => id === poolId && sessions.get(id)?.hasEnded !== false);
 
   const observeAgain = async (poolId: string): Promise<string | undefined> => {
     const session = sessions.get(poolId);
     if (session?.isStuck === true) return observePool(sessions, secrets, [], session.pool);
-    // A pool that is observed already lacks some access, which another address may give.
-    if (session?.hasEnded === false) return ask();
+    // For a running pool, the user wants more access, so ask for another address.
+    if (session?.hasEnded === false) return askAndObserve();
     const ofCluster = await clusters.observeAgain(poolId);
     if (ofCluster !== undefined) return ofCluster;
-    const pool = idle(poolId);
+    const pool = stoppedPool(poolId);
     if (pool === undefined) throw noPool(t`This pool was removed, or its test cluster is gone.`);
     // Ranges from a workspace's settings or another extension are confirmed each time.
-    if (sessions.originOf(poolId) !== undefined || !(await secrets.isSettled(poolId))) return ask(pool);
+    if (sessions.originOf(poolId) !== undefined || !(await secrets.isSettled(poolId)))
+      return askAndObserve(pool);
     await sessions.attach(pool);
     return poolId;
   };
 
-  /** Only its first answer shows whether a pool belongs to a cluster that is observed already. */
-  const mainOf = async (poolId: string): Promise<string> => {
-    const session = sessions.get(poolId);
-    if (session?.role !== "guest" || sessions.list().length === 1) return poolId;
-    await session.settled();
-    statuses.renew();
-    return statuses.get(poolId)?.partOf ?? poolId;
-  };
-
-  const show = async (observed: string | undefined, isWanted = false): Promise<string | undefined> => {
+  const show = async (
+    observed: string | undefined,
+    { mayCoverFile = false } = {},
+  ): Promise<string | undefined> => {
     if (observed === undefined) return undefined;
-    const poolId = await mainOf(observed);
+    const poolId = await mainPoolOf(services, observed);
     // Revealing a row of a hidden view would open the side bar.
     if (tree.view.visible) void tree.reveal(poolId, { select: false });
     const isFileInFront =
       vscode.window.tabGroups.activeTabGroup.activeTab?.input instanceof vscode.TabInputText;
-    if (isWanted || !isFileInFront) await dashboards.open(poolId);
+    if (mayCoverFile || !isFileInFront) await dashboards.open(poolId);
     return observed;
   };
 
   onCommand(COMMANDS.observePool, async (about?: PoolArgument & { readonly asksVia?: boolean }) => {
     const unreached = about?.asksVia === true ? sessions.get(namedId(about.poolId)) : undefined;
-    if (unreached !== undefined) return show(await observeThroughBastion(services, unreached), true);
-    // The button in the view's title gets the row that happens to have the focus.
+    if (unreached !== undefined)
+      return show(await observeThroughBastion(services, unreached), { mayCoverFile: true });
+    // VS Code passes the focused row to the button in the view's title, which always means a new pool.
     const isNew = about === undefined || "contextValue" in about || ["", ALL_POOLS].includes(about.poolId);
-    return isNew ? show(await ask()) : show(await observeAgain(namedId(about.poolId)), true);
+    if (isNew) return show(await askAndObserve());
+    return show(await observeAgain(namedId(about.poolId)), { mayCoverFile: true });
   });
   // With `ranges`, the user has clicked a label that names them.
   onCommand(INCLUDE_MEMBERS, ({ poolId, ranges }: PoolArgument & { readonly ranges?: readonly string[] }) => {
@@ -69,6 +66,17 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     const offered = ranges.filter((range) => leftOut.includes(range));
     return offered.length === 0 ? undefined : sessions.allow(poolId, offered);
   });
-  onCommand(COMMANDS.addPool, async () => show(await ask()));
-  onCommand(COMMANDS.checkPool, async (about?: PoolArgument) => show(await ask(idle(about?.poolId))));
+  onCommand(COMMANDS.addPool, async () => show(await askAndObserve()));
+  onCommand(COMMANDS.checkPool, async (about?: PoolArgument) =>
+    show(await askAndObserve(stoppedPool(about?.poolId))),
+  );
+}
+
+/** The pool whose dashboard shows this one. That is known only after this pool's first answer. */
+async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Promise<string> {
+  const session = sessions.get(poolId);
+  if (session?.role !== "guest" || sessions.list().length === 1) return poolId;
+  await session.settled();
+  statuses.renew();
+  return statuses.get(poolId)?.partOf ?? poolId;
 }

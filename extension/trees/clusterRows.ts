@@ -13,11 +13,11 @@ export interface ClusterFacts {
   readonly isRunning: boolean;
 }
 
-/** `observed`: the row that it would have if it were real. */
+/** `observed`: the row that a real cluster with these pools would have. */
 export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): TreeRow {
   const { name, status, failure, isRunning } = facts;
   const state = !isRunning ? "stopped" : (status?.state ?? "starting");
-  // With the id that it has while it runs, VS Code would keep the row collapsed then.
+  // VS Code remembers by id that a row was collapsed. An idle row has its own id, so the running row starts expanded.
   const row = { id: `${name}/idle`, label: name, icon: "cluster", poolId: "", cluster: name } as const;
   const contextValue = `cluster.${state}.${status?.runs ?? "sockets"}`;
   if (!isRunning) {
@@ -32,21 +32,26 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
     };
   }
   if (status === undefined) return { ...row, contextValue, description: t`test cluster · starting …` };
-  const below = (key: string, label: string, description: string, icon: RowIcon): TreeRow => ({
-    ...{ ...row, label, description, icon },
+  const childRow = (key: string, label: string, description: string, icon: RowIcon): TreeRow => ({
+    ...row,
+    label,
+    description,
+    icon,
     id: `${name}/${key}`,
     contextValue: icon,
   });
   const faults = status.faults.map(({ id, text, untilMs, sinceMs }) => {
     const seconds = Math.round(((untilMs ?? 0) - sinceMs) / 1_000);
     const lasting = untilMs === undefined ? t`until you clear it` : t`for ${seconds} s`;
-    return { ...below(`fault/${id}`, text, lasting, "fault"), fault: id };
+    return { ...childRow(`fault/${id}`, text, lasting, "fault"), fault: id };
   });
   const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
   const description =
     observed === undefined ? size : `${observed.description} · ${t`test cluster`} ${paceOf(status)}`;
   return {
-    ...{ ...row, contextValue, description },
+    ...row,
+    contextValue,
+    description,
     id: name,
     expansion: "expanded",
     click: [CLUSTER_COMMANDS.dashboard, { cluster: name }],

@@ -6,7 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { jsonText } from "../../base/json.ts";
 import { parseAssertion, type Assertion } from "../../observe/recording/assertion.ts";
 import { Replay } from "../../observe/recording/replay.ts";
-import { MEMBER_STATES, type PoolView } from "../../view/view.ts";
+import { countStates, type PoolView } from "../../view/view.ts";
 import { openRecording } from "../../io/files/recordings.ts";
 import { eventText, verdictJson } from "../poolOutput.ts";
 import { exitWith, warn, untilStopped } from "../terminal.ts";
@@ -95,7 +95,8 @@ async function play(
 ): Promise<boolean> {
   const stop = new AbortController();
   void stopped.then(() => stop.abort());
-  let [shownMs, steps] = [replay.snapshot().atMs, 0];
+  let shownMs = replay.snapshot().atMs;
+  let steps = 0;
   for (const assertion of assertions) assertion.handleView(replay.snapshot());
   for (let nextMs = replay.nextMs; nextMs !== undefined; nextMs = replay.nextMs) {
     steps += 1;
@@ -108,6 +109,7 @@ async function play(
     replay.moveTo(shownMs);
     const events = replay.takeEvents();
     for (const event of events) print(eventText(event, output));
+    // Nothing here needs the deltas, so drop them.
     while (replay.takeDelta() !== undefined) continue;
     if (assertions.length === 0) continue;
     const view = replay.snapshot();
@@ -125,18 +127,15 @@ function print(line: string): void {
 
 /** The end of a recording in one line: the number of members in each state. */
 function countsLine(view: PoolView, output: "json" | "text"): string {
-  const { columns, count, atMs, findings } = view;
-  const counts = MEMBER_STATES.map((state, code) => ({
-    state,
-    members: columns.state.subarray(0, count).filter((each) => each === code).length,
-  })).filter(({ members }) => members > 0);
+  const { atMs, findings } = view;
+  const counts = Object.entries(countStates(view)).filter(([, members]) => members > 0);
   const time = new Date(atMs).toISOString();
   if (output === "json") {
-    const states = Object.fromEntries(counts.map(({ state, members }) => [state, members]));
+    const states = Object.fromEntries(counts);
     return jsonText({
       version: 1,
       end: { time, states, findings: findings.length, ...verdictJson(poolVerdict(view)) },
     });
   }
-  return `${time}  end  ${counts.map(({ state, members }) => `${members} ${state}`).join(", ")}`;
+  return `${time}  end  ${counts.map(([state, members]) => `${members} ${state}`).join(", ")}`;
 }

@@ -1,4 +1,4 @@
-/** The layers above connections, the lowest first: join, election or ring, requests. */
+/** What logs show to fail above the network, lowest layer first: the join, the election or ring, requests. */
 import { msg } from "../../base/message.ts";
 import { CONSUL } from "../../base/products.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
@@ -6,7 +6,7 @@ import { failedWith, roleOf, type Failure } from "../evidence/failure.ts";
 import { aboutFailures, quoted, type Detection, type Detector } from "../verdict/finding.ts";
 import { mainProgram, type Pools } from "../verdict/pools.ts";
 
-/** Those of one kind become one finding, with the first sentence. */
+/** An error, its kind of finding, and its sentence. Of two rows with one kind, the first gives the sentence. */
 const STATES = [
   ["noPeers", "noLeader", msg`This server has no Raft peers, so it elects no leader.`],
   ["noLeader", "noLeader", msg`The servers have no leader, so nothing can be written.`],
@@ -29,23 +29,23 @@ function isNamedCause({ severity, shows }: LoggedWarning): boolean {
 
 export const failedWork: Detector = {
   inAll(all) {
-    const { failures, warnings } = all.evidence;
-    const errors = warnings.filter(({ severity }) => severity === "error");
-    const effects = new Set(warnings.flatMap(({ id, shows }) => (shows === "effect" ? [id] : [])));
-    const other = errors.find(({ id }) => failures.length === 0 || !effects.has(id));
+    const { failures } = all.evidence;
     const failed = (...kinds: Failure["error"][]): Failure[] => failedWith(failures, ...kinds);
     const isOfApi = (failure: Failure): boolean => roleOf(failure) === "api" && failure.purpose !== "rpc";
+    const cut = failed("cut").filter((one) => !isOfApi(one));
+    // A refused certificate explains a cut connection, and an unreachable address a failed join.
+    const hasTlsError = failed("expired", "wrongName", "untrusted", "noTls").length > 0;
+    const isUnreachable = failed("noName", "noResolver", "refused", "noAnswer").length > 0;
     return [
-      // An end that refuses a key or a certificate cuts the connection too.
-      failed("expired", "wrongName", "untrusted", "noTls").length > 0
+      hasTlsError
         ? undefined
         : aboutFailures(
             "connectionCut",
-            failed("cut").filter((one) => !isOfApi(one)),
+            cut,
             (_, hosts) => msg`Connections to ${hosts} are accepted, and then cut.`,
           ),
       aboutApi(failed("refused", "noAnswer", "cut").filter(isOfApi), all),
-      failed("noName", "noResolver", "refused", "noAnswer").length > 0
+      isUnreachable
         ? undefined
         : aboutFailures("joinFailed", failed("notJoined"), () => msg`This agent hasn't joined its cluster.`),
       ...STATES.map(([error, kind, sentence]) =>
@@ -57,10 +57,19 @@ export const failedWork: Detector = {
         ({ to }) =>
           msg`A client asks for ${to || msg`a datacenter or region`}, of which these servers know no live server.`,
       ),
-      other === undefined || warnings.some(isNamedCause) ? undefined : logged(other),
+      otherError(all),
     ].filter((found) => found !== undefined);
   },
 };
+
+/** The first logged error that isn't just the effect of a failure, unless a line names the cause. */
+function otherError({ evidence: { failures, warnings } }: Pools): Detection | undefined {
+  if (warnings.some(isNamedCause)) return undefined;
+  const errors = warnings.filter(({ severity }) => severity === "error");
+  const effects = new Set(warnings.flatMap(({ id, shows }) => (shows === "effect" ? [id] : [])));
+  const other = errors.find(({ id }) => failures.length === 0 || !effects.has(id));
+  return other && logged(other);
+}
 
 /** The port shows whose API was called: Nomad asks Consul for its servers. */
 function aboutApi(calls: readonly Failure[], all: Pools): Detection | undefined {

@@ -44,12 +44,14 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[]
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
   const inLogs =
     all.lanes.length > 0 ? [] : logs.filter((log) => log.hasStart && !log.isOutdated).map(listingInLog);
-  const [first = inLogs, ...others] = comparisons(lists, all);
+  // Each group of lists is judged apart. The other signals go with the first, so that they count once.
+  const [firstGroup, ...otherGroups] = comparisons(lists, all);
+  const listings = firstGroup ?? inLogs;
   const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence.raft);
   if (poolType === "lan") states.push(...statesInLogs(all.evidence));
   return [
-    ...findCauses({ ...pool, signals: [...pool.signals, ...first, ...states] }),
-    ...others.flatMap((signals) => findCauses({ ...pool, signals })),
+    ...findCauses({ ...pool, signals: [...pool.signals, ...listings, ...states] }),
+    ...otherGroups.flatMap((signals) => findCauses({ ...pool, signals })),
   ];
 }
 

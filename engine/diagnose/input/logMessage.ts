@@ -16,19 +16,19 @@ export interface Reading extends Meaning {
   readonly facts: readonly BareFact[];
   readonly symptom: BareSymptom | undefined;
   readonly turns: readonly Turn[];
-  /** The other agent that it is about, "" if it names none. */
+  /** The other agent that the message is about; "" for none. */
   readonly peer: string;
   readonly initialPeers?: readonly RaftPeer[] | undefined;
   /** The agent's own `ip:port` for Raft and its name, where the message has them; else "". */
   readonly ownAddress: string;
   readonly ownName: string;
-  /** An agent writes it only when it starts. */
+  /** Only a starting agent writes this message. */
   readonly isStart: boolean;
-  /** Members and gossip addresses that it names in passing. */
+  /** Members and gossip addresses that the message names in passing. */
   readonly mentioned: readonly string[];
-  /** It may be about a member, but not in words that we know, or its end is missing. */
+  /** The message may be about a member, but its words are unknown or cut off. */
   readonly isUnread: boolean;
-  /** It ends with a pager's mark, or inside of a quoted value. */
+  /** The message ends with a pager's mark, or inside of a quoted value. */
   readonly looksTruncated: boolean;
 }
 
@@ -86,7 +86,7 @@ const NOTHING = {
 
 const countedOnly = memoize((of: CatalogEntry): Reading => ({ ...NOTHING, match: { of, names: {} } }));
 
-/** An agent writes to the catalog only through a leader. */
+/** `Synced …` proves that there is a leader, because every write to Consul's catalog needs one. */
 const synced = memoize((of: CatalogEntry): Reading => ({
   ...countedOnly(of),
   initialPeers: [],
@@ -154,7 +154,7 @@ function findMentions(text: string): string[] {
   return [...text.matchAll(MENTION)].map(([, name, ip = ""]) => name ?? ip);
 }
 
-/** Reads a message of this line, and doubts what the line's damage may have changed. */
+/** Like `readMessage`, but drops the facts that a truncated or misquoted line may have changed. */
 export function readLogMessage({ text, level }: LogLine, line: Line): Reading {
   let reading = readMessage(text);
   if (reading.looksTruncated || (line.isTruncated && line.text.endsWith(text))) {
@@ -171,7 +171,7 @@ export function readLogMessage({ text, level }: LogLine, line: Line): Reading {
   return hasMoreEvents(line.text, line.messages.length) ? { ...reading, isUnread: true } : reading;
 }
 
-/** A fact holds for a truncated message only if a longer message would give the same. */
+/** `10.0.0.1` may be the start of `10.0.0.10`, so facts count only if one more character wouldn't change them. */
 function factsOfTruncated(text: string): readonly BareFact[] {
   const left = text.replace(TRUNCATION_MARK, "");
   const { facts } = readMessage(left);
@@ -213,7 +213,7 @@ const CONTINUATION_LINES_MAX = 200;
 const NO_LINES: readonly string[] = [];
 /** A tab and text, a single quote character, `  error=`, `  | text`. */
 const CONTINUED = /^(?:\t| {2}[\w-]+=$| {2}\|| *"$)/;
-/** The same where a prefix took the spaces with it. */
+/** The same after an envelope was removed, and the indentation with it. */
 const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$)/;
 
 /**
@@ -225,6 +225,7 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
   if (lines[at + 1]?.messages[0]?.level) return NO_LINES;
   const above = lines[at]?.text ?? "";
   const below: string[] = [];
+  // Blank lines count only if the message continues after them.
   let count = 0;
   for (let line = lines[at + 1]; line !== undefined; line = lines[at + 1 + below.length]) {
     if (line.messages[0]?.level || below.length === CONTINUATION_LINES_MAX) break;
