@@ -141,7 +141,8 @@ export class TestCluster {
   /** `act`: what the step's button does. */
   setGuide(guide: Guide, act: () => Promise<void>): void {
     const isNew = JSON.stringify(guide) !== JSON.stringify(this.guide);
-    [this.guide, this.act] = [guide, act];
+    this.guide = guide;
+    this.act = act;
     if (isNew) this.onChange();
   }
 

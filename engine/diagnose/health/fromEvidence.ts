@@ -154,7 +154,11 @@ function busiestStretch(symptoms: readonly Symptom[]): readonly Symptom[] {
   for (const [end, { atMs = 0 }] of symptoms.entries()) {
     count += weight(end);
     for (; Math.abs(atMs - (symptoms[start]?.atMs ?? atMs)) > STRETCH_MS; start += 1) count -= weight(start);
-    if (count >= bestCount) [bestCount, bestStart, bestEnd] = [count, start, end + 1];
+    if (count >= bestCount) {
+      bestCount = count;
+      bestStart = start;
+      bestEnd = end + 1;
+    }
   }
   return symptoms.slice(bestStart, bestEnd);
 }

@@ -248,7 +248,8 @@ export class EvidenceBuilder {
   /** The first list after a command is its output. Loose rows that begin with a known list are two lists. */
   private closeTable(): void {
     const { members, peers } = this;
-    [this.members, this.peers] = [undefined, undefined];
+    this.members = undefined;
+    this.peers = undefined;
     if (peers !== undefined)
       this.keepRaft({
         from: this.place(peers.first.number, peers.lastNumber),

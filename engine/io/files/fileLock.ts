@@ -36,7 +36,8 @@ async function acquire(lock: string): Promise<void> {
     // Retries are counted, because the clocks of two machines that share a folder may differ.
     const stats = statSync(lock, { throwIfNoEntry: false });
     const current = `${stats?.ino} ${stats?.mtimeMs}`;
-    [holder, retries] = [current, current === holder ? retries + 1 : 0];
+    retries = current === holder ? retries + 1 : 0;
+    holder = current;
     if (retries >= ABANDONED_RETRIES) unlock(lock);
     else await sleep(RETRY_MS);
   }

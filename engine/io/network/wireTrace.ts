@@ -28,7 +28,9 @@ export class WireTrace {
     const second = Math.floor(this.clock() / 1_000);
     if (second !== this.second) {
       if (this.skipped > 0) this.notify(t`… ${this.skipped} more are not shown`);
-      [this.second, this.lines, this.skipped] = [second, 0, 0];
+      this.second = second;
+      this.lines = 0;
+      this.skipped = 0;
     }
     if (this.lines >= LINES_PER_SECOND_MAX) {
       this.skipped += 1;

@@ -49,7 +49,10 @@ export function closestName(
     // Names that differ much in length take at least that many changes.
     if (Math.abs(candidate.length - text.length) >= bestChanges) continue;
     const changes = changesBetween(written, candidate.toLowerCase());
-    if (changes < bestChanges) [best, bestChanges] = [candidate, changes];
+    if (changes < bestChanges) {
+      best = candidate;
+      bestChanges = changes;
+    }
   }
   return best;
 }

@@ -105,7 +105,10 @@ export class ReadingAllowance {
   private opened = 0;
 
   take(now: Instant): boolean {
-    if (now >= this.since + 1_000) [this.since, this.opened] = [now, 0];
+    if (now >= this.since + 1_000) {
+      this.since = now;
+      this.opened = 0;
+    }
     this.opened += 1;
     return this.opened <= OPENED_PER_SECOND_MAX;
   }

@@ -253,7 +253,10 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
 
   private askForState(stream: StreamId, out: Outbox<GuestEvent>): void {
     const pending = this.pendingAnswers.get(stream);
-    if (pending !== undefined) [pending.isOpen, pending.openDueAt] = [true, NEVER];
+    if (pending !== undefined) {
+      pending.isOpen = true;
+      pending.openDueAt = NEVER;
+    }
     this.transport.ask(stream, out);
   }
 

@@ -201,7 +201,9 @@ export class ReadSchedule {
   answered({ text }: Endpoint, bytes: number): void {
     const one = this.asked.get(text);
     if (one !== undefined) Object.assign(one, { hasAnswered: true, failures: 0, hasFailedExtra: false });
-    [this.misses, this.lastResponder, this.listBytes] = [0, one, bytes];
+    this.misses = 0;
+    this.lastResponder = one;
+    this.listBytes = bytes;
     this.needsStandIn = false;
   }
 
@@ -214,7 +216,9 @@ export class ReadSchedule {
     if (isExtra) one.hasFailedExtra = true;
     else {
       if (one.isHealthy) this.hint(now);
-      [one.turnAt, one.failures, this.misses] = [now, one.failures + 1, this.misses + 1];
+      one.turnAt = now;
+      one.failures += 1;
+      this.misses += 1;
     }
   }
 }

@@ -111,7 +111,9 @@ export class ViewTable {
     const textOf = (id = 0): string => old[id] ?? "";
     const sets = new Map<number, number>();
     const texts = textColumns(columns);
-    [this.strings, this.tagSets, this.tagSetIds] = [new StringTable(), [[]], new Map([["", 0]])];
+    this.strings = new StringTable();
+    this.tagSets = [[]];
+    this.tagSetIds = new Map([["", 0]]);
     for (let id = 0; id < count; id += 1) {
       for (const column of texts) column[id] = this.strings.id(textOf(column[id]));
       const set = columns.tags[id] ?? 0;

@@ -27,12 +27,10 @@ export class LineDecoder {
   /** An independent decoder that continues from the same position. */
   copy(): LineDecoder {
     const copy = new LineDecoder();
-    [copy.revision, copy.count, copy.texts, copy.tagSets] = [
-      this.revision,
-      this.count,
-      this.texts,
-      this.tagSets,
-    ];
+    copy.revision = this.revision;
+    copy.count = this.count;
+    copy.texts = this.texts;
+    copy.tagSets = this.tagSets;
     copy.answers = this.answers;
     return copy;
   }
@@ -40,7 +38,9 @@ export class LineDecoder {
   view(line: ViewLine): Result<PoolView, string> {
     const { columns, vantages: reporters, coordinates, info, raft, atMs, count, strings, tagSets } = line;
     this.answers = new Map();
-    [this.count, this.texts, this.tagSets] = [line.count, line.strings.length, line.tagSets.length];
+    this.count = line.count;
+    this.texts = line.strings.length;
+    this.tagSets = line.tagSets.length;
     const wrong =
       this.wrongTagSets(line.tagSets) ??
       this.wrongColumns(columns, line.count, line.count) ??
@@ -82,7 +82,8 @@ export class LineDecoder {
     } = line;
     const added = line.count - this.count;
     if (added < 0 || added > ids.length) return fail(t`${line.count} members after ${this.count}`);
-    [this.count, this.texts] = [line.count, this.texts + strings.length];
+    this.count = line.count;
+    this.texts += strings.length;
     this.tagSets += tagSets.length;
     const wrong =
       this.wrongTagSets(tagSets) ??

@@ -103,7 +103,11 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
     if (staying === sent) return;
     for (let done = staying; done < sent; done += 1) ranks.pop();
     for (const rank of sentRanks.slice(staying, sent)) this.finish(slotOf(rank));
-    if (ranks.length === 0) [this.messages, this.bySubject, this.onFinished] = [[], undefined, undefined];
+    if (ranks.length === 0) {
+      this.messages = [];
+      this.bySubject = undefined;
+      this.onFinished = undefined;
+    }
   }
 
   private remove(slot: number): void {

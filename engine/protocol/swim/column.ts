@@ -78,7 +78,9 @@ export class SharedColumn {
     positions.set(index, position);
     own[position] = value;
     if (position * CELLS_A_DIFFERENCE <= this.cells.length) return;
-    [this.cells, this.shared, this.own] = [this.cells.slice(), undefined, []];
+    this.cells = this.cells.slice();
+    this.shared = undefined;
+    this.own = [];
     own.forEach((changed, at) => this.set(indices[at] ?? 0, changed));
   }
 

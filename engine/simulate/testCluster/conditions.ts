@@ -52,7 +52,9 @@ export function throttleCondition(
     isSo: () => {
       const { now } = cluster.runtime;
       if (!hasChanged || now - lookedAt < CHECK_MS_PER_MEMBER * cluster.agents.length) return answer;
-      [hasChanged, lookedAt, answer] = [false, now, isSo(cluster)];
+      hasChanged = false;
+      lookedAt = now;
+      answer = isSo(cluster);
       return answer;
     },
   };

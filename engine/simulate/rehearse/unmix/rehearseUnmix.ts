@@ -182,7 +182,10 @@ class Performance {
       const board = runbookStatus(this.journal, seen, this.nowMs);
       const { current, alarm } = board;
       if (current === undefined) return this.end(seen);
-      if (current.id !== before) [before, stepAt] = [current.id, this.nowMs];
+      if (current.id !== before) {
+        before = current.id;
+        stepAt = this.nowMs;
+      }
       alarmAt = alarm === "" ? undefined : (alarmAt ?? this.nowMs);
       if (alarmAt !== undefined && this.nowMs - alarmAt > ALARM_MS) return this.result(false, alarm);
       const longestMs = (current.window?.(this.journal).toMs ?? 0) + PATIENCE_MS;
