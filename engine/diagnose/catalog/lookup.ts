@@ -41,7 +41,7 @@ export function findFrequentEntry(message: string): CatalogEntry | undefined {
   return frequentByInitial(message.charAt(0)).find(({ line }) => line.test(message));
 }
 
-export function findCauses(message: string): Match<Cause>[] {
+export function matchCauses(message: string): Match<Cause>[] {
   const found: Match<Cause>[] = [];
   for (const of of CAUSES) {
     const match = of.words.exec(message);

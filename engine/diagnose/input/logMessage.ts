@@ -3,7 +3,7 @@ import { copyText, memoize, memoizeByText } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/servers.ts";
 import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
 import { poolTypeNamed } from "../catalog/facts.ts";
-import { factOf, findCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
+import { factOf, matchCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
 import { symptomOf, type BareSymptom } from "../catalog/symptoms.ts";
 import { peerIn, turnsOf, type Turn } from "../catalog/turns.ts";
 import { openContinuation } from "./envelope.ts";
@@ -108,7 +108,7 @@ function readAnew(message: string): Reading {
   const { text, more } = splitMessage(message);
   const whole = [text, ...more].join("\n");
   const match = findEntry(text);
-  const causes = findCauses(whole);
+  const causes = matchCauses(whole);
   const fact = factOf(text, match);
   const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
   const turns = turnsOf(text, facts);
