@@ -9,7 +9,7 @@ import { ipOf } from "../evidence/raft.ts";
 import type { Block } from "./block.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { timeIn } from "./logLine.ts";
-import type { Reading } from "./logMessage.ts";
+import type { ParsedMessage } from "./logMessage.ts";
 
 /** `serf`: Serf wrote the line, alone or inside of Consul or Nomad. */
 type Writer = AgentLog["program"] | "serf";
@@ -80,27 +80,27 @@ export class AgentLogs {
   }
 
   /** `agent` is the one that the text named before, "" if none. `isPartial`: a command picked the lines. */
-  add(message: LogLine, reading: Reading, cursor: Cursor, agent: string, isPartial: boolean): void {
+  add(message: LogLine, parsed: ParsedMessage, cursor: Cursor, agent: string, isPartial: boolean): void {
     const { host, product, poolType } = message;
     const { number, text } = cursor.line;
     const log = this.logOf(host, agent);
     if (log.program !== "serf") log.program = joinPrograms(log.program, programOf(product, text));
     if (product !== "serf" && log.product !== "nomad") log.product = product;
     if (host !== "") log.hostLines += 1;
-    log.hasStart ||= reading.isStart;
+    log.hasStart ||= parsed.isStart;
     log.isPartial ||= isPartial;
-    const { ownAddress: address, initialPeers: peers } = reading;
+    const { ownAddress: address, initialPeers: peers } = parsed;
     if (address !== "") {
       log.ip ||= ipOf(address);
       log.raftStart = { ...log.raftStart, address };
     }
     if (peers !== undefined) log.raftStart = { ...log.raftStart, peers };
-    log.reporter ||= reading.ownName;
+    log.reporter ||= parsed.ownName;
     // The WAN pool has the servers of other datacenters.
     if (poolType !== "wan")
-      for (const name of reading.mentioned)
+      for (const name of parsed.mentioned)
         if (log.mentioned.size < LINES_MAX && !log.mentioned.has(name)) log.mentioned.set(name, number);
-    const { facts, symptom } = reading;
+    const { facts, symptom } = parsed;
     // A part of a line would keep the whole part of the text in memory.
     const time = facts.length === 0 && symptom === undefined ? "" : copyText(message.time);
     for (const fact of facts) {
@@ -114,7 +114,7 @@ export class AgentLogs {
       if (log.symptoms.length >= most) log.symptoms.splice(0, Math.ceil(log.symptoms.length / 2));
       log.symptoms.push({ symptom, time, poolType });
     }
-    if (reading.isUnread && log.unread.length < LINES_MAX) {
+    if (parsed.isUnread && log.unread.length < LINES_MAX) {
       log.unread.push(cursor.quote());
       this.size += 1;
     }

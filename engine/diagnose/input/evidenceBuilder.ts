@@ -19,7 +19,7 @@ import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from 
 import { hasColumns, isOtherHead, mayBeRow } from "./cells.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { timeIn } from "./logLine.ts";
-import type { Reading } from "./logMessage.ts";
+import type { ParsedMessage } from "./logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
 import type { Output } from "./outputs.ts";
 
@@ -106,8 +106,8 @@ export class EvidenceBuilder {
     }
   }
 
-  addMessage(message: LogLine, reading: Reading, cursor: Cursor): void {
-    this.logs.add(message, reading, cursor, this.agent, this.command.isPartial);
+  addMessage(message: LogLine, parsed: ParsedMessage, cursor: Cursor): void {
+    this.logs.add(message, parsed, cursor, this.agent, this.command.isPartial);
   }
 
   /** A line that no reader knows: it may be a row of the open table, or the first row of a list. */

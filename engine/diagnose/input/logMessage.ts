@@ -12,7 +12,7 @@ import { readUnknownFormat, timeIn } from "./logLine.ts";
 import { initialPeersIn } from "./raftStart.ts";
 import { hasOpenQuote, HEAD_CHARS, IPV4 } from "./tokens.ts";
 
-export interface Reading extends Meaning {
+export interface ParsedMessage extends Meaning {
   readonly facts: readonly BareFact[];
   readonly symptom: BareSymptom | undefined;
   readonly turns: readonly Turn[];
@@ -84,10 +84,10 @@ const NOTHING = {
   looksTruncated: false,
 } as const;
 
-const countedOnly = memoize((of: CatalogEntry): Reading => ({ ...NOTHING, match: { of, names: {} } }));
+const countedOnly = memoize((of: CatalogEntry): ParsedMessage => ({ ...NOTHING, match: { of, names: {} } }));
 
 /** `Synced …` proves that there is a leader, because every write to Consul's catalog needs one. */
-const synced = memoize((of: CatalogEntry): Reading => ({
+const synced = memoize((of: CatalogEntry): ParsedMessage => ({
   ...countedOnly(of),
   initialPeers: [],
   turns: [{ kind: "served", peer: "" }],
@@ -98,13 +98,13 @@ const REMEMBERED_MESSAGES = 10_000;
 const REMEMBERED_CHARS_MAX = 400;
 const readRemembered = memoizeByText(REMEMBERED_MESSAGES, readAnew);
 
-export function readMessage(message: string): Reading {
+export function readMessage(message: string): ParsedMessage {
   const entry = message.length <= MESSAGE_CHARS_MAX ? findFrequentEntry(message) : undefined;
   if (entry !== undefined) return message.startsWith("Synced ") ? synced(entry) : countedOnly(entry);
   return message.length <= REMEMBERED_CHARS_MAX ? readRemembered(message) : readAnew(copyText(message));
 }
 
-function readAnew(message: string): Reading {
+function readAnew(message: string): ParsedMessage {
   const { text, more } = splitMessage(message);
   const whole = [text, ...more].join("\n");
   const match = findEntry(text);
@@ -155,20 +155,20 @@ function findMentions(text: string): string[] {
 }
 
 /** Like `readMessage`, but drops the facts that a truncated or misquoted line may have changed. */
-export function readLogMessage({ text, level }: LogLine, line: Line): Reading {
-  let reading = readMessage(text);
-  if (reading.looksTruncated || (line.isTruncated && line.text.endsWith(text))) {
+export function readLogMessage({ text, level }: LogLine, line: Line): ParsedMessage {
+  let parsed = readMessage(text);
+  if (parsed.looksTruncated || (line.isTruncated && line.text.endsWith(text))) {
     const facts = factsOfTruncated(text);
     const mayName = level === "DEBUG" ? NAMES_MEMBER : MAY_NAME_MEMBER;
     const mentioned = facts.length === 0 ? findMentions(text.slice(0, text.lastIndexOf(" "))) : [];
-    reading = { ...reading, facts, mentioned, isUnread: facts.length === 0 && mayName.test(text) };
+    parsed = { ...parsed, facts, mentioned, isUnread: facts.length === 0 && mayName.test(text) };
   }
-  if (reading.isUnread && !line.isTruncated) {
+  if (parsed.isUnread && !line.isTruncated) {
     // Quotes around the line may have ended the message too early.
     const facts = factsOfTruncated(readUnknownFormat(line.text).text);
-    reading = { ...reading, facts, isUnread: facts.length === 0 };
+    parsed = { ...parsed, facts, isUnread: facts.length === 0 };
   }
-  return hasMoreEvents(line.text, line.messages.length) ? { ...reading, isUnread: true } : reading;
+  return hasMoreEvents(line.text, line.messages.length) ? { ...parsed, isUnread: true } : parsed;
 }
 
 /** `10.0.0.1` may be the start of `10.0.0.10`, so facts count only if one more character wouldn't change them. */
@@ -192,20 +192,20 @@ const JOIN_RESULT = /^\s*(?:\* )?Failed to join |^Successfully joined|^Error joi
 const ALSO_IN_PROSE: readonly BareFact["kind"][] = ["quorumLost", "ringMember"];
 
 /** A line of no known format counts as a log's if it has a fact, or the words of a message about members. */
-export function readUnknownLine(line: string): { message: LogLine; reading: Reading } | undefined {
+export function readUnknownLine(line: string): { message: LogLine; parsed: ParsedMessage } | undefined {
   if (!/[a-z]{4}/.test(line)) return undefined;
   const message = readUnknownFormat(line);
   // The quotes and brackets of the format may follow the message.
   const trimmed = readMessage(message.text.replace(/(?<!["',;}])["',;}]+$/, ""));
-  const reading = trimmed.facts.length > 0 ? trimmed : readMessage(message.text);
-  if (JOIN_RESULT.test(line)) return { message: { ...message, product: "serf" }, reading };
-  const { facts, isStart, mentioned } = reading;
+  const parsed = trimmed.facts.length > 0 ? trimmed : readMessage(message.text);
+  if (JOIN_RESULT.test(line)) return { message: { ...message, product: "serf" }, parsed };
+  const { facts, isStart, mentioned } = parsed;
   if (facts.some(({ kind }) => ALSO_IN_PROSE.includes(kind))) return undefined;
-  const isUnread = reading.isUnread || hasMoreEvents(line, 1);
+  const isUnread = parsed.isUnread || hasMoreEvents(line, 1);
   const isDatedMention =
     mentioned.length > 0 && /serf|memberlist|raft/.test(line) && timeIn(message.time) !== undefined;
   return facts.length > 0 || isUnread || isStart || isDatedMention
-    ? { message, reading: { ...reading, isUnread } }
+    ? { message, parsed: { ...parsed, isUnread } }
     : undefined;
 }
 

@@ -8,7 +8,7 @@ import { findEntry, type Match, type Meaning } from "../catalog/lookup.ts";
 import type { TextLine } from "../evidence/evidence.ts";
 import { FailureCounter, type LoggedFailure } from "./failures.ts";
 import type { Cursor, LogLine } from "./line.ts";
-import { splitMessage, type Reading } from "./logMessage.ts";
+import { splitMessage, type ParsedMessage } from "./logMessage.ts";
 import { RunRecorder, type Place, type Run } from "./runs.ts";
 
 /** One message, without its secrets. */
@@ -86,20 +86,20 @@ export class MessageCounter {
   }
 
   /** `below`: how many more lines the message has. */
-  add(message: LogLine, reading: Reading, cursor: Cursor, below: number, run: number): void {
-    const { match, causes } = reading;
-    const place = placeOf(message, reading, cursor.line.number, run);
-    for (const { kind, peer } of reading.turns) this.runs.note(kind, peer, place);
+  add(message: LogLine, parsed: ParsedMessage, cursor: Cursor, below: number, run: number): void {
+    const { match, causes } = parsed;
+    const place = placeOf(message, parsed, cursor.line.number, run);
+    for (const { kind, peer } of parsed.turns) this.runs.note(kind, peer, place);
     this.count += 1;
-    this.failures.add(message, reading, place, (text) => hiderFor(message, cursor)(text));
+    this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
     let key =
       match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
     for (const { of } of causes) key += `|${of.id}`;
-    const group = this.groups.get(key) ?? this.open(key, message, reading, cursor, below);
+    const group = this.groups.get(key) ?? this.open(key, message, parsed, cursor, below);
     if (group === undefined) return;
     group.count += 1;
-    this.runs.note(group.key, isHarmless(group) ? "" : reading.peer, place);
+    this.runs.note(group.key, isHarmless(group) ? "" : parsed.peer, place);
     if (group.lines.length < LINES_MAX) {
       const text =
         group.count === 1 ? group.first.text : hiderFor(message, cursor)(splitMessage(message.text).text);

@@ -117,16 +117,16 @@ export class Parser {
     const below = readContinuation(cursor.part.lines, cursor.at);
     for (const first of cursor.line.messages) {
       const message = withContinuation(first, below);
-      const reading = readLogMessage(message, cursor.line);
-      this.builder.addMessage(message, reading, cursor);
-      this.counter.add(message, reading, cursor, below.length, this.builder.logs.run);
+      const parsed = readLogMessage(message, cursor.line);
+      this.builder.addMessage(message, parsed, cursor);
+      this.counter.add(message, parsed, cursor, below.length, this.builder.logs.run);
     }
     return cursor.at + 1 + below.length;
   }
 
   private parseUnknownLine(cursor: Cursor, text: string): void {
     const read = readUnknownLine(text);
-    if (read !== undefined) return this.builder.addMessage(read.message, read.reading, cursor);
+    if (read !== undefined) return this.builder.addMessage(read.message, read.parsed, cursor);
     this.unreadCount += 1;
     if (this.unread.length < UNREAD_MAX) this.unread.push(cursor.quote(text));
     this.builder.addUnread(cursor, text);
@@ -141,10 +141,10 @@ export class Parser {
     const below = readContinuation(part.lines, at);
     for (const opened of openEnvelope(line.text)) {
       const message = withContinuation(readBareLine(opened), below);
-      const reading = readMessage(message.text);
-      if (isJsonPart(opened.text) || (!countsIfUnknown && reading.match === undefined)) continue;
+      const parsed = readMessage(message.text);
+      if (isJsonPart(opened.text) || (!countsIfUnknown && parsed.match === undefined)) continue;
       const isFrame = BANNER_LINE.test(line.text) || SYSTEMD_LINE.test(line.text);
-      this.counter.add({ ...message, isFrame }, reading, cursor, below.length, this.builder.logs.run);
+      this.counter.add({ ...message, isFrame }, parsed, cursor, below.length, this.builder.logs.run);
       this.uncounted = index + 1 + below.length;
     }
   }
