@@ -8,6 +8,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import type { Via } from "../../base/via.ts";
 import { unresolved, waitsForUser } from "../../observe/client/problems.ts";
 import type { PoolProblem } from "../../view/view.ts";
+import { listen } from "./listen.ts";
 
 async function systemLookup(host: string): Promise<readonly string[]> {
   return (await lookup(host, { all: true, verbatim: true })).map(({ address }) => address);
@@ -101,11 +102,8 @@ export function ownAddresses(): string[] {
 /** A TCP port that nobody listens on now. */
 export async function freePort(ip: string): Promise<number> {
   const server = createServer();
-  await new Promise<void>((resolve, reject) => {
-    server.once("error", reject);
-    server.listen(0, ip, () => resolve());
-  });
-  const address = server.address();
+  const bound = await listen(server, { host: ip, port: 0 });
+  if (!bound.ok) throw bound.error;
   await new Promise<void>((resolve) => server.close(() => resolve()));
-  return typeof address === "object" && address !== null ? address.port : 0;
+  return bound.value;
 }

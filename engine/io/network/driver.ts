@@ -12,6 +12,7 @@ import { ok } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { noTraffic } from "../../protocol/wire/tally.ts";
 import { now } from "../clock.ts";
+import { listen } from "./listen.ts";
 import type { Tunnel } from "./tunnel.ts";
 
 /**
@@ -80,13 +81,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
   async listen({ ip, port }: Address): Promise<void> {
     const server = createServer((stream) => this.accept(stream));
     this.server = server;
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", reject);
-      server.listen({ host: ip, port, exclusive: true }, () => {
-        server.off("error", reject).on("error", () => undefined);
-        resolve();
-      });
-    });
+    const bound = await listen(server, { host: ip, port, exclusive: true });
+    if (!bound.ok) throw bound.error;
     await this.bind(ip, port, ip).catch((error: unknown) => {
       this.end();
       throw error;

@@ -1,8 +1,9 @@
 /** Serves one text at `/metrics` for Prometheus and similar tools. Any other request is refused. */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { addressRange } from "../../base/address.ts";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { addressRange, formatAddress } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { CONTENT_TYPES, formatFor, type MetricsFormat } from "../../observe/metrics/exposition.ts";
+import { closeServer, listen } from "./listen.ts";
 
 /** A scrape is one short request. */
 const REQUEST_MS_MAX = 10_000;
@@ -21,7 +22,7 @@ export interface MetricsServer {
 export type MetricsPage = (format: MetricsFormat) => string;
 
 /** Starts the server; the error says why that failed. */
-export function serveMetrics(
+export async function serveMetrics(
   { host, port }: { readonly host: string; readonly port: number },
   page: MetricsPage,
 ): Promise<Result<MetricsServer, string>> {
@@ -30,12 +31,10 @@ export function serveMetrics(
     (request, response) => answer(request, response, page, addressRange(host) === "loopback"),
   );
   server.maxConnections = CONNECTIONS_MAX;
-  return new Promise((resolve) => {
-    server.once("error", (error) =>
-      resolve(fail(`cannot serve metrics at ${host}:${port}: ${error.message}`)),
-    );
-    server.listen({ host, port }, () => resolve(ok({ url: urlOf(server), end: () => closeServer(server) })));
-  });
+  const bound = await listen(server, { host, port });
+  if (!bound.ok) return fail(`cannot serve metrics at ${host}:${port}: ${bound.error.message}`);
+  const url = `http://${formatAddress({ ip: host, port: bound.value })}/metrics`;
+  return ok({ url, end: () => closeServer(server) });
 }
 
 function answer(
@@ -64,18 +63,4 @@ function answer(
     response.writeHead(200, { "content-type": CONTENT_TYPES[format], "content-length": body.length });
     response.end(request.method === "HEAD" ? undefined : body);
   }
-}
-
-function urlOf(server: Server): string {
-  const address = server.address();
-  if (address === null || typeof address === "string") return "";
-  const host = address.family === "IPv6" ? `[${address.address}]` : address.address;
-  return `http://${host}:${address.port}/metrics`;
-}
-
-function closeServer(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => resolve());
-    server.closeAllConnections();
-  });
 }

@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:net";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
+import { listen } from "../../io/network/listen.ts";
 import type { ClusterSpec } from "../../view/cluster.ts";
 import { Cluster } from "./cluster.ts";
 import { SocketRuntime } from "./socketRuntime.ts";
@@ -47,7 +48,7 @@ export async function startLocalCluster(
   }
   for (const firstPort of FIRST_PORTS) {
     // Claims the block first. Members that start in another cluster's gaps would join that cluster.
-    const claim = await listen(SHARED_IP, firstPort - 1);
+    const claim = await occupy(SHARED_IP, firstPort - 1);
     if (!claim.ok) continue;
     const started = await start(spec, { firstPort }, key, () => claim.value.close());
     if (started.ok) return started;
@@ -84,16 +85,14 @@ async function start(
 
 /** Linux has all of 127.0.0.0/8. macOS has only 127.0.0.1, unless somebody configured more. */
 async function hasAddress({ agents: [first] }: Topology): Promise<boolean> {
-  const probe = await listen(first?.lan.ip ?? SHARED_IP, 0);
+  const probe = await occupy(first?.lan.ip ?? SHARED_IP, 0);
   if (probe.ok) probe.value.close();
   return probe.ok || probe.error !== "EADDRNOTAVAIL";
 }
 
 /** The error is the system's code. */
-function listen(ip: string, port: number): Promise<Result<Server, string>> {
-  return new Promise((resolve) => {
-    const server = createServer((socket) => socket.destroy()).unref();
-    server.once("error", (error: NodeJS.ErrnoException) => resolve(fail(error.code ?? "")));
-    server.listen(port, ip, () => resolve(ok(server)));
-  });
+async function occupy(host: string, port: number): Promise<Result<Server, string>> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  const bound = await listen(server, { host, port });
+  return bound.ok ? ok(server) : fail(bound.error.code ?? "");
 }

@@ -9,6 +9,7 @@ import path from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import { newerFormat } from "../../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { listen } from "../../../io/network/listen.ts";
 import type { ClusterAnswer, ClusterCommand } from "../../../view/cluster.ts";
 
 /** The format version of answers. An answer without one has version 1. */
@@ -38,10 +39,8 @@ export async function listenForControl(
     }
   }
   const server = createServer((socket) => serve(socket, execute));
-  return new Promise((resolve) => {
-    server.once("error", (error) => resolve(fail(`cannot listen at ${socketPath}: ${error.message}`)));
-    server.listen(socketPath, () => resolve(ok(server)));
-  });
+  const bound = await listen(server, { path: socketPath });
+  return bound.ok ? ok(server) : fail(`cannot listen at ${socketPath}: ${bound.error.message}`);
 }
 
 /** Sends a command to the cluster with this name. The error says that there is none. */

@@ -3,10 +3,12 @@
  * sites and other users of the machine cannot guess the token, and a site that points its own host name here is
  * refused.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import { readFile } from "node:fs/promises";
+import { parseJson } from "../../../base/foreignJson.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { closeServer, listen } from "../../../io/network/listen.ts";
 import { browserPage, PAGE_HEADERS } from "./browserPage.ts";
 
 /** Files that the page loads; they are next to this bundle. */
@@ -32,7 +34,7 @@ export interface PageServer {
 }
 
 /** Listens on loopback; with port 0 the system chooses one. `answer` gets a page's message and returns the reply. */
-export function servePages(
+export async function servePages(
   port: number,
   title: string,
   answer: (message: unknown) => Promise<string>,
@@ -52,19 +54,12 @@ export function servePages(
     if (type === undefined) return refuse(response, 404, "This page doesn't exist.");
     return send(response, type, await readFile(new URL(`./webview/${name}`, import.meta.url)));
   };
-  return new Promise((resolve) => {
-    server.once("error", (error) => resolve(fail(`cannot serve at ${HOST}:${port}: ${error.message}`)));
-    server.listen({ host: HOST, port }, () => {
-      const address = server.address();
-      const at = typeof address === "object" && address !== null ? address.port : port;
-      resolve(
-        ok({
-          url: `http://${HOST}:${at}/${token}/`,
-          post: (message) => pages.forEach((page) => push(page, message)),
-          end: () => closeServer(server),
-        }),
-      );
-    });
+  const bound = await listen(server, { host: HOST, port });
+  if (!bound.ok) return fail(`cannot serve at ${HOST}:${port}: ${bound.error.message}`);
+  return ok({
+    url: `http://${HOST}:${bound.value}/${token}/`,
+    post: (message) => pages.forEach((page) => push(page, message)),
+    end: () => closeServer(server),
   });
 }
 
@@ -101,15 +96,8 @@ async function reply(
     text += String(chunk);
     if (text.length > REQUEST_LENGTH_MAX) return refuse(response, 413, "This message is too long.");
   }
-  send(response, "application/json", await answer(parseJson(text)));
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const json = parseJson(text);
+  send(response, "application/json", await answer(json.ok ? json.value : undefined));
 }
 
 function send(response: ServerResponse, type: string, body: string | Buffer): void {
@@ -120,11 +108,4 @@ function send(response: ServerResponse, type: string, body: string | Buffer): vo
 function refuse(response: ServerResponse, status: number, why: string): void {
   response.writeHead(status, { ...PAGE_HEADERS, "content-type": "text/plain; charset=utf-8" });
   response.end(`${why}\n`);
-}
-
-function closeServer(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => resolve());
-    server.closeAllConnections();
-  });
 }
