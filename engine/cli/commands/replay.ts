@@ -106,11 +106,8 @@ async function play(
       await pause(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
     if (stop.signal.aborted) return false;
     shownMs = Math.max(shownMs, nextMs);
-    replay.moveTo(shownMs);
-    const events = replay.takeEvents();
+    const events = replay.moveTo(shownMs);
     for (const event of events) print(eventText(event, output));
-    // Nothing here needs the deltas, so drop them.
-    while (replay.takeDelta() !== undefined) continue;
     if (assertions.length === 0) continue;
     const view = replay.snapshot();
     for (const assertion of assertions) {

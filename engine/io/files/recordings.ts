@@ -20,8 +20,6 @@ const FLUSH_EVERY_MS = 2_000;
 const FILE_BYTES_MAX = 2 * RECORDING_LENGTH_MAX;
 
 export interface RunningRecording {
-  readonly path: string;
-  readonly redacted: boolean;
   /** Takes the updates to record. The first must be a view. */
   readonly sink: UpdateSink;
   /** Characters written so far. */
@@ -94,14 +92,7 @@ export function startRecording(
     file.flush();
   }, FLUSH_EVERY_MS);
   timer.unref();
-  return ok({
-    path,
-    redacted: isRedacted,
-    sink: writer,
-    length: () => writer.length,
-    hasFailed: () => hasFailed,
-    stop,
-  });
+  return ok({ sink: writer, length: () => writer.length, hasFailed: () => hasFailed, stop });
 }
 
 /** An open recording, which is read lazily. */

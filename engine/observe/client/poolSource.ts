@@ -1,5 +1,5 @@
 /**
- * The interface that all sources of a view share: live pools, test clusters and recordings. The sources that
+ * The interface that all sources of a view share: live pools and test clusters. The sources that
  * open sockets are in `io/network` and `simulate/testCluster`.
  */
 import { MESSAGE_KINDS, type AgentMetricsAnswer, type MessageKind, type Vitals } from "../../view/vitals.ts";

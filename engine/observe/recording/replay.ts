@@ -1,18 +1,14 @@
-/** A recording as a `PoolSource`. It yields its updates in order, as fast as the caller advances it. */
-import type { PoolSource } from "../client/poolSource.ts";
-import { ViewFold, type ViewDelta } from "../../view/delta.ts";
+/** Reads a recording from its start, as fast as the caller advances it. */
+import { ViewFold } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
 
 import type { PoolView } from "../../view/view.ts";
 import { timeOf, type RecordedUpdate } from "./updateSink.ts";
 
-export class Replay implements PoolSource {
+export class Replay {
   private readonly rest: Iterator<RecordedUpdate>;
   private next: RecordedUpdate | undefined;
   private fold: ViewFold;
-  private events: PoolEvent[] = [];
-  private deltas: ViewDelta[] = [];
-  private listener: () => void = () => undefined;
 
   /**
    * `rest` follows the first view and is read only as it is needed: a recording may be larger than memory.
@@ -28,39 +24,20 @@ export class Replay implements PoolSource {
     return this.next === undefined ? undefined : timeOf(this.next);
   }
 
-  /** Moves on to `atMs`. */
-  moveTo(atMs: number): void {
-    const before = this.next;
+  /** Moves on to `atMs`, and returns the events on the way. */
+  moveTo(atMs: number): PoolEvent[] {
+    const events: PoolEvent[] = [];
     while (this.next !== undefined && (timeOf(this.next) ?? 0) <= atMs) {
-      this.take(this.next);
+      if (this.next.kind === "events") events.push(...this.next.events);
+      else if (this.next.kind === "delta") this.fold.apply(this.next.delta);
+      else this.fold = new ViewFold(this.next.view);
       this.next = this.following();
     }
-    if (this.next !== before) this.listener();
+    return events;
   }
 
   snapshot(): PoolView {
-    this.deltas = [];
     return this.fold.view();
-  }
-
-  /** The next delta; call again until there is none. */
-  takeDelta(): ViewDelta | undefined {
-    return this.deltas.shift();
-  }
-
-  takeEvents(): readonly PoolEvent[] {
-    const taken = this.events;
-    this.events = [];
-    return taken;
-  }
-
-  onChange(listener: () => void): void {
-    this.listener = listener;
-  }
-
-  detach(): Promise<void> {
-    this.listener = () => undefined;
-    return Promise.resolve();
   }
 
   /** The next entry that has a time; an empty list of events has none. */
@@ -68,18 +45,5 @@ export class Replay implements PoolSource {
     for (let step = this.rest.next(); step.done !== true; step = this.rest.next())
       if (timeOf(step.value) !== undefined) return step.value;
     return undefined;
-  }
-
-  private take(entry: RecordedUpdate): void {
-    if (entry.kind === "events") {
-      this.events.push(...entry.events);
-    } else if (entry.kind === "delta") {
-      this.fold.apply(entry.delta);
-      this.deltas.push(entry.delta);
-    } else {
-      // A gap in the recording: whoever reads deltas must take a new snapshot.
-      this.fold = new ViewFold(entry.view);
-      this.deltas = [];
-    }
   }
 }

@@ -2,11 +2,10 @@
  * The updates of an observed pool (a view, then deltas and events), and how they reach a history or a
  * recording.
  */
-import { t, type Message } from "../../base/message.ts";
+import type { Message } from "../../base/message.ts";
 import type { PoolSource } from "../client/poolSource.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { FindingRow, PoolProblem, PoolView, Reporter } from "../../view/view.ts";
 
 export type RecordedUpdate =
@@ -31,11 +30,8 @@ export function timeOf(entry: RecordedUpdate): number | undefined {
 /** A source that also passes every snapshot, delta and event to its sinks. */
 export class WatchedSource implements PoolSource {
   private readonly sinks = new Set<UpdateSink>();
-  readonly probe?: (probe: MemberProbe) => Promise<ProbeAnswer>;
 
-  constructor(private readonly source: PoolSource) {
-    if (source.probe !== undefined) this.probe = (probe) => source.probe?.(probe) ?? notAsked();
-  }
+  constructor(private readonly source: PoolSource) {}
 
   /** Passes all further updates to `sink`; the returned function stops that. */
   add(sink: UpdateSink): () => void {
@@ -72,10 +68,6 @@ export class WatchedSource implements PoolSource {
   private publish(entry: RecordedUpdate): void {
     for (const sink of this.sinks) sink.handle(entry);
   }
-}
-
-function notAsked(): Promise<ProbeAnswer> {
-  return Promise.resolve({ kind: "notAsked", reason: t`this pool sends no requests` });
 }
 
 /** A copy of the update with `change` applied to the messages of its findings, problems and events. */

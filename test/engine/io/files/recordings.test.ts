@@ -4,8 +4,7 @@ import path from "node:path";
 import { afterAll, describe, expect, it, vi } from "vitest";
 import { runReplay } from "../../../../engine/cli/commands/replay.ts";
 import { record, redactRecording } from "../../../../engine/io/files/recordings.ts";
-import { WatchedSource } from "../../../../engine/observe/recording/updateSink.ts";
-import { Replay } from "../../../../engine/observe/recording/replay.ts";
+import { WatchedSource, type RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 import { readWhole } from "./readWhole.ts";
 import { sampleRecording, SECRETS, START_MS } from "../../observe/recording/sampleRecording.ts";
 
@@ -19,15 +18,20 @@ function recorded(name: string, isRedacted: boolean): string {
   const { entries } = sampleRecording();
   const [first] = entries;
   if (first?.kind !== "view") throw new Error("a tape begins with a view");
-  const replay = new Replay(first.view, entries.slice(1));
-  const source = new WatchedSource(replay);
-  source.onChange(() => {
-    while (source.takeDelta() !== undefined);
-    source.takeEvents();
+  let entry: RecordedUpdate = first;
+  const source = new WatchedSource({
+    snapshot: () => first.view,
+    takeDelta: () => (entry.kind === "delta" ? entry.delta : undefined),
+    takeEvents: () => (entry.kind === "events" ? entry.events : []),
+    onChange: () => undefined,
+    detach: () => Promise.resolve(),
   });
   const running = record(source, file, isRedacted, START_MS, () => undefined);
   if (!running.ok) throw new Error(running.error);
-  replay.moveTo(START_MS + 60_000);
+  for (entry of entries) {
+    source.takeDelta();
+    source.takeEvents();
+  }
   running.value.stop();
   return file;
 }

@@ -12,8 +12,7 @@ function isTrue(text: string): boolean {
   const replay = new Replay(first.view, entries.slice(1));
   assertion.value.handleView(replay.snapshot());
   for (let at = replay.nextMs; at !== undefined; at = replay.nextMs) {
-    replay.moveTo(Math.max(at, START_MS));
-    assertion.value.handleEvents(replay.takeEvents());
+    assertion.value.handleEvents(replay.moveTo(Math.max(at, START_MS)));
     assertion.value.handleView(replay.snapshot());
   }
   return assertion.value.isTrue;
