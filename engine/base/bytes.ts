@@ -83,19 +83,9 @@ export function hexFromBytes(bytes: Uint8Array): string {
   return text;
 }
 
-const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
 /** Standard base64 with padding (RFC 4648 §4). */
 export function base64FromBytes(bytes: Uint8Array): string {
-  let text = "";
-  for (let i = 0; i < bytes.length; i += 3) {
-    const left = bytes.length - i;
-    const group = ((bytes[i] ?? 0) << 16) | ((bytes[i + 1] ?? 0) << 8) | (bytes[i + 2] ?? 0);
-    text += BASE64.charAt(group >> 18) + BASE64.charAt((group >> 12) & 63);
-    text += left > 1 ? BASE64.charAt((group >> 6) & 63) : "=";
-    text += left > 2 ? BASE64.charAt(group & 63) : "=";
-  }
-  return text;
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
 }
 
 /**
@@ -105,14 +95,7 @@ export function base64FromBytes(bytes: Uint8Array): string {
 export function bytesFromBase64(text: string): Result<Uint8Array, string> {
   if (!/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return fail(t`has characters that standard base64 does not have`);
   if (text.length % 4 !== 0) return fail(t`is not a multiple of 4 characters long, so not whole base64`);
-  const padding = text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0;
-  const bytes = new Uint8Array((text.length / 4) * 3 - padding);
-  for (let i = 0, at = 0; i < text.length; i += 4, at += 3) {
-    let group = 0;
-    for (let k = 0; k < 4; k += 1) group = (group << 6) | Math.max(0, BASE64.indexOf(text.charAt(i + k)));
-    for (let k = 0; k < 3 && at + k < bytes.length; k += 1) bytes[at + k] = (group >> (16 - 8 * k)) & 0xff;
-  }
-  return ok(bytes);
+  return ok(Uint8Array.from(atob(text), (character) => character.charCodeAt(0)));
 }
 
 // Small byte arrays are slices of a shared slab, because allocating a buffer per packet costs more than

@@ -12,23 +12,7 @@ import {
   type MemberColumns,
   type Numbers,
 } from "./columns.ts";
-import type { RaftAnswer, ServerSummary } from "./servers.ts";
-import type {
-  Accusation,
-  Coordinate,
-  EdgeRow,
-  FindingRow,
-  MemberId,
-  OwnTraffic,
-  PoolInfo,
-  PoolProblem,
-  PoolView,
-  ReportedRaft,
-  TagSet,
-  Reporter,
-} from "./view.ts";
-import type { CensusView } from "./census.ts";
-import type { Vitals } from "./vitals.ts";
+import type { Coordinate, MemberId, PoolView, TagSet } from "./view.ts";
 
 /** The changed rows, complete: `columns` has one entry per id, in the order of `ids`. */
 export interface ChangedRows {
@@ -36,8 +20,14 @@ export interface ChangedRows {
   readonly columns: MemberColumns;
 }
 
+/** The parts of a view that are replaced as a whole when they change. */
+export type WholeParts = Omit<
+  PoolView,
+  "revision" | "atMs" | "count" | "strings" | "tagSets" | "columns" | "coordinates"
+>;
+
 /** From `revision - 1` to `revision`. Absent fields did not change; lists that are present are complete. */
-export interface ViewDelta {
+export interface ViewDelta extends Partial<WholeParts> {
   readonly revision: number;
   readonly atMs: number;
   readonly count: number;
@@ -46,19 +36,6 @@ export interface ViewDelta {
   readonly tagSets: readonly TagSet[];
   readonly rows: ChangedRows;
   readonly coordinates?: readonly (readonly [MemberId, Coordinate])[];
-  readonly info?: PoolInfo;
-  readonly accusations?: readonly Accusation[];
-  readonly reporters?: readonly Reporter[];
-  readonly edges?: readonly EdgeRow[];
-  readonly findings?: readonly FindingRow[];
-  readonly census?: CensusView;
-  readonly problems?: readonly PoolProblem[];
-  readonly traffic?: OwnTraffic;
-  readonly vitals?: Vitals;
-  readonly raft?: readonly ReportedRaft[];
-  readonly raftAnswers?: readonly RaftAnswer[];
-  readonly servers?: readonly ServerSummary[];
-  readonly lastElected?: MemberId;
 }
 
 /** Whether `delta` is the next one for `view`. */

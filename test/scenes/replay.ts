@@ -18,7 +18,6 @@ import { systemRandom } from "../../engine/io/clock.ts";
 import { attachPool, guestSecurity } from "../../engine/io/network/attach.ts";
 import { attachRequest } from "../../engine/io/network/attachRequest.ts";
 import { Driver } from "../../engine/io/network/driver.ts";
-import { parseCidrs } from "../../engine/io/network/guestPool.ts";
 import { SerfAgent } from "../../engine/io/network/serfAgent.ts";
 import { readMemberList } from "../../engine/observe/check/memberList.ts";
 import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolCheck.ts";
@@ -29,6 +28,7 @@ import { PendingAnswer, type AgentReading } from "../../engine/observe/client/an
 import { Endpoint, GuestTransport } from "../../engine/observe/client/guestTransport.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raftAnswers.ts";
+import { validCidrs } from "../../engine/observe/client/ranges.ts";
 import { summarizeRings } from "../../engine/observe/client/ringSummary.ts";
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
@@ -229,7 +229,7 @@ function listOf(gathered: Gathered, address: Address): PushPullColumns {
 
 function checkOptions({ seed, cidr, keys }: Target): CheckOptions {
   const security = guestSecurity({ keys: keys.map((key) => Buffer.from(key, "base64")), label: "" });
-  return { seeds: [seed], poolType: "lan", security, confirmed: parseCidrs([cidr]).cidrs, isRing: false };
+  return { seeds: [seed], poolType: "lan", security, confirmed: validCidrs([cidr]), isRing: false };
 }
 
 /** As the command line makes it, which doesn't know the product yet. */

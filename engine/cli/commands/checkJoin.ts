@@ -10,21 +10,15 @@ import { textOf } from "../../base/message.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { NOMAD, SERF } from "../../base/products.ts";
 import { checkJoin, unreadSide, type JoinAnswer, type JoinSide } from "../../diagnose/verdict/joinCheck.ts";
+import type { PoolAccess } from "../../io/network/attachRequest.ts";
 import { readJoinSide, withoutCredentials, type JoinAccess } from "../input/joinSide.ts";
 import { keyFileOption, labelOption, poolTypeOption, ringOption, viaOption } from "../options.ts";
 import { exitWith, streams } from "../terminal.ts";
 
-interface CheckJoinOptions {
-  readonly keyFile?: string;
+interface CheckJoinOptions extends Omit<PoolAccess, "cidr"> {
   readonly toKeyFile?: string;
-  readonly label?: string;
   readonly toLabel?: string;
-  readonly tokenFile?: string;
   readonly toTokenFile?: string;
-  readonly caFile?: string;
-  readonly via?: string | undefined;
-  readonly poolType: "lan" | "wan";
-  readonly ring?: boolean;
   readonly format: "text" | "json";
 }
 

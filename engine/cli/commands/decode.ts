@@ -3,7 +3,6 @@ import { jsonText } from "../../base/json.ts";
 import { reasonOf } from "../../io/files/fileReason.ts";
 import { readFile } from "node:fs/promises";
 import type { Readable, Writable } from "node:stream";
-import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { NodeAead } from "../../io/network/aead.ts";
 import { decodeToJson, type DescribedMessage, type Description } from "../../protocol/wire/describe.ts";
@@ -13,6 +12,7 @@ import { readStream } from "../../io/files/decodeText.ts";
 import type { Command } from "commander";
 import { formatOption, keyFileOption, labelOption } from "../options.ts";
 import { readKeyFile } from "../../io/files/secretFiles.ts";
+import type { Streams } from "../terminal.ts";
 
 export interface DecodeArguments {
   /** A path, or `-` for standard input. */
@@ -22,12 +22,6 @@ export interface DecodeArguments {
   readonly keyFile?: string | undefined;
   readonly label?: string | undefined;
   readonly output: "json" | "text";
-}
-
-export interface DecodeStreams {
-  readonly stdin: Readable;
-  readonly stdout: Writable;
-  readonly stderr: Writable;
 }
 
 /** More than any payload that our readers accept. */
@@ -50,7 +44,7 @@ export function addCommand(program: Command): void {
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
 export async function runDecode(
   args: DecodeArguments,
-  { stdin, stdout, stderr }: DecodeStreams = process,
+  { stdin, stdout, stderr }: Streams = process,
 ): Promise<number> {
   const keyring = await readKeyring(args.keyFile);
   if (!keyring.ok) return misuse(stderr, keyring.error);
@@ -61,7 +55,7 @@ export async function runDecode(
     bytes.value,
     keyring.value === undefined ? options : { ...options, keyring: keyring.value },
   );
-  stdout.write(`${formatDescription(description, args.output)}\n`);
+  stdout.write(`${args.output === "json" ? jsonText(description) : asText(description)}\n`);
   return "error" in description ? 1 : 0;
 }
 
@@ -84,17 +78,6 @@ async function readInput(file: string, stdin: Readable): Promise<Result<Uint8Arr
     return fail(`cannot read ${file === "-" ? "standard input" : file}: ${reasonOf(cause)}`);
   }
   return fail(`the input is longer than ${INPUT_BYTES_MAX} bytes, so it isn't a gossip payload`);
-}
-
-function formatDescription(description: Description, output: DecodeArguments["output"]): string {
-  switch (output) {
-    case "json":
-      return jsonText(description);
-    case "text":
-      return asText(description);
-    default:
-      return unreachable(output);
-  }
 }
 
 function asText(description: Description): string {

@@ -3,7 +3,6 @@
  * nothing. Exit codes: 0 a proved all-clear, 1 a merge or another problem, 2 can't tell, or wrong use.
  */
 import { jsonText } from "../../base/json.ts";
-import type { Readable, Writable } from "node:stream";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toPublicStep } from "../../diagnose/verdict/steps.ts";
@@ -17,7 +16,7 @@ import { checksText, checkText, inWords } from "../../diagnose/verdict/checks.ts
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { readStartFiles } from "../../io/files/startFiles.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
-import { terminalOf } from "../terminal.ts";
+import { terminalOf, type Streams } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
 import {
@@ -33,12 +32,6 @@ export interface DiagnoseOptions {
   readonly lane: readonly string[];
   readonly output: "json" | "text";
   readonly verbose?: boolean;
-}
-
-export interface DiagnoseStreams {
-  readonly stdin: Readable;
-  readonly stdout: Writable;
-  readonly stderr: Writable;
 }
 
 const EXIT_CODES: Readonly<Record<DiagnoseVerdict, number>> = { apart: 0, mix: 1, problem: 1, unknown: 2 };
@@ -72,7 +65,7 @@ export function addCommand(program: Command): void {
 export async function runDiagnose(
   files: readonly string[],
   { lane, output, verbose = false }: DiagnoseOptions,
-  streams: DiagnoseStreams = process,
+  streams: Streams = process,
 ): Promise<number> {
   // Node opens each of the three when it is first asked for.
   const { stdout } = streams;

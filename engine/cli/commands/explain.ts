@@ -7,7 +7,6 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 import { textOf } from "../../base/message.ts";
 import { ok, type Result } from "../../base/result.ts";
 import { statSync } from "node:fs";
-import type { Readable, Writable } from "node:stream";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
 import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
@@ -19,16 +18,10 @@ import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verd
 import { readPaste } from "../../diagnose/input/paste.ts";
 import { diagnosisText, firstAnswer } from "../../diagnose/verdict/diagnosisText.ts";
 import { tooLong } from "../../diagnose/verdict/gaps.ts";
-import { terminalOf } from "../terminal.ts";
+import { terminalOf, type Streams } from "../terminal.ts";
 import type { Command } from "commander";
 import { formatOption } from "../options.ts";
 import { toAssessment, toPublicKind } from "../../view/publicNames.ts";
-
-export interface ExplainStreams {
-  readonly stdin: Readable;
-  readonly stdout: Writable;
-  readonly stderr: Writable;
-}
 
 export interface ExplainOptions {
   readonly output: "json" | "text";
@@ -58,7 +51,7 @@ export function addCommand(program: Command): void {
 export async function runExplain(
   words: readonly string[],
   { output, all = false }: ExplainOptions,
-  streams: ExplainStreams = process,
+  streams: Streams = process,
 ): Promise<number> {
   const { stdout, stderr } = streams;
   const read = await readArguments(words, streams);
@@ -99,7 +92,7 @@ const FILE_NAME = /^[\w./~*-]+\.(?:log|txt|json)(?:\.\w+|\*)?$/;
 /** The words are files if one is, and the others at least look like files. Else they are one line. */
 async function readArguments(
   words: readonly string[],
-  streams: ExplainStreams,
+  streams: Streams,
 ): Promise<Result<ReadText[], string>> {
   const isFiles = words.some(isFile) && words.every((word) => isFile(word) || FILE_NAME.test(word));
   const text = words.join(" ");

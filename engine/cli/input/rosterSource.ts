@@ -6,9 +6,9 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, listed, msg, series, t, textOf } from "../../base/message.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { ownAddresses } from "../../io/network/addresses.ts";
-import { apiOf, hasApi, type ApiFlags } from "../../io/network/apiAccess.ts";
+import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachRequest, NAME_A_POOL } from "../../io/network/attachRequest.ts";
+import { attachRequest, NAME_A_POOL, type PoolAccess } from "../../io/network/attachRequest.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
@@ -34,16 +34,9 @@ import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 
-export interface RosterOptions extends ApiFlags {
+export interface RosterOptions extends Partial<PoolAccess> {
   /** Files, `-`, or HOST:PORT; undefined if an API is asked. */
   readonly from?: string | readonly string[];
-  readonly via?: string;
-  readonly cidr?: readonly string[];
-  readonly askServers?: boolean;
-  readonly keyFile?: string;
-  readonly label?: string;
-  /** The pool is one of Loki, Tempo or Mimir; undefined if nobody said. */
-  readonly ring?: boolean;
   /** The pool at HOST:PORT, by default LAN; for a file, which lists count. */
   readonly poolType?: PoolType;
 }

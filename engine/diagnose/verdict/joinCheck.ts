@@ -5,9 +5,9 @@
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { NO_EVIDENCE, type MemberList } from "../evidence/evidence.ts";
+import type { MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
-import { byCluster, byDatacenter, poolsOf, type Pool } from "./pools.ts";
+import { byCluster, byDatacenter, toPool, type Pool } from "./pools.ts";
 import { copyAdvice } from "./raftGroups.ts";
 
 /** One side of a join, as the member that was asked sees its pool. */
@@ -48,9 +48,7 @@ export function checkJoin(from: JoinSide, to: JoinSide): JoinAnswer {
 }
 
 function withPool(side: JoinSide): Side {
-  const { pools } = poolsOf({ ...NO_EVIDENCE, lists: [side.list] }, []);
-  const [pool] = pools;
-  if (pool === undefined) throw new Error("a list makes a pool");
+  const pool = toPool(side.list);
   const [only] = pool.present;
   return { ...side, pool, self: side.self ?? (pool.present.length === 1 ? only : undefined) };
 }

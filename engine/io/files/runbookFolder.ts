@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import * as v from "valibot";
+import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { FIREWALL_FORMAT_IDS, type RuleFile } from "../../remediate/firewall/format.ts";
@@ -272,15 +273,10 @@ const journal = v.object({
  * The error says what is wrong and where in the journal, but never quotes the text itself.
  */
 export function parseJournal(text: string): Result<Journal, string> {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch {
-    return fail("it isn't JSON, or it is incomplete");
-  }
-  const version: unknown =
-    typeof json === "object" && json !== null && "version" in json ? json.version : undefined;
-  const newer = newerFormat(version, JOURNAL_VERSION);
+  const parsed = parseJson(text);
+  if (!parsed.ok) return fail("it isn't JSON, or it is incomplete");
+  const json = parsed.value;
+  const newer = newerFormat(field(asRecord(json), "version"), JOURNAL_VERSION);
   if (newer !== undefined) return fail(newer);
   const found = v.safeParse(journal, json);
   if (found.success) return checkDecision(fromStoredJournal(found.output));

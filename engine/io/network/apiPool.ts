@@ -10,7 +10,7 @@ import { NO_KEYRING, type KeyringAnswer } from "../../view/keyring.ts";
 import type { ProbeAnswer } from "../../view/poolProtocol.ts";
 import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type OwnTraffic } from "../../view/view.ts";
 import { now, wallMs } from "../clock.ts";
-import { FedPool, PoolFeed } from "./poolFeed.ts";
+import { FedPool } from "./poolFeed.ts";
 
 /** The API of a Consul, Nomad or Serf agent. */
 export interface ApiAgent {
@@ -40,8 +40,6 @@ const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
 
 export class ApiPool extends FedPool implements PoolSource {
-  private readonly observer: Observer;
-  protected readonly feed: PoolFeed;
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private answers = 0;
@@ -51,9 +49,7 @@ export class ApiPool extends FedPool implements PoolSource {
     private readonly agent: ApiAgent,
     private readonly options: ApiPoolOptions,
   ) {
-    super();
-    this.observer = new Observer(options.info, options.membersMax);
-    this.feed = new PoolFeed(this.observer.viewBuilder, () => this.traffic());
+    super(new Observer(options.info, options.membersMax));
   }
 
   /** Asks for the first time. Resolves with the problem, or undefined if the agent answered. */
@@ -103,7 +99,7 @@ export class ApiPool extends FedPool implements PoolSource {
       this.failures += 1;
       this.observer.reporterFailed(wallMs(), this.agent.reporter, reading.error);
     }
-    this.feed.notify();
+    this.notify();
     return reading.ok ? undefined : reading.error;
   }
 
@@ -117,7 +113,7 @@ export class ApiPool extends FedPool implements PoolSource {
     this.timer = setTimeout(() => void this.ask().then(() => this.askLater()), waitMs);
   }
 
-  private traffic(): OwnTraffic {
+  protected traffic(): OwnTraffic {
     const { requests, bytesOut, bytesIn } = this.agent.traffic;
     return { ...NO_TRAFFIC, packetsOut: requests, bytesOut, packetsIn: this.answers, bytesIn };
   }

@@ -12,7 +12,7 @@ import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
 import { ConsulAgent } from "./consulAgent.ts";
 import { ConsulHttp } from "./consulHttp.ts";
-import { GuestPool, parseCidrs } from "./guestPool.ts";
+import { GuestPool } from "./guestPool.ts";
 import { tlsProblem } from "./http.ts";
 import { MemberPool } from "./memberPool.ts";
 import { NomadAgent } from "./nomadAgent.ts";
@@ -31,7 +31,7 @@ import {
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isTransient, withTriedKeys } from "../../observe/client/problems.ts";
 import { isRemembered } from "../../observe/client/poolMemory.ts";
-import { contactable, coveringRanges } from "../../observe/client/ranges.ts";
+import { contactable, coveringRanges, validCidrs } from "../../observe/client/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/tunnels.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
 import {
@@ -242,7 +242,7 @@ function createGuestPool(
     seed: { ip, port: request.seed.port },
     seedName: request.seed.host,
     security: guestSecurity(request),
-    confirmed: parseCidrs(request.confirmedCidrs).cidrs,
+    confirmed: validCidrs(request.confirmedCidrs),
     intervalMs: request.intervalMs,
     membersMax: request.membersMax,
     tunnel,
@@ -390,7 +390,7 @@ export async function attachMember(
     label: request.label,
     membersMax: request.membersMax,
     keyring: keys.length === 0 ? undefined : new Keyring(new NodeAead(), keys),
-    ranges: parseCidrs(request.confirmedCidrs).cidrs,
+    ranges: validCidrs(request.confirmedCidrs),
   });
   const started = await pool.start();
   return started.ok ? ok(pool) : started;

@@ -3,6 +3,7 @@ import { formatAddress, type Address } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { sshCommand } from "../../base/via.ts";
+import { validCidrs } from "../../observe/client/ranges.ts";
 import { needsUdp } from "../../observe/client/tunnels.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { PoolCheck, type CheckOptions } from "../../observe/check/poolCheck.ts";
@@ -13,7 +14,6 @@ import { systemRandom } from "../clock.ts";
 import { addressesToDial } from "./addresses.ts";
 import { guestSecurity, notBound } from "./attach.ts";
 import { Driver } from "./driver.ts";
-import { parseCidrs } from "./guestPool.ts";
 import { openTunnel } from "./openTunnel.ts";
 
 export interface CheckRequest extends Pick<
@@ -68,7 +68,7 @@ export async function checkPool(
       isOnePool: request.isOnePool,
       lastSeen: request.lastSeen ?? new Map(),
       security: guestSecurity(request),
-      confirmed: parseCidrs(request.confirmedCidrs).cidrs,
+      confirmed: validCidrs(request.confirmedCidrs),
       onListed,
       asksServers: request.asksServers,
       isRing: request.kind === "ring",

@@ -2,26 +2,27 @@
  * A live pool that is observed as a guest: a `Guest` machine runs on sockets, and an `Observer` builds the
  * view.
  */
-import { isLoopback, parseCidr, type Address, type Cidr } from "../../base/address.ts";
+import { isLoopback, type Address, type Cidr } from "../../base/address.ts";
 import { EMPTY_BYTES } from "../../base/bytes.ts";
 import { t } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
+import { Observer } from "../../observe/client/observer.ts";
 import { ServerPoll, type Suspicion } from "../../observe/client/serverPoll.ts";
 import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../view/poolProtocol.ts";
 import type { PoolInfo, PoolProblem, OwnTraffic, ReportedRaft } from "../../view/view.ts";
+import type { Vitals } from "../../view/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import { budgetRates, guestBudget, type GuestBudget } from "../../observe/client/budget.ts";
 import { GuestTransport } from "../../observe/client/guestTransport.ts";
 import { Guest, type GuestCommand, type GuestEvent } from "../../observe/client/guest.ts";
 import { handleGuestEvent } from "../../observe/client/guestEvents.ts";
-import { Observer } from "../../observe/client/observer.ts";
 import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
 import { Driver } from "./driver.ts";
 import { TracedMachine, type WireNote } from "../../protocol/wire/tracedMachine.ts";
-import { FedPool, PoolFeed } from "./poolFeed.ts";
+import { FedPool } from "./poolFeed.ts";
 import { ownAddresses, SeedName } from "./addresses.ts";
 import { silenceThrough, type Tunnel } from "./tunnel.ts";
 import { WireTap } from "./wireTap.ts";
@@ -62,8 +63,6 @@ const TIMEOUTS = {
 const TUNNEL_PING_MS = 5_000;
 
 export class GuestPool extends FedPool implements PoolSource {
-  private readonly observer: Observer;
-  protected readonly feed: PoolFeed;
   private readonly driver: Driver<GuestCommand, GuestEvent>;
   private serverPoll: Driver<Suspicion, never> | undefined;
   private readonly transport: GuestTransport;
@@ -81,20 +80,14 @@ export class GuestPool extends FedPool implements PoolSource {
   onAnswer: (problem: PoolProblem | undefined) => void = () => undefined;
 
   constructor(private readonly options: GuestPoolOptions) {
-    super();
+    super(new Observer(options.info, options.membersMax, options.sides));
     const { info, seed, seedName, security, confirmed, tunnel } = options;
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName =
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
-    this.observer = new Observer(info, options.membersMax, options.sides);
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
-    this.feed = new PoolFeed(
-      this.observer.viewBuilder,
-      () => this.traffic(),
-      () => buildVitals(this.transport.tally, this.observer.viewBuilder.rtts, { bytes: this.bytes }),
-    );
     const guest = new Guest(
       this.transport,
       {
@@ -142,7 +135,7 @@ export class GuestPool extends FedPool implements PoolSource {
     return new Promise((resolve) => {
       const poll = new ServerPoll(this.transport, listMembers, (reports) => {
         observer.raft.handleServers(wallMs(), reports);
-        this.feed.notify();
+        this.notify();
         resolve();
       });
       this.serverPoll = new Driver(poll, () => undefined, options.tunnel);
@@ -200,7 +193,7 @@ export class GuestPool extends FedPool implements PoolSource {
       this.probes.get(event.probeId)?.(event.answer);
       this.probes.delete(event.probeId);
     }
-    this.feed.notify();
+    this.notify();
   }
 
   private recordResult(address: string, problem: PoolProblem | undefined): void {
@@ -208,11 +201,12 @@ export class GuestPool extends FedPool implements PoolSource {
     void this.seedName?.recordResult(address, problem);
   }
 
-  private get bytes(): { in: number; out: number } {
-    return { in: this.driver.traffic.bytesIn, out: this.transport.traffic.bytesOut };
+  protected override vitals(): Vitals {
+    const bytes = { in: this.driver.traffic.bytesIn, out: this.transport.traffic.bytesOut };
+    return buildVitals(this.transport.tally, this.observer.viewBuilder.rtts, { bytes });
   }
 
-  private traffic(): OwnTraffic {
+  protected traffic(): OwnTraffic {
     const { packetsPerSecond, bytesPerSecond } = budgetRates(this.budget, this.transport.isRing);
     const { packetsIn, bytesIn } = this.driver.traffic;
     return {
@@ -224,16 +218,4 @@ export class GuestPool extends FedPool implements PoolSource {
       budgetBytesPerSecond: bytesPerSecond,
     };
   }
-}
-
-/** Parses the ranges that the user confirmed; `errors` describes the invalid ones. */
-export function parseCidrs(texts: readonly string[]): { cidrs: Cidr[]; errors: string[] } {
-  const cidrs: Cidr[] = [];
-  const errors: string[] = [];
-  for (const text of texts) {
-    const cidr = parseCidr(text);
-    if (cidr.ok) cidrs.push(cidr.value);
-    else errors.push(cidr.error);
-  }
-  return { cidrs, errors };
 }

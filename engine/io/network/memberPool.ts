@@ -6,11 +6,11 @@ import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { Observer } from "../../observe/client/observer.ts";
 import { laneGuard } from "../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
 import { OBSERVER_TAGS } from "../../protocol/products/tags.ts";
 import { laneOf, type JoinIdentity } from "../../observe/client/admission.ts";
-import { Observer } from "../../observe/client/observer.ts";
 import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import { consulLan, serfAgent } from "../../protocol/serf/config.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
@@ -18,12 +18,18 @@ import type { UserEvent } from "../../protocol/serf/messages.ts";
 import { lan } from "../../protocol/swim/config.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type PoolView } from "../../view/view.ts";
+import {
+  NO_TRAFFIC,
+  type OwnTraffic,
+  type PoolInfo,
+  type PoolProblem,
+  type PoolView,
+} from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { Keyring } from "../../protocol/wire/encryption.ts";
 import { epochMs, now, wallMs } from "../clock.ts";
-import { FedPool, ownTable, PoolFeed } from "./poolFeed.ts";
+import { FedPool, ownTable } from "./poolFeed.ts";
 import { WireTap } from "./wireTap.ts";
 import { LiveMember } from "./liveMember.ts";
 
@@ -49,8 +55,6 @@ const READ_WITHIN_MS = 100;
 
 export class MemberPool extends FedPool implements PoolSource {
   readonly member: LiveMember;
-  private readonly observer: Observer;
-  protected readonly feed: PoolFeed;
   private readonly addresses: Set<string>;
   private readonly tap: WireTap;
   private reading: NodeJS.Timeout | undefined;
@@ -60,16 +64,9 @@ export class MemberPool extends FedPool implements PoolSource {
   private isDetached = false;
 
   constructor(private readonly options: MemberPoolOptions) {
-    super();
+    super(new Observer(options.info, options.membersMax));
     const { info, identity, seed, keyring, label, ranges, seen } = options;
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
-    this.observer = new Observer(info, options.membersMax);
-    this.feed = new PoolFeed(
-      this.observer.viewBuilder,
-      // A member has no budget: it must answer every probe.
-      () => ({ ...NO_TRAFFIC, ...this.member.traffic }),
-      () => this.vitals(),
-    );
     this.addresses = new Set([formatAddress(seed)]);
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
     const guard = laneGuard(laneOf(seen, ranges, identity.name, isMember));
@@ -145,10 +142,10 @@ export class MemberPool extends FedPool implements PoolSource {
       case "memberReaped":
         this.observer.handleLeave(wallMs(), this.options.identity.name, { node: event.name, prune: true });
         this.addresses.delete(formatAddress(event.member));
-        return this.feed.notify();
+        return this.notify();
       case "coordinateHeard":
         this.observer.handlePong(wallMs(), event.name, event.rttMs, event.coordinate);
-        return this.feed.notify();
+        return this.notify();
       case "mergeRefused":
         return this.withdraw(event.refusal.reason);
       case "nameVoteFinished":
@@ -191,12 +188,12 @@ export class MemberPool extends FedPool implements PoolSource {
         detail: "confirms",
         sequel: "confirms",
       });
-    this.feed.notify();
+    this.notify();
   }
 
   private note(event: Omit<PoolEvent, "atMs">): void {
     this.observer.viewBuilder.notify({ atMs: wallMs(), ...event });
-    this.feed.notify();
+    this.notify();
   }
 
   /** Another member has our name and won the pool's vote on it. Our node has already stopped sending. */
@@ -207,7 +204,7 @@ export class MemberPool extends FedPool implements PoolSource {
       { kind: "quarantined", message, advice: msg`Stop observing, and join under another name.` },
     ]);
     this.goneNow();
-    this.feed.notify();
+    this.notify();
   }
 
   /**
@@ -221,7 +218,7 @@ export class MemberPool extends FedPool implements PoolSource {
     const advice = msg`Stop observing, then observe as a guest to see how it came in.`;
     this.observer.setPoolProblems([{ kind: "quarantined", message, advice }]);
     this.member.command({ kind: "withdraw" });
-    this.feed.notify();
+    this.notify();
   }
 
   private readSoon(): void {
@@ -235,10 +232,15 @@ export class MemberPool extends FedPool implements PoolSource {
     const table = ownTable(this.member.node);
     if (table === undefined) return;
     this.observer.handleState(wallMs(), formatAddress(this.options.identity.address), table.rows, table.serf);
-    this.feed.notify();
+    this.notify();
   }
 
-  private vitals(): Vitals {
+  /** A member has no budget: it must answer every probe. */
+  protected traffic(): OwnTraffic {
+    return { ...NO_TRAFFIC, ...this.member.traffic };
+  }
+
+  protected override vitals(): Vitals {
     const { node, traffic } = this.member;
     const { tally, healthScore: score } = node.swim;
     return buildVitals(tally, this.observer.viewBuilder.rtts, {

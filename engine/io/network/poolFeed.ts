@@ -3,7 +3,7 @@
  * changes.
  */
 import { EMPTY_BYTES } from "../../base/bytes.ts";
-import type { ViewBuilder } from "../../observe/client/viewBuilder.ts";
+import type { Observer } from "../../observe/client/observer.ts";
 import type { SerfNode } from "../../protocol/serf/node.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { ViewDelta } from "../../view/delta.ts";
@@ -17,42 +17,45 @@ import { now, wallMs } from "../clock.ts";
 /** The minimum time between two updates of the vitals, ms. */
 const VITALS_MS = 1_000;
 
-export class PoolFeed {
+/** The reading half of a `PoolSource`, which is the same for every kind of live pool. */
+export abstract class FedPool {
   private vitalsAt = -Infinity;
   private listener: () => void = () => undefined;
   /** The listener was called, and has taken nothing since. */
   private isNotified = false;
 
   constructor(
-    private readonly viewBuilder: ViewBuilder,
-    private readonly traffic: () => OwnTraffic,
-    /** Absent for a pool that counts no messages. */
-    private readonly vitals?: () => Vitals,
+    protected readonly observer: Observer,
     private readonly clock = { now, wallMs },
   ) {}
+
+  protected abstract traffic(): OwnTraffic;
+
+  /** Absent for a pool that counts no messages. */
+  protected vitals?(): Vitals;
 
   snapshot(): PoolView {
     this.isNotified = false;
     this.count();
-    return this.viewBuilder.snapshot(this.clock.wallMs());
+    return this.observer.viewBuilder.snapshot(this.clock.wallMs());
   }
 
   takeDelta(): ViewDelta | undefined {
     this.isNotified = false;
-    if (!this.viewBuilder.hasChanges) return undefined;
+    if (!this.observer.viewBuilder.hasChanges) return undefined;
     this.count();
-    return this.viewBuilder.takeDelta(this.clock.wallMs());
+    return this.observer.viewBuilder.takeDelta(this.clock.wallMs());
   }
 
   private count(): void {
-    this.viewBuilder.set("traffic", this.traffic());
+    this.observer.viewBuilder.set("traffic", this.traffic());
     if (this.vitals === undefined || this.clock.now() - this.vitalsAt < VITALS_MS) return;
     this.vitalsAt = this.clock.now();
-    this.viewBuilder.set("vitals", this.vitals());
+    this.observer.viewBuilder.set("vitals", this.vitals());
   }
 
   takeEvents(): readonly PoolEvent[] {
-    return this.viewBuilder.takeEvents();
+    return this.observer.viewBuilder.takeEvents();
   }
 
   onChange(listener: () => void): void {
@@ -62,31 +65,11 @@ export class PoolFeed {
   }
 
   /** Calls the listener if there are changes, but only once until they are taken. */
-  notify(): void {
-    if (this.isNotified || !(this.viewBuilder.hasChanges || this.viewBuilder.hasEvents)) return;
+  protected notify(): void {
+    if (this.isNotified || !(this.observer.viewBuilder.hasChanges || this.observer.viewBuilder.hasEvents))
+      return;
     this.isNotified = true;
     this.listener();
-  }
-}
-
-/** The reading half of a `PoolSource`, which is the same for every kind of live pool. */
-export abstract class FedPool {
-  protected abstract readonly feed: PoolFeed;
-
-  snapshot(): PoolView {
-    return this.feed.snapshot();
-  }
-
-  takeDelta(): ViewDelta | undefined {
-    return this.feed.takeDelta();
-  }
-
-  takeEvents(): readonly PoolEvent[] {
-    return this.feed.takeEvents();
-  }
-
-  onChange(listener: () => void): void {
-    this.feed.onChange(listener);
   }
 }
 

@@ -2,6 +2,7 @@
  * Compares the configured fleet with live pools. The result is available as facts, as findings, per lane, and
  * as a Markdown page.
  */
+import { groupBy } from "../../base/collections.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { joinMessages, msg, series, t, type Message } from "../../base/message.ts";
 import { list, pageTitle, paragraph, stressed, title, type Text } from "../../base/document.ts";
@@ -49,9 +50,7 @@ interface Indexed {
 }
 
 function byIp({ members }: LivePool): ReadonlyMap<string, readonly LivePoolMember[]> {
-  const found = new Map<string, LivePoolMember[]>();
-  for (const member of members) found.set(member.ip, [...(found.get(member.ip) ?? []), member]);
-  return found;
+  return groupBy(members, ({ ip }) => ip);
 }
 
 function seedFact(

@@ -20,33 +20,11 @@ import {
 /** Lint's `memberlist` is the config block of that name in Loki, Tempo, Mimir and Cortex. */
 export type GossipProduct = Exclude<PoolKind, "ring">;
 
-export interface Agent {
-  /** Unique in its fleet, and stable while its files and product stay the same. */
-  readonly id: string;
-  readonly product: GossipProduct;
-  /** `loki`, `tempo`, `mimir`, … where the product is memberlist; else the product. */
-  readonly system: string;
-  /** In the order in which they are merged; later files win. */
-  readonly files: readonly string[];
-  /** Where to report about the agent as a whole: the start of its first file, or its command line. */
-  readonly home: Location;
-  /** Whether the files show all that the agent reads. Only then is an absent setting really absent. */
-  readonly isClosed: boolean;
-  /** See `AgentDraft`. */
-  readonly isPart: boolean;
+export interface Agent extends AgentSource {
   /** `-dev`: owns its addresses, but gets no findings. */
   readonly isDev: boolean;
   /** Environment, see `site.ts`; agents of different sites are compared by few rules only. */
   readonly site: string;
-  /**
-   * Where its short host names are valid: a Compose project, a Kubernetes namespace; `""` for the workspace.
-   */
-  readonly nameScope: string;
-  /**
-   * The machine that it runs on, if the files show that: a Compose project counts as one, and so does
-   * `hosts/NAME`.
-   */
-  readonly host: string | undefined;
   /** Its Kubernetes namespace, if a file names it. */
   readonly namespace: string | undefined;
   /** Whether some `helm` command installs its file of values, and nothing in that command sets a label. */
@@ -73,10 +51,36 @@ export interface Agent {
   readonly ports: AgentPorts;
   /** Every literal address under which others can reach it. */
   readonly addresses: readonly AgentAddress[];
-  /** Files and volumes that its container sees, such as the one that holds its data directory. */
-  readonly mounts: readonly Mount[];
   /** All merged settings by canonical name, such as `serf_lan_allowed_cidrs`, `data_dir` and `tags.dc`. */
   readonly settings: Assignments;
+}
+
+/** What is known of an agent before its settings are read. */
+export interface AgentSource {
+  /** Unique in its fleet, and stable while its files and product stay the same. */
+  readonly id: string;
+  readonly product: GossipProduct;
+  /** `loki`, `tempo`, `mimir`, … where the product is memberlist; else the product. */
+  readonly system: string;
+  /** In the order in which they are merged; later files win. */
+  readonly files: readonly string[];
+  /** Where to report about the agent as a whole: the start of its first file, or its command line. */
+  readonly home: Location;
+  /** Whether the files show all that the agent reads. Only then is an absent setting really absent. */
+  readonly isClosed: boolean;
+  /** Whether it only lacks config files, as a unit does. No variable or mount may add settings. */
+  readonly isPart: boolean;
+  /**
+   * Where its short host names are valid: a Compose project, a Kubernetes namespace; `""` for the workspace.
+   */
+  readonly nameScope: string;
+  /**
+   * The machine that it runs on, if the files show that: a Compose project counts as one, and so does
+   * `hosts/NAME`.
+   */
+  readonly host: string | undefined;
+  /** Files and volumes that its container sees, such as the one that holds its data directory. */
+  readonly mounts: readonly Mount[];
 }
 
 /**

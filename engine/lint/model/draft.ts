@@ -3,7 +3,7 @@
  * interpreted.
  */
 import { folderOf } from "../fileNames.ts";
-import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
+import type { AgentAddress, AgentSource, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
 import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
@@ -11,23 +11,11 @@ import type { FileFacts, Fragment, Install, Launch } from "./facts.ts";
 import { installsByFile, withInstalls } from "./installs.ts";
 import { withoutReplacedBases } from "./overlay.ts";
 import { hostFolderOf } from "./relation.ts";
-import type { Location } from "./source.ts";
 
-export interface AgentDraft {
-  readonly id: string;
-  readonly product: GossipProduct;
-  readonly system: string;
-  readonly files: readonly string[];
-  readonly home: Location;
+export interface AgentDraft extends AgentSource {
   /** In the order of merging. */
   readonly assignments: readonly Assignment[];
-  readonly isClosed: boolean;
-  /** Whether it only lacks config files, as a unit does. No variable or mount may add settings. */
-  readonly isPart: boolean;
   readonly names: readonly AgentAddress[];
-  readonly nameScope: string;
-  readonly host: string | undefined;
-  readonly mounts: readonly Mount[];
   readonly namespace?: string | undefined;
   readonly isInstalledWithoutLabel?: boolean;
 }

@@ -2,7 +2,7 @@
  * Reads a gossip key from a config, so that it can be compared and validated. The key itself is never shown.
  */
 import { sha256 } from "@noble/hashes/sha2.js";
-import { bytesFromBase64 } from "../../base/bytes.ts";
+import { bytesFromBase64, hexFromBytes } from "../../base/bytes.ts";
 import { keyFingerprint } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
 import { memoizeByText } from "../../base/collections.ts";
@@ -40,7 +40,7 @@ export function readGossipKey(setting: Located<Scalar> | undefined): GossipKey |
 const factsOf = memoizeByText(1_000, (text): Omit<LiteralKey, "kind" | "setting"> => {
   const decoded = bytesFromBase64(text);
   return {
-    identity: hex(sha256(new TextEncoder().encode(`lanekeeper gossip key text\0${text}`))),
+    identity: hexFromBytes(sha256(new TextEncoder().encode(`lanekeeper gossip key text\0${text}`))),
     fingerprint: decoded.ok ? keyFingerprint(decoded.value) : "unreadable",
     problem: decoded.ok ? sizeProblem(decoded.value.length) : decoded.error,
     isPlaceholderWord: isPlaceholderWord(text),
@@ -55,10 +55,6 @@ function sizeProblem(bytes: number): string | undefined {
   return KEY_SIZES_BYTES.has(bytes)
     ? undefined
     : t`has ${bytes} bytes instead of 16, 24, or 32. Create a new one`;
-}
-
-function hex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 /** Whether the text is one of the usual placeholders for a key. */

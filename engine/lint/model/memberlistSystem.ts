@@ -1,5 +1,6 @@
 /** Decides which memberlist configs (Loki, Tempo, Mimir, Cortex and others) belong to the same system. */
 import { t } from "../../base/message.ts";
+import { capital } from "../../view/formatting.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
@@ -52,14 +53,9 @@ const UNKNOWN = "memberlist";
 
 /** `Tempo`, with its environment, or else its namespace, where it has one. */
 export function systemName({ system, site, namespace = "" }: Agent): string {
-  const name = system === UNKNOWN ? t`This pool` : capitalize(system);
+  const name = system === UNKNOWN ? t`This pool` : capital(system);
   const environment = site.slice(exampleOfSite(site).length) || namespace;
   return environment === "" ? name : t`${name} of ${environment}`;
-}
-
-/** `Tempo` of `tempo`. */
-export function capitalize(system: string): string {
-  return system.charAt(0).toUpperCase() + system.slice(1);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** GM1004: a join list that names another system's members. */
 import { msg, t } from "../../base/message.ts";
+import { capital } from "../../view/formatting.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
@@ -7,7 +8,6 @@ import { isLoopbackHost, isShortName } from "../model/host.ts";
 import { portOf, type Join } from "../model/join.ts";
 import {
   areTwoSystems,
-  capitalize,
   joinMemberHost,
   memberlistAgents,
   otherTeamAt,
@@ -80,7 +80,7 @@ function* reportsOf(
   if (named !== undefined && RING_SYSTEMS.includes(agent.system)) {
     yield {
       at: join.at,
-      message: t`\`${join.text}\` seems to belong to ${capitalize(named)}, but this is the join list of ${systemName(agent)}. Use an address of ${systemName(agent)}.`,
+      message: t`\`${join.text}\` seems to belong to ${capital(named)}, but this is the join list of ${systemName(agent)}. Use an address of ${systemName(agent)}.`,
     };
     return;
   }
@@ -88,7 +88,7 @@ function* reportsOf(
   if (otherTeam !== undefined) {
     yield {
       at: join.at,
-      message: t`\`${join.text}\` seems to belong to another ${capitalize(agent.system)} cluster (${fleet.describe(otherTeam.home)}). This join merges the two. Use an address of this cluster.`,
+      message: t`\`${join.text}\` seems to belong to another ${capital(agent.system)} cluster (${fleet.describe(otherTeam.home)}). This join merges the two. Use an address of this cluster.`,
       related: [{ at: otherTeam.home, message: t`the other cluster` }],
     };
     return;

@@ -1,7 +1,7 @@
 /** GM1005: a headless service that selects the pods of two systems. */
 import { msg, t } from "../../base/message.ts";
+import { capital } from "../../view/formatting.ts";
 import { selects, type HeadlessService, type LabelledPods } from "../model/facts.ts";
-import { capitalize } from "../model/memberlistSystem.ts";
 import type { Rule } from "../rule.ts";
 
 export const memberlistServiceSelectsOtherSystem: Rule = {
@@ -14,11 +14,11 @@ export const memberlistServiceSelectsOtherSystem: Rule = {
     for (const service of headlessServices) {
       const found = firstOfEachSystem(service, labelledPods);
       if (found.length < 2) continue;
-      const names = found.map(({ system }) => capitalize(system)).join(" and ");
+      const names = found.map(({ system }) => capital(system)).join(" and ");
       yield {
         at: service.at,
         message: t`The selector of "${service.name}" matches pods of ${names}. Joining this name merges them. Add a label to the selector that only one of them has.`,
-        related: found.map(({ at, system }) => ({ at, message: t`pods of ${capitalize(system)}` })),
+        related: found.map(({ at, system }) => ({ at, message: t`pods of ${capital(system)}` })),
       };
     }
   },

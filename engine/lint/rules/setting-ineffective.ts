@@ -1,8 +1,8 @@
 /** GM309: gossip settings that the agent accepts, and that do nothing. */
 import { msg, t } from "../../base/message.ts";
+import { parseGoDurationMs } from "../../base/time.ts";
 import { lan, wan } from "../../protocol/swim/config.ts";
 import { isNomad, keyLocation, type Agent } from "../model/agent.ts";
-import { parseGoDurationMs } from "../model/assignments.ts";
 import { known } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
 

@@ -1,9 +1,9 @@
 /** GM703: failed members and their addresses are kept for a long time. */
 import { msg, t } from "../../base/message.ts";
 import { agentProductOf } from "../../base/products.ts";
+import { parseGoDurationMs } from "../../base/time.ts";
 import { removeEntry } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
-import { parseGoDurationMs } from "../model/assignments.ts";
 import { gossipAddress } from "../model/gossip.ts";
 import { isSockaddrTemplate } from "../model/placeholder.ts";
 import { known } from "../model/source.ts";

@@ -3,11 +3,11 @@ import {
   addressRange,
   cidrContains,
   formatAddress,
-  formatCidr,
   isLoopback,
-  networkBase,
   parseCidr,
+  subnetOf,
   type Address,
+  type Cidr,
 } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 
@@ -40,18 +40,15 @@ const RANGES_MAX = 50;
  * them is contacted.
  */
 export function coveringRanges(ips: readonly string[]): string[] {
-  const ranges = new Set<string>();
-  for (const ip of ips) {
-    if (ip === "") continue;
-    const prefixBits = ip.includes(":") ? 64 : 24;
-    ranges.add(formatCidr({ base: networkBase(ip, prefixBits), prefixBits }));
-    if (ranges.size >= RANGES_MAX) break;
-  }
-  return [...ranges];
+  return [...new Set(ips.filter((ip) => ip !== "").map(subnetOf))].slice(0, RANGES_MAX);
 }
 
 /** The ranges of the addresses that no confirmed range covers. Members there are never contacted. */
 export function missingRanges(ips: readonly string[], confirmed: readonly string[]): string[] {
-  const cidrs = confirmed.map(parseCidr).flatMap((cidr) => (cidr.ok ? [cidr.value] : []));
+  const cidrs = validCidrs(confirmed);
   return coveringRanges(ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip))));
+}
+
+export function validCidrs(texts: readonly string[]): Cidr[] {
+  return texts.map(parseCidr).flatMap((cidr) => (cidr.ok ? [cidr.value] : []));
 }

@@ -5,7 +5,7 @@
 import { formatAddress, type Address } from "../../base/address.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { copyColumns, ORIGINS, pickRows, type Origin } from "../../view/columns.ts";
-import type { ViewDelta } from "../../view/delta.ts";
+import type { ViewDelta, WholeParts } from "../../view/delta.ts";
 import {
   NO_TRAFFIC,
   stateCode,
@@ -20,12 +20,6 @@ import { RTT_BUCKETS, rttBucket } from "../../view/vitals.ts";
 import { EVENTS_KEPT_MAX } from "./poolSource.ts";
 import { ViewTable } from "./viewTable.ts";
 
-type Lists = Pick<
-  PoolView,
-  "accusations" | "reporters" | "edges" | "findings" | "problems" | "traffic" | "info"
-> &
-  Pick<PoolView, "raft" | "raftAnswers" | "servers" | "vitals" | "census" | "lastElected">;
-
 export class ViewBuilder {
   readonly table = new ViewTable();
   /** How many pings were answered, by round trip (`rttBucket`). */
@@ -38,10 +32,10 @@ export class ViewBuilder {
   private tagSetsTaken = 0;
   private readonly dirtyRows = new Set<MemberId>();
   private readonly dirtyCoordinates = new Set<MemberId>();
-  private readonly dirtyLists = new Set<keyof Lists>();
+  private readonly dirtyLists = new Set<keyof WholeParts>();
   private readonly coordinates = new Map<MemberId, Coordinate>();
   private events: PoolEvent[] = [];
-  private lists: Lists;
+  private lists: WholeParts;
 
   constructor(info: PoolInfo) {
     const none = { accusations: [], reporters: [], edges: [], findings: [], problems: [] };
@@ -153,12 +147,12 @@ export class ViewBuilder {
     this.dirtyCoordinates.add(id);
   }
 
-  set<K extends keyof Lists>(list: K, value: Lists[K]): void {
+  set<K extends keyof WholeParts>(list: K, value: WholeParts[K]): void {
     this.lists = { ...this.lists, [list]: value };
     this.dirtyLists.add(list);
   }
 
-  get<K extends keyof Lists>(list: K): Lists[K] {
+  get<K extends keyof WholeParts>(list: K): WholeParts[K] {
     return this.lists[list];
   }
 

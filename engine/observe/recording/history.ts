@@ -4,9 +4,9 @@
  */
 import { assert } from "../../base/assert.ts";
 import { allocateColumns } from "../../view/columns.ts";
-import { ViewFold, type ViewDelta } from "../../view/delta.ts";
+import { ViewFold, type ViewDelta, type WholeParts } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import type { Accusation, FindingRow, PoolView, Reporter } from "../../view/view.ts";
+import type { PoolView } from "../../view/view.ts";
 import { timeOf, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 
 /** A whole view and the deltas that follow it. */
@@ -169,7 +169,7 @@ export class SizeMeter {
     );
   }
 
-  private lists({ accusations = [], findings = [], reporters = [] }: Lists): number {
+  private lists({ accusations = [], findings = [], reporters = [] }: Partial<WholeParts>): number {
     let answers = 0;
     for (const { states } of reporters) {
       answers += 120;
@@ -179,10 +179,4 @@ export class SizeMeter {
     }
     return ACCUSATION_BYTES * accusations.length + FINDING_BYTES * findings.length + answers;
   }
-}
-
-interface Lists {
-  readonly accusations?: readonly Accusation[];
-  readonly findings?: readonly FindingRow[];
-  readonly reporters?: readonly Reporter[];
 }

@@ -253,14 +253,7 @@ function readTags(record: JsonRecord): Tags {
   return tags;
 }
 
-/**
- * Agents write IPv4 addresses in canonical form. A list has thousands, and this pattern is much faster than
- * parsing.
- */
-const CANONICAL_IPV4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
-
 function canonicalIp(text: string): string {
-  if (CANONICAL_IPV4.test(text)) return text;
   const ip = parseIp(text);
   return ip.ok ? ip.value : "";
 }

@@ -6,13 +6,11 @@
 import type { Address } from "../../base/address.ts";
 import { assert, unreachable } from "../../base/assert.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
-import type { Random } from "../../base/random.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
-import { WIRE_CODEC, type SwimCodec } from "../swim/codec.ts";
+import { WIRE_CODEC } from "../swim/codec.ts";
 import type { SwimCommand, SwimEvent } from "../swim/events.ts";
-import type { JoinGossip } from "../swim/membership.ts";
 import { Identities } from "../swim/identities.ts";
-import { SwimNode } from "../swim/node.ts";
+import { SwimNode, type SwimOptions } from "../swim/node.ts";
 import { Ticker } from "../swim/timers.ts";
 import type { Keyring } from "../wire/encryption.ts";
 import { swimConfigOf, type SerfConfig } from "./config.ts";
@@ -28,19 +26,12 @@ import { Snapshotter, type SerfSnapshot } from "./snapshot.ts";
 import { encodeTags, type Tags } from "./tags.ts";
 import { VivaldiClient } from "./coordinate.ts";
 
-export interface SerfOptions {
-  /** Unique in the pool. */
-  readonly name: string;
-  /** The address that others send to. */
-  readonly address: Address;
+export interface SerfOptions extends Omit<SwimOptions, "config" | "delegate" | "uplink"> {
   readonly config: SerfConfig;
-  readonly random: Random;
   /** At most 512 bytes when encoded. */
   readonly tags: Tags;
   /** Key queries of the pool change it. */
   readonly keyring?: Keyring | undefined;
-  /** "" for none. */
-  readonly label?: string;
   /**
    * Decides who may be in this pool. With a guard, a join reads the other side's table before it sends ours.
    */
@@ -56,12 +47,6 @@ export interface SerfOptions {
    */
   readonly mayReach?: (to: Address) => boolean;
   readonly snapshot?: SerfSnapshot | undefined;
-  /** Shared by the nodes of one pool in one process; if absent, the node has its own. */
-  readonly identities?: Identities;
-  /** Shared by the nodes of a pool that is being created. */
-  readonly joinGossip?: JoinGossip;
-  /** Shared by the nodes of one simulated world; if absent, plain `wire`. */
-  readonly codec?: SwimCodec;
 }
 
 export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {

@@ -2,12 +2,13 @@
  * Splits the bytes of one RPC connection into replies as they arrive. Replies have no length in front: each
  * is read as soon as it is complete, a long member list one member at a time, so that nothing is read twice.
  */
-import { EMPTY_BYTES } from "../../base/bytes.ts";
+import { concatBytes, EMPTY_BYTES } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { WireError } from "../wire/error.ts";
 import { MsgpackReader } from "../wire/msgpack.ts";
 import { StructSchema } from "../wire/messages.ts";
 import type { VivaldiCoordinate } from "./coordinate.ts";
+import { StructCodec, text, uint } from "./structCodec.ts";
 import type { ListedMember } from "./tags.ts";
 import {
   readRpcCoordinate,
@@ -22,7 +23,10 @@ export const RPC_PIECE_BYTES_MAX = 1_048_576;
 /** The most members that one answer may list. */
 export const RPC_MEMBERS_MAX = 100_000;
 
-const HEADER = new StructSchema("rpc header", ["Seq", "Error"]);
+const HEADER = new StructCodec<{ seq: number; error: string }>("rpc header", {
+  seq: ["Seq", { ...uint(), absent: -1 }],
+  error: ["Error", text],
+});
 const MEMBERS = new StructSchema("rpc members", ["Members"]);
 
 export type RpcReply =
@@ -89,16 +93,8 @@ export class RpcReplies {
   }
 
   private readHeader(reader: MsgpackReader, asked: Asked): RpcReply | undefined {
-    let seq = -1;
-    let error = "";
     const start = reader.position;
-    const header = reader.struct();
-    for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
-      const field = reader.field(HEADER, header, i);
-      if (field === 0) seq = reader.uint();
-      else if (field === 1) error = reader.text();
-      else reader.skip();
-    }
+    const { seq, error } = HEADER.read(reader);
     if (reader.error !== undefined) return undefined;
     if (seq !== asked.seq) {
       reader.fail("malformed", start, `an answer to ${asked.seq} belongs here, this one is to ${seq}`);
@@ -154,11 +150,7 @@ export class RpcReplies {
 
   /** Appends bytes, and drops those that have been read. */
   private append(chunk: Uint8Array): void {
-    const rest = this.bytes.subarray(this.position);
-    const joined = new Uint8Array(rest.length + chunk.length);
-    joined.set(rest);
-    joined.set(chunk, rest.length);
-    this.bytes = joined;
+    this.bytes = concatBytes([this.bytes.subarray(this.position), chunk]);
     this.position = 0;
   }
 }

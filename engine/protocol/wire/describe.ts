@@ -181,16 +181,12 @@ function describeSerf(bytes: Uint8Array, depth = 0): JsonObject {
   const reader = new MsgpackReader(bytes, 1, `serf ${type.name}`);
   const value = reader.value();
   if (reader.error !== undefined)
-    return { serf: type.name, error: errorJson(reader.error), raw: describeUnread(bytes) };
+    return { serf: type.name, error: { ...reader.error }, raw: describeUnread(bytes) };
   const body = describeStruct(value, type.fields);
   if (bytes[0] === RELAY) {
     return { serf: "relay", header: body, inner: describeSerf(bytes.subarray(reader.position), depth + 1) };
   }
   return { serf: type.name, body: { ...body, ...embedded(value, depth) } };
-}
-
-function errorJson({ kind, offset, layer, message }: WireError): JsonObject {
-  return { kind, offset, layer, message };
 }
 
 /** Fields whose bytes are encoded once more: the payload of Serf's own queries, and query filters. */

@@ -1,16 +1,11 @@
 /** The members that firewall rules are made for, from a live view, pasted lists or agent configs. */
 import { t } from "../../base/message.ts";
-import {
-  NO_EVIDENCE,
-  type Evidence,
-  type RaftConfiguration,
-  type TextLine,
-} from "../../diagnose/evidence/evidence.ts";
+import type { Evidence, RaftConfiguration, TextLine } from "../../diagnose/evidence/evidence.ts";
 import { placedByName, type Member, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { hasRaft } from "../../base/products.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
-import { isMemberList, poolsOf, type Pool } from "../../diagnose/verdict/pools.ts";
+import { isMemberList, poolsOf, toPool, type Pool } from "../../diagnose/verdict/pools.ts";
 import { isIncomplete } from "../../view/poolVerdict.ts";
 import type { MemberState, PoolType, PoolKind, PoolView } from "../../view/view.ts";
 
@@ -42,12 +37,12 @@ export interface ReportedList {
 
 /** The members of a live view, without those that were reaped. */
 export function rosterOfView(view: PoolView): Roster {
-  const [pool] = poolsOf({ ...NO_EVIDENCE, lists: [new ViewReader().list(view)] }, []).pools;
-  const kind = kindOf(pool === undefined ? [] : [pool]) ?? view.info.kind;
+  const pool = toPool(new ViewReader().list(view));
+  const kind = kindOf([pool]) ?? view.info.kind;
   const isPartial = isIncomplete(view);
-  const poolType = pool?.poolType ?? view.info.poolType;
+  const { poolType } = pool;
   // Gossip lists members in any order, but people look for a name in rules and tables.
-  const members = (pool?.members ?? [])
+  const members = pool.members
     .map((member) => (hasRaft(kind) ? placedByName(member, kind, poolType) : member))
     .map((member) => ({ ...member, id: member.id ?? 0 }))
     .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));

@@ -1,5 +1,6 @@
 /** Warnings to read before a rule set is applied, one sentence each. */
 import { cidrContains } from "../../base/address.ts";
+import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, t, textOf } from "../../base/message.ts";
 import { isAlertmanager } from "../../view/ring.ts";
 import type { Roster } from "./roster.ts";
@@ -93,9 +94,7 @@ function observer(side: Side, there: Side, { observerIps, ports }: PolicyOptions
 }
 
 function sharedAddresses({ members, name }: Side): string[] {
-  const byIp = new Map<string, RosterMember[]>();
-  for (const member of members) byIp.set(member.ip, [...(byIp.get(member.ip) ?? []), member]);
-  return [...byIp]
+  return [...groupBy(members, ({ ip }) => ip)]
     .filter(([ip, sharing]) => ip !== "" && sharing.length > 1)
     .slice(0, 10)
     .map(

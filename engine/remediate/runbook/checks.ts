@@ -1,5 +1,5 @@
 /** Combines the lists of all agents for the checks of steps. A list that was not read proves nothing. */
-import { flattened, memoize } from "../../base/collections.ts";
+import { flattened, groupBy, memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { takesPart } from "../../view/memberStates.ts";
 import { lineText } from "../firewall/plainText.ts";
@@ -202,11 +202,7 @@ export function unreadText(unread: readonly CaseMember[], agents: readonly CaseM
 
 /** The first few sightings, such as `b1 is alive on a1 and a2`. */
 export function sightingText(found: readonly Sighting[]): Message[] {
-  const byMember = new Map<string, Sighting[]>();
-  for (const sighting of found) {
-    const key = `${sighting.member.id} ${sighting.state ?? "absent"}`;
-    byMember.set(key, [...(byMember.get(key) ?? []), sighting]);
-  }
+  const byMember = groupBy(found, ({ member, state = "absent" }) => `${member.id} ${state}`);
   return [...byMember.values()]
     .slice(0, 10)
     .map((same) =>

@@ -2,8 +2,8 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesFromText } from "../../base/bytes.ts";
 import { Secret } from "../../base/secret.ts";
+import { parseGoDurationMs } from "../../base/time.ts";
 import type { Agent } from "../../lint/model/agent.ts";
-import { parseGoDurationMs } from "../../lint/model/assignments.ts";
 import type { GossipEncryption } from "../../lint/model/gossip.ts";
 import { known } from "../../lint/model/source.ts";
 import { consulLan, consulWan, nomadServer, serfAgent, type SerfConfig } from "../../protocol/serf/config.ts";

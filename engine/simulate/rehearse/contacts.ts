@@ -12,13 +12,14 @@ import type { Fleet } from "../../lint/model/fleet.ts";
 import { encryptionOf, canGossipTogether } from "../../lint/model/gossip.ts";
 import { isLoopbackHost, isShortName, isUnspecified } from "../../lint/model/host.ts";
 import type { Join } from "../../lint/model/join.ts";
-import { capitalize, joinMemberHost, systemInName } from "../../lint/model/memberlistSystem.ts";
+import { joinMemberHost, systemInName } from "../../lint/model/memberlistSystem.ts";
 import { foreignNamespaceOf } from "../../lint/model/namespaces.ts";
 import { discoverEachOther, registrationsOf } from "../../lint/model/nomadDiscovery.ts";
 import { isPlaceholderName } from "../../lint/model/placeholder.ts";
 import { areTwoEnvironments } from "../../lint/model/site.ts";
 import { snapshotPaths, snapshotsOf } from "../../lint/model/snapshot.ts";
 import { known } from "../../lint/model/source.ts";
+import { capital } from "../../view/formatting.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { writtenGossipSettings } from "./agentConfig.ts";
 import { SimulatedMembers } from "./members.ts";
@@ -329,7 +330,7 @@ class Planner {
     const [only, ...others] = new Set(own.filter(({ isDev }) => !isDev).map((agent) => this.pools.of(agent)));
     return only !== undefined && others.length === 0
       ? only
-      : this.pools.foreign(`system|${system}`, "memberlist", t`pool of ${capitalize(system)}`);
+      : this.pools.foreign(`system|${system}`, "memberlist", t`pool of ${capital(system)}`);
   }
 
   private add(from: SimulatedMember, to: SimulatedMember, join: Join): void {

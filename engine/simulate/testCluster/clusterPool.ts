@@ -5,10 +5,10 @@
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
 import { now } from "../../io/clock.ts";
-import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
-import { FedPool, ownTable, PoolFeed } from "../../io/network/poolFeed.ts";
-import { WireTap } from "../../io/network/wireTap.ts";
 import { Observer } from "../../observe/client/observer.ts";
+import type { WireNote } from "../../protocol/wire/tracedMachine.ts";
+import { FedPool, ownTable } from "../../io/network/poolFeed.ts";
+import { WireTap } from "../../io/network/wireTap.ts";
 import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import type { SerfEvent } from "../../protocol/serf/events.ts";
 import type { SwimEvent } from "../../protocol/swim/events.ts";
@@ -34,8 +34,6 @@ const READ_WITHIN_MS_A_MEMBER = 0.1;
 const ROWS_AT_ONCE = 4_000;
 
 export class ClusterPool extends FedPool implements PoolSource {
-  private readonly observer: Observer;
-  protected readonly feed: PoolFeed;
   private readonly members = new Map<string, RunningNode>();
   private readonly tap: WireTap;
   private isTapped = false;
@@ -56,14 +54,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     security: PacketSecurity,
     private readonly hidesAccusers: boolean,
   ) {
-    super();
-    this.observer = new Observer(info);
-    this.feed = new PoolFeed(
-      this.observer.viewBuilder,
-      () => this.traffic(),
-      () => this.vitals(),
-      { now: () => runtime.now, wallMs: () => runtime.wallMs },
-    );
+    super(new Observer(info), { now: () => runtime.now, wallMs: () => runtime.wallMs });
     this.tap = new WireTap({
       security,
       epochMs: () => runtime.wallMs - runtime.now,
@@ -102,7 +93,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       message,
       advice: t`Undo the fault to see its view again.`,
     });
-    this.feed.notify();
+    this.notify();
   }
 
   /** Starts reading the members' tables, once the pool has formed. */
@@ -128,7 +119,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       case "coordinateHeard":
         if (!this.isFirst(member)) return;
         this.observer.handlePong(this.runtime.wallMs, event.name, event.rttMs, event.coordinate);
-        return this.feed.notify();
+        return this.notify();
       case "swim":
         return this.handleSwim(member, event.event);
       default:
@@ -141,7 +132,7 @@ export class ClusterPool extends FedPool implements PoolSource {
     const atMs = this.runtime.wallMs;
     this.observer.viewBuilder.notify({ atMs, kind: "fault", member: "", by: "", incarnation: 0, ...note });
     if (note.sequel === "undone") this.observer.forgetSymptoms();
-    this.feed.notify();
+    this.notify();
   }
 
   /** Lets a member of this pool ping another one; undefined if the helper does not run here. */
@@ -169,7 +160,7 @@ export class ClusterPool extends FedPool implements PoolSource {
 
   /** Stops observing. The cluster keeps running. */
   detach(): Promise<void> {
-    this.feed.onChange(() => undefined);
+    this.onChange(() => undefined);
     return Promise.resolve();
   }
 
@@ -186,7 +177,7 @@ export class ClusterPool extends FedPool implements PoolSource {
       this.stale.delete(member);
       rows += this.readOne(member);
     }
-    this.feed.notify();
+    this.notify();
   }
 
   private listenTo(member: RunningNode): void {
@@ -262,7 +253,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   }
 
   /** The message counts of all members, and the health scores of the running ones. */
-  private vitals(): Vitals {
+  protected override vitals(): Vitals {
     const tally = new MessageTally();
     tally.add(this.gone);
     const health = { members: 0, worst: 0, sum: 0 };
@@ -277,7 +268,7 @@ export class ClusterPool extends FedPool implements PoolSource {
   }
 
   /** The traffic of all members. Unlike a guest, a member has no budget. */
-  private traffic(): OwnTraffic {
+  protected traffic(): OwnTraffic {
     const total = { ...this.goneTraffic };
     for (const { traffic } of this.members.values()) addTraffic(total, traffic);
     return { ...NO_TRAFFIC, ...total };

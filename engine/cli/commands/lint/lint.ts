@@ -4,7 +4,6 @@
  */
 import { reasonOf } from "../../../io/files/fileReason.ts";
 import { writeFiles } from "../../../io/files/writeFiles.ts";
-import type { Readable, Writable } from "node:stream";
 import path from "node:path";
 import { BaseCommit } from "../../../io/files/baseCommit.ts";
 import { ChangedValues } from "../../../lint/changes/changedValues.ts";
@@ -26,6 +25,7 @@ import { gapsOf, type Coverage } from "../../../lint/coverage.ts";
 import { lintVerdict, type LintFacts, type UncheckedPlace } from "../../../lint/report/verdict.ts";
 import { unifiedDiff } from "../../../lint/report/unifiedDiff.ts";
 import { createSession, type FleetSession } from "../../../lint/session.ts";
+import type { Streams } from "../../terminal.ts";
 import { prepareRun, unreadPathsText, type LintArguments, type LintRun } from "./prepareRun.ts";
 import type { Workspace } from "../../../io/files/workspaceFiles.ts";
 import type { FixedWorkspace } from "./fixes.ts";
@@ -34,16 +34,10 @@ import { writeFixes } from "./writeFixes.ts";
 import { ALL_RULES } from "../../../io/files/rulePages.ts";
 import { verbatim } from "../../secretGuard.ts";
 
-export interface LintStreams {
-  readonly stdin: Readable;
-  readonly stdout: Writable & { readonly isTTY?: boolean };
-  readonly stderr: Writable;
-}
-
 const SEVERITY_RANK: Readonly<Record<Severity, number>> = { error: 3, warning: 2, information: 1, hint: 0 };
 
 /** Runs the command and returns its exit code; never throws because of what a file holds. */
-export async function runLint(args: LintArguments, streams: LintStreams = process): Promise<number> {
+export async function runLint(args: LintArguments, streams: Streams = process): Promise<number> {
   const prepared = await prepareRun(args, streams);
   if (!prepared.ok) return reportMisuse(streams, prepared.error);
   const shownPath = pathFormatter(prepared.value.workspace.root, args.format);
@@ -91,7 +85,7 @@ async function compareWithLivePool(
   return findAgainst({ addresses: against, poolType, keyFile, label, via }, workspace.texts, options);
 }
 
-function reportMisuse({ stderr }: Pick<LintStreams, "stderr">, message: string): 2 {
+function reportMisuse({ stderr }: Pick<Streams, "stderr">, message: string): 2 {
   stderr.write(`${message}\n`);
   return 2;
 }
@@ -100,7 +94,7 @@ function reportMisuse({ stderr }: Pick<LintStreams, "stderr">, message: string):
 async function applyFixes(
   run: LintRun,
   { dryRun, format }: LintArguments,
-  { stdout, stderr }: LintStreams,
+  { stdout, stderr }: Streams,
 ): Promise<{ readonly run: LintRun; readonly hasFailed: boolean }> {
   const { workspace } = run;
   const { fixAll } = await import("./fixes.ts");
@@ -134,7 +128,7 @@ async function report(
   session: FleetSession,
   run: LintRun,
   args: LintArguments,
-  { stdout, stderr }: LintStreams,
+  { stdout, stderr }: Streams,
 ): Promise<number> {
   const { all, fresh, stale, fingerprints: prints, known, suppressed, base } = judged;
   const { workspace } = run;

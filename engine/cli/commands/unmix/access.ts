@@ -20,7 +20,7 @@ import { warn } from "../../terminal.ts";
 
 export interface AccessOptions extends Omit<ApiFlags, "http" | "rpc" | "kube">, RepeatedApis {
   readonly kube?: string | readonly string[];
-  readonly via?: string;
+  readonly via?: string | undefined;
   readonly keyFile?: string;
   readonly tokenFileB?: string;
   readonly label?: string;

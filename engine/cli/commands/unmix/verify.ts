@@ -27,9 +27,9 @@ import {
   type Verification,
 } from "../../../remediate/runbook/verification.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
-import type { PoolProblem, PoolType } from "../../../view/view.ts";
+import type { PoolProblem } from "../../../view/view.ts";
 import { attachGuest, waitUntil } from "../../../io/network/attach.ts";
-import { attachRequest } from "../../../io/network/attachRequest.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
 import { isLabelRunbook } from "../../../remediate/runbook/case.ts";
@@ -48,17 +48,11 @@ const FORGOTTEN =
 /** Time to try a few members at their own addresses. */
 const REACH_MS_MAX = 8_000;
 
-export interface VerifyOptions {
+export interface VerifyOptions extends PoolAccess {
   /**
    * Gossip addresses: one, or with a runbook one for each side. By default, those that the runbook remembers.
    */
   readonly from: readonly string[];
-  readonly via?: string;
-  readonly keyFile?: string;
-  readonly label?: string;
-  readonly poolType: PoolType;
-  /** Ranges whose members may be asked. */
-  readonly cidr: readonly string[];
   readonly send: boolean;
   /** Both sides; not needed with a runbook, which has them. */
   readonly a?: string;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseGoDurationMs } from "../../../../engine/lint/model/assignments.ts";
+import { parseGoDurationMs } from "../../../../engine/base/time.ts";
 
 const HOUR = 3_600_000;
 

@@ -3,9 +3,9 @@ import { expect, it } from "vitest";
 import { formatAddress } from "../../../../engine/base/address.ts";
 import type { Input, Outbox } from "../../../../engine/base/machine.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
-import { parseCidrs } from "../../../../engine/io/network/guestPool.ts";
 import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import type { RaftReport } from "../../../../engine/observe/client/raftAnswers.ts";
+import { validCidrs } from "../../../../engine/observe/client/ranges.ts";
 import { ServerPoll, type Suspicion } from "../../../../engine/observe/client/serverPoll.ts";
 import { decodeStatus } from "../../../../engine/protocol/products/statusCalls.ts";
 import { MsgpackWriter } from "../../../../engine/protocol/wire/msgpackWriter.ts";
@@ -44,7 +44,7 @@ function poll(members: readonly Member[] = [SEED], ranges: readonly string[] = [
     send: () => expect.unreachable(),
     event: () => expect.unreachable(),
   };
-  const transport = new GuestTransport({ label: "" }, [SEED], parseCidrs(ranges).cidrs);
+  const transport = new GuestTransport({ label: "" }, [SEED], validCidrs(ranges));
   const machine = new ServerPoll(
     transport,
     () => members,
