@@ -26,7 +26,7 @@ const REUSED = [...OWN, "web-1  10.1.0.5:8301  failed  client", "web-2  10.1.0.5
 describe("a list", () => {
   it.each([
     ["raft possible", [...OWN, ...servers("wiki-consul", 2)]],
-    ["sharedAddress possible", REUSED],
+    ["renamed likely", REUSED],
     ["sharedAddress likely", [...OWN, "web-1  127.0.0.1:8301  alive  client"]],
   ])("shows %s whether it was pasted or read live", (finding, rows) => {
     expect(found(rows, () => undefined)).toEqual([finding]);
