@@ -7,6 +7,7 @@ import { compareNames } from "../../engine/view/nameOrder.ts";
 import { returnedIds } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
 import {
+  isTest,
   memberDatacenter,
   shownName,
   stateCode,
@@ -145,8 +146,7 @@ function firstOf(ids: readonly MemberId[], most: number, isWanted: (id: MemberId
 function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const isSuspect = stateOf(view.columns.state[id]) === "suspect";
   const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
-  const isTestCluster = view.info.attach === "cluster" || view.info.attach === "simulation";
-  return heard.length === 0 && isTestCluster ? suspectingIds(view, id) : heard.map(({ accuser }) => accuser);
+  return heard.length === 0 && isTest(view) ? suspectingIds(view, id) : heard.map(({ accuser }) => accuser);
 }
 
 export function isTroubled({ state, warning }: Dot): boolean {

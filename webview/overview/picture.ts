@@ -79,7 +79,8 @@ export function pictureOf(whole: WholeCluster): Picture {
   const links = divided
     .flatMap((each) => each.links)
     .filter(({ key }, index, others) => others.findIndex((other) => other.key === key) === index)
-    .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key));
+    .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key))
+    .filter((link, _, others) => !isAnswered(link, others));
   return {
     whole,
     pools: divided,
@@ -89,6 +90,12 @@ export function pictureOf(whole: WholeCluster): Picture {
     suspicions: suspicionsOf(cards),
     isBrief,
   };
+}
+
+/** The WAN pool may ask about two sides whose merge their LAN pool has found. */
+function isAnswered({ kind, from, to }: Link, links: readonly Link[]): boolean {
+  const merges = links.filter((link) => link.kind === "merge");
+  return kind === "question" && merges.some((link) => link.from.key === from.key && link.to.key === to.key);
 }
 
 function divide(pool: JudgedPool, whole: WholeCluster): DividedPool {

@@ -256,6 +256,12 @@ describe("a merge", () => {
     expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
   });
 
+  it("isn't also drawn as the question that its WAN pool has", () => {
+    const wan = { ...asked, info: WAN.info };
+    const { picture } = read(withFinding(asked, "raft", /-s1/), wan);
+    expect(picture.links.map(({ kind }) => kind)).toEqual(["merge"]);
+  });
+
   it("leaves a member that joined later on neither side", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3 a-4" }), "dc1", "dc1", /3/);
     view.columns.origin[3] = ORIGINS.indexOf("either");
