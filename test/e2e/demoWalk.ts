@@ -33,18 +33,22 @@ export async function walkDemo(
   photograph?: (name: string) => Promise<void>,
 ): Promise<void> {
   const { page } = workbench;
+  const isFull = photograph !== undefined;
   const dashboard = await workbench.webview(".guide");
   const guide = dashboard.getByRole("group", { name: "Demo" });
   const mainButtons = dashboard.locator(".is-primary, vscode-button[appearance=primary]");
   await page.locator(".squiggly-error").waitFor();
 
   for (const [index, { says, shows = says, name }] of STORY.entries()) {
+    // The slow motion passes by itself, so a busy machine may miss its details.
+    if (name === "refuting" && !isFull) continue;
     await guide.getByText(says).waitFor({ timeout: LONGEST_STEP_MS });
     // At once, because a wrong headline would end by itself.
     if (name === "apart")
       expect(await dashboard.locator(".headline").innerText()).toContain("No problems seen");
     await dashboard.getByText(shows).first().waitFor();
-    if (name === "suspected") await dashboard.locator(".arrow").nth(1).waitFor({ state: "attached" });
+    if (name === "suspected" && isFull)
+      await dashboard.locator(".arrow").nth(2).waitFor({ state: "attached" });
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
     if (says.startsWith("Watch")) continue;

@@ -36,7 +36,7 @@
   /** A merge or an outage must be seen without scrolling. Lesser trouble comes and goes, and moves no box. */
   function urgency({ key, isDown, hasOutage }: Card): number {
     const isMerged = picture.links.some((link) => outerKey(link) === key && link.kind === "merge");
-    return isMerged ? 2 : Number(isDown || hasOutage);
+    return isDown || hasOutage ? 2 : Number(isMerged);
   }
 
   /** The boxes of groups, labels and members, from the picture's top left corner. */

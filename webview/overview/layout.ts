@@ -3,7 +3,7 @@ import type { Card } from "./picture.ts";
 
 /** The room for one member with its name, px. Longer names wrap. */
 export function namePx({ dots }: Card): number {
-  return Math.min(220, Math.max(84, ...dots.map(({ name }) => 7 * name.length + 10)));
+  return Math.min(220, Math.max(84, ...dots.map(({ name }) => 6.5 * name.length + 8)));
 }
 
 /** Room for up to `perRow` names in a row, and more for thousands of small dots, px. */
