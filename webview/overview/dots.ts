@@ -146,7 +146,9 @@ function firstOf(ids: readonly MemberId[], most: number, isWanted: (id: MemberId
 function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const isSuspect = stateOf(view.columns.state[id]) === "suspect";
   const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
-  return heard.length === 0 && isTest(view) ? suspectingIds(view, id) : heard.map(({ accuser }) => accuser);
+  if (heard.length > 0 || !isTest(view)) return heard.map(({ accuser }) => accuser);
+  // A list may lag behind a refutation. That is drawn only if the suspicion was seen too.
+  return isSuspect || view.columns.stateSinceMs[id] !== 0 ? suspectingIds(view, id) : [];
 }
 
 export function isTroubled({ state, warning }: Dot): boolean {
