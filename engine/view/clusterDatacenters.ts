@@ -1,5 +1,5 @@
 /** The datacenters of a cluster, and how each is doing in the WAN pool. */
-import { groupBy } from "../base/collections.ts";
+import { groupBy, memoize } from "../base/collections.ts";
 import { listed, series, textOf } from "../base/message.ts";
 import type { ClusterReason } from "./clusterVerdict.ts";
 import { ownDatacenter, shownDatacenter, type MemberGroup } from "./datacenters.ts";
@@ -16,17 +16,10 @@ export interface Datacenter extends MemberGroup {
   readonly rows: readonly MemberId[];
 }
 
-const known = new WeakMap<PoolView, ReadonlyMap<string, readonly MemberId[]>>();
-
-function idsByDatacenter(view: PoolView): ReadonlyMap<string, readonly MemberId[]> {
-  let groups = known.get(view);
-  if (groups === undefined) {
-    const ids = [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) !== "reaped");
-    groups = groupBy(ids, (id) => shownDatacenter(view, id));
-    known.set(view, groups);
-  }
-  return groups;
-}
+const idsByDatacenter = memoize((view: PoolView) => {
+  const ids = [...Array(view.count).keys()].filter((id) => stateOf(view.columns.state[id]) !== "reaped");
+  return groupBy(ids, (id) => shownDatacenter(view, id));
+});
 
 /** The one from which the cluster is seen, then the others by name. */
 export function datacentersOf(whole: WholeCluster): Datacenter[] {

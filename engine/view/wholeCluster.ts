@@ -2,6 +2,7 @@
  * The pools of one cluster as one list of members with one verdict, which every screen shows. A member's own LAN
  * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
  */
+import { memoize } from "../base/collections.ts";
 import { clusterVerdict, type ClusterVerdict, type JudgedPool } from "./clusterVerdict.ts";
 import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
@@ -116,7 +117,7 @@ export class WholeCluster {
 
   private joinMembers(): PoolView {
     const { own } = this;
-    const byName = new Map(listedIn(own).map((place) => [fullName(place), place.id]));
+    const byName = new Map(listedIn(own).map(({ fullName, id }) => [fullName, id]));
     const taken = new Set(listedIn(own).map(({ id }) => memberName(own, id)));
     let whole = own;
     for (const { view } of this.pools.slice(1)) {
@@ -124,17 +125,17 @@ export class WholeCluster {
       const copies: Copy[] = [];
       let { count } = whole;
       for (const place of listedIn(view)) {
-        const { id } = place;
-        const twin = byName.get(fullName(place));
+        const { id, fullName } = place;
+        const twin = byName.get(fullName);
         if (twin !== undefined && mayBeSame(place, this.placeOf(twin))) {
           rows[id] = twin;
           if (this.addPlace(twin, place)) copies.push({ id, row: twin, name: memberName(whole, twin) });
           continue;
         }
         // Datacenters are often built with the same names.
-        const name = taken.has(memberName(view, id)) ? fullName(place) : memberName(view, id);
+        const name = taken.has(memberName(view, id)) ? fullName : memberName(view, id);
         taken.add(name);
-        byName.set(fullName(place), count);
+        byName.set(fullName, count);
         this.places.set(count, [place]);
         copies.push({ id, row: count, name });
         rows[id] = count;
@@ -188,9 +189,9 @@ export class WholeCluster {
   }
 
   private isOffWan(row: MemberId): boolean {
-    const place = this.placeOf(row);
+    const [place, ...others] = this.places.get(row) ?? [];
     const isOff = (other: Place): boolean => this.rankOf(other) === RANKS.wan && stateAt(other) !== "alive";
-    return stateAt(place) === "alive" && this.otherPlaces(place).some(isOff);
+    return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
   }
 
   private joinFindings(): FindingRow[] {
@@ -249,14 +250,15 @@ function judged({ view, ...circumstances }: ObservedPool): JudgedPool {
   };
 }
 
-function listedIn(view: PoolView): Place[] {
-  return Array.from({ length: view.count }, (_, id) => ({ view, id })).filter(
-    (place) => stateAt(place) !== "reaped",
-  );
-}
+/** Most pools haven't changed when one has. */
+const listedIn = memoize((view: PoolView) =>
+  [...Array(view.count).keys()]
+    .filter((id) => stateOf(view.columns.state[id]) !== "reaped")
+    .map((id) => ({ view, id, fullName: fullNameOf(view, id) })),
+);
 
 /** `name.datacenter`, as in a WAN pool. */
-function fullName({ view, id }: Place): string {
+function fullNameOf(view: PoolView, id: MemberId): string {
   const name = memberName(view, id);
   const datacenter = shownDatacenter(view, id);
   return datacenter === "" || name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;

@@ -33,7 +33,7 @@ afterAll(async () => {
 });
 
 describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
-  it("takes a click although its rows are refreshed while the button is down", async () => {
+  it("takes a click on a row that the extension has refreshed meanwhile", async () => {
     await observeSerf(workbench, ADDRESS, 2);
     const page = await workbench.webview(".drawing");
     await workbench
