@@ -2,7 +2,7 @@
 import { joinMessages, listed, msg } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
-import { isOutage } from "./findingKinds.ts";
+import { isMerge, isOutage } from "./findingKinds.ts";
 import { isInPool } from "./memberStates.ts";
 import { poolVerdict, seenIn, type PoolVerdict } from "./poolVerdict.ts";
 import { uncheckedBy, type Unchecked } from "./unchecked.ts";
@@ -48,9 +48,12 @@ export interface JoinedPools {
 export function clusterVerdict(cluster: JoinedPools, findings: readonly FindingRow[]): ClusterVerdict {
   const { pools } = cluster;
   const isAnyCurrent = pools.some(({ isStale }) => !isStale);
+  const isMerged = findings.some(isMerge);
   const ofPools = pools
     .flatMap((pool) => reasonsOfPool(pool, isAnyCurrent))
-    .filter(({ finding }) => finding === undefined || findings.includes(finding));
+    .filter(({ finding }) => finding === undefined || findings.includes(finding))
+    // A merge answers the question that another pool asks about the same groups.
+    .filter(({ kind, view }) => kind !== "question" || !isMerged || view?.findings.some(isMerge));
   const reasons = [...ofPools, ...reasonsOfMembers(cluster)].sort(compareReasons);
   const asked = pools.flatMap(({ view }) => view.reporters).filter(({ answeredAtMs }) => answeredAtMs > 0);
   return {

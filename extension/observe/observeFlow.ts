@@ -93,8 +93,6 @@ async function askAndAttach(services: StepServices, draft: ObserveDraft, first: 
     await secrets.store(pool.id, draft.key ?? "");
   if (draft.token !== undefined) await secrets.storeToken(pool.id, draft.token);
   await sessions.attach(pool);
-  const before = sessions.get(draft.known?.id ?? "");
-  if (before?.isStuck === true && before.pool.id !== pool.id) await sessions.detach(before.pool.id);
   // The other ways show the warnings in their last step.
   for (const { message, advice } of draft.isChosen ? (draft.report?.warnings ?? []) : [])
     void vscode.window.showWarningMessage(t`${message} ${advice}`);

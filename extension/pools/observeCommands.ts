@@ -20,9 +20,16 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
   const stoppedPool = (poolId: string | undefined): KnownPool | undefined =>
     sessions.ownPools().find(({ id }) => id === poolId && sessions.get(id)?.hasEnded !== false);
 
+  /** Begins at the old address, unless that step would drop the pool's bastion. */
+  const replace = async (stuck: KnownPool): Promise<string | undefined> => {
+    const poolId = await observePool(sessions, secrets, [], stuck, stuck.via !== undefined);
+    if (poolId !== undefined && poolId !== stuck.id) await sessions.detach(stuck.id);
+    return poolId;
+  };
+
   const observeAgain = async (poolId: string): Promise<string | undefined> => {
     const session = sessions.get(poolId);
-    if (session?.isStuck === true) return observePool(sessions, secrets, [], session.pool);
+    if (session?.isStuck === true) return replace(session.pool);
     // For a running pool, the user wants more access, so ask for another address.
     if (session?.hasEnded === false) return askAndObserve();
     const ofCluster = await clusters.observeAgain(poolId);

@@ -116,9 +116,11 @@ function wholeOf(
   return main.view && own && new WholeCluster({ ...own, sameAs }, others);
 }
 
-/** An API has the answers that the user gave about its pool. */
+/** APIs and the WAN pool have the answers that the user gave about the same members. */
 export function meantIn(session: PoolSession, main: PoolSession): PoolSession["meant"] {
-  return session !== main && isApi(session) ? [...session.meant, ...main.meant] : session.meant;
+  return session !== main && (isApi(session) || session.pool.poolType === "wan")
+    ? [...session.meant, ...main.meant]
+    : session.meant;
 }
 
 /** Test clusters are skipped, because their pools are known. */

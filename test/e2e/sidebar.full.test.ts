@@ -36,15 +36,19 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
   it("takes a click on a row that the extension has refreshed meanwhile", async () => {
     await observeSerf(workbench, ADDRESS, 2);
     const page = await workbench.webview(".drawing");
-    await workbench
+    const row = await workbench
       .row(/^web-2/)
       .getByText("web-2")
-      .hover();
-    await workbench.page.mouse.down();
+      .elementHandle();
+    // The window is busy for two reads of the pool, so it still has the old rows.
+    const clicked = row?.evaluate((label) => {
+      const endMs = Date.now() + 12_000;
+      while (Date.now() < endMs);
+      label.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 1 }));
+    });
     agents.push(await startSerf({ name: "web-3", ip: `${LOOPBACK}.51.3`, join: ADDRESS }));
-    await workbench.row(/^web-3/).waitFor();
-    await workbench.page.mouse.up();
-    await page.locator(".details", { hasText: "web-2" }).waitFor({ timeout: 15_000 });
+    await clicked;
+    await page.locator(".details", { hasText: "web-2" }).waitFor();
   });
 
   it("offers the old address after an attempt that fails, and replaces that attempt", async () => {

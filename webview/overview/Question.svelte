@@ -11,12 +11,16 @@
 
   const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
   const { question, groups } = $derived(view.census ?? { question: undefined, groups: [] });
-  const isOpen = $derived(
-    dashboard.whole?.verdict.reasons.some((reason) => reason.kind === "question" && reason.view === view),
+  const asking = $derived(
+    new Set(
+      dashboard.whole?.verdict.reasons.flatMap((reason) =>
+        reason.kind === "question" ? (reason.view ?? []) : [],
+      ),
+    ),
   );
 </script>
 
-{#if question !== undefined && isOpen}
+{#if question !== undefined && asking.has(view)}
   <section class="question" aria-label={t`Groups of members`} use:passFocus>
     <h2>{textOf(question.sentence)}</h2>
     {#each groups as { selector, label, description } (selector)}
@@ -31,6 +35,15 @@
       <Button label={t`Separate Them…`} onclick={() => dashboard.send("startRunbook", {})} />
     </p>
   </section>
+{:else}
+  {#each [...asking].filter((other) => other !== view) as { info } (info.id)}
+    <p>
+      <Button
+        label={t`Answer for ${info.name}…`}
+        onclick={() => dashboard.send("openPool", { pool: info.id })}
+      />
+    </p>
+  {/each}
 {/if}
 {#each meant as { finding, sides } (finding)}
   <p use:passFocus>

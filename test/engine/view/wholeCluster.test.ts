@@ -137,3 +137,12 @@ it("says at once that another datacenter has no leader, before a failed client",
   const { verdict } = wholeOf(EAST, { ...poolOf("lan", { west: "west-s1 west-c1:failed" }), servers });
   expect(verdict.reasons.map(({ kind }) => kind)).toEqual(["election", "failed"]);
 });
+
+it("asks no longer whether groups are one pool, once another pool shows their merge", () => {
+  const census = { by: [], groups: [], question: { id: "q", sentence: "", sides: [], caution: "" } };
+  const wan = { ...poolOf("wan", { east: "east-s1 east-s2" }), census };
+  const kinds = [EAST, withFinding(EAST, "raft", /s2/)].map((lan) =>
+    wholeOf(lan, wan).verdict.reasons.map(({ kind }) => kind),
+  );
+  expect(kinds).toEqual([["question"], ["merge"]]);
+});
