@@ -8,7 +8,7 @@ import {
   type JoinedPools,
 } from "./clusterVerdict.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
-import { countsServers, isMerge, titleOf } from "./findingKinds.ts";
+import { isMerge, titleOf } from "./findingKinds.ts";
 import { durationText } from "./formatting.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs, poolVerdict } from "./poolVerdict.ts";
@@ -183,7 +183,7 @@ function findingLabel(view: PoolView, finding: FindingRow, isOutage: boolean): s
   const title = titleOf(finding.kind);
   const place = datacenterOfFinding(view, finding);
   if (isOutage && place !== "")
-    return countsServers(finding) ? t`${title} in ${place}` : `${place}: ${textOf(title)}`;
+    return finding.kind === "wanUnreachable" ? t`${place} unreachable` : t`${title} in ${place}`;
   const names = finding.members.map((id) => memberName(view, id));
   const label = names.length === 0 ? textOf(title) : t`${title}: ${series(names, NAMED_MAX)}`;
   return finding.certainty === "possible" ? `${label}?` : label;

@@ -95,14 +95,17 @@ export class WholeCluster {
     return this.sources.get(finding) ?? { view: this.own, finding };
   }
 
-  /** Adds to the first pool's events those of the members that other pools decide. `logs`: by pool id. */
+  /** The events of each member, from the pool that decides it. `logs`: by pool id. */
   log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
-    const events = [...own.events];
-    const before = [...own.before];
+    if (this.pools.length === 1) return own;
+    const decided = [...this.places].filter(([, [place]]) => place?.view !== this.own);
+    const elsewhere = new Set(decided.map(([row]) => memberName(this.view, row)));
+    const events = own.events.filter(({ member }) => !elsewhere.has(member));
+    const before = own.before.filter(([member]) => !elsewhere.has(member));
     for (const [poolId, log] of Object.entries(logs)) {
       const names = new Map<string, string>();
-      for (const [row, [place]] of this.places)
-        if (row >= this.own.count && place?.view.info.id === poolId)
+      for (const [row, [place]] of decided)
+        if (place?.view.info.id === poolId)
           names.set(memberName(place.view, place.id), memberName(this.view, row));
       for (const event of log.events) {
         const member = names.get(event.member);
@@ -111,7 +114,6 @@ export class WholeCluster {
       for (const [name, state] of log.before)
         if (names.has(name)) before.push([names.get(name) ?? "", state]);
     }
-    if (events.length === own.events.length) return own;
     return { ...own, events: events.sort((a, b) => a.atMs - b.atMs), before };
   }
 
@@ -124,8 +126,8 @@ export class WholeCluster {
       const rows: MemberId[] = [];
       const copies: Copy[] = [];
       let { count } = whole;
-      for (const place of listedIn(view)) {
-        const { id, fullName } = place;
+      for (const { id, fullName } of listedIn(view)) {
+        const place = { view, id };
         const twin = byName.get(fullName);
         if (twin !== undefined && mayBeSame(place, this.placeOf(twin))) {
           rows[id] = twin;
@@ -254,7 +256,7 @@ function judged({ view, ...circumstances }: ObservedPool): JudgedPool {
 const listedIn = memoize((view: PoolView) =>
   [...Array(view.count).keys()]
     .filter((id) => stateOf(view.columns.state[id]) !== "reaped")
-    .map((id) => ({ view, id, fullName: fullNameOf(view, id) })),
+    .map((id) => ({ id, fullName: fullNameOf(view, id) })),
 );
 
 /** `name.datacenter`, as in a WAN pool. */

@@ -74,7 +74,7 @@ async function look(name: string, count: string): Promise<void> {
 
 async function reload(): Promise<void> {
   await workbench.reload();
-  await workbench.row(/^(fra, ams|ams, fra) and lon/).click();
+  await workbench.row(/^\w+, \w+ and \w+/).click();
   page = await workbench.webview(".drawing");
 }
 
@@ -137,6 +137,7 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
     await reload();
     await page.locator(".headline.kind-broken", { hasText: "ams-web-2 has failed" }).waitFor();
     await page.locator(".foot", { hasText: "7 alive" }).waitFor();
+    await workbench.row(/^ams1 of 1 server · 2 clients, 1 failed/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
     expect(await page.locator(".group-title").allInnerTexts()).toEqual(["fra", "ams", "lon"]);
   });

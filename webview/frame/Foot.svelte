@@ -21,7 +21,10 @@
       .filter(({ info }) => info.poolType === view.info.poolType && info.attach === view.info.attach)
       .flatMap((each) => each.reporters);
   });
-  const answering = $derived(reporters.filter(({ answeredAtMs }) => answeredAtMs > 0).length);
+  const answering = $derived(
+    reporters.filter(({ answeredAtMs, problem }) => answeredAtMs > 0 && (isStale || problem === undefined))
+      .length,
+  );
 </script>
 
 <footer class="foot">

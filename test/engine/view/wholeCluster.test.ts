@@ -83,6 +83,8 @@ it("has the events of other datacenters' servers, and those of its own once", ()
       .log(own, { [WAN.info.id]: wan })
       .events.map(({ member }) => member),
   ).toEqual(["west-s1.west", "east-s1"]);
+  const whileSilent = wholeOf({ view: EAST, isFailing: true }, WAN).log(own, { [WAN.info.id]: wan });
+  expect(whileSilent.events.at(-1)).toEqual(failed("east-s1", 3));
 });
 
 it("keeps its column of names while no member is added, so that they aren't sorted again", () => {
