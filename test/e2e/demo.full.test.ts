@@ -35,7 +35,7 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
       pixels,
       size.width,
       size.height,
-      256,
+      64,
       frames.map(() => FRAME_MS),
     );
     writeFileSync(".vscode-test/screenshots/demo-animated.png", new Uint8Array(animated));
