@@ -3,90 +3,10 @@
  * reports a kind and its `Facts`. `diagnose/verdict/firstStep.ts` looks up the step, and `steps.ts` beside it
  * has its words.
  */
-import { msg, type Message, type Sentence } from "../base/message.ts";
-import type { ProductId } from "../base/products.ts";
+import { msg, type Message } from "../base/message.ts";
+import type { Certainty, KindRow, Severity } from "./kindRow.ts";
 
-/** The most certain first. */
-export const CERTAINTIES = ["certain", "likely", "possible"] as const;
-export type Certainty = (typeof CERTAINTIES)[number];
-
-export type Severity = "merge" | "trouble" | "information";
-
-/** All that a first step may depend on. */
-export interface Facts {
-  readonly certainty: Certainty;
-  /** In `when`, `ring` stands for Loki, Mimir and Tempo too. */
-  readonly program: ProductId;
-  readonly platform: "kubernetes" | "docker" | "unknown";
-  /** What is known of Raft between the two sides. */
-  readonly raft?:
-    | "apart" //      each side has its own, or one has none
-    | "otherNames" // not read, but no datacenter name has servers on both sides
-    | "unread"
-    | "oneSide" //    read on one side only, or not from every server
-    | "strayPeer" //  each side has its own, but with a peer that may be the other side's
-    | "split" //      several, whose servers may be of one cluster
-    | "merged"
-    | undefined;
-  /** `diagnose/health` found it. Some kinds also show in a log, which names no member to start. */
-  readonly isOfMembers?: true;
-  /** Where the trouble is, unless it is at the members that the finding names. */
-  readonly scope?: "host" | "paths" | "network" | "datacenter";
-  /** What is known of the servers that are missing. */
-  readonly missing?:
-    | "peers" //     Raft was read, and counts on them
-    | "removed" //   Raft was read, and a minority leads without them
-    | "majority" //  not read: the quorum is lost, or the others were recovered
-    | "neverSeen"
-    | "stopped"
-    | undefined;
-  /** Why the servers have no leader. */
-  readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
-  /** A ring's page was held against the pods, which show whether an instance may be forgotten. */
-  readonly isOfPods?: true;
-  /** Another explanation that the evidence leaves open. */
-  readonly mayBe?:
-    | "cutOff"
-    | "deadPeer"
-    | "intended"
-    | "misnamed"
-    | "oneAgent"
-    | "otherKey"
-    | "scraper"
-    | "thisMachine"
-    | "wrongJoin"
-    | "wrongPort"
-    | "notJoined"
-    | "noConsul"
-    | undefined;
-}
-
-export interface KindRow<Kind extends string = string, Step extends string = string> {
-  readonly title: Sentence;
-  readonly severity: Severity;
-  /** The severity while it is only possible, if that differs. */
-  readonly severityIfPossible?: Severity;
-  /** Only for merges: the title of the runbook, and what helps a user to choose it. */
-  readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
-  /** Firewall rules or a force-leave make this merge worse. */
-  readonly forbidsCut?: true;
-  /** `diagnose/health` finds it. */
-  readonly isAboutHealth?: true;
-  /** If it is `atLeast` that certain, it hides findings of these kinds that are `atMost` that certain. */
-  readonly supersedes?: readonly {
-    readonly kinds: readonly Kind[];
-    readonly atLeast?: Certainty;
-    readonly atMost?: Certainty;
-  }[];
-  /** A layer that a log shows to fail. Layers don't supersede each other: the lowest comes first. */
-  readonly isLayer?: true;
-  /** Every kind that isn't a layer supersedes it. */
-  readonly isLastResort?: true;
-  /** The first of these whose facts all hold gives the step. */
-  readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
-  /** The step otherwise. */
-  readonly step: Step;
-}
+export { CERTAINTIES, type Certainty, type Facts, type KindRow } from "./kindRow.ts";
 
 /** The symptoms of a merge. */
 const SYMPTOMS = {

@@ -3,6 +3,7 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ACTS } from "../scenes/acts.ts";
+import { assess } from "../scenes/answer.ts";
 import { Cluster, OPERATOR, type Agent } from "../scenes/cluster.ts";
 import type { Scene } from "../scenes/scene.ts";
 import { awaitGossip, awaitStart, settle } from "../scenes/truth.ts";
@@ -150,7 +151,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
   it("claims nothing of servers that require TLS, and tries each at most once", async () => {
     const cluster = await start(product, 3, ["tls"]);
     const { code, stdout } = await run(cluster, "check-pool", "--format", "json");
-    expect([code, JSON.parse(stdout).assessment.unchecked[0]]).toEqual([0, "raft"]);
+    expect([code, assess({ sources: ["check"], json: stdout }).unchecked[0]]).toEqual([0, "raft"]);
     const refusals = cluster.agents.map(
       ({ name }) => cluster.lab.log(name).match(/non-TLS connection/gi)?.length ?? 0,
     );

@@ -61,6 +61,9 @@ export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["
   if (raft.peers.length === 0) return tolerance < 0 && down.length > 0 ? "majorityGone" : "neverElected";
   if (states.members.length === 0 && haveAllMoved(raft)) return "oldAddresses";
   if (tolerance < 0) return "majorityGone";
+  // Consul's list of peers doesn't mark a leader that it has at an old address.
+  const mayHideLeader = raft.answers.every(({ leader }) => leader === undefined);
+  if (mayHideLeader && raft.moved.some(({ agent }) => agent.product === "consul")) return "oldAddresses";
   // If those that stayed are a majority, the move isn't the cause.
   return raft.moved.length > tolerance ? "oldAddresses" : "portBlocked";
 }

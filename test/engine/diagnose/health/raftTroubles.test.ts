@@ -9,7 +9,7 @@ import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
 import { RaftAnswers } from "../../../../engine/observe/client/raftAnswers.ts";
 import { planRecovery } from "../../../../engine/remediate/runbook/peersJson.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
-import { evidence, server } from "../verdict/lists.ts";
+import { evidence, raftOf, server } from "../verdict/lists.ts";
 
 /** One letter for each server: alive, failed, n for failed and known only by name, or - for unlisted. */
 function membersOf(script: string): Member[] {
@@ -114,6 +114,17 @@ it.each([
   expect(
     plan?.ok === true ? plan.value.survivors.map(({ name }) => name).join() : textOf(plan?.error ?? ""),
   ).toMatch(expected);
+});
+
+it("allows for a leader of Consul that pasted peers have at its old address", () => {
+  const members = membersOf("aaa");
+  const raft = raftOf(members);
+  const peers = raft.peers.map((peer) =>
+    peer.leader ? { ...peer, node: "(unknown)", address: "10.1.0.9:8300", leader: false } : peer,
+  );
+  expect(examine(evidence([members], { raft: [{ ...raft, peers }] })).findings).toMatchObject([
+    { step: "awaitAddresses" },
+  ]);
 });
 
 it.each([
