@@ -47,7 +47,7 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[]
   // Each group of lists is judged apart. The other signals go with the first, so that they count once.
   const [firstGroup, ...otherGroups] = comparisons(lists, all);
   const listings = firstGroup ?? inLogs;
-  const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence.raft);
+  const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence);
   if (poolType === "lan") states.push(...statesInLogs(all.evidence));
   return [
     ...findCauses({ ...pool, signals: [...pool.signals, ...listings, ...states] }),

@@ -47,6 +47,8 @@ export interface States {
   /** False if the list was filtered or cut off. */
   readonly isComplete: boolean;
   readonly raft: readonly RaftAnswer[];
+  /** An error or a log beside the list says that there is no leader. */
+  readonly isLeaderMissed?: boolean;
 }
 
 export type Signal = Dated &

@@ -145,12 +145,17 @@ function tooFew(tally: Tally, servers: Servers): Found {
     ...aboutServers(tally, servers),
     kind: "serversDown",
     sentence: joinMessages([
+      lacksLeader(servers) ? msg`There is no leader.` : "",
       whoIsDown(tally, servers),
       mayBeNew(servers)
         ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`
         : whatIsLeft(servers),
     ]),
   };
+}
+
+function lacksLeader({ raft, states }: Servers): boolean {
+  return raft?.leader === undefined ? states.isLeaderMissed === true : raft.leader === "";
 }
 
 /** A server that the WAN pool has never listed may run, and vote, behind a closed port. */
@@ -254,7 +259,7 @@ function whatIsLeft(servers: Servers): Message {
   const unplaced = untagged.filter((member) => member.state === "failed" && !down.includes(member));
   if (raft === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
     return msg`In ${placeOf(servers)}, ${headCount(servers)}. The quorum may be lost, if ${listed(namesOf(unplaced))} ${unplaced.length}{was a server|were servers}.`;
-  if (tolerance !== 0 || raft?.leader === "") return msg`In ${placeOf(servers)}, ${headCount(servers)}.`;
+  if (tolerance !== 0 || lacksLeader(servers)) return msg`In ${placeOf(servers)}, ${headCount(servers)}.`;
   return raft?.areVotersRead !== true
     ? msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would probably cost the quorum.`
     : msg`In ${placeOf(servers)}, ${headCount(servers)}, so one more failure would cost the quorum.`;

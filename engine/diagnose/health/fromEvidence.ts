@@ -3,7 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
-import type { Evidence, MemberList, RaftConfiguration } from "../evidence/evidence.ts";
+import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { failedWith } from "../evidence/failure.ts";
 import { distinctRafts, ipOf } from "../evidence/raft.ts";
 import { isPresent, memberByName, type Member } from "../evidence/member.ts";
@@ -51,7 +51,8 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
 }
 
 /** The states in each pool, from its lists with the most running members, and what Raft's peers show. */
-export function statesOf(lists: readonly MemberList[], raft: readonly RaftConfiguration[]): Signal[] {
+export function statesOf(lists: readonly MemberList[], { raft, failures }: Evidence): Signal[] {
+  const isLeaderMissed = failedWith(failures, "noLeader", "noPeers").length > 0;
   const whole = distinctRafts(raft.filter(({ coverage }) => coverage.unread.length === 0));
   const keyOf = ({ name, ip }: Member): string => `${name} ${ip}`;
   const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(keyOf) }));
@@ -62,7 +63,7 @@ export function statesOf(lists: readonly MemberList[], raft: readonly RaftConfig
     .filter(({ present }) => present.every((key) => most.get(key) === present.length))
     .map(({ list: { members, isPartial, isLoose, coverage } }): Signal => {
       const isComplete = !isPartial && !isLoose && coverage.unread.length === 0;
-      return { kind: "states", members, isComplete, raft: whole };
+      return { kind: "states", members, isComplete, raft: whole, isLeaderMissed };
     });
   const withoutList = whole
     .filter((answer) => !lists.some(({ members }) => isAnswerOf(answer, members)))

@@ -143,3 +143,9 @@ it.each([
   expect(stdout).toContain(words);
   expect((await runInProcess("peers-json", file)).status).toBe(recoveryCode);
 });
+
+it("doesn't count a quorum from the list beside an error that says there is no leader", async () => {
+  const { stdout } = await runInProcess("diagnose", "test/fixtures/quorum/error-beside-list.txt");
+  expect(stdout).toMatch(/^[^:]*: There is no leader/);
+  expect(stdout).not.toContain("one more failure");
+});
