@@ -10,6 +10,8 @@ type Need = "Raft's own word" | "a line after the cure";
 
 /** The failures that aren't mended yet, by capture. */
 const KNOWN: Record<string, Record<string, Need>> = {
+  // Alertmanager logs nothing when a peer is back.
+  "alertmanager-restarted": { "falseAlarm log": "a line after the cure" },
   // The logs end with the last warning, just as they do while UDP is still blocked.
   "consul-udp-reopened": {
     "falseAlarm targetLog": "a line after the cure",

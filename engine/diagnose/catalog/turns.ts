@@ -60,7 +60,7 @@ export function turnsOf(text: string, facts: readonly BareFact[]): Turn[] {
 
 /** The first that matches counts. */
 const PEERS = [
-  /(?:->|\bdial tcp |\b(?:peer|server|from|candidate)=|\{\w+ \S+ )\[?([\da-f.:]+?)\]?:\d+(?![\da-f.\]]|:\S)/,
+  /(?:->|Theirs: | both \S+ and |\bdial tcp |\b(?:peer|server|from|candidate)=|\{\w+ \S+ )\[?([\da-f.:]+?)\]?:\d+(?![\da-f.\]]|:\S)/,
   /\b(?:server-id=|fallback address: id=|server=|Failed to contact (?!quorum)|health from "|\(from: )([\w.-]+)/,
 ];
 

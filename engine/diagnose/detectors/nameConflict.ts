@@ -15,10 +15,14 @@ export const nameConflict: Detector = {
   *inLog(log) {
     const gone = factsOf(log, "memberFailed", "memberLeft", "memberForced", "memberReaped");
     const lastEvents = new Map(memberEvents(log).map(({ name, ip, kind }) => [`${name} ${ip}`, kind]));
-    // An agent that is gone from its old address soon after a conflict has only moved.
+    const joins = factsOf(log, "memberJoined");
+    // An agent that is gone from its old address after a conflict, or joins at the new one, has only moved.
     const conflicts = factsOf(log, "addressConflict").filter(
-      ({ name, mine, line }) =>
-        !gone.some((fact) => fact.line > line && fact.name === name && fact.ip === ipOf(mine)),
+      ({ name, mine, theirs, line }) =>
+        !joins.some(
+          (fact) =>
+            fact.line > line && fact.name === name && fact.ip === ipOf(theirs) && fact.ip !== ipOf(mine),
+        ) && !gone.some((fact) => fact.line > line && fact.name === name && fact.ip === ipOf(mine)),
     );
     for (const [name, [first, ...later]] of grouped(conflicts, (fact) => fact.name)) {
       if (first === undefined) continue;

@@ -60,7 +60,8 @@ function* atOneAddress(pool: Pool, members: readonly Member[], ip: string): Gene
   else
     yield {
       ...badAddress(ip, pool.from),
-      certainty: members.filter(isPresent).length > 1 ? "certain" : "likely",
+      certainty:
+        members.filter((member) => isPresent(member) && member.port !== 0).length > 1 ? "certain" : "likely",
       sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
       checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
       members,

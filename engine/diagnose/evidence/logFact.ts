@@ -61,7 +61,12 @@ export type LogFact = At &
         readonly id: string;
         readonly address: string;
       }
-    | { readonly kind: "raftHistoryForced"; readonly address: string; readonly next: number }
+    | {
+        readonly kind: "raftHistoryForced";
+        readonly id: string;
+        readonly address: string;
+        readonly next: number;
+      }
     | { readonly kind: "raftWon"; readonly votes: number }
     /** `leader` is an address, "" while none is known. */
     | { readonly kind: "raftFollows"; readonly leader: string }
@@ -121,11 +126,14 @@ export interface Symptom extends Omit<At, "line"> {
   readonly ip: string;
 }
 
-/** A server's own `ip:port` and node ID ("" if not logged), and its peers if it has had no leader since its start. */
+/** A server's own `ip:port` and node ID ("" if not logged), and the peers that it started with. */
 export interface RaftStart {
   readonly address: string;
   readonly id: string;
   readonly peers: readonly RaftPeer[];
+  readonly line: number;
+  /** It has had no leader since, which could have changed the peers. */
+  readonly isCurrent: boolean;
 }
 
 /** The log of one agent, or the part of it that was pasted. */

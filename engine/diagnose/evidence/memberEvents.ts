@@ -72,7 +72,8 @@ export const strangersWithHistory = memoize((log: AgentLog): FactOf<"raftHistory
     if (fact.kind === "raftPeerAdded") added.add(nameAt(fact.address));
     if (fact.kind !== "raftHistoryForced") continue;
     const name = nameAt(fact.address);
-    const isOwn = gone.has(name) || (log.hasStart && seen.has(name) && !added.has(name));
+    const wasPeer = fact.line > log.raftStart.line && log.raftStart.peers.some(({ id }) => id === fact.id);
+    const isOwn = wasPeer || gone.has(name) || (log.hasStart && seen.has(name) && !added.has(name));
     if (fact.next > FRESH_LOG_NEXT_MAX && !isOwn) found.push(fact);
   }
   return found;

@@ -73,9 +73,9 @@ export function statesOf(lists: readonly MemberList[], { raft, failures }: Evide
 
 /** A log's word on Raft, where it shows why the server has no leader. Pasted peers are newer. */
 export function statesInLogs({ logs, failures, raft }: Evidence): Signal[] {
-  return logs.flatMap(({ from, isOutdated, raftStart: { peers, address, id } }): Signal[] => {
+  return logs.flatMap(({ from, isOutdated, raftStart: { peers, address, id, isCurrent } }): Signal[] => {
     const open = failedWith(failures, "noLeader", "noPeers").filter(({ first }) => first.from === from);
-    if (raft.length > 0 || isOutdated || open.length === 0 || peers.length === 0 || address === "") return [];
+    if (raft.length > 0 || isOutdated || open.length === 0 || !isCurrent || address === "") return [];
     const onHost = peers.filter((peer) => ipOf(peer.address) === ipOf(address));
     const entry =
       peers.find((peer) => peer.id === id) ??

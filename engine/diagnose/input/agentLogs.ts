@@ -47,7 +47,7 @@ function newLog(reporter: string, run: number): OpenLog {
     ip: "",
     product: "serf",
     program: undefined,
-    raftStart: { peers: [], address: "", id: "" },
+    raftStart: { peers: [], address: "", id: "", line: 0, isCurrent: false },
     hasStart: false,
     isPartial: false,
     ...empty,
@@ -94,7 +94,8 @@ export class AgentLogs {
       log.ip ||= ipOf(address);
       log.raftStart = { ...log.raftStart, address };
     }
-    if (peers !== undefined) log.raftStart = { ...log.raftStart, peers };
+    if (peers?.length === 0) log.raftStart = { ...log.raftStart, isCurrent: false };
+    else if (peers !== undefined) log.raftStart = { ...log.raftStart, peers, line: number, isCurrent: true };
     log.reporter ||= parsed.ownName;
     // The WAN pool has the servers of other datacenters.
     if (poolType !== "wan")

@@ -119,7 +119,7 @@ function readAnew(message: string): ParsedMessage {
     facts,
     symptom: symptomOf(match),
     turns,
-    peer: peerIn(text),
+    peer: peerIn(whole),
     initialPeers: initialPeersIn(text, turns),
     ownAddress: own?.[1] ?? own?.[2] ?? "",
     ownName: OWN_NAME.exec(whole)?.[1] ?? "",

@@ -6,6 +6,7 @@
 import { memoize } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
+import { startOfPeer } from "../../view/ring.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { TurnKind } from "../catalog/turns.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -47,6 +48,8 @@ export class History {
   /** The names and addresses of the servers that pasted lists show as leaders. */
   private readonly leaders: readonly { readonly name: string; readonly ip: string }[];
 
+  private readonly startsByIp: ReadonlyMap<string, number | undefined>;
+
   constructor(
     private readonly texts: readonly Paste[],
     private readonly evidence: Evidence,
@@ -54,8 +57,10 @@ export class History {
     const { lists, raft } = evidence;
     this.runs = texts.flatMap(runsOf).sort((a, b) => (a.endMs || 0) - (b.endMs || 0));
     const peers = raft.flatMap((each) => each.peers.filter(({ leader }) => leader));
+    const members = lists.flatMap((list) => list.members).filter(({ ip }) => ip !== "");
+    this.startsByIp = new Map(members.map(({ ip, name }) => [ip, startOfPeer(name)]));
     this.leaders = [
-      ...lists.flatMap(({ members }) => members.filter(({ isLeader }) => isLeader)),
+      ...members.filter(({ isLeader }) => isLeader),
       ...peers.map(({ node, address }) => ({ name: node, ip: ipOf(address) })),
     ];
   }
@@ -66,6 +71,7 @@ export class History {
     let end: Message | undefined;
     for (const run of texts.flatMap(runsOf))
       for (const [peer, moment] of run.latest.get(key) ?? []) {
+        if (key === "raft-log-rejected" && isStranger(run, peer)) return undefined;
         const ending = endings.find((each) => this.hasEnded(each, { ...moment, run, peer }));
         if (ending === undefined) return undefined;
         end = this.describe(ending, run);
@@ -121,14 +127,16 @@ export class History {
           run.log?.product === "nomad" && run.latest.has("following") && this.shows(seen, "bootstrapped")
         );
       case "election":
-        return this.shows(seen, "elected") || this.shows(seen, "served") || this.followsSilently(seen);
+        return this.shows(seen, "elected") || this.followsSilently(seen);
+      case "write":
+        return this.shows(seen, "served");
       case "return":
-        return (peer !== "" && this.shows(seen, "met", peer)) || hasReturned(seen);
+        return (peer !== "" && this.shows(seen, "met", peer)) || hasReturned(seen) || this.isListedAnew(seen);
       case "reconnection":
         // An agent is its own accuser when it reads the accusation in another member's list.
         return nameOf(run) !== "" && !isDown && this.shows(seen, "refuted", nameOf(run));
       case "replication":
-        return !isStranger(seen) && (isReplicating() || wasRemoved(seen));
+        return isReplicating() || wasRemoved(seen);
       case "otherLeader":
         return !isDown && !this.shows(seen, "won") && this.hasEnded("election", seen);
       case "quiet":
@@ -174,6 +182,11 @@ export class History {
     return isListed || run.endMs - atMs > ELECTION_MS;
   }
 
+  /** Alertmanager logs no return, but a peer's name in a list has the time of its start. */
+  private isListedAnew({ peer, atMs = NaN }: Sighting): boolean {
+    return (this.startsByIp.get(peer) ?? NaN) > atMs;
+  }
+
   /** Only a leader that the agent last saw alive counts: the list may be older, or of another cluster. */
   private listedLeader(run: AgentRun): string | undefined {
     const { log } =
@@ -192,6 +205,7 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   leave: msg`that member left`,
   bootstrap: msg`the servers met`,
   election: msg`a leader was elected`,
+  write: msg`the agent reached a leader`,
   return: msg`the member came back or left`,
   reconnection: msg`the agent reached its pool again`,
   replication: msg`the server caught up or was removed`,
@@ -245,6 +259,6 @@ function wasRemoved({ run, peer, atMs = NaN }: Sighting): boolean {
 }
 
 /** That a server of another cluster catches up is no cure: it has lost its own data. */
-function isStranger({ run: { log }, peer }: Sighting): boolean {
+function isStranger({ log }: AgentRun, peer: string): boolean {
   return log !== undefined && strangersWithHistory(log).some(({ address }) => ipOf(address) === peer);
 }

@@ -74,7 +74,10 @@ function severityOf(group: MessageGroup): LoggedWarning["severity"] | undefined 
     // An excerpt may end before the start or the election does.
     const mayPass = count < REPEATED_MIN && !hasLastingCause(group) && endingsOf(group).length > 0;
     if (needsAction) return mayPass || match?.of.mayBeHarmless === true ? "warning" : "error";
-    const isHarmlessAlone = match !== undefined && first.level.startsWith("WARN") && count < REPEATED_MIN;
+    // Raft notices a connection that an outage broke up to a minute after the outage.
+    const isMild =
+      first.level.startsWith("WARN") || (match?.of.saidBy === "Raft" && match.of.call === "broken");
+    const isHarmlessAlone = match !== undefined && isMild && count < REPEATED_MIN;
     if (isAboutPool && !isHarmlessAlone) return "warning";
     if (match !== undefined && !isHarmlessAlone) return "notice";
   }
@@ -93,12 +96,15 @@ function causeOrEffect(group: MessageGroup): LoggedWarning["shows"] {
 }
 
 function endingsOf({ match, causes }: MessageGroup): Ending[] {
-  return [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
+  const endings = [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
+  // A write shows that this agent has a leader, but not that another server has.
+  return endings.includes("election") && match?.of.call !== "raft" ? [...endings, "write"] : endings;
 }
 
 /** That a peer is back says nothing about a certificate, a token or a leader. */
 function callEndingsOf({ match, causes }: MessageGroup): readonly Ending[] {
   const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
+  if (match === undefined && causes.length > 0 && isOfConnection) return ["return"];
   return match?.of.call !== undefined && isOfConnection ? CALL_ENDINGS[match.of.call] : [];
 }
 
@@ -117,7 +123,7 @@ function endingsOfFailure(failure: Failure): readonly Ending[] {
   if (error === "noName") return purpose === "join" ? ["member"] : ["member", "quiet"];
   if (purpose === "discovery") return ["join", "quiet"];
   if (purpose === "join" || error === "notJoined") return ["join", "return"];
-  if (error === "noPeers" || error === "noLeader") return ["election", "bootstrap", "quiet"];
+  if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap", "quiet"];
   if (!OF_CONNECTION.includes(error)) return to === "" ? ["quiet"] : ["return", "quiet"];
   if (roleOf(failure) !== "rpc") return CALL_ENDINGS.gossip;
   return error === "cut" ? CALL_ENDINGS.broken : CALL_ENDINGS.raft;

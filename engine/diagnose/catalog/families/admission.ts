@@ -9,7 +9,7 @@ export const ADMISSION = family("memberlist", [
     example:
       "memberlist: Conflicting address for web-3. Mine: 10.1.0.3:7946 Theirs: 10.2.0.3:7946 Old state: 0",
     weight: "act",
-    endedBy: ["departure"],
+    endedBy: ["departure", "return"],
     means:
       "Two agents use the name {member}: one at {mine}, which this agent keeps, and one at {theirs}. This happens when two pools with the same names have met, or when a host was cloned.",
     todo: "Check whether {theirs} belongs to another pool. If it does, the pools are merging. If not, give one of the two agents another node name.",

@@ -187,8 +187,12 @@ export const RAFT = family("Raft", [
       "The log of {peer} differs from the leader's. The leader goes back and will overwrite it from entry {next}. If the server was only away, this is normal. If it belongs to another cluster, it loses its own log.",
     todo: "If {peer} belongs to another cluster, the merge has reached Raft. {saveRaft}",
     source: "raft replication.go, replicateTo",
-    fact: ({ peer, next }) =>
-      peer === undefined ? undefined : { kind: "raftHistoryForced", address: peer, next: Number(next) },
+    fact: (_, message) => {
+      const [, id = "", address, next] = /\{\w+ (\S+) (\S+)\}.*next(?:=|: )(\d+)/.exec(message) ?? [];
+      return address === undefined
+        ? undefined
+        : { kind: "raftHistoryForced", id, address, next: Number(next) };
+    },
   },
   {
     id: "raft-previous-log",

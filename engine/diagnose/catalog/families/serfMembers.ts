@@ -129,7 +129,7 @@ export const SERF_MEMBERS = family("Serf", [
     line: /^serf: Name conflict for '(?<member>.+?)' both (?<one>\S+) and (?<other>\S+) are claiming$/,
     example: "serf: Name conflict for 'web-3' both 10.1.0.3:7946 and 10.2.0.3:7946 are claiming",
     weight: "act",
-    endedBy: ["departure"],
+    endedBy: ["departure", "return"],
     means: "{one} and {other} both use the name {member}. Each member keeps the one that it knew first.",
     todo: "Give one of them another name. If many names conflict at once, two pools with the same names have met. Treat them as merged pools.",
     source: "serf serf.go, handleNodeConflict",

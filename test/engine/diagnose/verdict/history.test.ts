@@ -48,6 +48,11 @@ describe("a trouble stays open", () => {
     }
   });
 
+  it("if the leader merely writes, without the peer", () => {
+    const time = blocked.trim().split("\n").at(-1)?.trim().split(" ")[0] ?? "";
+    expect(outcomeOf(`${blocked}\n${time} [INFO]  agent: Synced node info`)).toBe("trouble");
+  });
+
   it("if the newest line comes first", () => {
     expect(outcomeOf(blocked.split("\n").slice(12).reverse().join("\n"))).toBe("trouble");
   });
