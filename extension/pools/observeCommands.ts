@@ -20,16 +20,9 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
   const stoppedPool = (poolId: string | undefined): KnownPool | undefined =>
     sessions.ownPools().find(({ id }) => id === poolId && sessions.get(id)?.hasEnded !== false);
 
-  /** Begins at the old address, unless that step would drop the pool's bastion. */
-  const replace = async (stuck: KnownPool): Promise<string | undefined> => {
-    const poolId = await observePool(sessions, secrets, [], stuck, stuck.via !== undefined);
-    if (poolId !== undefined && poolId !== stuck.id) await sessions.detach(stuck.id);
-    return poolId;
-  };
-
   const observeAgain = async (poolId: string): Promise<string | undefined> => {
     const session = sessions.get(poolId);
-    if (session?.isStuck === true) return replace(session.pool);
+    if (session?.isStuck === true) return observeInstead(services, session.pool);
     // For a running pool, the user wants more access, so ask for another address.
     if (session?.hasEnded === false) return askAndObserve();
     const ofCluster = await clusters.observeAgain(poolId);
@@ -86,4 +79,14 @@ async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Pro
   await session.settled();
   statuses.renew();
   return statuses.get(poolId)?.partOf ?? poolId;
+}
+
+/** Begins at the old address, unless that step would drop the pool's bastion. */
+async function observeInstead(
+  { sessions, secrets }: Services,
+  stuck: KnownPool,
+): Promise<string | undefined> {
+  const poolId = await observePool(sessions, secrets, [], stuck, stuck.via !== undefined);
+  if (poolId !== undefined && poolId !== stuck.id) await sessions.detach(stuck.id);
+  return poolId;
 }
