@@ -1,11 +1,19 @@
 /** Which datacenter a member is shown in, and the one line that sums a datacenter up on every screen. */
 import { t } from "../base/message.ts";
-import { isWanPool } from "../base/products.ts";
+import { hasRaft, isWanPool } from "../base/products.ts";
 import { countsServers } from "./findingKinds.ts";
 import { wholeText } from "./formatting.ts";
 import { hasLeft, isActive, takesPart } from "./memberStates.ts";
 import { roleOf } from "./role.ts";
-import { addressOf, memberDatacenter, stateOf, tagRecord, type MemberId, type PoolView } from "./view.ts";
+import {
+  addressOf,
+  memberDatacenter,
+  memberName,
+  stateOf,
+  tagRecord,
+  type MemberId,
+  type PoolView,
+} from "./view.ts";
 
 /** The one from which the pool is seen; "" if its members have none. */
 export function ownDatacenter(view: PoolView): string {
@@ -16,11 +24,13 @@ export function ownDatacenter(view: PoolView): string {
   return memberDatacenter(view, running?.member ?? Math.max(0, columns.state.findIndex(runs)));
 }
 
-/** Of a member that failed long ago, gossip has only the name. It stays in the datacenter of its LAN pool. */
+/** Of a member that failed long ago, gossip has only the name. In a WAN pool, that ends with its datacenter. */
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
-  const isForgotten = tagged === "" && view.info.poolType === "lan" && addressOf(view, id) === "";
-  return isForgotten ? ownDatacenter(view) : tagged;
+  if (tagged !== "" || addressOf(view, id) !== "") return tagged;
+  if (view.info.poolType === "lan") return ownDatacenter(view);
+  const [, suffix = ""] = /\.([^.]+)$/.exec(memberName(view, id)) ?? [];
+  return hasRaft(view.info.kind) ? suffix : "";
 }
 
 /** A server that has lost its tags is known by the finding that misses it. */

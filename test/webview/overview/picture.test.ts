@@ -310,3 +310,10 @@ it("the headline covers groups that aren't drawn", () => {
   expect(headlines("zone-s1")).toEqual(["well: No problems seen.", note]);
   expect(headlines("zone-s1:failed")).toEqual(["degraded: zone-s1 has failed.", note]);
 });
+
+it("a server of which the WAN pool has only the name stays in its datacenter's box", () => {
+  const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed west-s2:failed west-s3:failed" });
+  for (const column of [wan.columns.ip, wan.columns.datacenter]) column.fill(0, 2);
+  wan.columns.tags.fill(wan.tagSets.length, 2);
+  expect(read(wan).cards.slice(1)).toEqual(["west: 0 of 3 servers · only servers seen"]);
+});
