@@ -32,9 +32,11 @@ const LONG = "test/**/*.long.test.ts";
 /** Files of which the unit project runs only a part. */
 const SHORTENED = isFull ? [] : filesThatMention(/\/support\/longRun\.ts"/);
 
+const EDITOR_SETUP = ["test/support/vscode/explainFailures.ts"];
+
 const projects = [
   { name: "unit", include: ["test/**/*.test.ts"], exclude: [...NOT_UNIT, LONG] },
-  { name: "smoke", include: SMOKE, maxWorkers: SMOKE.length },
+  { name: "smoke", include: SMOKE, maxWorkers: SMOKE.length, setupFiles: EDITOR_SETUP },
   {
     name: "long",
     include: [LONG, ...SHORTENED],
@@ -44,7 +46,13 @@ const projects = [
   // Real agents mostly wait for each other, so more files than cores can run at a time.
   { name: "netns", include: ["test/netns/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },
   { name: "interop", include: ["test/interop/**/*.test.ts"], exclude: SMOKE, maxWorkers: 6 },
-  { name: "e2e", include: ["test/e2e/**/*.test.ts"], exclude: SMOKE, maxWorkers: 3 },
+  {
+    name: "e2e",
+    include: ["test/e2e/**/*.test.ts"],
+    exclude: SMOKE,
+    maxWorkers: 3,
+    setupFiles: EDITOR_SETUP,
+  },
   // Comes last, because it rebuilds the `dist/` that the others run.
   { name: "package", include: [PACKAGE_TEST] },
 ];

@@ -115,6 +115,8 @@ function wrapChromium(wrapper: readonly string[], folder: string): string {
 }
 
 export class Workbench {
+  static readonly running = new Set<Workbench>();
+
   /** All violations of the content security policy that webviews have reported. */
   readonly violations: string[] = [];
 
@@ -164,6 +166,7 @@ export class Workbench {
         );
       await page.goto(server.url());
       await workbench.loaded();
+      Workbench.running.add(workbench);
       return workbench;
     } catch (error) {
       await server.stop();
@@ -183,6 +186,7 @@ export class Workbench {
   }
 
   async close(): Promise<void> {
+    Workbench.running.delete(this);
     await this.browser.close();
     await this.server.stop();
   }
@@ -283,12 +287,18 @@ export class Workbench {
         if ((await locator.count().catch(() => 0)) > 0) return frame;
       }
       return undefined;
-    }).catch(async (cause: unknown) => {
-      const shown = await this.page.locator(".monaco-workbench").innerText();
-      throw new Error(`no webview has ${selector}. The window shows: ${shown.replaceAll("\n", " | ")}`, {
-        cause,
-      });
     });
+  }
+
+  /** The texts of the window and of its webviews, a line each. */
+  async shownText(): Promise<string> {
+    const texts = await Promise.all(
+      this.page.frames().map((frame) => frame.evaluate(() => document.body.innerText).catch(() => "")),
+    );
+    return texts
+      .filter((text) => text.trim() !== "")
+      .map((text) => text.replace(/\s*\n\s*/g, " | ").slice(0, 3_000))
+      .join("\n");
   }
 
   /** What was copied last. */
