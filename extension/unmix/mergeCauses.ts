@@ -73,7 +73,11 @@ export class MergeCauses implements vscode.Disposable {
     editor.selection = new vscode.Selection(start, end);
     editor.revealRange(editor.selection);
     const { removal } = line;
-    if (removes && removal !== undefined) await editor.edit((edit) => edit.delete(toRange(removal)));
+    if (!removes || removal === undefined) return;
+    // Not through the editor, which refuses edits once another one has replaced it.
+    const edit = new vscode.WorkspaceEdit();
+    edit.delete(document.uri, toRange(removal));
+    if (!(await vscode.workspace.applyEdit(edit))) throw changedError(wanted);
   }
 
   async whoChanged(poolId: string, wanted: LineLocation): Promise<string> {

@@ -154,7 +154,10 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     const dashboard = await workbench.webview(".separate-page");
     await dashboard.getByText("Start Runbook…").click();
     await workbench.choice("nftables").click();
-    await dashboard.getByRole("button", { name: `Remove ${LOOPBACK}.42.1` }).click();
+    const remove = dashboard.getByRole("button", { name: `Remove ${LOOPBACK}.42.1` });
+    await remove.waitFor();
+    // The question that is closing lies over this button, and Playwright can't see that from inside the webview.
+    await remove.dispatchEvent("click");
     await dashboard.getByText("No address found in this workspace").waitFor();
     await dashboard.getByRole("button", { name: "Compare with Configs" }).waitFor();
     await workbench.screenshot("oncall-removed");
