@@ -67,8 +67,13 @@ const SENTENCES = {
       ? msg`Raft knows this server as ${entry.id}, not by its node ID, so it holds no election.`
       : msg`Raft has this server at ${entry.address}, but it runs at ${address}.`;
   },
-  portBlocked: (_: Servers, { peers }: RaftCluster): Message =>
-    msg`There is no leader among ${listed(peers.map(peerName))}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`,
+  portBlocked(_: Servers, { peers, missing, answers }: RaftCluster): Message {
+    const names = listed(peers.map(peerName));
+    const unasked = peers.length - missing.length - new Set(answers.map(({ from }) => from)).size;
+    return 2 * unasked > peers.length
+      ? msg`No server that was asked knows a leader among ${names}. Either the RPC port is blocked to the others, which may still have one, or there is no leader and every write fails.`
+      : msg`There is no leader among ${names}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`;
+  },
 };
 
 export function notFollowing(tally: Tally): Found[] {

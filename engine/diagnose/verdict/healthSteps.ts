@@ -26,14 +26,17 @@ function gossipPort(port = 0): Message {
   return port === 0 ? msg`the gossip port` : msg`port ${port}`;
 }
 
-const CAUTIONS: Partial<Record<Situation["kind"], Message>> = {
-  serversDown: msg`Until then, don't restart or stop another server.`,
-  quorumLost: msg`Don't force-leave a server or delete its data. Only if they are gone for good, ${RECOVERY}`,
-};
-
 /** Adds what must not be done while servers are missing. */
-function withCaution(words: (situation: Situation) => Message): StepWords {
-  return (situation) => joinMessages([words(situation), CAUTIONS[situation.kind] ?? ""]);
+function withCaution(words: (situation: Situation) => Message, { mayBeRecovered = false } = {}): StepWords {
+  return (situation) => {
+    if (situation.kind === "quorumLost")
+      return msg`${words(situation)} Don't force-leave a server or delete its data. Only if they are gone for good, ${RECOVERY}`;
+    return joinMessages([
+      words(situation),
+      situation.kind === "serversDown" ? msg`Until then, don't restart or stop another server.` : "",
+      mayBeRecovered ? NEVER_RETURN : "",
+    ]);
+  };
 }
 
 function startWithData({ who = "", members = [] }: Situation): Message {
@@ -66,8 +69,8 @@ export const HEALTH_STEPS = {
     ]),
   ),
   startUnlessRecovered: withCaution(
-    (situation) =>
-      msg`Unless the cluster has been recovered with peers.json, ${startWithData(situation)}. After a recovery, a missing server must never return with its old \`raft\` folder.`,
+    (situation) => msg`Unless the cluster has been recovered with peers.json, ${startWithData(situation)}.`,
+    { mayBeRecovered: true },
   ),
   startIfLeaderless: withCaution(
     (situation) =>
@@ -77,7 +80,8 @@ export const HEALTH_STEPS = {
     msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`. ${NEVER_RETURN}`,
   joinServers: withCaution(
     ({ program }) =>
-      msg`If the cluster is new, start the missing servers, and check that ${setting(program, "join")} leads them to the others. ${NEVER_RETURN}`,
+      msg`If the cluster is new, start the missing servers, and check that ${setting(program, "join")} leads them to the others.`,
+    { mayBeRecovered: true },
   ),
   checkZone: withCaution(({ host = "" }) => msg`Check the zone of ${host}, and the routes to it.`),
   compareWithLan: ({ host = "", port }) =>

@@ -67,6 +67,18 @@ describe("the answers on the RPC port", () => {
     ).toBe(expected);
   });
 
+  it.each([
+    ["aaa", "1::123", false],
+    ["aaa", "1::123 2::123", true],
+    ["aaf", "1::123", true],
+    ["aaaaa", "1::12345 2::12345", false],
+  ])("rule out a leader only if the unasked servers are no majority: %s, %s", (script, said, isRuledOut) => {
+    const sentences = ask(script, said).findings.map(({ sentence }) => textOf(sentence));
+    expect(sentences).toEqual([
+      expect.stringMatching(isRuledOut ? /^There is no leader/ : /may still have one/),
+    ]);
+  });
+
   it("make an election a state, but no finding", () => {
     const { findings, servers, verdict } = ask("aaa", "2::123 3:1:123", 6_000);
     expect([findings, servers]).toMatchObject([[], [{ leader: "" }]]);
