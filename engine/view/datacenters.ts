@@ -52,28 +52,33 @@ export interface MemberGroup {
   readonly states?: Uint8Array;
 }
 
-/**
- * `3 of 3 servers · 12 clients, 1 failed · leader a-1 · 1 server to spare`, or without servers `5 members`. What is
- * wrong comes early, because the sidebar cuts off the end.
- */
+/** `3 of 3 servers · 12 clients, 1 failed · leader a-1 · 1 server to spare`, or without servers `5 members`. */
 export function datacenterLine(group: MemberGroup): string {
+  const { counts, leader, spare } = datacenterTexts(group);
+  return [counts, leader, spare].filter((text) => text !== "").join(" · ");
+}
+
+/** The parts of that line, for the sidebar, which has no room for it in one row. What isn't known is "". */
+export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" | "spare", string> {
   const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
-  if (servers.length === 0) return headCount(group, "member").join(", ");
+  if (servers.length === 0) return { counts: headCount(group, "member").join(", "), leader: "", spare: "" };
   const clients = ids.filter((id) => !isServer(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
   // A summary counts only voters. One with more of them is of more than this side, or out of date.
   const name = shownDatacenter(view, servers[0] ?? 0);
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
-  const parts = [t`${running} of ${size}{1 server|# servers}`];
-  if (leader === "") parts.push(t`no leader`);
-  if (clients.length > 0) parts.push(headCount({ ...group, ids: clients }, "client").join(", "));
-  else if (view.info.poolType === "wan") parts.push(t`only servers seen`);
-  if (leader) parts.push(t`leader ${leader}`);
-  if (mayFail !== undefined)
-    parts.push(mayFail === 0 ? t`no server to spare` : t`${mayFail}{1 server|# servers} to spare`);
-  return parts.join(" · ");
+  const counts = [t`${running} of ${size}{1 server|# servers}`];
+  if (leader === "") counts.push(t`no leader`);
+  if (clients.length > 0) counts.push(headCount({ ...group, ids: clients }, "client").join(", "));
+  else if (view.info.poolType === "wan") counts.push(t`only servers seen`);
+  return { counts: counts.join(" · "), leader: leader ? t`leader ${leader}` : "", spare: spareText(mayFail) };
+}
+
+function spareText(mayFail: number | undefined): string {
+  if (mayFail === undefined) return "";
+  return mayFail === 0 ? t`no server to spare` : t`${mayFail}{1 server|# servers} to spare`;
 }
 
 function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number {

@@ -28,7 +28,7 @@ import {
   type Datacenter,
 } from "../../engine/view/clusterDatacenters.ts";
 import type { ClusterReason } from "../../engine/view/clusterVerdict.ts";
-import { datacenterLine, headCount, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
+import { datacenterTexts, headCount, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
 import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
@@ -170,8 +170,9 @@ function datacenterRow(
   const reasons = reasonsAbout(whole, datacenter);
   const isOpen = isOnly || hasReason({ reasons }, "problem", "failed", "serverLeft", "offWan");
   const isForeign = foreignDatacenters(view).has(name);
-  const line = datacenterLine(datacenter);
-  const text = hasReason({ reasons }, "silent") ? t`last known: ${line}` : line;
+  const { counts, spare } = datacenterTexts(datacenter);
+  const isSilent = hasReason({ reasons }, "silent");
+  const text = isSilent ? t`last known: ${counts}` : counts;
   // VS Code opens a row by itself only if its id is new.
   const key = `dc/${encodeURIComponent(name)}/${isOpen ? "open" : "closed"}`;
   const row = plainRow(
@@ -181,11 +182,12 @@ function datacenterRow(
     datacenterText(name),
     joined(text, isForeign ? t`other datacenter` : ""),
   );
+  const notes = spare === "" || isSilent ? [] : [plainRow(view.info.id, `spare/${key}`, "note", spare, "")];
   return {
     ...row,
     contextValue: datacenterMenu(datacenter, pools),
     expansion: isOpen ? "expanded" : "collapsed",
-    below: () => serversAndClients(whole, datacenter, row),
+    below: () => [...serversAndClients(whole, datacenter, row), ...notes],
   };
 }
 

@@ -40,6 +40,13 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
   expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN", "ams WAN"]);
 });
 
+it("keeps a datacenter's row short, and says below it how many servers may fail", () => {
+  const servers = [{ cluster: "a", size: 3, running: 3, leader: "a-s1", mayFail: 1, areFollowersRead: true }];
+  const rows = drawn(topOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1" }), servers }));
+  expect(rows).toContain("  [well] a: 3 of 3 servers · 1 client");
+  expect(rows.at(-1)).toBe("    [note] 1 server to spare:");
+});
+
 it("lists the members of a pool without datacenters directly, and moves none for a suspicion", () => {
   expect(drawn(topOf(poolOf("lan", { "": "a b:suspect c:failed" }))).slice(1)).toEqual([
     "  [failed] c: failed",
