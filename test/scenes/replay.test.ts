@@ -6,18 +6,16 @@ import { findFailures } from "./rules.ts";
 
 const FOLDER = "test/fixtures/scenes";
 
-type Need = "Raft's own word" | "a line after the cure";
-
-/** The failures that aren't mended yet, by capture. */
-const KNOWN: Record<string, Record<string, Need>> = {
+/** The failures that no reading of the text can mend, by capture. */
+const KNOWN: Record<string, readonly string[]> = {
   // Alertmanager logs nothing when a peer is back.
-  "alertmanager-restarted": { "falseAlarm log": "a line after the cure" },
+  "alertmanager-restarted": ["falseAlarm log"],
   // The logs end with the last warning, just as they do while UDP is still blocked.
-  "consul-udp-reopened": {
-    "falseAlarm targetLog": "a line after the cure",
-    "worseWithMore members+log": "a line after the cure",
-    "worseWithMore members+detailed+peers+log+targetLog+clientLog": "a line after the cure",
-  },
+  "consul-udp-reopened": [
+    "falseAlarm targetLog",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog",
+    "worseWithMore members+log",
+  ],
 };
 
 describe("the capture of a real cluster", () => {
@@ -29,7 +27,7 @@ describe("the capture of a real cluster", () => {
       const folder = path.join(FOLDER, name);
       const failures = findFailures(readCapture(folder).troubles, await replay(folder));
       const found = failures.map(({ rule, answer }) => `${rule} ${answer.sources.join("+")}`);
-      expect(found.sort()).toEqual(Object.keys(KNOWN[name] ?? {}).sort());
+      expect(found.sort()).toEqual(KNOWN[name] ?? []);
     },
   );
 });
