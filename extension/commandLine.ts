@@ -18,7 +18,8 @@ export async function runCommandLine(
   // Imported here, because it would slow activation down by a tenth.
   const { spawn } = await import("node:child_process");
   const child = spawn(process.execPath, [program, ...args], { env, signal });
-  let [text, problem] = ["", ""];
+  let text = "";
+  let problem = "";
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => (problem += chunk));
   child.stdin.on("error", () => undefined).end(input);

@@ -79,11 +79,15 @@ export function changeBetween<T>(
   old: readonly T[],
   now: readonly T[],
 ): { readonly removed: readonly T[]; readonly added: readonly T[] } {
-  let [start, oldEnd, end] = [0, old.length, now.length];
+  let start = 0;
+  let oldEnd = old.length;
+  let end = now.length;
   while (start < oldEnd && start < end && old[start] === now[start]) start++;
   for (; start < oldEnd && start < end && old[oldEnd - 1] === now[end - 1]; end--) oldEnd--;
-  const [removed, added] = [old.slice(start, oldEnd), now.slice(start, end)];
-  const [were, are] = [new Set(removed), new Set(added)];
+  const removed = old.slice(start, oldEnd);
+  const added = now.slice(start, end);
+  const were = new Set(removed);
+  const are = new Set(added);
   const isInOrder = areSame(
     removed.filter((item) => are.has(item)),
     added.filter((item) => were.has(item)),

@@ -219,7 +219,8 @@ function hideEscapedForms(text: string): string {
     while ((escapes[passed]?.at ?? Infinity) < offset) passed += 1;
     return offset + (escapes[passed - 1]?.removedAfter ?? 0);
   };
-  let [shown, end] = ["", 0];
+  let shown = "";
+  let end = 0;
   for (const { 0: secret, index } of matches) {
     if (index >= end) shown += text.slice(offsetInText(end), offsetInText(index)) + HIDDEN;
     end = Math.max(end, index + secret.length);

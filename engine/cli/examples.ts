@@ -123,7 +123,8 @@ export function addExamples(program: Command): void {
         (parent, word) => parent?.commands.find((each) => each.name() === word),
         program,
       );
-    const [rights, codes] = [RIGHTS[words], EXIT_CODES[words]];
+    const rights = RIGHTS[words];
+    const codes = EXIT_CODES[words];
     if (rights !== undefined) command?.addHelpText("after", `\nRights: ${rights}.`);
     if (codes !== undefined) command?.addHelpText("after", `\nExit codes: ${codes}.`);
     command?.addHelpText("after", `\nExamples:\n${lines.map((line) => `  ${line}`).join("\n")}`);

@@ -181,7 +181,8 @@ export function verdictPart({ view, verdict }: WholeCluster): Block[] {
 
 /** Only in Kubernetes is more than one API asked. */
 function sampleText(view: PoolView): string {
-  const [asked, { alive }] = [view.reporters.length, countStates(view)];
+  const asked = view.reporters.length;
+  const { alive } = countStates(view);
   return view.info.attach === "api" && asked > 1 && asked < alive
     ? t`The lists of ${asked} of these members were compared.`
     : "";
@@ -216,11 +217,8 @@ export function membersPart(view: PoolView, membersMax = Infinity): Block[] {
     (column) => !OPTIONAL.has(column) || members.some((member) => member[column] !== ""),
   );
   // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
-  const group = isRingView(view)
-    ? "PRODUCT"
-    : PRODUCTS[preflightReport(view).kind].clusterNoun === "region"
-      ? "REGION"
-      : "DC";
+  const cluster = PRODUCTS[preflightReport(view).kind].clusterNoun === "region" ? "REGION" : "DC";
+  const group = isRingView(view) ? "PRODUCT" : cluster;
   const heads = columns.map((column) => (column === "DC" ? group : column));
   const body = members.map((member) => columns.map((column) => member[column] || "-"));
   const hidden = body.length - membersMax;
@@ -244,11 +242,9 @@ export function eventText(
 ): string {
   const time = new Date(event.atMs).toISOString();
   const { kind } = event;
-  const [member, by, detail] = [
-    escapeControlChars(event.member),
-    escapeControlChars(event.by),
-    escapeControlChars(textOf(event.detail)),
-  ];
+  const member = escapeControlChars(event.member);
+  const by = escapeControlChars(event.by);
+  const detail = escapeControlChars(textOf(event.detail));
   const byRole = byRoleOf(event);
   if (output === "json")
     return jsonText({

@@ -113,7 +113,8 @@ function emptyColumn({ array: Column, holds, width = 1 }: ColumnKind, capacity: 
 export function pickRows(from: MemberColumns, ids: Uint32Array): MemberColumns {
   const to = allocateColumns(ids.length);
   for (const [name, { width = 1 }] of COLUMN_LIST) {
-    const [source, target] = [from[name], to[name]];
+    const source = from[name];
+    const target = to[name];
     for (let row = 0; row < ids.length; row += 1) {
       const start = width * (ids[row] ?? 0);
       for (let i = 0; i < width; i += 1) target[width * row + i] = source[start + i] ?? 0;
@@ -125,7 +126,8 @@ export function pickRows(from: MemberColumns, ids: Uint32Array): MemberColumns {
 /** The reverse of `pickRows`: writes the rows of `from` into `to` at these ids. */
 export function putRows(from: MemberColumns, ids: Uint32Array, to: MemberColumns): void {
   for (const [name, { width = 1 }] of COLUMN_LIST) {
-    const [source, target] = [from[name], to[name]];
+    const source = from[name];
+    const target = to[name];
     for (let row = 0; row < ids.length; row += 1) {
       const start = width * (ids[row] ?? 0);
       for (let i = 0; i < width; i += 1) target[start + i] = source[width * row + i] ?? 0;

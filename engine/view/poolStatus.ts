@@ -154,11 +154,12 @@ function labelOf(
       return t`${named} failed`;
     case "suspect":
       return t`${named} suspect`;
-    case "election":
-      return t`no leader in ${series(
-        (view.servers ?? []).flatMap(({ cluster, leader }) => (leader === "" ? cluster : [])),
-        NAMED_MAX,
-      )}`;
+    case "election": {
+      const leaderless = (view.servers ?? [])
+        .filter(({ leader }) => leader === "")
+        .map(({ cluster }) => cluster);
+      return t`no leader in ${series(leaderless, NAMED_MAX)}`;
+    }
     case "serverLeft":
       return t`${named} just left`;
     case "returned":
@@ -214,7 +215,8 @@ export function mergedSides({ edges }: PoolView): string[] {
 
 /** `merged with dc2 · web-1 failed`; "" if the pool is well. What comes after silence is out of date. */
 export function statusText({ reasons }: PoolStatus): string {
-  const current = reasons.slice(0, reasons.findIndex(({ kind }) => kind === "silent") + 1 || undefined);
+  const silence = reasons.findIndex(({ kind }) => kind === "silent");
+  const current = silence < 0 ? reasons : reasons.slice(0, silence + 1);
   return current.map(({ label }) => label).join(" · ");
 }
 

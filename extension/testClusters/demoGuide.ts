@@ -82,6 +82,7 @@ export class DemoGuide implements vscode.Disposable {
     const east = cluster.sessionOf(EAST);
     const isOwn = (id: number) => !this.faults.get(cluster)?.includes(id) && !cluster.isRules(id);
     const { runbook } = this;
+    const corrected = this.config.isDirty ? "unsaved" : "fixed";
     return {
       ownFault: faults.map(({ id }) => id).find(isOwn),
       isPaused: has(PAUSED, "paused"),
@@ -94,11 +95,7 @@ export class DemoGuide implements vscode.Disposable {
         ),
       isStopped: has(STOPPED, "killed"),
       stoppedState: this.stateIn(WEST, STOPPED),
-      config: this.config.getText().includes(WRONG_ADDRESS)
-        ? "wrong"
-        : this.config.isDirty
-          ? "unsaved"
-          : "fixed",
+      config: this.config.getText().includes(WRONG_ADDRESS) ? "wrong" : corrected,
       hasMerged: east?.view !== undefined && onlyMerge(east.view) !== undefined,
       runbook: runbook && {
         step: runbook.status.current?.id,

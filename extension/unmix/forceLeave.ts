@@ -114,7 +114,8 @@ async function offerLine(services: Services, { view, id }: Place): Promise<void>
     );
   const { advice, line } = leave.value;
   const cluster = view.info.poolType === "lan" ? services.clusters.ofPool(view.info.id) : undefined;
-  const [apply, copy] = [t`Apply to Test Cluster`, t`Copy Command`];
+  const apply = t`Apply to Test Cluster`;
+  const copy = t`Copy Command`;
   const offers = cluster === undefined ? [copy] : [apply, copy];
   const chosen = await vscode.window.showInformationMessage(withoutLinks(`${advice} ${line}`), ...offers);
   const nameOf = (member: number): string => memberRow(view, member).name;

@@ -50,7 +50,8 @@ export function arrowPath(from: Box, to: Box): string {
   const [[x1, y1], [x2, y2]] = [centerOf(from), centerOf(to)];
   const length = Math.hypot(x2 - x1, y2 - y1) || 1;
   const bend = (x2 < x1 ? -1 : 1) * Math.min(0.45, 44 / length);
-  const [viaX, viaY] = [(x1 + x2) / 2 + bend * (y2 - y1), (y1 + y2) / 2 - bend * (x2 - x1)];
+  const viaX = (x1 + x2) / 2 + bend * (y2 - y1);
+  const viaY = (y1 + y2) / 2 - bend * (x2 - x1);
   const radius = (to.right - to.left) / 2 + 2;
   const towardsVia = (x: number, y: number, distance: number, turn = 0): string => {
     const angle = Math.atan2(viaY - y, viaX - x) + turn;

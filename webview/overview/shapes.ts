@@ -64,7 +64,8 @@ export function crowdPaths(
   });
   const edge = pitch / 2 - 0.5;
   for (const index of indexesOf(new Set(servers), ids)) {
-    const [x, y] = [xOf(index), yOf(index)];
+    const x = xOf(index);
+    const y = yOf(index);
     add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);
   }
   for (const index of indexesOf(warnings, ids)) add("warning", circle(xOf(index), yOf(index), r + 4));

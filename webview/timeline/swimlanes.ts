@@ -178,7 +178,8 @@ export function swimlaneSentence(lane: Swimlane, atMs: number): string {
 
 function spanWords(span: StateSpan | undefined): string {
   if (span === undefined || span.state === "unknown") return t`its state was unknown`;
-  const [state, since] = [STATE_WORDS[span.state], clockText(span.fromMs)];
+  const state = STATE_WORDS[span.state];
+  const since = clockText(span.fromMs);
   return span.by === ""
     ? t`${state} since ${since} or earlier`
     : t`${state} since ${since}, reported by ${span.by}`;

@@ -69,11 +69,10 @@ export async function runCheckJoin(from: string, to: string, options: CheckJoinO
   ]);
   const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);
   if (misuse?.ok === false) return exitWith(2, misuse.error.message);
-  const answer = !own.ok
-    ? unreadSide(from, own.error)
-    : !other.ok
-      ? unreadSide(to, other.error)
-      : checkJoin(own.value, other.value);
+  let answer;
+  if (!own.ok) answer = unreadSide(from, own.error);
+  else if (!other.ok) answer = unreadSide(to, other.error);
+  else answer = checkJoin(own.value, other.value);
   const sides = [own, other].flatMap((side) => (side.ok ? [side.value] : []));
   streams().stdout.write(
     `${options.format === "json" ? jsonText(answerJson(answer, sides)) : answerText(answer)}\n`,

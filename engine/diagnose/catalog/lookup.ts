@@ -119,7 +119,9 @@ function splitGroup(
   start: number,
 ): { choices: string[][]; rest: readonly string[] } {
   const choices: string[][] = [];
-  let [depth, from, at] = [0, start, start];
+  let depth = 0;
+  let from = start;
+  let at = start;
   for (; depth >= 0 && at < tokens.length; at += 1) {
     const sign = tokens[at]?.[0];
     depth += sign === "(" ? 1 : sign === ")" ? -1 : 0;

@@ -9,7 +9,8 @@ import { mainProgram } from "../verdict/pools.ts";
 export const joinService: Detector = {
   *inAll(all) {
     const { evidence, pools } = all;
-    const [program, present] = [mainProgram(all), pools.flatMap((pool) => pool.present)];
+    const program = mainProgram(all);
+    const present = pools.flatMap((pool) => pool.present);
     const pods = evidence.pods.flatMap((list) => list.pods);
     for (const { name, strangers, missing } of evidence.pods.flatMap(({ services = [] }) => services)) {
       // Alertmanagers name their peers one by one, and one Service has all those of a namespace.

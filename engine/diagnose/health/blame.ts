@@ -68,7 +68,8 @@ export function isRecurring(
   others: readonly Probe[],
   isBad: (probe: Probe) => boolean,
 ): boolean {
-  let [run, longestRun] = [0, 1];
+  let run = 0;
+  let longestRun = 1;
   for (const probe of probes) {
     run = isBad(probe) ? run + 1 : 0;
     longestRun = Math.max(longestRun, run);
@@ -80,7 +81,8 @@ export function isRecurring(
 
 /** The probability of at least `hits` in `trials`, each with the probability `rate`. */
 function binomialTail(hits: number, trials: number, rate: number): number {
-  let [sum, ways] = [0, 1];
+  let sum = 0;
+  let ways = 1;
   for (let k = 0; k <= trials; k += 1) {
     if (k >= hits) sum += ways * rate ** k * (1 - rate) ** (trials - k);
     ways *= (trials - k) / (k + 1);

@@ -150,7 +150,11 @@ function areListedTogether(lists: PoolEvidence["lists"], writer: HealthMember, n
 }
 
 function busiestStretch(symptoms: readonly Symptom[]): readonly Symptom[] {
-  let [start, count, bestCount, bestStart, bestEnd] = [0, 0, 0, 0, 0];
+  let start = 0;
+  let count = 0;
+  let bestCount = 0;
+  let bestStart = 0;
+  let bestEnd = 0;
   const weight = (at: number): number => Number(!["joined", "left"].includes(symptoms[at]?.kind ?? ""));
   for (const [end, { atMs = 0 }] of symptoms.entries()) {
     count += weight(end);
@@ -171,7 +175,8 @@ function signalsInLog(
 ): Signal[] {
   const failed = new Set<string>();
   return symptoms.flatMap((symptom): Signal[] => {
-    const [{ kind }, to] = [symptom, nameOf(symptom)];
+    const { kind } = symptom;
+    const to = nameOf(symptom);
     if (to === "") return [];
     switch (kind) {
       case "udpSilent":

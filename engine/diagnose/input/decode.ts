@@ -9,7 +9,8 @@ const LINE_CHARS_MAX = 64_000_000;
 /** Undefined if the text has too many lines, or too long a line. A newline at its end starts no line. */
 export function decode(whole: string, firstNumber: number): readonly Line[] | undefined {
   const text = plainCharacters(removeColors(whole));
-  const lineEnd = /^[^\n]*\r[^\r\n]/.test(text) && !text.trimEnd().includes("\n") ? "\r" : "\n";
+  const hasOnlyReturns = /^[^\n]*\r[^\r\n]/.test(text) && !text.trimEnd().includes("\n");
+  const lineEnd = hasOnlyReturns ? "\r" : "\n";
   const lines: Line[] = [];
   for (let at = 0; at < text.length;) {
     const newline = text.indexOf(lineEnd, at);

@@ -167,7 +167,8 @@ function readLogfmt(line: string): LogLine | undefined {
   KEY_VALUE.lastIndex = 0;
   for (let pair = KEY_VALUE.exec(line); pair !== null; pair = KEY_VALUE.exec(line)) {
     // A value without its closing quote was truncated, which the mark shows to later stages.
-    const [name, value] = [pair[1] ?? "", pair[4] ?? `${pair[2] ?? ""}${pair[3] === '"' ? "" : "…"}`];
+    const name = pair[1] ?? "";
+    const value = pair[4] ?? `${pair[2] ?? ""}${pair[3] === '"' ? "" : "…"}`;
     if (!values.has(name)) values.set(name, value.includes("\\") ? value.replace(/\\(["\\])/g, "$1") : value);
   }
   return readKeyValues(values, line);

@@ -135,7 +135,8 @@ export class MessageCounter {
     const room = isAboutPool && WARNING_LEVEL.test(level) ? "warnings" : "others";
     if (match === undefined && --this.room[room] < 0) return undefined;
     const hide = hiderFor(message, cursor);
-    const [line, lineEnd] = [cursor.line.number, cursor.moveTo(cursor.at + below).line.lastNumber];
+    const line = cursor.line.number;
+    const lineEnd = cursor.moveTo(cursor.at + below).line.lastNumber;
     const first = detached({
       line,
       lineEnd,

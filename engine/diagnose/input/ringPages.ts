@@ -70,7 +70,8 @@ function readPeers(lines: readonly string[], at: number, command: Command): Bloc
 
 function readDeployed(lines: readonly string[], at: number): Block | undefined {
   const countIn = (line = ""): number => line.match(PEER_FLAG)?.length ?? 0;
-  let [next, count] = [at, 0];
+  let next = at;
+  let count = 0;
   for (; countIn(lines[next]) > 0; next += 1) count += countIn(lines[next]);
   if (count < 2) return undefined;
   // An Alertmanager need not name itself.

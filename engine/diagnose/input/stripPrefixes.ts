@@ -120,7 +120,8 @@ function stripCommonPrefix(lines: readonly Line[]): readonly Line[] {
   for (let at = 0; at < lines.length; at = result.length) {
     const prefix = prefixOf(lines[at]?.text ?? "");
     const hasPrefix = (line?: Line): boolean => prefix !== "" && hasPrefixLike(line?.text ?? "", prefix);
-    let [first, next] = [at, at + 1];
+    let first = at;
+    let next = at + 1;
     while (hasPrefix(result[first - 1])) first -= 1;
     while (hasPrefix(lines[next])) next += 1;
     // A single row may be of a member whose name begins like that.

@@ -74,7 +74,8 @@ function listing(lister: NamedPool, { name, view }: NamedPool): Listing | undefi
 
 /** Behind a tunnel, it is unknown which member answered. But it is one of those that it lists as alive. */
 function listingOfAll(lister: NamedPool, { name, view }: NamedPool): Listing | undefined {
-  const [listed, own] = [new Set(aliveMembers(lister.view)), aliveMembers(view)];
+  const listed = new Set(aliveMembers(lister.view));
+  const own = aliveMembers(view);
   const shared = own.filter((member) => listed.has(member)).length;
   if (shared === 0) return undefined;
   return {

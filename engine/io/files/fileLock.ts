@@ -31,7 +31,8 @@ export async function withLock<Value>(lock: string, work: () => Value): Promise<
 }
 
 async function acquire(lock: string): Promise<void> {
-  let [holder, retries] = ["", 0];
+  let holder = "";
+  let retries = 0;
   while (!tryLock(lock)) {
     // Retries are counted, because the clocks of two machines that share a folder may differ.
     const stats = statSync(lock, { throwIfNoEntry: false });

@@ -64,7 +64,8 @@ function readOne(file: string): Result<StartFile | undefined, string> {
 
 /** Enough for the first line of a snapshot. The file may be a long log. */
 function readBeginning(file: string): string {
-  const [handle, bytes] = [openSync(file, "r"), Buffer.alloc(4_096)];
+  const handle = openSync(file, "r");
+  const bytes = Buffer.alloc(4_096);
   try {
     return decodeText(bytes.subarray(0, readSync(handle, bytes)));
   } finally {

@@ -6,7 +6,8 @@ import { decodeConfig } from "./workspaceFiles.ts";
 
 /** `line` counts from 1 in `text`, which is the file as it is now. */
 export async function whoChanged(file: string, line: number, text: string): Promise<string> {
-  const [folder, name] = [path.dirname(file), path.basename(file)];
+  const folder = path.dirname(file);
+  const name = path.basename(file);
   const noHistory = t`Unknown: Git has no history of this file, or isn't installed.`;
   const bytes = await git(folder, ["cat-file", "blob", `HEAD:./${name}`]);
   const committed = bytes.ok ? decodeConfig(bytes.value) : undefined;

@@ -174,7 +174,8 @@ function slice(
   { start, stop, step }: Expression & { type: "SliceExpression" },
   context: Context,
 ): Value | undefined {
-  const [from, to] = [start && evaluate(start, context), stop && evaluate(stop, context)];
+  const from = start && evaluate(start, context);
+  const to = stop && evaluate(stop, context);
   const isBound = (bound: Value | undefined): bound is number | undefined =>
     bound === undefined || typeof bound === "number";
   if (step !== undefined || !isBound(from) || !isBound(to)) return undefined;

@@ -89,7 +89,8 @@ const WORD = /(?:"[^"]*"|'[^']*'|[^\s"'])+/g;
 /** Undefined if Ansible would reject a line, as it would those of `/etc/hosts` or another INI file. */
 function readIni(source: Source): InventoryEntry[] | undefined {
   const entries: InventoryEntry[] = [];
-  let [group, kind] = ["ungrouped", ""];
+  let group = "ungrouped";
+  let kind = "";
   for (const { 0: written, index } of source.text.matchAll(/^[ \t]*[^\s#;].*/gm)) {
     const section = SECTION.exec(written.trim());
     if (section !== null) {

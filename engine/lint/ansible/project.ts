@@ -98,8 +98,10 @@ export function findRelevant(sources: readonly Source[]): string[] {
   const own = sources.filter((source) => classify(source).isAboutGossip);
   const found = new Set(own.flatMap((source) => [source.path, classify(source).role ?? source.path]));
   const names = new Set(own.flatMap((source) => classify(source).role ?? []).map(nameOf));
-  for (let size = 0; size < names.size;) {
-    size = names.size;
+  // Roles use other roles, so search again until no new one turns up.
+  let searched = 0;
+  while (searched < names.size) {
+    searched = names.size;
     for (const source of sources) {
       const { role, hasTasks } = classify(source);
       if (!hasTasks || !mentionsOf(source).some((name) => names.has(name))) continue;
@@ -275,15 +277,10 @@ export class Project {
       return [buildInventory({ path, folder: isFile ? folderOf(path) : path, isDynamic }, all)];
     }
     const below = new Map<string, InventoryFile[]>();
-    for (const file of files)
-      addTo(
-        below,
-        `${path}/${file.path
-          .slice(path.length + 1)
-          .split("/", 1)
-          .join()}`,
-        file,
-      );
+    for (const file of files) {
+      const [child = ""] = file.path.slice(path.length + 1).split("/");
+      addTo(below, `${path}/${child}`, file);
+    }
     return [...below].flatMap(([each, own]) => this.inventoriesIn(each, own));
   }
 }
@@ -298,28 +295,25 @@ interface InventoryFile {
  * they don't fill the same groups, as two whole environments would.
  */
 function areSteps(one: InventoryFile, other: InventoryFile): boolean {
-  const [own, theirs] = [one, other].map(({ path, entries }) =>
-    entries === "dynamic" ||
-    environmentWord(path) !== undefined ||
-    entries.some(({ host, layer }) => layer && !host)
-      ? undefined
-      : [...new Set(entries.flatMap(({ group, host }) => (host ? [group] : [])))].sort().join(),
-  );
-  return (
-    own !== undefined &&
-    theirs !== undefined &&
-    folderOf(one.path) === folderOf(other.path) &&
-    (one === other || own !== theirs)
-  );
+  if (!mayBeStep(one) || !mayBeStep(other) || folderOf(one.path) !== folderOf(other.path)) return false;
+  return one === other || filledGroups(one).join() !== filledGroups(other).join();
 }
 
-/** Whether two of the files put hosts into the same group. */
+function mayBeStep({ path, entries }: InventoryFile): boolean {
+  if (entries === "dynamic" || environmentWord(path) !== undefined) return false;
+  const hasGroupVariables = entries.some(({ host, layer }) => layer && !host);
+  return !hasGroupVariables;
+}
+
+/** The groups into which the file puts hosts, sorted. */
+function filledGroups({ entries }: InventoryFile): string[] {
+  if (entries === "dynamic") return [];
+  return [...new Set(entries.filter(({ host }) => host !== undefined).map(({ group }) => group))].sort();
+}
+
+/** Whether the files put hosts into the same groups, beyond a tenth of them. */
 function areAlternatives(files: readonly InventoryFile[]): boolean {
-  const groups = files.flatMap(({ entries }) =>
-    entries === "dynamic"
-      ? []
-      : [...new Set(entries.filter(({ host }) => host !== undefined).map(({ group }) => group))],
-  );
+  const groups = files.flatMap(filledGroups);
   return new Set(groups).size < groups.length * 0.9;
 }
 

@@ -163,7 +163,8 @@ class Renderer {
   }
 
   private runUncertain({ body, otherwise, span }: Block): void {
-    const [start, printed] = [this.pieces.length, this.printed.length];
+    const start = this.pieces.length;
+    const printed = this.printed.length;
     // A tag at the start of a line gets a line of its own, so that YAML keeps its indentation.
     const emitTag = (tag: string): void => {
       const startsLine = this.pieces.at(-1)?.text.endsWith("\n") ?? true;

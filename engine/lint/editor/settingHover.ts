@@ -105,7 +105,8 @@ function joinLine(fleet: Fleet, agent: Agent, join: Join): string {
   let whose = t`an unknown ${noun}`;
   if (lane !== undefined)
     whose = lane === fleet.laneOf(agent) ? t`this ${noun}` : t`another ${noun}, "${lane.name}"`;
-  const [text, home] = [hideSecrets(join.text), fleet.describe(owner.home)];
+  const text = hideSecrets(join.text);
+  const home = fleet.describe(owner.home);
   return others.length === 0
     ? t`${text}: an agent of ${whose}, in ${home}.`
     : t`${text}: an agent of ${whose}, in ${home} and ${others.length}{1 other|# others}.`;

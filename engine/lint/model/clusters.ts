@@ -157,7 +157,8 @@ export class Clusters {
       members,
       edges.filter(({ isByFolder }) => !isByFolder),
     );
-    const [components, joined] = [new Map<Agent, string>(), new Map<Agent, string>()];
+    const components = new Map<Agent, string>();
+    const joined = new Map<Agent, string>();
     const groups = new Map<number, Agent[]>();
     const names: string[] = [];
     members.forEach((agent, at) => {

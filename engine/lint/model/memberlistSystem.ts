@@ -105,7 +105,8 @@ function teamsOf({ addresses, home }: Agent): readonly string[] {
  * The agent of another team that the host name points to, if it runs the same program and doesn't join back.
  */
 export function otherTeamAt(host: string, agent: Agent, agents: readonly Agent[]): Agent | undefined {
-  const [own, wanted] = [teamsOf(agent), teamsIn(host)];
+  const own = teamsOf(agent);
+  const wanted = teamsIn(host);
   if (!gossipsApart(agent) || own.length === 0 || wanted.some((team) => own.includes(team))) return undefined;
   return agents.find(
     (other) =>

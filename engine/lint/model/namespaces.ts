@@ -32,7 +32,8 @@ export function foreignNamespaceOf(
   const full = namespaceIn(join);
   const namespace = full ?? /^[^.]+\.([\w-]+)$/.exec(join.target.host)?.[1];
   if (namespace === undefined || namespace === agent.namespace) return undefined;
-  const [own, there] = [environmentOf(agent), environmentWord(namespace)];
+  const own = environmentOf(agent);
+  const there = environmentWord(namespace);
   if (own === undefined || there === undefined || own === there) return undefined;
   const isThere = (other: Agent): boolean =>
     other.namespace === undefined

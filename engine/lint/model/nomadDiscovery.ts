@@ -107,29 +107,23 @@ function areApart(one: Agent, other: Agent, fleet: Fleet): boolean {
   return !areJoined(one, other, fleet);
 }
 
+/** Whether a server of either one's region joins a server of the other's. */
 function areJoined(one: Agent, other: Agent, fleet: Fleet): boolean {
-  const regions = new Set(
-    [one, other].map(({ cluster }) => (cluster.kind === "unknown" ? "" : cluster.name)),
-  );
+  const regions = [regionOf(one), regionOf(other)];
+  const isInvolved = (agent: Agent): boolean =>
+    isNomad(agent) &&
+    agent.isServer === true &&
+    agent.cluster.kind !== "unknown" &&
+    regions.includes(regionOf(agent));
   return fleet.index
     .filter(isNomad)
-    .some(
-      (agent) =>
-        isServerOf(agent, regions) &&
-        agent.joins.some((join) =>
-          fleet
-            .ownersOf(join, agent)
-            .some(
-              (owner) =>
-                isServerOf(owner, regions) &&
-                owner.cluster.kind !== "unknown" &&
-                agent.cluster.kind !== "unknown" &&
-                owner.cluster.name !== agent.cluster.name,
-            ),
-        ),
-    );
+    .filter(isInvolved)
+    .some((server) => {
+      const targets = server.joins.flatMap((join) => fleet.ownersOf(join, server));
+      return targets.some((target) => isInvolved(target) && regionOf(target) !== regionOf(server));
+    });
 }
 
-function isServerOf({ product, isServer, cluster }: Agent, regions: ReadonlySet<string>): boolean {
-  return product === "nomad" && isServer === true && cluster.kind !== "unknown" && regions.has(cluster.name);
+function regionOf({ cluster }: Agent): string {
+  return cluster.kind === "unknown" ? "" : cluster.name;
 }

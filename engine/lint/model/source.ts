@@ -75,7 +75,8 @@ export class Source {
     };
     return new Source(this.path, parts.map(({ text }) => text).join(""), ({ start, end }) => {
       const [first, last] = [indexAt(starts, start), indexAt(starts, Math.max(start, end - 1))];
-      const [value, from] = [parts[first]?.value, starts[first] ?? 0];
+      const value = parts[first]?.value;
+      const from = starts[first] ?? 0;
       if (value === undefined) return this.where(offsetIn(first, start, "start"), offsetIn(last, end, "end"));
       return { ...value.where(start - from, Math.min(end - from, value.text.length)), isIndirect: true };
     });

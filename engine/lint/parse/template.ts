@@ -152,7 +152,8 @@ function closeRegion(open: number[], end: number, conditional: Span[]): void {
 /** Whether the tag is alone on its line: then it produces whole entries or items. */
 function standsAlone(text: string, { start, end }: Span): boolean {
   const isBlank = (at: number): boolean => text[at] === " " || text[at] === "\t" || text[at] === "\r";
-  let [before, after] = [start - 1, end];
+  let before = start - 1;
+  let after = end;
   while (isBlank(before)) before -= 1;
   while (isBlank(after)) after += 1;
   return (text[before] ?? "\n") === "\n" && (text[after] ?? "\n") === "\n";

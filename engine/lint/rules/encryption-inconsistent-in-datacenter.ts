@@ -23,7 +23,8 @@ export const encryptionInconsistentInDatacenter: Rule = {
         ({ identity }) => identity !== use.identity && identity === (majority ?? identity),
       );
       if (other === undefined) continue;
-      const [location, noun] = [fleet.describe(other.at), PRODUCTS[lane.product].clusterNoun];
+      const location = fleet.describe(other.at);
+      const noun = PRODUCTS[lane.product].clusterNoun;
       let differs = t`Gossip key differs from ${location} in the same ${noun}.`;
       if (use.setting === undefined)
         differs = t`Gossip key is missing here, but ${location} has one in the same ${noun}.`;

@@ -69,7 +69,8 @@ function usesOf(fleet: Fleet): KeyUse[] {
 
 function areUnrelated(one: KeyUse, other: KeyUse, fleet: Fleet): boolean {
   if (one.product !== other.product) return true;
-  const [a, b] = [one.lane, other.lane];
+  const a = one.lane;
+  const b = other.lane;
   if (a === undefined || b === undefined) return false;
   // In one environment, an equal name and an equal key mean one cluster, even if no file says how its agents
   // meet.

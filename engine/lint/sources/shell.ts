@@ -67,7 +67,9 @@ export function readShell(written: Source, dialect = dialectOf(written), depth =
   const commands = parsed.commands.map((command) => expander.expand(command));
   for (const [index, { words, echoed, heredoc, output, rivals }] of commands.entries()) {
     const pipe = parsed.commands[index + 1]?.after === "|" ? commands[index + 1] : undefined;
-    const [content, target, name] = [echoed ?? heredoc, output ?? pipe?.output, words[0]?.text ?? ":"];
+    const content = echoed ?? heredoc;
+    const target = output ?? pipe?.output;
+    const name = words[0]?.text ?? ":";
     const isForPeople = target === undefined ? pipe === undefined : /\.(?:md|log)$|motd/.test(target);
     if (isForPeople && heredoc !== undefined && /^(?::|true)$/.test(name))
       script.comments.push(heredoc.where(0, heredoc.text.length));

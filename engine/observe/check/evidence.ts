@@ -74,7 +74,8 @@ function exchangeSignals(results: Results, exchange: Exchange): Signal[] {
   const { request, result, list, key, rttMs } = exchange;
   const outcome = results.outcomeOf(exchange);
   if (request.kind === "indirect") {
-    const [from, to] = [request.to.name, request.target.name];
+    const from = request.to.name;
+    const to = request.target.name;
     return result === "silent" ? [] : [{ kind: "probe", from, to, over: "udp", outcome }];
   }
   const member = request.to.name || (list?.reporter ?? "");

@@ -29,7 +29,8 @@ function keyringOf(pool: JsonRecord, poolType: PoolType): KeyringReport | undefi
   const primaries = asRecord(field(pool, "PrimaryKeys")) ?? {};
   const listed = Object.entries(asRecord(field(pool, "Keys")) ?? {});
   const keys = listed.slice(0, COUNT_MAX).flatMap(([key, installed]) => {
-    const [bytes, primary] = [bytesFromBase64(key), field(primaries, key) ?? 0];
+    const bytes = bytesFromBase64(key);
+    const primary = field(primaries, key) ?? 0;
     if (!bytes.ok || typeof installed !== "number" || typeof primary !== "number") return [];
     const isReported = Object.keys(primaries).length > 0;
     return [{ fingerprint: keyFingerprint(bytes.value), installed, ...(isReported ? { primary } : {}) }];

@@ -34,7 +34,8 @@ export interface RingSummary {
 export function summarizeRings({ of, instances, partitions }: RingStore, rows: PushPullColumns): RingSummary {
   const isAlertmanager = of === "alertmanager";
   const members = new Map<string, { rings: number; ageMs: number }>();
-  const [atIp, onHost] = [new Map<string, string[]>(), new Map<string, string[]>()];
+  const atIp = new Map<string, string[]>();
+  const onHost = new Map<string, string[]>();
   for (const [row, name] of rows.names.entries()) {
     if (rows.state(row) === "dead" || rows.state(row) === "left") continue;
     members.set(name, { rings: isAlertmanager ? ringBit("sil") : 0, ageMs: 0 });

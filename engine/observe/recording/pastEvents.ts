@@ -114,7 +114,8 @@ export class EventTimes {
   }
 
   private firstAfter(atMs: number): number {
-    let [low, high] = [0, this.count];
+    let low = 0;
+    let high = this.count;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.times[middle] ?? 0) > atMs) high = middle;

@@ -144,7 +144,8 @@ export function readRaft(text: string): Result<readonly ConsulRaftPeer[], string
     const address = asText(field(server, "Address"));
     if (id === undefined || address === undefined) return fail(t`a Raft peer has no id or no address`);
     const node = asText(field(server, "Node")) ?? "";
-    const [voter, leader] = [field(server, "Voter") === true, field(server, "Leader") === true];
+    const voter = field(server, "Voter") === true;
+    const leader = field(server, "Leader") === true;
     peers.push({ id, node, address, voter, leader });
   }
   return ok(peers);

@@ -37,7 +37,9 @@ export function decodeCoordinate(payload: Uint8Array): Result<VivaldiCoordinate 
 export function readCoordinate(reader: MsgpackReader): VivaldiCoordinate {
   const start = reader.position;
   let vec: readonly number[] = [];
-  let [error, adjustment, height] = [0, 0, 0];
+  let error = 0;
+  let adjustment = 0;
+  let height = 0;
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(SCHEMA, header, i);

@@ -215,7 +215,8 @@ export class Prober implements Sleeper {
     const nack = (helper.versions?.[1] ?? 0) >= NACK_SINCE;
     if (nack) round.nacksExpected += 1;
     const { ip, port } = target.address;
-    const [node, source] = [target.name, this.self];
+    const node = target.name;
+    const source = this.self;
     const request = { kind: "indirectPing", seqNo, target: ip, port, node, nack, source } as const;
     this.parts.packets.sendWithBroadcasts(helper.address, request, out);
   }

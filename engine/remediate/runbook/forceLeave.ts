@@ -112,7 +112,8 @@ export function planForceLeave(
   const set = (on: SideKey, leaving: readonly RosterMember[]): LeaveSet => {
     const notIsolated = notIsolatedRefusal(on, split, lists);
     // By name, because a member may have two lines, one of each address family.
-    const [targets, refused] = [new Map<string, LeaveTarget>(), new Map<string, RefusedTarget>()];
+    const targets = new Map<string, LeaveTarget>();
+    const refused = new Map<string, RefusedTarget>();
     for (const member of leaving) {
       const { name } = member;
       const refusal =

@@ -50,7 +50,9 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
   const faults = isolationFaults(results, lists);
   const count = (kind: PairResult["verdict"]["kind"]): number =>
     results.filter(({ verdict }) => verdict.kind === kind).length;
-  const [blocked, open, unknown] = [count("blocked"), count("open"), count("unknown")];
+  const blocked = count("blocked");
+  const open = count("open");
+  const unknown = count("unknown");
   const isStillActive = lists?.a === "heard" || lists?.b === "heard";
   const holds = results.length > 0 && blocked === results.length && !isStillActive;
   return {
@@ -189,7 +191,8 @@ export function hasRollbackTimer({ firewallFormat }: RunbookCase): boolean {
 }
 
 function isAcross({ case: { members } }: Journal, helper: number, target: number): boolean {
-  const [a, b] = [members[helper]?.side, members[target]?.side];
+  const a = members[helper]?.side;
+  const b = members[target]?.side;
   return a !== "apart" && b !== "apart" && a !== b;
 }
 

@@ -98,7 +98,8 @@ const MARKS: Aead = {
   open(key, sealed) {
     const end = sealed.length - MARK_BYTES;
     if (end < NONCE_BYTES) return undefined;
-    const [own, other] = [markOf(key), sealed.subarray(end)];
+    const own = markOf(key);
+    const other = sealed.subarray(end);
     return own.every((byte, i) => byte === other[i]) ? sealed.slice(NONCE_BYTES, end) : undefined;
   },
 };

@@ -88,7 +88,8 @@ class Planner {
   private majorityFirst(joins: readonly AgentJoin[]): AgentJoin[] {
     const counts = new Map<string | undefined, Map<PlannedPool, number>>();
     for (const { agent, join } of joins.filter(({ agent }) => this.pools.isCertain(agent))) {
-      const [seed, pool] = [seedOf(join, agent), this.pools.of(agent)];
+      const seed = seedOf(join, agent);
+      const pool = this.pools.of(agent);
       const byPool = counts.get(seed) ?? new Map<PlannedPool, number>();
       // One server outweighs one client.
       counts.set(seed, byPool.set(pool, (byPool.get(pool) ?? 0) + (agent.isServer === true ? 1.5 : 1)));

@@ -45,7 +45,9 @@ export function throttleCondition(
   cluster: Cluster,
   isSo: (cluster: Cluster) => boolean,
 ): { isSo(): boolean; end(): void } {
-  let [hasChanged, lookedAt, answer] = [true, -Infinity, false];
+  let hasChanged = true;
+  let lookedAt = -Infinity;
+  let answer = false;
   const end = cluster.onEvent((_agent, _poolType, event) => (hasChanged ||= isMembershipChange(event)));
   return {
     end,

@@ -49,12 +49,10 @@ export class HealthSummary {
           !(finding && isAboutHealth(finding)) && !names?.every((name) => named.has(name)),
       )
       .map(({ sentence }) => sentence);
+    const withoutFindings =
+      outcome === "well" ? t`No sick member found in ${duration}.` : t`After ${duration}:`;
     const first =
-      count > 0
-        ? t`${count}{One health finding|# health findings} in ${duration}.`
-        : outcome === "well"
-          ? t`No sick member found in ${duration}.`
-          : t`After ${duration}:`;
+      count > 0 ? t`${count}{One health finding|# health findings} in ${duration}.` : withoutFindings;
     const answer = textOf(joinMessages([first, ...others, count > 0 ? "" : coverage(last, words)]));
     const endings = rows(ended.map(({ sentence }) => [t`Ended`, sentence]));
     return [[title(pool === "" ? answer : `${pool}: ${answer}`), endings], ...findingParts(lasting)];

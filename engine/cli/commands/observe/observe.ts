@@ -115,11 +115,9 @@ export async function observeOnePool(
   if (!request.ok) return exitWith(2, request.error);
   if (options.attach !== "member" && options.yesJoin !== undefined)
     return exitWith(2, "--yes-join needs --attach member");
-  const attached = await (options.attach === "member"
-    ? joinPool(request.value, options)
-    : watch.metered === undefined && watch.alarm === undefined
-      ? attachPool(request.value)
-      : attachWithRetry(request.value, stopped));
+  const isUnattended = watch.metered !== undefined || watch.alarm !== undefined;
+  const asGuest = () => (isUnattended ? attachWithRetry(request.value, stopped) : attachPool(request.value));
+  const attached = await (options.attach === "member" ? joinPool(request.value, options) : asGuest());
   const lacksConsent = options.attach === "member" && options.yesJoin === undefined;
   if (attached === undefined) return 1;
   if (!attached.ok) return exitWith(lacksConsent ? 2 : 1, problemText(attached.error));

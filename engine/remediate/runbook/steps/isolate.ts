@@ -48,31 +48,21 @@ export function isolationCheck(journal: Journal, rulesKey: string, step: "isolat
   const isConfirmed = hasStatement(journal, step) && count("open") === 0;
   const isDone = rulesAtMs !== undefined && isConfirmed;
   const isVoid = rows.length > 0 && isolation?.isConfirmed !== true;
-  return {
-    isDone,
-    progress:
-      rows.length === 0
-        ? isConfirmed
-          ? msg`you confirmed it for every host`
-          : msg`not verified yet`
-        : isVoid
-          ? msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown (doesn't count: a rollback timer may have run)`
-          : msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown`,
-    missing: isDone
-      ? []
-      : [
-          ...(rulesAtMs === undefined ? [msg`The commands of this step were not shown yet.`] : []),
-          ...(isVoid ? [msg`Run \`confirm\` on every host, then verify the isolation.`] : []),
-          ...(rulesAtMs === undefined || isConfirmed ? [] : [confirm]),
-          ...rows
-            .filter(({ verdict }) => verdict === "open")
-            .slice(0, 10)
-            .map(
-              ({ helper, target }) => msg`Open: ${nameOf(journal, helper)} and ${nameOf(journal, target)}.`,
-            ),
-        ],
-    ...(rulesAtMs === undefined || isConfirmed ? {} : { confirm }),
-  };
+  const needsConfirming = rulesAtMs !== undefined && !isConfirmed;
+
+  const pairs = msg`${count("blocked")} of ${rows.length} pairs are blocked, ${count("open")} open, ${count("unknown")} unknown`;
+  const pinged = isVoid ? msg`${pairs} (doesn't count: a rollback timer may have run)` : pairs;
+  const stated = isConfirmed ? msg`you confirmed it for every host` : msg`not verified yet`;
+  const progress = rows.length > 0 ? pinged : stated;
+  if (isDone) return { isDone, progress, missing: [] };
+
+  const missing: Message[] = [];
+  if (rulesAtMs === undefined) missing.push(msg`The commands of this step were not shown yet.`);
+  if (isVoid) missing.push(msg`Run \`confirm\` on every host, then verify the isolation.`);
+  if (needsConfirming) missing.push(confirm);
+  for (const { helper, target } of rows.filter(({ verdict }) => verdict === "open").slice(0, 10))
+    missing.push(msg`Open: ${nameOf(journal, helper)} and ${nameOf(journal, target)}.`);
+  return { isDone, progress, missing, ...(needsConfirming && { confirm }) };
 }
 
 function nameOf({ case: { members } }: Journal, id: number): Message {

@@ -62,7 +62,8 @@ export class SimulatedPool {
     for (const side of sides) this.gather(side);
     if (!this.wait(() => sides.every((side) => this.areTogether(side)))) return undefined;
     const from = this.world.now;
-    const [first, other] = [sides[0]?.[0], sides[1]?.[0]];
+    const first = sides[0]?.[0];
+    const other = sides[1]?.[0];
     if (first !== undefined && other !== undefined) this.join(first, other);
     return this.wait(() => this.areTogether(all)) ? this.world.now - from : undefined;
   }

@@ -16,7 +16,9 @@ export const sickAccuser: ClusterScenario = {
   *script(run) {
     const all = run.namesOf("dc1");
     const healthy = all.filter((name) => name !== "dc1-client-1");
-    let [accusations, deaths, worst] = [0, 0, 0];
+    let accusations = 0;
+    let deaths = 0;
+    let worst = 0;
     const stop = run.cluster.onEvent(({ name }, _poolType, event) => {
       if (name !== "dc1-client-1" && event.kind === "memberFailed" && event.name !== "dc1-client-1")
         deaths += 1;
