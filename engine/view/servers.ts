@@ -48,8 +48,11 @@ export interface ServerSummary {
 
 /** One sentence for each cluster whose servers have said who leads. */
 export function leaderSentences(servers: readonly ServerSummary[] = []): Message[] {
-  return servers.flatMap(({ cluster, leader }) => {
+  return servers.flatMap(({ cluster, leader, areFollowersRead }) => {
     if (leader === undefined) return [];
-    return leader === "" ? msg`There is no leader in ${cluster}.` : msg`${leader} leads ${cluster}.`;
+    if (leader !== "") return msg`${leader} leads ${cluster}.`;
+    return areFollowersRead
+      ? msg`There is no leader in ${cluster}.`
+      : msg`No server that answered knows a leader in ${cluster}.`;
   });
 }

@@ -168,7 +168,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
     pool: consulPool,
     begin: stop("a2", "b1"),
     finds: "quorumLost:a2,b1",
-    checked: /quorum of dc1 is probably lost/,
+    checked: /no leader in dc1, because the quorum is lost/,
     isTrouble: true,
   },
   zone: {
@@ -212,8 +212,9 @@ const SCENES: Readonly<Record<string, Scene>> = {
     pool: nomadPool,
     begin: stop("a2", "b1"),
     finds: "quorumLost:a2,b1",
-    onTheWay: /^serversDown:/,
-    checked: /quorum of eu is probably lost/,
+    // The survivor misses its leader a minute before gossip has both others as failed.
+    onTheWay: /^(serversDown|noLeader):/,
+    checked: /no leader in eu, because the quorum is lost/,
     isTrouble: true,
   },
   amLoop: {

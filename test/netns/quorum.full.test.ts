@@ -97,7 +97,7 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     await ACTS.cutOff(cluster, cluster.agents.slice(1));
     while ((await cluster.json(cluster.witness, "/v1/status/leader?stale")) !== "") await pause(100);
     const saidAtMs = Date.now();
-    await eventually(printed, () => Promise.resolve(printed().includes("There is no leader")), 5_000);
+    await eventually(printed, () => Promise.resolve(printed().includes("knows a leader in")), 5_000);
     console.log(`${product}: shown after ${Date.now() - saidAtMs} ms`);
     await cluster.stop(cluster.agents.slice(1));
     await awaitGossip(cluster);

@@ -69,9 +69,9 @@ const SENTENCES = {
   },
   portBlocked(_: Servers, { peers, missing, answers }: RaftCluster): Message {
     const names = listed(peers.map(peerName));
-    const unasked = peers.length - missing.length - new Set(answers.map(({ from }) => from)).size;
-    return 2 * unasked > peers.length
-      ? msg`No server that was asked knows a leader among ${names}. Either the RPC port is blocked to the others, which may still have one, or there is no leader and every write fails.`
+    const silent = peers.length - missing.length - new Set(answers.map(({ from }) => from)).size;
+    return 2 * silent > peers.length
+      ? msg`No server that answered knows a leader among ${names}. The others are down, or out of reach on the RPC port. Unless they have a leader, every write fails.`
       : msg`There is no leader among ${names}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`;
   },
 };

@@ -75,7 +75,7 @@ describe("the answers on the RPC port", () => {
   ])("rule out a leader only if the unasked servers are no majority: %s, %s", (script, said, isRuledOut) => {
     const sentences = ask(script, said).findings.map(({ sentence }) => textOf(sentence));
     expect(sentences).toEqual([
-      expect.stringMatching(isRuledOut ? /^There is no leader/ : /may still have one/),
+      expect.stringMatching(isRuledOut ? /^There is no leader/ : /Unless they have a leader/),
     ]);
   });
 
