@@ -166,8 +166,14 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await expect.poll(saved, { timeout: PATIENCE_MS }).toMatchObject({ retry_join: [`${LOOPBACK}.43.1`] });
   });
 
-  it("asks for the kind of merge, not for the firewall, where no finding says which it is", async () => {
+  it("has the runbook's current step in place of the finding's advice", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
+    const dashboard = await workbench.webview(".overview-page");
+    await dashboard.getByText("Current step of the runbook: Remove what rejoins the pools").waitFor();
+    expect(await dashboard.locator(".overview-page").innerText()).not.toContain("First step");
+  });
+
+  it("asks for the kind of merge, not for the firewall, where no finding says which it is", async () => {
     const dashboard = await workbench.webview(".overview-page");
     await dashboard.getByTitle("More actions").click();
     await dashboard.getByRole("button", { name: "They Are Meant to Be One Pool" }).click();
