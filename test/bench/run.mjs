@@ -10,6 +10,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { buildSync } from "esbuild";
 
 const PROGRAMS = [
+  "waits",
   "codec",
   "lint",
   "ansible",

@@ -1,6 +1,7 @@
 /** What a person waits for when a command starts, as whole processes. Needs a fresh `dist/`. */
 import { spawnSync } from "node:child_process";
 import { findAgent } from "../support/agents/agents.ts";
+import { OTHER_NODE, otherNode } from "../support/agents/otherNode.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
@@ -8,21 +9,34 @@ const RUNS = 15;
 const CONFIG = "test/fixtures/workspace/accident/west.hcl";
 const LIST = "test/fixtures/outputs/P-serf.txt";
 const LINE = "memberlist: Was able to connect to web-1 but other probes failed, network may be misconfigured";
-const NODE = [process.execPath, "-e", "0"];
+const COMMANDS = {
+  "lint one file": ["lint", CONFIG],
+  "diagnose one list": ["diagnose", LIST],
+  "explain one line": ["explain", LINE],
+  "--help": ["--help"],
+  "--version": ["--version"],
+};
+const CLI = "dist/lanekeeper.cjs";
 
-compare("lint one file", ["lint", CONFIG], "node -e 0", NODE);
-compare("diagnose one list", ["diagnose", LIST], "node -e 0", NODE);
-compare("explain one line", ["explain", LINE], "node -e 0", NODE);
-compare("--help", ["--help"], "node -e 0", NODE);
-compare("--version", ["--version"], "node -e 0", NODE);
+const nodes = new Map([[parseInt(process.versions.node), process.execPath]]);
+const newer = otherNode();
+if ("binary" in newer) nodes.set(OTHER_NODE, newer.binary);
+else console.log(`No Node ${OTHER_NODE}: ${newer.reason}`);
+for (const [version, node] of nodes)
+  for (const [what, words] of Object.entries(COMMANDS))
+    compare(`${what}, Node ${version}`, [node, CLI, ...words], "node -e 0", [node, "-e", "0"]);
 const consul = findAgent("consul");
 if (consul !== undefined)
-  compare("lint one file", ["lint", CONFIG], "consul validate", [consul, "validate", CONFIG]);
+  compare("lint one file", [process.execPath, CLI, "lint", CONFIG], "consul validate", [
+    consul,
+    "validate",
+    CONFIG,
+  ]);
 
 /** The two take turns, so that other load on the machine slows both. */
-function compare(what: string, words: readonly string[], peerName: string, peer: readonly string[]): void {
+function compare(what: string, own: readonly string[], peerName: string, peer: readonly string[]): void {
   const runs = Array.from({ length: RUNS }, () => ({
-    ownMs: timeOf([process.execPath, "dist/lanekeeper.cjs", ...words]),
+    ownMs: timeOf(own),
     peerMs: timeOf(peer),
   }));
   const ratio = median(runs.map(({ ownMs, peerMs }) => ownMs / peerMs));

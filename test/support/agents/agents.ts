@@ -160,6 +160,7 @@ export interface ConsulOptions {
   /** With which its HTTP API is asked, where ACLs want one. */
   readonly token?: string;
   readonly extra?: Readonly<Record<string, unknown>>;
+  readonly onLine?: (line: string) => void;
 }
 
 /** Starts `consul agent` and waits until its HTTP API lists it as alive. */
@@ -174,6 +175,7 @@ export async function startConsul(options: ConsulOptions): Promise<RunningAgent 
     program,
     ["agent", `-config-file=${path.join(folder, "agent.json")}`, "-log-level=debug"],
     folder,
+    options.onLine,
   );
   const headers = options.token === undefined ? {} : { "x-consul-token": options.token };
   const members = async (wan = false): Promise<ListedMember[]> => {
