@@ -14,18 +14,20 @@ export class Announcer {
 
   /** Findings of the first view are not announced: they are on screen already. */
   handle(view: PoolView, nowMs: number, isFirst: boolean): void {
-    for (const { id, sentence, certainty } of view.findings) {
-      if (this.announced.includes(id)) continue;
-      this.announced = [...this.announced, id];
-      if (!isFirst) this.waiting.push(t`New finding, ${CERTAINTY_LABELS[certainty]}: ${sentence}`);
-    }
+    for (const { id, sentence, certainty } of view.findings)
+      if (!isFirst && !this.announced.includes(id))
+        this.waiting.push(t`New finding, ${CERTAINTY_LABELS[certainty]}: ${sentence}`);
+    this.announced = view.findings.map(({ id }) => id);
     this.tick(nowMs);
   }
 
   /** Announces the waiting findings once the pause is over: the first, and how many more there are. */
   tick(nowMs: number): void {
+    if (nowMs - this.announcedAtMs < PAUSE_MS) return;
+    // A screen reader can browse to the old sentence, which may no longer be true.
+    this.sentence = "";
     const [first] = this.waiting;
-    if (first === undefined || nowMs - this.announcedAtMs < PAUSE_MS) return;
+    if (first === undefined) return;
     const more = this.waiting.length - 1;
     if (more === 0) this.sentence = first;
     else
