@@ -16,13 +16,21 @@ export interface ShownSide {
 
 /** Empty if the datacenter is one. They may have members of other datacenters too. `meant`: the answered questions. */
 export function sidesIn(view: PoolView, datacenter: string, meant: readonly string[]): ShownSide[] {
-  const { proposed, question } = view.census ?? {};
-  const ofMerge = proposed?.map(({ label, ids }): ShownSide => ({ by: "merge", title: textOf(label), ids }));
+  const question = view.census?.question;
+  const ofMerge = proposedSides(view);
   const edge = view.edges.find(({ from, to }) => from === datacenter && to === datacenter);
   if (edge !== undefined) return ofMerge ?? endsOf(view, edge);
   const halves = halvesOf(view);
   if (halves.length > 0 || question === undefined || meant.includes(question.id)) return halves;
   return ofMerge ?? censusGroups(view);
+}
+
+/** The side of the member that was asked comes first, whichever side a finding names. */
+function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined {
+  const asked = reporters[0]?.member ?? -1;
+  return census?.proposed
+    ?.map(({ label, ids }): ShownSide => ({ by: "merge", title: textOf(label), ids }))
+    .sort((a, b) => Number(b.ids.includes(asked)) - Number(a.ids.includes(asked)));
 }
 
 /** For a view without proposed sides, such as a recorded one. */
