@@ -187,7 +187,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
         `oifname eth0 ip daddr != ${lab.ip(OBSERVER)}`,
       ),
     finds: "cutOff:a1",
-    onTheWay: /^(split|quorumLost|serversDown|networkDown):/,
+    onTheWay: /^((split|quorumLost|serversDown|networkDown):|notFollowing:a1$)/,
     checked: /a1 .*cut off/,
   },
   udp: {

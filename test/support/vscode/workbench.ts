@@ -293,7 +293,10 @@ export class Workbench {
   /** The texts of the window and of its webviews, a line each. */
   async shownText(): Promise<string> {
     const texts = await Promise.all(
-      this.page.frames().map((frame) => frame.evaluate(() => document.body.innerText).catch(() => "")),
+      this.page
+        .frames()
+        .filter((frame) => !frame.url().includes("ExtensionHost"))
+        .map((frame) => frame.evaluate(() => document.body.innerText).catch(() => "")),
     );
     return texts
       .filter((text) => text.trim() !== "")
