@@ -156,7 +156,7 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await workbench.choice("nftables").click();
     const remove = dashboard.getByRole("button", { name: `Remove ${LOOPBACK}.42.1` });
     await remove.waitFor();
-    // The question that is closing lies over this button, and Playwright can't see that from inside the webview.
+    // The question that is closing may cover this button, which Playwright can't see from inside the webview.
     await remove.dispatchEvent("click");
     await dashboard.getByText("No address found in this workspace").waitFor();
     await dashboard.getByRole("button", { name: "Compare with Configs" }).waitFor();

@@ -311,7 +311,7 @@ function filledGroups({ entries }: InventoryFile): string[] {
   return [...new Set(entries.filter(({ host }) => host !== undefined).map(({ group }) => group))].sort();
 }
 
-/** Whether the files put hosts into the same groups, beyond a tenth of them. */
+/** Whether the files fill the same groups: more than a tenth of their groups are repeats. */
 function areAlternatives(files: readonly InventoryFile[]): boolean {
   const groups = files.flatMap(filledGroups);
   return new Set(groups).size < groups.length * 0.9;
