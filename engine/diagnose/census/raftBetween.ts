@@ -19,6 +19,9 @@ interface Sides extends Readonly<Record<SideKey, readonly Member[]>> {
 /** A configuration, with those of its peers that are on each side. */
 export type SidedRaft = RaftConfiguration & Readonly<Record<SideKey, readonly RaftPeer[]>>;
 
+/** Where a server is: on a side, among the other members, or unknown. */
+type Group = SideKey | "apart" | undefined;
+
 const KEYS = ["a", "b"] as const;
 
 export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): RaftState {
@@ -30,10 +33,24 @@ export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): 
   // An unread row may be a peer of the other side.
   if (KEYS.some(isUnread) || raft.some(({ coverage }) => coverage.unread.length > 0)) return "oneSide";
   if (silentServers(sides, raft).length > 0) return "oneSide";
-  const groups = [sides.a, sides.b, sides.apart ?? []];
-  const isInOneGroup = ({ peers }: RaftConfiguration): boolean =>
-    groups.some((group) => peers.every((peer) => group.some((member) => isSameServer(peer, member))));
-  return (sides.apart === undefined ? read : raft).every(isInOneGroup) ? "apart" : "strayPeer";
+  return stateOfRafts((sides.apart === undefined ? read : raft).map((each) => groupsIn(each, sides)));
+}
+
+/** Takes, for each configuration, the groups of its peers and of the server that has it. */
+export function stateOfRafts(rafts: readonly (readonly Group[])[]): "merged" | "strayPeer" | "apart" {
+  if (rafts.some((groups) => groups.includes("a") && groups.includes("b"))) return "merged";
+  const hasStrayPeer = rafts.some((groups) => groups.includes(undefined) || new Set(groups).size > 1);
+  return hasStrayPeer ? "strayPeer" : "apart";
+}
+
+function groupsIn({ peers, member }: RaftConfiguration, sides: Sides): Group[] {
+  const groupWith = (fits: (candidate: Member) => boolean): Group => {
+    const fitting = [...KEYS, "apart" as const].filter((key) => sides[key]?.some(fits));
+    return fitting.length === 1 ? fitting[0] : undefined;
+  };
+  const ofPeers = peers.map((peer) => groupWith((candidate) => isSameServer(peer, candidate)));
+  const own = groupWith((candidate) => candidate.name === member && isServer(candidate));
+  return own === undefined ? ofPeers : [own, ...ofPeers];
 }
 
 /** In a live pool, every server must have just answered: any one of them may be a peer of the other side. */

@@ -3,9 +3,10 @@
  * majority.
  */
 import { msg } from "../../base/message.ts";
+import { stateOfRafts, type RaftState } from "../../diagnose/census/raftBetween.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
-import { otherSide, type CaseMember } from "./case.ts";
+import type { CaseMember, RunbookCase } from "./case.ts";
 import type { RaftMember, RaftReading } from "./observation.ts";
 import type { Check, Context } from "./step.ts";
 import { agentsToRead, memberNames } from "./checks.ts";
@@ -127,16 +128,21 @@ export function keepsQuorum(context: Context, side: SideKey, peer: number, since
   );
 }
 
-/** Whether the Raft configuration of any server names a server of the other side: kind `raft`. */
+export function stateOfReadings(
+  { members }: RunbookCase,
+  readings: readonly Pick<RaftReading, "server" | "peers">[],
+): RaftState {
+  const ids = readings.map(({ server, peers }) => [server, ...peers.map(({ id }) => id)]);
+  return stateOfRafts(ids.map((ofRaft) => ofRaft.map((id = -1) => members[id]?.side)));
+}
+
+/** What the configurations that were read after `sinceMs` show. `unreadRaft` names those that are missing. */
+export function raftState(context: Context, sinceMs: number): RaftState {
+  return stateOfReadings(context.journal.case, [...raftSince(context, sinceMs).values()]);
+}
+
 export function isMerged(context: Context, sinceMs: number): boolean {
-  return [...raftSince(context, sinceMs)].some(([server, reading]) => {
-    const side = context.journal.case.members[server]?.side;
-    return (
-      side !== undefined &&
-      side !== "apart" &&
-      reading.peers.some(({ id }) => isOn(context, id, otherSide(side)))
-    );
-  });
+  return raftState(context, sinceMs) === "merged";
 }
 
 function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {

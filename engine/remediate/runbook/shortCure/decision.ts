@@ -10,6 +10,7 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Decision, Journal } from "../journal.ts";
+import { stateOfReadings } from "../raftChecks.ts";
 import { runningServers, runningVoters } from "./members.ts";
 import type { Report, SavedFile } from "./report.ts";
 
@@ -47,15 +48,10 @@ export function decide(journal: Journal, reports: readonly Report[]): Result<Dec
 }
 
 /** Whether each side has a leader and no peer of the other side: then only the pools have merged. */
-export function areRaftsApart({ case: { members } }: Journal, reports: readonly Report[]): boolean {
-  return (
-    reports.length > 0 &&
-    reports.every(
-      ({ agent, peers }) =>
-        peers.some(({ leader }) => leader) &&
-        peers.every(({ id = -1 }) => members[id]?.side === members[agent]?.side),
-    )
-  );
+export function areRaftsApart(journal: Journal, reports: readonly Report[]): boolean {
+  const readings = reports.map(({ agent, peers }) => ({ server: agent, peers }));
+  const allHaveLeaders = reports.every(({ peers }) => peers.some(({ leader }) => leader));
+  return reports.length > 0 && allHaveLeaders && stateOfReadings(journal.case, readings) === "apart";
 }
 
 function currentFile({ files }: Report): SavedFile | undefined {

@@ -6,7 +6,7 @@ import { msg } from "../../../base/message.ts";
 import { hasRaft } from "../../../base/products.ts";
 import { CLI } from "../../../view/commandWords.ts";
 import { hasSharedRaft, type RunbookCase } from "../case.ts";
-import { isMerged, serversOf } from "../raftChecks.ts";
+import { isMerged, raftState, serversOf } from "../raftChecks.ts";
 import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
 import { cause, lift, watch } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
@@ -25,8 +25,13 @@ const forceLeave: Step = leaveStep({
 /** If both sides share a Raft, the rules take the leader from one of them, so the runbook must not go on. */
 function checkAllReadAndSeparate(context: Context): Check {
   const check = checkAllRead(context);
-  if (!isMerged(context, context.journal.case.openedAtMs - freshOf(context))) return check;
-  return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+  const { case: runbookCase } = context.journal;
+  const state = raftState(context, runbookCase.openedAtMs - freshOf(context));
+  if (state === "merged")
+    return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+  if (state === "apart" || !hasSharedRaft(runbookCase)) return check;
+  const stray = msg`Raft has a peer that is on neither side, and may be a server of the other one. Don't block anything yet. Run \`lanekeeper check-pool\` to find it.`;
+  return { isDone: false, progress: msg`Raft has an unknown peer`, missing: [stray, ...check.missing] };
 }
 
 const RAFT_IS_MERGED = msg`Raft has servers of both sides. Don't block anything with this runbook, because one side would lose its leader. Start a runbook for merged pools and Raft${CLI.kindRaft} instead.`;

@@ -246,6 +246,26 @@ describe("the first steps", () => {
     expect(board.actions).toEqual([{ kind: "block", ports: "gossip" }]);
   });
 
+  it.each([
+    ["isolate", []],
+    ["evidence", [undefined]],
+  ])("of kind P reach the step %s if Raft's unknown peers are %j", (step, unknown) => {
+    const servers = [0, 1].map((id) => member({ id, name: `srv-${id}`, ip: `10.${id}.0.1`, isServer: true }));
+    const pool = roster(servers);
+    const opened = caseOf(openCase(pool, membersAgainstRest("other", [1]), { ...OPTIONS, kind: "pools" }));
+    const atMs = NOW + 1;
+    const peersOf = (own: number) =>
+      [own, ...unknown].map((id) => ({ id, raftId: String(id), voter: true, leader: id === own }));
+    const seen = {
+      ...NOTHING_SEEN,
+      atMs,
+      lists: servers.map(({ id }) => ({ agent: id, atMs, stateOf: () => "alive" as const })),
+      raft: servers.map(({ id }) => ({ server: id, atMs, peers: peersOf(id) })),
+    };
+    const frozen = recordStatement(openJournal(opened, NOW), { step: "freeze", what: "done" }, NOW);
+    expect(runbookStatus(observe(frozen, seen, atMs), seen, atMs).current?.id).toBe(step);
+  });
+
   it("of kind P offer no cut while Raft holds servers of both sides, whenever that is read", () => {
     const opened = caseOf(
       openCase(mergedRoster(), clusterSides(["dc1"], ["dc2"]), { ...OPTIONS, kind: "pools" }),
