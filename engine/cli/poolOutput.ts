@@ -216,13 +216,16 @@ export function membersPart(view: PoolView, membersMax = Infinity): Block[] {
   const columns = COLUMNS.filter(
     (column) => !OPTIONAL.has(column) || members.some((member) => member[column] !== ""),
   );
-  // The column is called by what it holds: `datacenterOf` reads the region of a Nomad server.
-  const cluster = PRODUCTS[preflightReport(view).kind].clusterNoun === "region" ? "REGION" : "DC";
-  const group = isRingView(view) ? "PRODUCT" : cluster;
-  const heads = columns.map((column) => (column === "DC" ? group : column));
+  const heads = columns.map((column) => (column === "DC" ? groupHeading(view) : column));
   const body = members.map((member) => columns.map((column) => member[column] || "-"));
   const hidden = body.length - membersMax;
   return [table(heads, body.slice(0, membersMax)), paragraph(hidden > 0 ? `and ${hidden} more members` : "")];
+}
+
+/** The column is called by what it holds: `datacenterOf` reads the region of a Nomad server. */
+function groupHeading(view: PoolView): string {
+  if (isRingView(view)) return "PRODUCT";
+  return PRODUCTS[preflightReport(view).kind].clusterNoun === "region" ? "REGION" : "DC";
 }
 
 function shownMembers(view: PoolView): MemberRow[] {

@@ -73,10 +73,10 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
 
 export function seenIn(view: PoolView): Seen {
   const { info, columns, raft = [], servers } = view;
-  // A gossip address doesn't say which product is there.
-  const tags = tagRecord(view, 0);
-  const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
   const alive = idsWith(view, columns.state, stateCode("alive"));
+  // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
+  const tags = tagRecord(view, alive[0] ?? 0);
+  const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
   return {
     kind: isRingView(view) ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],

@@ -1,6 +1,6 @@
 /** A real VS Code in a headless browser: boots the server, and drives the workbench by selectors that are stable. */
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { chromium, type Browser, type Frame, type Locator, type Page } from "playwright-core";
 import { eventually } from "../agents/agents.ts";
@@ -328,16 +328,6 @@ export class Workbench {
   memoryBytes(): number {
     const { stdout } = spawnSync("ps", ["-o", "rss=", "-g", String(this.server.pid)], { encoding: "utf8" });
     return stdout.split("\n").reduce((sum, line) => sum + 1_024 * Number(line), 0);
-  }
-
-  /** The extension host's own log, for messages of a failed test. */
-  hostLog(): string {
-    const logs = path.join(this.server.dataFolder, "data/logs");
-    const files = existsSync(logs) ? readdirSync(logs, { recursive: true, encoding: "utf8" }) : [];
-    return files
-      .filter((file) => /remoteexthost\.log$|Lanekeeper.*\.log$/.test(file))
-      .map((file) => `${file}\n${readFileSync(path.join(logs, file), "utf8").slice(-4_000)}`)
-      .join("\n");
   }
 
   /** Keys typed while a webview has the focus do not always reach the workbench. */
