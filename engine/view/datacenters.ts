@@ -70,7 +70,7 @@ export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" 
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};
   const counts = [t`${running} of ${size}{1 server|# servers}`];
-  if (leader === "") counts.push(t`no leader`);
+  if (leader === "") counts.push(summary?.mayHaveLeader ? t`no leader seen` : t`no leader`);
   if (clients.length > 0) counts.push(headCount({ ...group, ids: clients }, "client").join(", "));
   else if (view.info.poolType === "wan") counts.push(t`only servers seen`);
   return { counts: counts.join(" · "), leader: leader ? t`leader ${leader}` : "", spare: spareText(mayFail) };

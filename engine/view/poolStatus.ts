@@ -155,10 +155,11 @@ function labelOf(
     case "suspect":
       return t`${named} suspect`;
     case "election": {
-      const leaderless = (view.servers ?? [])
-        .filter(({ leader }) => leader === "")
-        .map(({ cluster }) => cluster);
-      return t`no leader in ${series(leaderless, NAMED_MAX)}`;
+      const leaderless = (view.servers ?? []).filter(({ leader }) => leader === "");
+      const clusters = leaderless.map(({ cluster }) => cluster);
+      return leaderless.some(({ mayHaveLeader }) => mayHaveLeader)
+        ? t`no leader seen in ${series(clusters, NAMED_MAX)}`
+        : t`no leader in ${series(clusters, NAMED_MAX)}`;
     }
     case "serverLeft":
       return t`${named} just left`;

@@ -38,8 +38,10 @@ export interface ServerSummary {
   /** How many servers there should be and how many run, as the findings count them. */
   readonly size: number;
   readonly running: number;
-  /** The leader's name, or "" if there is none now. Undefined if no server has said. */
+  /** The leader's name, or "" if no server that answered knows one. Undefined if no server has said. */
   readonly leader: string | undefined;
+  /** `leader` is "", but the servers that didn't answer are enough to have one. */
+  readonly mayHaveLeader?: boolean;
   /** How many more servers may fail. Undefined without a leader, or if the voters weren't read. */
   readonly mayFail: number | undefined;
   /** Whether it is known of each running server if it follows the leader. */
@@ -48,11 +50,14 @@ export interface ServerSummary {
 
 /** One sentence for each cluster whose servers have said who leads. */
 export function leaderSentences(servers: readonly ServerSummary[] = []): Message[] {
-  return servers.flatMap(({ cluster, leader, areFollowersRead }) => {
+  return servers.flatMap(({ cluster, leader, mayHaveLeader }) => {
     if (leader === undefined) return [];
-    if (leader !== "") return msg`${leader} leads ${cluster}.`;
-    return areFollowersRead
-      ? msg`There is no leader in ${cluster}.`
-      : msg`No server that answered knows a leader in ${cluster}.`;
+    return leader === "" ? noLeaderSentence(cluster, mayHaveLeader) : msg`${leader} leads ${cluster}.`;
   });
+}
+
+export function noLeaderSentence(place: Message, mayHaveLeader = false): Message {
+  return mayHaveLeader
+    ? msg`No server that answered knows a leader in ${place}.`
+    : msg`There is no leader in ${place}.`;
 }

@@ -4,8 +4,9 @@
  *
  * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
  */
-import { listed, msg, type Message } from "../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../base/message.ts";
 import { CERTAINTIES, isMerge, isOutage, severityOf } from "./findingKinds.ts";
+import { leaderSentences } from "./servers.ts";
 import { uncheckedBy, type Seen, type Unchecked } from "./unchecked.ts";
 import type { FindingRow } from "./view.ts";
 
@@ -113,9 +114,8 @@ function elections({ findings, seen }: Pick<VerdictFacts<Finding>, "findings" | 
   const leaderless = findings.some(isOutage)
     ? []
     : (seen?.servers ?? []).filter(({ leader }) => leader === "");
-  const names = leaderless.map(({ cluster }) => cluster);
-  const sentence = msg`There is no leader in ${listed(names)} right now. An election may be under way.`;
-  return names.length === 0 ? [] : [{ kind: "election", sentence }];
+  const sentence = joinMessages([...leaderSentences(leaderless), msg`An election may be under way.`]);
+  return leaderless.length === 0 ? [] : [{ kind: "election", sentence }];
 }
 
 function weigh<Found extends Finding>(finding: Found, isOver: (merge: Found) => boolean): ReasonKind {

@@ -1,4 +1,5 @@
 /** Real servers at their default timings and with ACLs, seen from one gossip address and without a token. */
+import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -62,8 +63,8 @@ async function write(cluster: Cluster, prefix: string): Promise<string[]> {
 }
 
 /** Runs each printed script on the hosts that its heading names. Only systemd is stood in for. */
-async function recoverAsPrinted(cluster: Cluster): Promise<void> {
-  const { code, stdout, stderr } = await run(cluster, "peers-json");
+async function recoverAsPrinted(cluster: Cluster, printing = run(cluster, "peers-json")): Promise<void> {
+  const { code, stdout, stderr } = await printing;
   expect([code, stderr]).toEqual([0, ""]);
   for (const step of stdout.split("\n\n")) {
     const [heading = "", ...lines] = step.split("\n");
@@ -133,6 +134,31 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     await expectKept(cluster, routes);
     await pause(PROMOTION_MS);
     expect(await run(cluster, "observe", "--once", "--alarm-on", "trouble")).toMatchObject({ code: 0 });
+  });
+
+  it("corrects a peers.json that had addresses for IDs, but only if every server is given", async () => {
+    const cluster = await start(product, 3, []);
+    const routes = await write(cluster, "before");
+    const addresses = (await cluster.json<string[]>(cluster.witness, "/v1/status/peers")) ?? [];
+    await cluster.stop(cluster.agents);
+    for (const { name } of cluster.agents)
+      writeFileSync(
+        cluster.file(name, product === "nomad" ? "server" : "", "raft/peers.json"),
+        JSON.stringify(addresses.map((address) => ({ id: address, address }))),
+      );
+    await cluster.start(cluster.agents);
+    await awaitGossip(cluster);
+    const byApi = (servers: readonly Agent[]) =>
+      cluster.lab.exec(OPERATOR, process.execPath, [
+        CLI,
+        "peers-json",
+        ...servers.map((server) => cluster.url(server)),
+      ]);
+    expect((await run(cluster, "peers-json")).stderr).toContain("node IDs weren't checked");
+    expect((await byApi(cluster.agents.slice(1))).stderr).toContain("an answer is missing among own-1");
+    await recoverAsPrinted(cluster, byApi(cluster.agents));
+    await expectKept(cluster, routes);
+    expect((await byApi(cluster.agents)).stderr).toContain("nothing to recover");
   });
 
   it("raises no finding while a federation restarts, one server at a time", async () => {

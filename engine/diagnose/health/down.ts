@@ -2,7 +2,7 @@
 import { either, joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import type { RaftPeer } from "../../view/servers.ts";
+import { noLeaderSentence, type RaftPeer } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
 import { isSameServer, peerName } from "../evidence/raft.ts";
@@ -145,7 +145,7 @@ function tooFew(tally: Tally, servers: Servers): Found {
     ...aboutServers(tally, servers),
     kind: "serversDown",
     sentence: joinMessages([
-      lacksLeader(servers) ? msg`There is no leader.` : "",
+      lacksLeader(servers) ? noLeaderSentence(placeOf(servers), servers.raft?.mayHaveLeader) : "",
       whoIsDown(tally, servers),
       mayBeNew(servers)
         ? msg`In ${placeOf(servers)}, ${headCount(servers)}. A new cluster has no leader until all have joined.`

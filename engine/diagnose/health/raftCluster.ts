@@ -9,6 +9,8 @@ export interface RaftCluster {
   readonly answers: readonly RaftAnswer[];
   /** The leader's name, or else its address; "" if no server knows one. Undefined if no answer says. */
   readonly leader: string | undefined;
+  /** No answer names a leader, but the servers that didn't answer are enough to have one. */
+  readonly mayHaveLeader: boolean;
   readonly peers: readonly RaftPeer[];
   readonly areVotersRead: boolean;
   /** No answer has stood for `SETTLED_MS` yet. */
@@ -18,6 +20,8 @@ export interface RaftCluster {
   readonly unlisted: readonly RaftPeer[];
   /** Servers that run with their data, but at another address than Raft has. */
   readonly moved: readonly HealthMember[];
+  /** Servers that Raft has at the right IP address, but with another ID or port. */
+  readonly mismatched: readonly HealthMember[];
   /** Servers that run, but have long been without the leader, and those of which that isn't known. */
   readonly notFollowing: readonly HealthMember[];
   readonly unheard: readonly HealthMember[];
@@ -50,18 +54,34 @@ export function raftClusterOf(
     isComplete || (node === UNKNOWN_NODE && !hasOnlyAddresses);
   const unlisted = peers.filter((peer) => isUnknown(peer) && serverOf(peer, servers) === undefined);
   const follows = running.map((server) => isFollowing(server, answers));
+  const missing = peers.filter((peer) => unlisted.includes(peer) || hasGone(serverOf(peer, servers)));
+  const moved = running.filter((server) => hasMoved(server, best, answers, unlisted));
+  const leader = leaderName(best, servers);
   return {
     answers,
-    leader: leaderName(best, servers),
+    leader,
+    mayHaveLeader: leader === "" && isMajoritySilent({ answers, peers, missing }, running),
     peers,
     areVotersRead: !hasOnlyAddresses,
     isRecent: answers.every(({ isRecent }) => isRecent === true),
-    missing: peers.filter((peer) => unlisted.includes(peer) || hasGone(serverOf(peer, servers))),
+    missing,
     unlisted,
-    moved: running.filter((server) => hasMoved(server, best, answers, unlisted)),
+    moved,
+    mismatched: running.filter((server) => isMismatched(server, peers)),
     notFollowing: running.filter((_, at) => follows[at] === false),
     unheard: running.filter((_, at) => follows[at] === undefined),
   };
+}
+
+/** A server without peers may be an empty replacement, so the servers that run stand in for them. */
+function isMajoritySilent(
+  { answers, peers, missing }: Pick<RaftCluster, "answers" | "peers" | "missing">,
+  running: readonly HealthMember[],
+): boolean {
+  const voters = peers.filter(({ voter }) => voter).length || running.length;
+  const down = missing.filter(({ voter }) => voter).length;
+  const answered = new Set(answers.map(({ member, from }) => member || from)).size;
+  return 2 * (voters - down - answered) > voters;
 }
 
 function hasGone(server: HealthMember | undefined): boolean {
@@ -124,4 +144,13 @@ function hasMoved(
   const own = answers.find(({ member }) => member === server.name);
   if (own !== undefined) return own.peers.length > 0;
   return unlisted.length === best.peers.length || rpcAddressOf(server) === best.leader;
+}
+
+function isMismatched(server: HealthMember, peers: readonly RaftPeer[]): boolean {
+  const { nodeId, raftVersion, rpcPort } = server.agent;
+  const onHost = peers.filter(({ address }) => ipOf(address) === server.ip);
+  const entry = onHost.find(({ address }) => address === rpcAddressOf(server));
+  if (entry === undefined) return onHost.length > 0 && rpcPort !== 0;
+  // Before Raft protocol 3, a peer's ID is its address.
+  return raftVersion >= 3 && nodeId !== "" && entry.id !== nodeId;
 }

@@ -1,6 +1,7 @@
 /** What the servers' own answers show: no leader, a server that doesn't follow, or a peer without a server. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
+import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { namesOf } from "../verdict/words.ts";
@@ -42,7 +43,9 @@ export function noLeader(tally: Tally): Found[] {
 }
 
 const SENTENCES = {
-  neverElected(servers: Servers): Message {
+  neverElected(servers: Servers, { mayHaveLeader }: RaftCluster): Message {
+    if (mayHaveLeader)
+      return msg`No server that answered has ever had a leader in ${placeOf(servers)}. Unless the others have one, every write fails.`;
     const { running, expected } = servers;
     const never = msg`The servers of ${placeOf(servers)} have never elected a leader, so every write fails.`;
     if (running.length < expected)
@@ -59,18 +62,20 @@ const SENTENCES = {
       ? lost
       : msg`${lost} ${namesOf(moved)} now ${moved.length}{runs|run} at ${listed(moved.map(({ ip }) => ip))}.`;
   },
-  ownEntry(_: Servers, { answers, peers }: RaftCluster): Message {
-    const { address = "", entry } = answers[0]?.misfit ?? {};
+  ownEntry(servers: Servers, { answers, peers, mismatched, mayHaveLeader }: RaftCluster): Message {
+    const misfit = answers[0]?.misfit;
+    if (misfit === undefined)
+      return msg`${noLeaderSentence(placeOf(servers), mayHaveLeader)} Raft has a wrong node ID or RPC port for ${namesOf(mismatched)}.`;
+    const { address, entry } = misfit;
     if (entry === undefined)
       return msg`This server, ${address}, isn't among its own Raft peers, ${listed(peers.map(peerName))}: it had left, or its address has changed.`;
     return entry.address === address
       ? msg`Raft knows this server as ${entry.id}, not by its node ID, so it holds no election.`
       : msg`Raft has this server at ${entry.address}, but it runs at ${address}.`;
   },
-  portBlocked(_: Servers, { peers, missing, answers }: RaftCluster): Message {
+  portBlocked(_: Servers, { peers, mayHaveLeader }: RaftCluster): Message {
     const names = listed(peers.map(peerName));
-    const silent = peers.length - missing.length - new Set(answers.map(({ from }) => from)).size;
-    return 2 * silent > peers.length
+    return mayHaveLeader
       ? msg`No server that answered knows a leader among ${names}. The others are down, or out of reach on the RPC port. Unless they have a leader, every write fails.`
       : msg`There is no leader among ${names}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`;
   },

@@ -44,13 +44,14 @@ export function summaryOf({ cluster, size, running, tolerance, raft }: Servers):
     size,
     running: running.length,
     leader: raft?.leader,
+    mayHaveLeader: raft?.mayHaveLeader === true,
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
     areFollowersRead: raft?.unheard.length === 0,
   };
 }
 
 /** Undefined if there is a leader, or may be one. Only a lost majority shows without an answer of a server. */
-export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["cause"] {
+export function whyNoLeader({ raft, tolerance, running, down, states }: Servers): Facts["cause"] {
   if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
   const misfit = raft.answers[0]?.misfit;
   if (misfit !== undefined) {
@@ -61,6 +62,8 @@ export function whyNoLeader({ raft, tolerance, down, states }: Servers): Facts["
   if (raft.peers.length === 0) return tolerance < 0 && down.length > 0 ? "majorityGone" : "neverElected";
   if (states.members.length === 0 && haveAllMoved(raft)) return "oldAddresses";
   if (tolerance < 0) return "majorityGone";
+  // One server with a correct entry could still win an election.
+  if (running.length > 0 && running.every((server) => raft.mismatched.includes(server))) return "ownEntry";
   // Consul's list of peers doesn't mark a leader that it has at an old address.
   const mayHideLeader = raft.answers.every(({ leader }) => leader === undefined);
   if (mayHideLeader && raft.moved.some(({ agent }) => agent.product === "consul")) return "oldAddresses";

@@ -1,21 +1,14 @@
 /** The Raft configuration that a server starts with. It is current only until the server hears of a leader. */
+import { readPrintedPeers } from "../../protocol/products/agentJson.ts";
 import type { RaftPeer } from "../../view/servers.ts";
 import type { Turn } from "../catalog/turns.ts";
 
 const CONFIGURATION = /[Ii]nitial configuration.*\[(?:\{.*\})?\]"?$/;
-const PEER = /\{Suffrage:(\w+) ID:(\S+) Address:([^\s}]+)\}/g;
 /** Nomad's followers name their leader only when they lose it. */
 const HAD_LEADER = /last-leader(?:-addr)?=\S|timeout from "[^"]/;
 
 /** None if the message outdates the peers, and undefined if it says nothing about them. */
 export function initialPeersIn(text: string, turns: readonly Turn[]): RaftPeer[] | undefined {
   if (HAD_LEADER.test(text) || turns.some(({ kind }) => kind === "elected" || kind === "served")) return [];
-  if (!CONFIGURATION.test(text)) return undefined;
-  return [...text.matchAll(PEER)].map(([, suffrage, id = "", address = ""]) => ({
-    id,
-    node: "",
-    address,
-    voter: suffrage === "Voter",
-    leader: false,
-  }));
+  return CONFIGURATION.test(text) ? readPrintedPeers(text) : undefined;
 }

@@ -87,10 +87,10 @@ export const HEALTH_STEPS = {
   compareWithLan: ({ host = "", port }) =>
     msg`Run \`consul members\` in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP. Otherwise check that datacenter's LAN pool first.`,
   openRpc: ({ port = 0 }) =>
-    msg`Check that all these servers run, and that they reach each other on TCP port ${port}. Don't force-leave a server or delete its data.`,
+    msg`Check that all these servers run, and that they reach each other on TCP port ${port}. If they do, run \`lanekeeper diagnose\` on a server's log. Don't force-leave a server or delete its data.`,
   holdFirstElection: ({ port = 0 }) =>
     msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them. If it isn't, start its old servers with their data. Don't use peers.json.`,
-  correctPeers: msg`If another server has a leader, join that one. Otherwise stop all servers, copy their \`raft\` folders, and give each a peers.json with every server's node ID, address and RPC port. ${NEVER_RETURN}`,
+  correctPeers: msg`If another server has a leader, join that one. Otherwise run \`lanekeeper peers-json\` with the URL of each server: it prints a correct peers.json. Don't delete any data.`,
   startOrRemovePeer: (situation) =>
     msg`It is a Raft peer. If it should run, start it, and open TCP port ${situation.port ?? 0} to it. If it is gone for good, remove it: ${removePeer(situation)}.`,
   restoreAddresses: msg`Give the servers their old addresses back, and delete no data. If they must stay at the new ones, ${RECOVERY}`,

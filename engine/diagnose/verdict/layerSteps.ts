@@ -15,7 +15,7 @@ import { askFor, listPeers } from "./checks.ts";
 import type { Situation, StepWords } from "./finding.ts";
 
 /** Old servers form a quorum of their own, and then rejoin without what was written since. */
-export const NEVER_RETURN = msg`After a recovery with peers.json, the missing servers must never return with their old \`raft\` folder.`;
+export const NEVER_RETURN = msg`A server that is missing from peers.json must never return to that cluster with its old \`raft\` folder.`;
 
 const UNNAMED_SETTINGS = {
   join: msg`the join addresses`,

@@ -13,7 +13,7 @@ import {
   onePartition,
   wholenessUnknown,
 } from "../../observe/client/apiProblems.ts";
-import type { ListedMember } from "../../protocol/serf/tags.ts";
+import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
@@ -60,7 +60,7 @@ export class ConsulAgent implements ApiAgent {
     const { members } = list.value;
     if (members.length === 0) return fail(await explainRefusal(this.http, allHidden(this.http.url)));
     const [raft, coordinates] = await Promise.all([
-      readRaft(this.http, this.failed, now, "consul"),
+      readRaft(this.http, this.failed, now, "consul", self.ok ? namedPeers(self.value, members) : []),
       this.coordinates(now),
     ]);
     const partial = this.partial(list.value, self, counted);
@@ -159,4 +159,11 @@ export class ConsulAgent implements ApiAgent {
     const coordinates = await this.failed.ask("coordinates", now, () => this.http.coordinates());
     return coordinates.ok ? coordinates.value : [];
   }
+}
+
+function namedPeers({ peers }: ConsulSelf, members: readonly ListedMember[]): ConsulSelf["peers"] {
+  return peers.map((peer) => {
+    const server = members.find(({ tags }) => tagValue(tags, "id") === peer.id);
+    return { ...peer, node: server?.name ?? "" };
+  });
 }

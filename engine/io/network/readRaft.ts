@@ -3,20 +3,25 @@ import type { RaftKind } from "../../base/products.ts";
 import type { Instant } from "../../base/time.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import { raftUnknown, refusedWithoutLeader } from "../../observe/client/apiProblems.ts";
-import type { PoolProblem } from "../../view/view.ts";
+import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import type { FailedRequests } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
 
+/** `ownPeers` are those in the agent's statistics. */
 export async function readRaft(
   http: ConsulHttp,
   failed: FailedRequests,
   now: Instant,
   kind: RaftKind,
+  ownPeers: readonly RaftPeer[] = [],
 ): Promise<Pick<AgentReading, "raft" | "status" | "health" | "problems">> {
   const status = await http.status();
   // Without a leader, the requests below may take seconds to fail.
   if (status?.peers.length === 0) return { status, problems: [] };
   const raft = await failed.ask("raft", now, () => http.raft());
+  // Consul refuses even a stale read until it has heard from a leader since its start.
+  if (!raft.ok && status?.leader === "" && ownPeers.length > 0)
+    return { status, raft: ownPeers, problems: [] };
   // Consul asks for the same right in both requests, and logs each refusal.
   const mayReadHealth = Boolean(status?.leader) && (raft.ok || kind === "nomad");
   const health = mayReadHealth ? await failed.ask("health", now, () => http.serverHealth()) : undefined;

@@ -12,8 +12,6 @@ export const DATA_DIR = "DATA_DIR";
 
 export const RUN_NOTE = msg`How the agents are started is not known from here: the lines are those of systemd with a unit named after the product.`;
 export const DATA_DIR_NOTE = msg`${DATA_DIR} is the data_dir of the agent's configuration on that host; it is not known from here.`;
-/** Goes with all advice to write that file. */
-export const PEERS_JSON_NOTE = msg`A server that is missing from peers.json must never return to that cluster with its old \`raft\` folder: that can lose data.`;
 
 export function stopLine(kind: PoolKind): string {
   return `systemctl stop ${agentProductOf(kind).program}`;

@@ -1,11 +1,12 @@
 /** Recovery from a lost quorum: when peers.json may be written, what it lists, and the steps around it. */
 import { formatAddress } from "../../base/address.ts";
-import { paragraph, script, title, type Document } from "../../base/document.ts";
+import { paragraph, script, title, type Block, type Document } from "../../base/document.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { clusterName, isPresent, isServer, type Member } from "../../diagnose/evidence/member.ts";
 import {
+  ipOf,
   isNodeId,
   isPeer,
   isSameServer,
@@ -96,8 +97,13 @@ function wrongCause(kind: RaftKind, servers: Servers): Message | undefined {
   if (servers.raft?.peers.length === 0)
     return msg`These servers have never had a leader, so they have no data to recover. Start the missing servers, or open the RPC port.`;
   const cause = whyNoLeader(servers);
-  if (cause === "majorityGone" || (cause === "oldAddresses" && kind === "nomad")) return undefined;
-  return msg`A majority of Raft's peers runs, and elects a leader once they reach each other on the RPC port. Check that port, and wait a minute.`;
+  if (cause === "majorityGone" || cause === "ownEntry") return undefined;
+  if (cause === "oldAddresses" && kind === "nomad") return undefined;
+  const areIdsRead = servers.raft?.areVotersRead && servers.running.every(({ agent }) => agent.nodeId !== "");
+  return joinMessages([
+    msg`A majority of Raft's peers runs, and elects a leader once they reach each other on the RPC port. Check that port, and wait a minute.`,
+    areIdsRead ? "" : msg`Their node IDs weren't checked. For that, give the URL of each server.`,
+  ]);
 }
 
 function wrongSurvivors(kind: RaftKind, { survivors, raft }: Recovery): Message | undefined {
@@ -110,7 +116,8 @@ function wrongSurvivors(kind: RaftKind, { survivors, raft }: Recovery): Message 
     raft.answers.some(({ peers }) => peers.length > 0 && !peers.some(({ address }) => addresses.has(address)))
   )
     return msg`These servers belong to several Raft clusters, and one file would overwrite the data of all but one. Run \`lanekeeper check-pool\`.`;
-  const strangers = survivors.filter((server) => !isPeer(server, raft) && !raft.moved.includes(server));
+  const known = [...raft.moved, ...raft.mismatched];
+  const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
   return strangers.length === 0
     ? undefined
     : msg`Raft doesn't know ${hostNames(strangers)}. Stop ${strangers.length}{that server|those servers}, and run this again.`;
@@ -120,20 +127,32 @@ function idIn({ peers }: RaftCluster, server: Member): string {
   return peers.find((peer) => isSameServer(peer, server) && isNodeId(peer.id))?.id ?? server.agent.nodeId;
 }
 
+function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: RaftCluster): Block[] {
+  const standsFor = (server: Member, address: string): boolean =>
+    mismatched.includes(server) ? server.ip === ipOf(address) : rpcAddressOf(server) === address;
+  const others = peers.filter(({ address }) => !survivors.some((server) => standsFor(server, address)));
+  if (others.length === 0)
+    return [
+      title(msg`1. Make sure that this cluster has no other server. No reading can show that.`),
+      paragraph(
+        msg`If there is one besides ${hostNames(survivors)}, start it and run this command again. A recovery loses the writes that only it had. ${NEVER_RETURN}`,
+      ),
+    ];
+  return [
+    title(
+      msg`1. Make sure that the other servers are off for good, and not just cut off. No reading can show that.`,
+    ),
+    paragraph(
+      msg`Check the hosts of ${listed(others.map(peerName).sort(), Infinity)}. If those servers can run again, start them instead: that loses nothing. A recovery loses the writes that only they had. ${NEVER_RETURN}`,
+    ),
+  ];
+}
+
 export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Recovery): Document {
   const names = hostNames(survivors);
-  const addresses = survivors.map(rpcAddressOf);
-  const others = raft.peers.filter(({ address }) => !addresses.includes(address)).map(peerName);
   const file = peersJson(kind, survivors, (server) => idIn(raft, server));
   return [
-    [
-      title(
-        msg`1. Make sure that the other servers are off for good, and not just cut off. No reading can show that.`,
-      ),
-      paragraph(
-        msg`Check the hosts of ${listed(others.sort(), Infinity)}. If those servers can run again, start them instead: that loses nothing. A recovery loses the writes that only they had. ${NEVER_RETURN}`,
-      ),
-    ],
+    stepAboutOthers(survivors, raft),
     [
       title(msg`2. On ${hostNames([...survivors, ...empty])}: stop the server, and copy Raft's folder.`),
       paragraph(joinMessages([DATA_DIR_NOTE, RUN_NOTE])),

@@ -30,3 +30,20 @@ it.each([
   const servers = [{ cluster: "a", size: 3, running: 2, leader, mayFail, areFollowersRead: true }];
   expect(lineOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-c1" }), servers })).toBe(line);
 });
+
+it("doesn't rule out a leader that the silent servers may have", () => {
+  const servers = [
+    {
+      cluster: "a",
+      size: 3,
+      running: 3,
+      leader: "",
+      mayHaveLeader: true,
+      mayFail: undefined,
+      areFollowersRead: false,
+    },
+  ];
+  expect(lineOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-s3" }), servers })).toBe(
+    "3 of 3 servers · no leader seen",
+  );
+});

@@ -7,8 +7,8 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
 import { takesPart } from "../../../view/memberStates.ts";
-import { PEERS_JSON_NOTE } from "../agentText.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
 import { otherSideSightings } from "../checks.ts";
 import { hasStatement, type Journal } from "../journal.ts";
@@ -147,7 +147,7 @@ function recoveredName({ survivor: side, case: { names } }: Journal): Message {
 }
 
 function continuingOutage(journal: Journal): Message {
-  return msg`${recoveredName(journal)} is down while it has no leader, until its servers have restarted with peers.json. ${PEERS_JSON_NOTE}`;
+  return msg`${recoveredName(journal)} is down while it has no leader, until its servers have restarted with peers.json. ${NEVER_RETURN}`;
 }
 
 const blockRpc = (runbookCase: RunbookCase): Step => ({

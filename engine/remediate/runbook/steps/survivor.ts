@@ -4,7 +4,7 @@
  */
 import { msg } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { PEERS_JSON_NOTE } from "../agentText.ts";
+import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";
@@ -16,7 +16,7 @@ const QUORUM_LOST: Check = {
   isDone: false,
   progress: msg`the quorum is lost on both sides`,
   missing: [
-    msg`No server names a leader. Open the RPC port between the sides again, or undo all rules, and wait for a leader. If that is not possible, both sides need peers.json. ${PEERS_JSON_NOTE}`,
+    msg`No server names a leader. Open the RPC port between the sides again, or undo all rules, and wait for a leader. If that is not possible, both sides need peers.json. ${NEVER_RETURN}`,
   ],
 };
 
@@ -33,7 +33,7 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
   instruction: msg`${readRaftText(runbookCase)} If the side with the leader needs protection, run the commands for it.`,
   meanwhile: readRaftText(runbookCase),
   doneWhen: msg`Raft was read on every server, and exactly one of them is the leader.`,
-  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json. ${PEERS_JSON_NOTE}`,
+  otherwise: msg`If there is no leader and the RPC port was blocked, open it first and wait for a leader. If that is not possible, both sides need peers.json. ${NEVER_RETURN}`,
   goBack: msg`If you added iptables rules, run the same lines with -D in place of -I. A server that you reset has its old log in a folder beside \`raft\`.`,
   actions: (context) => {
     const found = leadingSide(context);

@@ -1,5 +1,6 @@
 /** What the servers say, held against the members: findings, firewall rules, and when peers.json is printed. */
 import { describe, expect, it } from "vitest";
+import { toMarkdown } from "../../../../engine/base/markdown.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 import { stateBetween } from "../../../../engine/diagnose/census/raftBetween.ts";
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
@@ -7,7 +8,8 @@ import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
 import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
 import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
 import { RaftAnswers } from "../../../../engine/observe/client/raftAnswers.ts";
-import { planRecovery } from "../../../../engine/remediate/runbook/peersJson.ts";
+import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/peersJson.ts";
+import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 import { evidence, raftOf, server } from "../verdict/lists.ts";
 
@@ -17,7 +19,7 @@ function membersOf(script: string): Member[] {
     const name = `s${at + 1}`;
     if (letter === "-") return [];
     if (letter === "n") return [{ ...memberByName(name), state: "failed" }];
-    const tags = { id: `00000000-0000-4000-8000-00000000000${at + 1}` };
+    const tags = { raft_vsn: "3", port: "8300", id: `00000000-0000-4000-8000-00000000000${at + 1}` };
     return [server(name, `10.1.0.${at + 1}`, "dc1", { tags, state: letter === "a" ? "alive" : "failed" })];
   });
 }
@@ -79,6 +81,27 @@ describe("the answers on the RPC port", () => {
     ]);
   });
 
+  it.each([
+    ["1::123", /^No server that answered knows a leader in dc1\./],
+    ["1::123 2::123", /^There is no leader in dc1\./],
+  ])("follow that rule during an election too: %s", (said, sentence) => {
+    const { servers, verdict } = ask("aaa", said, 6_000);
+    const sentences = [...leaderSentences(servers), ...verdict([], "").reasons.map((each) => each.sentence)];
+    expect(sentences.map((each) => textOf(each))).toEqual([
+      expect.stringMatching(sentence),
+      expect.stringMatching(sentence),
+    ]);
+  });
+
+  it("don't take one empty server for a cluster that never had a leader", () => {
+    expect(textOf(ask("aaa", "3::").findings[0]?.sentence ?? "")).toContain("Unless the others have one");
+  });
+
+  it("allow no cut if a server has only peers of the other side", () => {
+    const { members, raft } = ask("aaaaaa", "1:1:12 2:1:12 3:4:456 4:4:456 5:4:456 6:4:456");
+    expect(stateBetween({ a: members.slice(0, 3), b: members.slice(3) }, raft)).toBe("merged");
+  });
+
   it("make an election a state, but no finding", () => {
     const { findings, servers, verdict } = ask("aaa", "2::123 3:1:123", 6_000);
     expect([findings, servers]).toMatchObject([[], [{ leader: "" }]]);
@@ -126,6 +149,37 @@ it.each([
   expect(
     plan?.ok === true ? plan.value.survivors.map(({ name }) => name).join() : textOf(plan?.error ?? ""),
   ).toMatch(expected);
+});
+
+describe.each<[string, (peer: RaftPeer) => Partial<RaftPeer>]>([
+  ["addresses for IDs", ({ address }) => ({ id: address })],
+  ["old IDs", ({ id }) => ({ id: id.replace("0", "f") })],
+  ["the HTTP port", ({ address }) => ({ address: address.replace("8300", "8500") })],
+])("peers.json for peers with %s", (_, spoil) => {
+  const members = membersOf("aaa");
+  function printed(spoiled: number, answers: number): string {
+    const right = ask("aaa", "1::123").raft[0]?.peers ?? [];
+    const peers = right.map((peer, at) => (at < spoiled ? { ...peer, ...spoil(peer) } : peer));
+    const raft = members
+      .slice(0, answers)
+      .map(({ name }) => ({ from: name, member: name, peers, leader: "" }));
+    return serversIn({ kind: "states", members, isComplete: true, raft })
+      .map((servers) => planRecovery("consul", servers))
+      .map((plan) => (plan.ok ? toMarkdown(recoveryDocument("consul", plan.value)) : textOf(plan.error)))
+      .join();
+  }
+
+  it("has each server's own ID and port, and calls none of them gone", () => {
+    const text = printed(3, 3);
+    for (const { agent, ip } of members)
+      expect(text).toMatch(new RegExp(`"${agent.nodeId}",\\s+"address": "${ip}:8300"`));
+    expect(text).toContain("has no other server");
+  });
+
+  it("is refused while a server is unread, or could be elected", () => {
+    expect(printed(3, 2)).toContain("missing among s3");
+    expect(printed(2, 3)).toMatch(/^A majority/);
+  });
 });
 
 it("allows for a leader of Consul that pasted peers have at its old address", () => {
