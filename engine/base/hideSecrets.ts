@@ -193,6 +193,8 @@ export function hideSecrets(text: string): string {
     );
   shown = hideEscapedForms(shown);
   for (const form of FORMS) shown = shown.replace(form, HIDDEN);
+  // The patterns with a name are slow to compile, and most texts need none of them.
+  if (!HAS_SECRET_WORD.test(shown)) return shown;
   return NAMED_FORMS.reduce((rest, named) => rest.replace(named, hideNamedValue), shown);
 }
 
@@ -290,6 +292,7 @@ export function secretHider(found: readonly string[], hide = hideSecrets): (text
 const START_CHARS = 8;
 
 export function secretsIn(source: string): string[] {
+  if (!HAS_SECRET_WORD.test(source)) return [];
   const named = NAMED_FORMS.flatMap((form) => [...source.matchAll(form)]).flatMap(({ groups }) => {
     const { name = "", value = "" } = groups ?? {};
     return isHarmless(name, value)

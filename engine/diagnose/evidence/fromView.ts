@@ -33,12 +33,17 @@ export class ViewReader {
   /** The datacenter of each member as first read. */
   private readonly beganIn: string[] = [];
 
-  /** All members except the reaped ones, as one list. */
-  list(view: ViewRows): MemberList {
+  /** All except the reaped ones. */
+  members(view: ViewRows): Member[] {
     const members: Member[] = [];
     for (let id = 0; id < view.count; id += 1) {
       if (stateOf(view.columns.state[id]) !== "reaped") members.push(this.member(view, id));
     }
+    return members;
+  }
+
+  list(view: ViewRows): MemberList {
+    const members = this.members(view);
     return {
       from: view.info.name,
       reporter: "",

@@ -104,3 +104,16 @@ export function isOfNomad({ peers }: Peers): boolean {
 export function ipOf(address: string): string {
   return address.slice(0, address.lastIndexOf(":")).replace(/^\[|\]$/g, "");
 }
+
+const PRINTED_PEER = /\{Suffrage:(\w+) ID:([^\s{]+) Address:([^\s{}]+)\}/g;
+
+/** Raft's configuration as Go prints it, in an agent's statistics and in its log. */
+export function readPrintedPeers(text: string): RaftPeer[] {
+  return [...text.matchAll(PRINTED_PEER)].map(([, suffrage, id = "", address = ""]) => ({
+    id,
+    node: "",
+    address,
+    voter: suffrage === "Voter",
+    leader: false,
+  }));
+}

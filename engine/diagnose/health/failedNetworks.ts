@@ -18,6 +18,7 @@ const TOGETHER_MS = 120_000;
 const CHANCE_MAX = 0.05;
 
 export function failedNetworks({ members }: Pick<States, "members">): FailedNetwork[] {
+  if (!members.some(({ state }) => state === "failed")) return [];
   const present = members.filter((member) => member.ip !== "" && isPresent(member));
   const clusters = new Set(present.map(clusterName));
   // Clients that left were stopped on purpose. Failed members of another cluster are left over from a merge.

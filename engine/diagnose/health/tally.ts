@@ -24,6 +24,8 @@ const membersByName = memoize(({ members }: PoolSignals) => new Map(members.map(
 
 export class Tally {
   readonly members: ReadonlyMap<string, HealthMember>;
+  /** The members that any signal is about. */
+  readonly subjects: readonly string[];
   private readonly byKind: ReadonlyMap<Signal["kind"], Signal[]>;
   private readonly bySubject: ReadonlyMap<string, Signal[]>;
 
@@ -38,15 +40,11 @@ export class Tally {
     this.members = membersByName(pool);
     this.byKind = groupBy(signals, ({ kind }) => kind);
     this.bySubject = groupBy(signals, subjectOf);
+    this.subjects = [...this.bySubject.keys()].filter((name) => name !== "");
   }
 
   all<Kind extends Signal["kind"]>(kind: Kind): readonly SignalOf<Kind>[] {
     return (this.byKind.get(kind) ?? []) as SignalOf<Kind>[];
-  }
-
-  /** The members that any signal is about. */
-  get subjects(): string[] {
-    return [...this.bySubject.keys()].filter((name) => name !== "");
   }
 
   /** The signals about a member, oldest first. */

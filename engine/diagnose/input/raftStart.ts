@@ -1,7 +1,7 @@
 /** The Raft configuration that a server starts with. It is current only until the server hears of a leader. */
-import { readPrintedPeers } from "../../protocol/products/agentJson.ts";
 import type { RaftPeer } from "../../view/servers.ts";
 import type { Turn } from "../catalog/turns.ts";
+import { readPrintedPeers } from "../evidence/raft.ts";
 
 const CONFIGURATION = /[Ii]nitial configuration.*\[(?:\{.*\})?\]"?$/;
 /** Nomad's followers name their leader only when they lose it. */

@@ -187,6 +187,7 @@ export const hasSerfCluster = memoize(({ members, poolType }: Pool): boolean => 
 /** Stray agents of another product in a Consul or Nomad pool. Any agent may be in a Serf pool. */
 export function otherProducts(pool: Pool): Member[] {
   const { product, present } = pool;
+  if (present.every(({ agent }) => agent.product === product)) return [];
   if (PRODUCTS[product].roles === undefined || hasSerfCluster(pool)) return [];
   const own = present.filter(({ agent }) => agent.product === product);
   // Lanekeeper's own member does harm only where it is in two pools.
@@ -212,7 +213,7 @@ function poolTypeOf({ poolType }: MemberList, present: readonly Member[]): PoolT
   if (present.some(({ agent }) => agent.product === "nomad") && others + wanSelves === 0) return "wan";
   if (wanSelves > 0 && others === 0) return "wan";
   // Consul before 0.5.1 lists no datacenters, so its WAN names can't be recognized.
-  const hasDatacenters = byDatacenter(present).size > 0;
+  const hasDatacenters = present.some(({ agent }) => agent.datacenter !== "");
   if (wanSelves === 0) return poolType === "wan" && (others === 0 || !hasDatacenters) ? "wan" : "lan";
   if (poolType !== undefined) return poolType;
   const hasClient = present.some(isClient);

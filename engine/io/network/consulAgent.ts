@@ -3,6 +3,7 @@
  */
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
+import { readPrintedPeers } from "../../diagnose/evidence/raft.ts";
 import type { ConsulSelf } from "../../protocol/products/agentJson.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import {
@@ -16,7 +17,7 @@ import {
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
-import type { PoolType, PoolProblem } from "../../view/view.ts";
+import type { PoolProblem, PoolType, RaftPeer } from "../../view/view.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
 import { explainRefusal, readRaft } from "./readRaft.ts";
@@ -161,8 +162,8 @@ export class ConsulAgent implements ApiAgent {
   }
 }
 
-function namedPeers({ peers }: ConsulSelf, members: readonly ListedMember[]): ConsulSelf["peers"] {
-  return peers.map((peer) => {
+function namedPeers({ printedPeers }: ConsulSelf, members: readonly ListedMember[]): RaftPeer[] {
+  return readPrintedPeers(printedPeers).map((peer) => {
     const server = members.find(({ tags }) => tagValue(tags, "id") === peer.id);
     return { ...peer, node: server?.name ?? "" };
   });

@@ -104,7 +104,7 @@ export class LiveFindings {
 
   members(): readonly Member[] {
     this.followRenumbering();
-    return this.reader.list(this.rows).members;
+    return this.reader.members(this.rows);
   }
 
   /**
@@ -142,12 +142,14 @@ export class LiveFindings {
     this.renumbered = this.viewBuilder.renumbered;
     this.reader = new ViewReader();
     this.gaps = new Map();
+    this.touch();
   }
 
   private examine(nowMs: number, signals: readonly PoolSignals[]): void {
     const { count } = this.viewBuilder.table;
     this.examinedSignals = signals;
-    this.isCensusStale ||= this.isStale;
+    const haveMembersChanged = this.isStale;
+    this.isCensusStale ||= haveMembersChanged;
     this.isStale = false;
     this.evaluatedAtMs = nowMs;
     const { rows } = this;
@@ -179,7 +181,7 @@ export class LiveFindings {
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
     this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
     this.show("servers", servers);
-    this.show("edges", pool === undefined ? [] : edgesOf(pool));
+    if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
       const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);

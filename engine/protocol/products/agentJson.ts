@@ -31,8 +31,8 @@ export interface ConsulSelf {
   readonly lan: SerfStats | undefined;
   /** Servers only: clients are in no WAN pool. */
   readonly wan: SerfStats | undefined;
-  /** Servers only. They have no names, and none is marked as the leader. */
-  readonly peers: readonly ConsulRaftPeer[];
+  /** Raft's configuration as Go prints it; "" on a client. */
+  readonly printedPeers: string;
 }
 
 /** Serf's own count of one pool. */
@@ -116,21 +116,8 @@ export function readSelf(text: string): Result<ConsulSelf, string> {
     partition: asText(field(config, "Partition")) ?? "",
     lan: readStats(asRecord(field(stats, "serf_lan"))),
     wan: readStats(asRecord(field(stats, "serf_wan"))),
-    peers: readPrintedPeers(asText(field(asRecord(field(stats, "raft")), "latest_configuration")) ?? ""),
+    printedPeers: asText(field(asRecord(field(stats, "raft")), "latest_configuration")) ?? "",
   });
-}
-
-const PRINTED_PEER = /\{Suffrage:(\w+) ID:([^\s{]+) Address:([^\s{}]+)\}/g;
-
-/** Raft's configuration as Go prints it, in an agent's statistics and in its log. */
-export function readPrintedPeers(text: string): ConsulRaftPeer[] {
-  return [...text.matchAll(PRINTED_PEER)].map(([, suffrage, id = "", address = ""]) => ({
-    id,
-    node: "",
-    address,
-    voter: suffrage === "Voter",
-    leader: false,
-  }));
 }
 
 /**

@@ -73,7 +73,7 @@ it("reads who the agent is and how many members it counts in each pool", () => {
       nodeName: "n1",
       datacenter: "dc1",
       partition: "team1",
-      peers: [],
+      printedPeers: "",
       lan: { members: 12, isEncrypted: true },
       wan: undefined,
     },
