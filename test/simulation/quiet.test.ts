@@ -116,6 +116,21 @@ itInLongRun.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) =
   expect([...told]).toEqual([]);
 });
 
+it("sees no rename when a member moves to the address of a failed one", () => {
+  const failed = client(1, "dc1", "10.1");
+  const moved = client(2, "dc1", "10.1");
+  const watched = new Watched([...datacenter("dc1", "10.1", 0), failed, moved], 1, 5_000);
+  watched.run(30_000);
+  watched.members.splice(
+    -2,
+    2,
+    { ...moved, address: failed.address, incarnation: 2 },
+    { ...failed, state: "dead" },
+  );
+  watched.run(90_000);
+  expect(watched.observer.viewBuilder.get("findings")).toEqual([]);
+});
+
 function isServer({ tags }: FakeMember): boolean {
   return tags?.["role"] === "consul";
 }

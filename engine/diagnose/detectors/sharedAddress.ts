@@ -54,8 +54,8 @@ export const sharedAddress: Detector = {
 
 function* atOneAddress(pool: Pool, members: readonly Member[], ip: string): Generator<Detection> {
   if (countNames(members) < 2 || !members.some(isPresent) || isRingRestart(pool, members, ip)) return;
-  // A newcomer often gets an address before the member that had it has failed everywhere.
-  if (laterArrivals(pool, members).length > 0) return;
+  // A member that arrives or moves often gets an address whose last owner is still listed.
+  if (laterArrivals(pool, members).length > 0 || members.some(({ hasMoved }) => hasMoved)) return;
   if (isRename(pool, members, ip)) yield renamed(pool, members, ip);
   else
     yield {

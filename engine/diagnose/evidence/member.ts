@@ -26,6 +26,8 @@ export interface Member {
   readonly origin?: Exclude<Origin, "unknown">;
   /** The datacenter that it had when it was first seen, where its tags have changed since. */
   readonly beganIn?: string;
+  /** The observer has seen it at another address before. */
+  readonly hasMoved?: boolean;
   /** Its product, such as `loki` or `alertmanager`, where more than a host's name shows it. */
   readonly system?: string;
   /** Its rings, such as `ingester,distributor`. */
