@@ -7,6 +7,7 @@ import path from "node:path";
 import * as v from "valibot";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { labObstacle } from "../netns/lab.ts";
 import { terminalsObstacle } from "../netns/terminals.ts";
 import { skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
@@ -47,7 +48,7 @@ async function expectToWork(prefix: string): Promise<void> {
     cluster.kill();
     await once(cluster, "exit");
   }
-  const obstacle = terminalsObstacle();
+  const obstacle = terminalsObstacle() ?? labObstacle(["consul"], []);
   if (!skip("netns", obstacle === undefined, obstacle ?? "")) await expectReadmeToRun(command);
 }
 

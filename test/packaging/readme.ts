@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished } from "vitest";
 import { Terminals } from "../netns/terminals.ts";
+import { eventually, findAgent } from "../support/agents/agents.ts";
 
 /** How each command begins, and what it must print. Some go on until Ctrl-C. */
 const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goes on"])[] = [
@@ -9,7 +10,9 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
   ["cluster join", "dc1-client-1 joined"],
   ["observe 127.77.1.1:7946 --once", "Merged pools (likely)"],
   ["dashboard", "open this address in a browser", "goes on"],
-  ["check-pool", "Checked 3 of 3 members"],
+  ["check-pool  ", "web-3 has failed"],
+  ["force-leave", "consul force-leave web-3"],
+  ["check-pool 10", "Checked 3 of 3 members"],
   ["observe 10.1.0.4:8301 --via", "Members: 3 alive", "goes on"],
   ["observe --kube", "A pod address was reused", "goes on"],
   ["observe --ring", "Merged pools (certain)", "goes on"],
@@ -22,6 +25,23 @@ const COMMANDS: readonly (readonly [start: string, prints: string, goesOn?: "goe
   ["unmix next", "Step 1 of"],
 ];
 
+const WITHOUT_ADDRESS = /^lanekeeper (?:force-leave|check-pool +#)/;
+
+/** A server, and its client web-3, which has failed. */
+async function startConsul({ lab }: Terminals): Promise<void> {
+  const consul = findAgent("consul") ?? "";
+  const start = (name: string, ip: string, more: string): void => {
+    const words = `agent -node=${name} -bind=${ip} -client=${ip} -data-dir=${name} -hcl=disable_update_check=true ${more}`;
+    lab.start("laptop", name, consul, words.split(" "));
+  };
+  const awaitLog = (text: string) => eventually(text, () => Promise.resolve(lab.log("srv-1").includes(text)));
+  start("srv-1", "127.0.0.1", "-server -bootstrap");
+  start("web-3", "127.0.0.3", "-retry-join=127.0.0.1 -retry-interval=1s");
+  await awaitLog("marking health alive: member=web-3");
+  await lab.stop("web-3");
+  await awaitLog("EventMemberFailed: web-3");
+}
+
 export async function expectReadmeToRun(program: string): Promise<void> {
   const terminals = new Terminals();
   onTestFinished(() => terminals.lab.remove());
@@ -30,6 +50,7 @@ export async function expectReadmeToRun(program: string): Promise<void> {
   terminals.copy("laptop", "outputs/R-merged.txt", "members.txt");
   terminals.copy("laptop", "outputs/R-as1.log", "consul.log");
   terminals.addKubectl();
+  await startConsul(terminals);
   await terminals.startLoki("laptop");
   for (const host of ["laptop", "rt"])
     await terminals.startCluster(host, "dc1=1+2,dc2=1+2 --name examples --range 127.10.0.0/16");
@@ -41,6 +62,7 @@ export async function expectReadmeToRun(program: string): Promise<void> {
     const onLoopback = line
       .replace(/\b10\.(\d)\.0\.4/g, "127.10.$1.1")
       .replace("10.1.0.0/16", "127.10.0.0/16");
-    expect(await terminals.type("laptop", onLoopback, goesOn && prints), line).toContain(prints);
+    const variable = WITHOUT_ADDRESS.test(line) ? "env CONSUL_HTTP_ADDR=127.0.0.1:8500 " : "";
+    expect(await terminals.type("laptop", variable + onLoopback, goesOn && prints), line).toContain(prints);
   }
 }
