@@ -26,6 +26,9 @@ const COMMANDS = {
   ...Object.fromEntries(PROJECTS.map((name) => [name, vitestCommand(name)])),
 };
 
+/** Real agents suspect each other if they wait for the processor. In a full run, the unit tests would keep both cores busy. */
+const LOW_PRIORITY = ["check", "components", ...(flags.full ? ["unit", "long"] : [])];
+
 const unknown = named.find((name) => !(name in COMMANDS));
 if (unknown !== undefined) {
   console.error(`There is no part "${unknown}". The parts are ${Object.keys(COMMANDS).join(", ")}.`);
@@ -59,7 +62,7 @@ function suite() {
 }
 
 async function run(name) {
-  return !chosen.has(name) || runPart(name, COMMANDS[name]);
+  return !chosen.has(name) || runPart(name, COMMANDS[name], { isLowPriority: LOW_PRIORITY.includes(name) });
 }
 
 async function runInTurn(...names) {

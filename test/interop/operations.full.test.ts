@@ -7,6 +7,7 @@ import { eventually, findAgent, skip, type RunningAgent } from "../support/agent
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { expectMerge, expectQuiet, MeetingLab } from "./meetings.ts";
 import type { Watch } from "./mergeLab.ts";
+import { runAheadOfOtherWork } from "./watching.ts";
 
 const lab = new MeetingLab();
 const folder = mkdtempSync(path.join(tmpdir(), "lk-operations-"));
@@ -17,6 +18,8 @@ afterAll(async () => {
 
 const lacksSerf = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
+
+runAheadOfOtherWork();
 
 describe.skipIf(lacksSerf)("Serf agents", () => {
   it.concurrent("restart one by one with new addresses", async () => {

@@ -11,6 +11,7 @@ import { runbookStatus } from "../../engine/remediate/runbook/runbook.ts";
 import { actionKey } from "../../engine/remediate/runbook/step.ts";
 import { HOLD_MS } from "../../engine/remediate/runbook/windows.ts";
 import { findingsIn } from "../engine/diagnose/verdict/lists.ts";
+import { runAheadOfOtherWork } from "../interop/watching.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { Drive } from "./drive.ts";
 import { complaints, fleetSeenBy, leavePlan, rules, runLeave, writeRules } from "./generated.ts";
@@ -36,6 +37,8 @@ async function open(pools: SerfLab, hosts: readonly string[] = HOSTS): Promise<D
 }
 
 const own = (host: string): string[] => HOSTS.filter((other) => other[0] === host[0]);
+
+runAheadOfOtherWork();
 
 describe.skipIf(isSkipped)("agents that reconnect every three seconds", () => {
   const pools = new SerfLab("lks2");

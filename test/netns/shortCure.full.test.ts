@@ -1,28 +1,10 @@
-/** The short cure in the scenes in which a changed step would cost data, or a quorum. */
+/** The short cure of Consul, where a changed step would cost data. */
 import { afterAll, describe, expect, it } from "vitest";
-import { eventually, skip } from "../support/agents/agents.ts";
+import { skip } from "../support/agents/agents.ts";
 import { labObstacle } from "./lab.ts";
 import { AGED_BY_DEFAULT, MergedClusters } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
-import { CureUser, describeShortCure, expectCured, PATIENCE } from "./shortCure.ts";
-
-const AGED = {
-  product: "consul",
-  servers: { a: 3, b: 3 },
-  keys: { a: 400, b: 200 },
-  aged: ["a", "b"],
-  wins: "a",
-  hasAcls: true,
-  isClean: true,
-} as const;
-const YOUNG = { ...AGED, keys: { a: 60, b: 30 }, aged: [], hasAcls: false, isClean: false } as const;
-
-async function untilAllVote(clusters: MergedClusters): Promise<void> {
-  await clusters.settle();
-  await eventually("all voters", async () =>
-    (await clusters.peers("a", "a1")).every(({ isVoter }) => isVoter),
-  );
-}
+import { AGED, CureUser, describeShortCure, expectCured, untilAllVote, YOUNG } from "./shortCure.ts";
 
 describeShortCure({
   ...AGED,
@@ -49,85 +31,6 @@ describeShortCure({
   afterMerge: untilAllVote,
 });
 describeShortCure({ ...YOUNG, title: "young clusters with ACLs", prefix: "lkc5", hasAcls: true });
-
-describeShortCure({
-  ...AGED,
-  title: "supervised agents with TLS, whose leader is on the side that leaves",
-  prefix: "lkc6",
-  hasTls: true,
-  isSupervised: true,
-  afterMerge: async (clusters) => {
-    await untilAllVote(clusters);
-    for (;;) {
-      const leader = await eventually("a leader", () => clusters.leader("a"));
-      if (leader.startsWith("b")) return;
-      await clusters.systemctl(leader, "kill", "SIGKILL");
-      await clusters.systemctl(leader, "start");
-      await untilAllVote(clusters);
-    }
-  },
-});
-
-describeShortCure({
-  ...AGED,
-  title: "five servers that leave three",
-  prefix: "lkc7",
-  servers: { a: 3, b: 5 },
-  afterMerge: untilAllVote,
-});
-
-describeShortCure({
-  ...AGED,
-  title: "one server that leaves three",
-  prefix: "lkc8",
-  servers: { a: 3, b: 1 },
-  afterMerge: untilAllVote,
-});
-
-describeShortCure({
-  ...AGED,
-  title: "a side that leaves with a server and a client down",
-  prefix: "lkc9",
-  more: ["a8", "b8"],
-  down: ["a8", "b3", "b8"],
-  afterMerge: untilAllVote,
-});
-
-describeShortCure({
-  ...AGED,
-  title: "a federated side that stays",
-  prefix: "lkca",
-  hasAcls: false,
-  more: ["a20"],
-  afterCure: async (clusters, { text }) => {
-    expect(text).toMatch(/will cut it off from dc2\. Confirm that only \S+ is meant to be federated/);
-    await expect
-      .poll(() => clusters.alive("a", "a20", "?wan=1"), PATIENCE)
-      .toEqual(["a1", "a2", "a20", "a3"]);
-    expect(await clusters.alive("b", "b1", "?wan=1")).toEqual(["b1", "b2", "b3"]);
-  },
-});
-
-async function expectOwnClients(clusters: MergedClusters): Promise<void> {
-  await clusters.systemctl("b9", "start");
-  for (const site of ["a", "b"] as const)
-    await eventually(`a ready client of ${site}`, async () => {
-      const { stdout } = await clusters.api(site, `${site}9`, "nodes");
-      const nodes = JSON.parse(stdout || "[]") as { Name: string; Status: string }[];
-      return nodes.some(({ Name, Status }) => Name === `${site}9` && Status === "ready");
-    });
-  expect(await clusters.keys("b", "b9")).toEqual(await clusters.keys("b", "b1"));
-}
-
-const NOMAD = { product: "nomad", afterCure: expectOwnClients } as const;
-describeShortCure({ ...AGED, ...NOMAD, title: "aged Nomad clusters with ACLs", prefix: "lkcb" });
-describeShortCure({
-  ...YOUNG,
-  ...NOMAD,
-  title: "young Nomad clusters",
-  prefix: "lkcc",
-  afterMerge: untilAllVote,
-});
 
 const obstacle = labObstacle(["consul"], ["curl", "iptables"]);
 

@@ -240,3 +240,21 @@ async function returnDownHosts(
     });
   await expectApart(clusters, []);
 }
+
+export const AGED = {
+  product: "consul",
+  servers: { a: 3, b: 3 },
+  keys: { a: 400, b: 200 },
+  aged: ["a", "b"],
+  wins: "a",
+  hasAcls: true,
+  isClean: true,
+} as const;
+export const YOUNG = { ...AGED, keys: { a: 60, b: 30 }, aged: [], hasAcls: false, isClean: false } as const;
+
+export async function untilAllVote(clusters: MergedClusters): Promise<void> {
+  await clusters.settle();
+  await eventually("all voters", async () =>
+    (await clusters.peers("a", "a1")).every(({ isVoter }) => isVoter),
+  );
+}
