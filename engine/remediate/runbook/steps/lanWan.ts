@@ -19,7 +19,7 @@ import {
   type Step,
 } from "../step.ts";
 import { watch } from "./finish.ts";
-import { evidence, freshOf } from "./prepare.ts";
+import { evidence } from "./prepare.ts";
 
 const freeze: Step = {
   id: "freeze",
@@ -66,7 +66,7 @@ const stopAll: Step = {
       ? said
       : {
           isDone: false,
-          progress: msg`${running.length} still answer`,
+          progress: msg`${running.length} still ${running.length}{answers|answer}`,
           missing: [msg`Still running: ${memberNames(running)}.`],
         };
   },
@@ -97,7 +97,7 @@ const clean: Step = {
       ? said
       : {
           isDone: false,
-          progress: msg`${running.length} still answer`,
+          progress: msg`${running.length} still ${running.length}{answers|answer}`,
           missing: [
             msg`Still stopping: ${memberNames(running)}. Wait, and don't delete anything yet, because an agent writes these files until it ends.`,
           ],
@@ -187,7 +187,7 @@ function listedTwice(
   );
 }
 
-const guard: Step = {
+const correctJoin: Step = {
   id: "cause",
   title: msg`Correct the join to the WAN port`,
   why: msg`A LAN join to port 8302 caused the merge. To make the next one fail, you can let the servers accept port 8302, TCP and UDP, from other servers only.`,
@@ -205,12 +205,8 @@ const lanWanWatch: Step = {
   otherwise: msg`Stop all agents again: one of them kept a snapshot.`,
   check: (context) => {
     const timed = watch.check(context);
-    return timed.missing.length === 0 &&
-      !timed.isDone &&
-      timed.untilMs !== undefined &&
-      context.nowMs < timed.untilMs
-      ? timed
-      : cleanLists(context, Math.max(context.journal.stepSinceMs, context.nowMs - freshOf(context)));
+    const { untilMs = Infinity } = timed;
+    return context.nowMs < untilMs ? timed : cleanLists(context, untilMs - 1);
   },
 };
 
@@ -234,17 +230,27 @@ function relapse(context: Context): Relapse | undefined {
   const offeredAtMs = offeredAt(journal, "clean") ?? 0;
   const isDeleting = offeredAtMs >= stoppedAtMs;
   const running = answering(context, Math.max(stoppedAtMs, offeredAtMs));
-  return running.length === 0 || (!isDeleting && nowMs < stoppedAtMs + STOPPING_MS_MAX)
+  const mayStillBeStopping = !isDeleting && nowMs < stoppedAtMs + STOPPING_MS_MAX;
+  return running.length === 0 || mayStillBeStopping
     ? undefined
     : {
         backTo: "stopAll",
-        reason: msg`${memberNames(running)} still runs. It would send the duplicate names to all others again.`,
+        reason: msg`${memberNames(running)} still ${running.length}{runs|run}, and would send the duplicate names to all others again.`,
       };
 }
 
 export function lanWanRunbook(runbookCase: RunbookCase): Runbook {
   return {
-    steps: [freeze, evidence(runbookCase), stopAll, clean, startServers, startClients, guard, lanWanWatch],
+    steps: [
+      freeze,
+      evidence(runbookCase),
+      stopAll,
+      clean,
+      startServers,
+      startClients,
+      correctJoin,
+      lanWanWatch,
+    ],
     relapse,
   };
 }
