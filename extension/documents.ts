@@ -73,7 +73,7 @@ interface FileToWrite extends Pick<MadeFile, "name" | "text"> {
   readonly replaces?: string | undefined;
 }
 
-/** Writes all files or none, and throws rather than replace one that the caller didn't expect. */
+/** Throws rather than replace a file that the caller didn't expect. On a local disk, writes all files or none. */
 export async function writeInFolder(folder: vscode.Uri, files: readonly FileToWrite[]): Promise<void> {
   const located = files.map((file) => ({ ...file, uri: vscode.Uri.joinPath(folder, file.name) }));
   if (folder.scheme !== "file") {

@@ -4,5 +4,6 @@ import { editorWords } from "../engine/view/commandWords.ts";
 import { setBundle } from "../webview/l10n.ts";
 
 const { bundle = {} } = vscode.l10n;
+// Set twice, because `editorWords` translates with the first bundle.
 setBundle(bundle);
 setBundle({ ...bundle, ...editorWords() });

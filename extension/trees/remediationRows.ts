@@ -81,7 +81,7 @@ export function ruleSetRow(set: RuleSetRecord, nowMs: number): TreeRow {
   };
 }
 
-/** A verification says nothing about later times, so it has its own. */
+/** Shows when the rules were verified, because they may have changed since. */
 function stateText({ folder, isolation }: RuleSetRecord, nowMs: number): string {
   if (isolation === undefined) return folder === "" ? t`draft` : t`exported`;
   const { blocked, pairs, isConfirmed, atMs } = isolation;

@@ -75,27 +75,21 @@ export function sideOptions(
 }
 
 /**
- * What typed text can mean, each with its members. While side A is typed, `a` is undefined and all others are
- * side B. `typed` is undefined while the text is empty or invalid.
+ * The option for the text typed so far, unless a side would be empty. `a` is undefined until side A is chosen,
+ * and `typed` while the text is empty or invalid.
  */
 export function typedOptions(
   { members }: Roster,
   typed: SideRule | undefined,
   a?: SideRule,
 ): Omit<SideOption, "description">[] {
-  const againstRest = (side: SideRule): SidesRule => ({ a: side, b: REST, rest: "b", apart: [] });
-  const candidates = [
-    ...(typed === undefined
-      ? []
-      : [{ label: typed.name, sides: a === undefined ? againstRest(typed) : { a, b: typed, apart: [] } }]),
-    ...(a === undefined || typed !== undefined
-      ? []
-      : [{ label: t`All other members`, sides: againstRest(a) }]),
-  ];
-  return candidates.flatMap((option) => {
-    const split = splitMembers(members, option.sides);
-    return split.a.length === 0 || split.b.length === 0 ? [] : [{ ...option, detail: splitText(split) }];
-  });
+  const first = a ?? typed;
+  if (first === undefined) return [];
+  const sides: SidesRule =
+    a && typed ? { a, b: typed, apart: [] } : { a: first, b: REST, rest: "b", apart: [] };
+  const split = splitMembers(members, sides);
+  if (split.a.length === 0 || split.b.length === 0) return [];
+  return [{ label: typed?.name ?? t`All other members`, sides, detail: splitText(split) }];
 }
 
 const REST = membersAgainstRest("", []).a;

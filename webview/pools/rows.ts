@@ -23,7 +23,7 @@ export function nextStepOf({ reasons: [reason] }: PoolStatus): {
   return { label: reason?.finding === undefined ? t`Open` : t`Show Findings`, page: "overview" };
 }
 
-/** The heading: the worst that is so, in one sentence. Test clusters count only if there is no other pool. */
+/** The heading: the worst state of any pool. Test clusters count only if there is no other pool. */
 export function summaryOf(all: readonly PoolStatus[]): string {
   if (all.length === 0) return t`No pool is observed`;
   const pools = all.every(({ isTest }) => isTest) ? all : all.filter(({ isTest }) => !isTest);

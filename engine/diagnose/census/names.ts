@@ -9,8 +9,8 @@ const AGENT_ROLE = /^(?:consul|nomad|serf|agent|node|host|server|srv|svr|master|
 const RING_ROLE = /^(?:ingester|distributor|compactor|querier|query|ruler|store|index|read|write|backend)$/;
 
 /**
- * The words of a name that could name a cluster: `prod` of `prod-consul-01`. A number counts hosts in the
- * last word (`blue1`), but clusters in an earlier one (`env1-web-2`).
+ * The words of a name that could name a cluster: `prod` of `prod-consul-01`. Digits are dropped from the last
+ * word, where they number hosts (`blue1`), and kept in earlier ones (`env1-web-2`).
  */
 export function stemWords(name: string): string[] {
   const words = splitWords(hostOf(name));
@@ -21,27 +21,40 @@ export function stemWords(name: string): string[] {
     .filter((word) => /^[a-z]+\d{0,2}$/.test(word) && !AGENT_ROLE.test(word));
 }
 
-const SIDE_ROLE =
+const OTHER_RING_ROLE =
   /^(?:alertmanager|generator|exporter|scheduler|gateway|builder|planner|worker|manager|limits)$/;
 
-/** A member of a ring whose name has no role runs all of them. */
+/** Whether the name includes a role of a ring. A member without one runs all roles. */
 export function hasRingRole({ name }: { readonly name: string }): boolean {
-  return splitWords(name).some((word) => RING_ROLE.test(word) || SIDE_ROLE.test(word));
+  return splitWords(name).some((word) => RING_ROLE.test(word) || OTHER_RING_ROLE.test(word));
 }
 
 function splitWords(name: string): string[] {
   return name.toLowerCase().split(/[^a-z\d]+/);
 }
 
-/** Each group is named for one environment, and has its other spellings. */
-const ENVIRONMENT =
-  /^(?:(?:(?<dev>dev(?:el(?:op(?:ment)?)?)?)|(?<test>tst|test(?:ing)?)|(?<uat>uat|acc(?:eptance)?)|(?<int>int(?:egration)?)|(?<stage>stg|stag(?:e|ing)?)|(?<preprod>preprod(?:uction)?)|(?<prod>prd|prod(?:uction)?|live)|(?<sandbox>sandbox|sbx)|(?<perf>perf|loadtest)|(?<qa>qa)|(?<demo>demo)|(?<lab>lab))\d*|env\d+)$/;
+/** The spellings of each environment, the usual one first. */
+const ENVIRONMENTS = [
+  ["dev", "devel", "develop", "development"],
+  ["test", "tst", "testing"],
+  ["uat", "acc", "acceptance"],
+  ["int", "integration"],
+  ["stage", "stg", "stag", "staging"],
+  ["preprod", "preproduction"],
+  ["prod", "prd", "production", "live"],
+  ["sandbox", "sbx"],
+  ["perf", "loadtest"],
+  ["qa"],
+  ["demo"],
+  ["lab"],
+];
 
 /** `prod` of `production-consul-1`; "" if the name has no word for an environment, or several. */
 export function environmentOf(name: string): string {
   const found = splitWords(name).flatMap((word) => {
-    const groups = ENVIRONMENT.exec(word)?.groups;
-    return groups ? (Object.keys(groups).find((each) => groups[each] !== undefined) ?? word) : [];
+    if (/^env\d+$/.test(word)) return word;
+    const [, letters = ""] = /^([a-z]+)\d*$/.exec(word) ?? [];
+    return ENVIRONMENTS.find((spellings) => spellings.includes(letters))?.[0] ?? [];
   });
   return new Set(found).size === 1 ? (found[0] ?? "") : "";
 }

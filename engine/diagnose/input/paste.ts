@@ -39,7 +39,7 @@ export function readPaste(text: string, from: string): Paste {
 
 /** Only a text longer than any paste is split, so the stages see all of a paste together. */
 const FIRST_PART_CHARS = 2_000_000;
-/** The lines of a small part are garbage before the collector has to move them. */
+/** Small parts keep garbage collection cheap. */
 const PART_CHARS = 60_000;
 /** Most characters of a text that is no log, which is read as a whole. */
 const WHOLE_CHARS_MAX = 256_000_000;

@@ -39,7 +39,7 @@ export function askMembers(program: ProductId): Ask {
   return { command: "lanekeeper check-pool HOST:7946", where: "" };
 }
 
-/** The commands that show a program's members, Raft and log. The first stands in for those it lacks. */
+/** The commands that show a program's members, Raft and log. Without Raft, all three show the members. */
 export function askFor(program: ProductId): Readonly<Record<"members" | "raft" | "log", Ask>> {
   const members = { ...askMembers(program), where: "" };
   if (!hasRaft(program)) return { members, raft: members, log: members };
@@ -75,7 +75,7 @@ export const RUN = {
   lanes: msg`name each pool by a datacenter, an IP range, or names, such as \`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE\``,
 } as const;
 
-/** One of these, or a check with the names of its case. */
+/** A key of `RUN`, or a sentence that was written for one finding. */
 export type Confirmation = keyof typeof RUN | Sentence;
 
 export function checkText(check: Confirmation, program: ProductId): Sentence {
@@ -83,13 +83,13 @@ export function checkText(check: Confirmation, program: ProductId): Sentence {
   return typeof words === "function" ? words(program) : words;
 }
 
-/** As JSON and views have them. */
+/** Joins the checks into one message, for JSON and views. */
 export function checksText(checks: readonly Confirmation[], program: ProductId): Message {
   const [first, ...others] = checks.map((check) => checkText(check, program));
   return first === undefined ? "" : others.reduce((before, next) => msg`${before}; and ${next}`, first);
 }
 
-/** An agent that has just started wasn't in another pool. Empty if the newcomers weren't seen arriving. */
+/** Asks when the first newcomer started: a new agent wasn't in another pool. Empty if its arrival wasn't seen. */
 export function askStartTime(product: Product, [first]: readonly Member[]): Confirmation[] {
   if (first?.firstSeenMs === undefined) return [];
   return [
@@ -104,7 +104,7 @@ export const CHECKED_BY: Readonly<Partial<Record<FirstStep, Confirmation>>> = {
   readRings: "members",
 };
 
-/** Detectors name the checks for Consul and Serf. Where these don't apply, the members say most. */
+/** Replaces a check that doesn't apply to Nomad or to rings with a look at the member list. */
 export function checkFor(program: ProductId, kind: FindingKind, check: Confirmation): Confirmation {
   const isReplaced = isRing({ program })
     ? kind === "one-sided" || kind === "nameConflict" || check === "oneList"

@@ -33,7 +33,7 @@ export interface Gap {
   /** The line that it is about, and what the catalog says to do. */
   readonly evidence?: Message;
   readonly todo?: Message;
-  /** It is no sign of trouble: the text merely doesn't show every member. Any other gap says more. */
+  /** Set if the text merely doesn't show every member. Other gaps are more important. */
   readonly isExcerpt?: true;
 }
 
@@ -137,13 +137,14 @@ export function* missingList(given: Case): Generator<Gap> {
   yield { what, ask: askFor(program).members };
 }
 
-/** A ring's page calls a crashed instance active for minutes, and can't show whether a start will end. */
+/** Ring instances that are inactive or not in the pool. A ring's page shows crashed ones as active for minutes. */
 export function* idleInstances({ pools }: Case): Generator<Gap> {
   const members = pools.flatMap(({ ring, present }) => (ring === "members" ? present : []));
   const running = new Set(members.flatMap(({ name, ip }) => [hostOf(name), ip]));
   const isIdle = (one: Member): boolean =>
     isOutOfRing(one) || !(running.has(one.name) || running.has(one.ip));
-  for (const { from, ring, present } of members.length === 0 ? [] : pools) {
+  if (members.length === 0) return;
+  for (const { from, ring, present } of pools) {
     const idle = ring === "instances" ? present.filter(isIdle) : [];
     if (idle.length > 0)
       yield {
@@ -171,7 +172,7 @@ export function* incompleteLists(given: Case): Generator<Gap> {
     const most = Math.max(...lists.map(({ members }) => members.length));
     if (lists.length > 0 && most < all)
       yield {
-        what: msg`${from}: the agent knows ${all} members, but lists ${most}. ACLs hide the others from this token.`,
+        what: msg`${from}: the agent knows ${all} members, but lists ${most}. ACLs may hide the others from this token.`,
         ask: ASK.allMembers,
       };
   }
@@ -201,7 +202,7 @@ export function* incompleteLists(given: Case): Generator<Gap> {
   }
 }
 
-/** A table whose column of roles wasn't understood shows no servers either. */
+/** Whether a whole LAN list of Consul shows no server, if only because its column of roles wasn't understood. */
 function lacksServers({ kind, isPartial, isLoose, members }: Pool): boolean {
   const isWhole = kind === "members consul lan" && !isPartial && !isLoose;
   return (
@@ -229,12 +230,8 @@ function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
     return msg`${pool.from} has ${namesOf(missing)}, and ${other.from} doesn't. They may be new, or another cluster.`;
   const replaced = pool.present.filter(({ name, ip, agent }) => {
     const twin = membersByName(other).get(name);
-    return (
-      twin !== undefined &&
-      twin.ip !== ip &&
-      ![agent.nodeId, ""].includes(twin.agent.nodeId) &&
-      agent.nodeId !== ""
-    );
+    if (twin === undefined || twin.ip === ip) return false;
+    return agent.nodeId !== "" && twin.agent.nodeId !== "" && agent.nodeId !== twin.agent.nodeId;
   });
   if (replaced.length > 0)
     return msg`${pool.from} and ${other.from} have ${namesOf(replaced)} with different node IDs. That may be a replacement, or two agents with one name.`;

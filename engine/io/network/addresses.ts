@@ -2,6 +2,7 @@
 import { createSocket } from "node:dgram";
 import { lookup } from "node:dns/promises";
 import { createServer } from "node:net";
+import { once } from "node:events";
 import { networkInterfaces } from "node:os";
 import { formatAddress, parseIp, type Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -80,10 +81,8 @@ export class SeedName {
 export async function addressTowards({ ip, port }: Address): Promise<string> {
   const socket = createSocket(ip.includes(":") ? "udp6" : "udp4");
   try {
-    await new Promise<void>((resolve, reject) => {
-      socket.once("error", reject);
-      socket.connect(port, ip, () => resolve());
-    });
+    socket.connect(port, ip);
+    await once(socket, "connect");
     const own = parseIp(socket.address().address);
     return own.ok ? own.value : "";
   } finally {

@@ -87,7 +87,7 @@ export class RunbookDriver implements Context {
     return { journal, seen, nowMs, status, answers, needsPerson };
   }
 
-  /** Stores what agents answered. What the `asked` addresses gave earlier is dropped, even if they are silent. */
+  /** Stores new readings. Drops earlier readings of the `asked` addresses, even those that didn't answer now. */
   remember(readings: readonly SourceReading[], asked: readonly string[] = []): void {
     this.current = rememberReadings(forgetSources(this.current, asked), readings);
     this.fresh.push(...readings.map(({ seen }) => seen));
@@ -139,8 +139,8 @@ export class RunbookDriver implements Context {
     const { status, answers } = this.state();
     if (status.current?.id !== step || !answers.includes(answer)) return false;
     if (answer === "firewall") {
-      const [reason = t`The side that would leave is federated.`] =
-        status.check.confirm === undefined ? status.check.missing : [];
+      const obstacle = status.check.confirm === undefined ? status.check.missing[0] : undefined;
+      const reason = obstacle ?? t`The side that would leave is federated.`;
       this.continueAs({ ...this.current.case, firewallReason: textOf(reason) });
     } else this.record({ step: status.current.id, what: answer });
     return true;
@@ -168,8 +168,8 @@ export class RunbookDriver implements Context {
   }
 
   /**
-   * Those of the commands that were shown which the latest readings still allow. Showing commands holds them
-   * back until the next reading, so they are judged as if this step had shown none.
+   * The shown commands that the latest readings still allow. Ignores that this step has offered them, which would
+   * hide them until the next reading.
    */
   stillAllowed(shown: readonly ShownCommands[]): AllowedCommands[] {
     if (shown.length === 0) return [];
@@ -205,7 +205,7 @@ export class RunbookDriver implements Context {
     this.isAnswered = true;
   }
 
-  /** Nothing is blocked or stopped yet, so another runbook can take over. Only the removed joins carry over. */
+  /** Switches to another runbook, before anything is blocked or stopped. Only the step `freeze` stays done. */
   private continueAs(runbookCase: RunbookCase): void {
     const { freeze } = this.current.verified;
     const verified = freeze === undefined ? {} : { freeze };

@@ -47,7 +47,7 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
   if (problem !== undefined) {
     const alarm = textOf(problem.reason);
     if (problem.backTo !== undefined) return reopenStep(next, problem.backTo, alarm, nowMs);
-    if (!isConfirmed({ journal: next, seen, nowMs }))
+    if (!isProblemSeenAgain({ journal: next, seen, nowMs }))
       return { ...next, doubt: { sinceMs: next.doubt?.sinceMs ?? nowMs, reason: alarm } };
     return next.alarm === alarm ? next : addToLog({ ...next, alarm, doubt: undefined }, nowMs, alarm);
   }
@@ -70,7 +70,7 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
 const SECOND_READING_MS = 10_000;
 
 /** Whether the problem is also in readings that were taken well after the first one that showed it. */
-function isConfirmed({ journal, seen, nowMs }: Context): boolean {
+function isProblemSeenAgain({ journal, seen, nowMs }: Context): boolean {
   if (journal.alarm !== "") return true;
   const isLater = ({ atMs }: { readonly atMs: number }): boolean =>
     atMs >= (journal.doubt?.sinceMs ?? Infinity) + SECOND_READING_MS;
@@ -85,9 +85,8 @@ function isConfirmed({ journal, seen, nowMs }: Context): boolean {
 const OPENING_READING_MS_MAX = 300_000;
 
 /**
- * A step counts the readings that are newer than its start. It starts just before those that closed the step
- * before it, so that they needn't be repeated, but never before the last time that somebody may have changed
- * the pool.
+ * The start time of the next step, which counts only newer readings. It is backdated so that the readings that
+ * closed this step count again, but never to before the last time that somebody may have changed the pool.
  */
 function nextStepSinceMs({ journal, seen, nowMs }: Context): number {
   const earliestMs = Math.max(journal.stepSinceMs, lastChangeMs(journal), nowMs - OPENING_READING_MS_MAX);
@@ -169,7 +168,7 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
   const current = currentStep(journal);
   const context: Context = { journal, seen, nowMs };
   const problem = relapse(context);
-  const isCertain = problem !== undefined && (problem.backTo !== undefined || isConfirmed(context));
+  const isCertain = problem !== undefined && (problem.backTo !== undefined || isProblemSeenAgain(context));
   const alarm = isCertain ? textOf(problem.reason) : journal.alarm;
   const doubt = alarm === "" ? (problem?.reason ?? journal.doubt?.reason) : undefined;
   const progress = steps.map((step): StepProgress => ({

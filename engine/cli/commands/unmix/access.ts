@@ -49,8 +49,8 @@ export function confirmedTunnels(journal: Journal): string[] {
 }
 
 /**
- * What stays of the confirmed record when another way is typed. Loopback is another machine through another
- * bastion, and a token is for the installation that it was given with: neither may go elsewhere.
+ * The remembered options that still apply. A new `--via` drops loopback addresses, which would now mean another
+ * machine. A new Kubernetes target or context drops the tokens, which were given for another installation.
  */
 function keptAccess(
   journal: Journal,
@@ -90,6 +90,7 @@ export async function poolRequests(
     ...listOf(rpc).map((at) => attachRequest(undefined, { ...shared, rpc: at })),
     ...[kube].flat().map((target, at) => {
       const { tokenFile: _token, via: _via, ...others } = shared;
+      // The first `--kube` uses `--token-file`, and the second `--token-file-b`.
       const tokenFile = [shared.tokenFile, tokenFileB][at];
       return attachRequest(undefined, {
         ...others,
@@ -136,10 +137,10 @@ export async function typedAccess(gossip: readonly string[], options: AccessOpti
   for (const field of TEXT_FIELDS) if (options[field] !== undefined) access[field] = options[field];
   for (const field of FILE_FIELDS) {
     const file = options[field];
-    // What names no file may be the secret itself.
+    // Store only paths that exist: the user may have typed the secret instead of a path.
     if (file !== undefined && !isStream(file) && existsSync(file)) access[field] = path.resolve(file);
   }
-  // Without the variables that name secrets, no file is read here.
+  // Pass on only the variables with addresses, so that no token file is read.
   const { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR } = process.env;
   const environment = { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR };
   for (const field of ["http", "rpc"] as const) {

@@ -1,6 +1,6 @@
 /**
- * Decides from the servers' reports which side stays, and from which file the other side is restored. A side
- * stays if all its servers hold its own data, and all but read replicas vote; if both do, the leader's.
+ * Decides from the servers' reports which side stays, and from which file the other side is restored. A side can stay
+ * if each of its servers holds that side's data, and is a voter or a read replica. If both can, the leader's side stays.
  */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
@@ -115,7 +115,7 @@ class Sides {
     if (without.length > 0)
       return msg`The data of ${this.names[side]} wasn't found in a new snapshot of ${this.namesOf(without)}.`;
     // A server whose log has stalled keeps an old configuration, in which the leader doesn't vote.
-    const following = reports.filter(({ peers }) => peers.some(({ leader, voter }) => leader && voter));
+    const following = reports.filter(hasVotingLeader);
     const hasItsPlace = ({ agent }: Report): boolean =>
       following.every(({ peers }) =>
         peers.some(({ id, voter }) => id === agent && (voter || this.replicas.includes(agent))),
@@ -137,11 +137,9 @@ class Sides {
     );
     if (regions.length > 0)
       return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(clusterName))])}.`;
-    // It must run until Raft has removed it, and could elect itself meanwhile.
+    // A leaving server must run until Raft has removed it, and could elect itself meanwhile.
     const isOneOnOne = SIDES.every((each) => this.voters(each).length === 1);
-    const hasOwnRaft = this.of(side).some(
-      ({ isRefused, peers }) => !isRefused && !peers.some(({ leader, voter }) => leader && voter),
-    );
+    const hasOwnRaft = this.of(side).some((report) => !report.isRefused && !hasVotingLeader(report));
     return isOneOnOne && hasOwnRaft
       ? msg`The server of ${this.names[side]} kept a Raft of its own, and could overwrite the other side while it leaves.`
       : undefined;
@@ -152,7 +150,7 @@ class Sides {
     const other = otherSide(side);
     return this.of(side)
       .flatMap(({ agent, files }) => files.map((file) => ({ ...file, agent })))
-      .filter(({ marks, servers }) => marks.includes(side) && servers.join() !== other)
+      .filter(({ marks, servers }) => marks.includes(side) && !isOnly(servers, other))
       .map((file) => ({
         ...file,
         isClean: !file.isCurrent && ![...file.marks, ...file.servers].includes(other),
@@ -179,21 +177,28 @@ class Sides {
     return runningVoters(this.journal, side, this.replicas);
   }
 
-  /** A leader overwrites one side, never both. */
+  /** Whether a snapshot of this side has only the other side's mark. A merge can't do that to both sides. */
   private hasOnlyOtherMark(side: SideKey): boolean {
     return this.of(side).some(({ files }) =>
-      files.some(({ marks, servers }) => marks.join() === otherSide(side) && servers.includes(side)),
+      files.some(({ marks, servers }) => isOnly(marks, otherSide(side)) && servers.includes(side)),
     );
   }
 
   /** The side's servers in the leader's Raft, in the order of `list-peers`. */
   private peersOn(side: SideKey): CaseMember[] {
-    const { peers = [] } =
-      this.reports.find((report) => report.peers.some(({ leader, voter }) => leader && voter)) ?? {};
+    const { peers = [] } = this.reports.find(hasVotingLeader) ?? {};
     return peers.flatMap(({ id = -1 }) => this.members[id] ?? []).filter((member) => member.side === side);
   }
 
   private namesOf(reports: readonly Report[]): Message {
     return memberNames(reports.flatMap(({ agent }) => this.members[agent] ?? []));
   }
+}
+
+function hasVotingLeader({ peers }: Report): boolean {
+  return peers.some(({ leader, voter }) => leader && voter);
+}
+
+function isOnly(sides: readonly SideKey[], side: SideKey): boolean {
+  return sides.length === 1 && sides[0] === side;
 }
