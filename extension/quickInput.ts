@@ -33,9 +33,8 @@ export interface StepFrame {
 }
 
 /**
- * Runs the steps in order; the user can go back, and an answer can change the steps after it. False if the
- * user cancelled. `first`: the answers before this step are known, and their steps appear only if the user
- * goes back.
+ * Runs the steps in order, and returns false if the user cancelled. The user can go back, and an answer can change
+ * later steps. Starts at index `first`; earlier steps are already answered and appear only on going back.
  */
 export async function runSteps(
   title: string,
@@ -70,7 +69,7 @@ export function pickStep<T extends vscode.QuickPickItem>(
   });
 }
 
-/** Asks for one of the items that the typed text gives; the first is active. */
+/** Asks for one item from a list that is rebuilt as the user types. The first item is active. */
 export function typedPickStep<T extends vscode.QuickPickItem>(
   frame: StepFrame,
   options: {
@@ -207,7 +206,7 @@ export function cancellable<T>(
   );
 }
 
-/** A notification turns `[text](command:…)` into a link, and the text has names from the network. */
+/** Breaks link syntax: notifications render `[text](command:…)` as a link, and names come from the network. */
 export function withoutLinks(text: string): string {
   return text.replaceAll("](", "] (");
 }

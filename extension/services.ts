@@ -37,7 +37,7 @@ export function createServices(context: vscode.ExtensionContext) {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },
     /** The path of the command line. */
     program: script("lanekeeper.mjs"),
-    /** `npm start` names it. In a desktop window, the storage has a scheme of its own, but it is on disk too. */
+    /** `npm start` sets LANEKEEPER_DEMO. On desktop, global storage has its own URI scheme, but is still on disk. */
     demoFolder: vscode.Uri.file(
       process.env["LANEKEEPER_DEMO"] ??
         vscode.Uri.joinPath(context.globalStorageUri, "lanekeeper-demo").fsPath,

@@ -74,7 +74,8 @@ function poolText(pool: PoolStatus): string {
 }
 
 /**
- * VS Code gives a command with arguments a new id each time it is set, and a click on the old one is lost.
+ * Sets the command only if it changed. VS Code gives a command with arguments a new id each time it is set, and a click
+ * on the old id is lost.
  */
 export function setCommand(item: vscode.StatusBarItem, command: vscode.Command | string): void {
   if (JSON.stringify(item.command) !== JSON.stringify(command)) item.command = command;

@@ -7,8 +7,8 @@ import type { Memento } from "vscode";
 import { t } from "../webview/l10n.ts";
 
 /**
- * The version of every value. The first value that changes its format gets a number of its own, and `get`
- * converts the old one.
+ * The format version of all values. When a value's format changes, give it its own version number, and convert the old
+ * format in `get`.
  */
 const VERSION = 1;
 const VERSIONS = "lanekeeper.versions";

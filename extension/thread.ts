@@ -3,7 +3,7 @@ import { Worker, type WorkerOptions } from "node:worker_threads";
 import { createBirpc, type BirpcReturn } from "birpc";
 import { t, getBundle } from "../webview/l10n.ts";
 
-/** What birpc posts has no `kind`. */
+/** Commands and replies have a `kind`, which distinguishes them from birpc's messages. */
 interface Tagged {
   readonly kind: string;
 }

@@ -45,7 +45,7 @@
   /** The pages on which the filter has an effect. */
   const FILTERED: readonly Page[] = ["overview", "members", "timeline"];
 
-  /** The pages that show the whole cluster. The others are about the pool alone, or find the rest themselves. */
+  /** The pages that get the whole cluster's view. The others show only this pool, or read the cluster themselves. */
   const WHOLE: readonly Page[] = ["members", "timeline"];
 
   let isHelpShown = $state(false);
@@ -55,7 +55,7 @@
   const page = $derived(dashboard.page ?? "overview");
   const view = $derived(dashboard.isDamaged ? undefined : dashboard.whole?.view);
 
-  /** Of the moment that is shown, so also of a recording. */
+  /** The status at the moment that is shown, which may be in a recording. */
   const status = $derived.by(() => {
     if (view === undefined) return undefined;
     const { id, name, environment } = view.info;
@@ -82,7 +82,7 @@
   function onWindowKey(event: KeyboardEvent): void {
     if (event.key === "Escape" && !isHelpShown) return selection.clear();
     const act = actionForKey(event, arePlainKeysOn);
-    // A recording's time bar plays and pauses.
+    // "pause" is handled by the recording's time bar.
     if (act === undefined || act === "pause" || isHelpShown) return;
     event.preventDefault();
     ACTS[act]();

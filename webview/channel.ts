@@ -93,7 +93,7 @@ export function decodeView(posted: PostedView): PoolView {
   };
 }
 
-/** Of the bytes of all typed arrays in a value, in their order. */
+/** A checksum over the bytes of all typed arrays in `value`, in order. */
 export function checksumOf(value: unknown, before = 0): number {
   if (typeof value !== "object" || value === null) return before;
   let sum = before;
@@ -130,10 +130,7 @@ export class PageChannel {
     }) as Answered<K>;
   }
 
-  /**
-   * Takes what the page's host sends. Any site that has opened this page can post to it too, but from another
-   * origin.
-   */
+  /** Handles a message from the page's host. Ignores other origins: any site that opened this page can post to it. */
   receive({ data, origin }: { readonly data: unknown; readonly origin: string }, ownOrigin: string): void {
     // A message that a script of the page dispatches has no origin.
     if (origin !== "" && origin !== ownOrigin) return;

@@ -339,7 +339,7 @@ export interface RequestMessage {
 
 /** To the page: a push, or the answer to a numbered request. */
 export type FromExtension =
-  /** `checksum`: of the typed arrays in `push`, where they travel apart from its JSON, as in VS Code. */
+  /** `checksum` covers the typed arrays in `push`, if they are sent separately from its JSON, as in VS Code. */
   | { readonly kind: "push"; readonly push: PostedPush; readonly checksum?: number }
   | { readonly kind: "reply"; readonly id: number; readonly result: unknown }
   | { readonly kind: "error"; readonly id: number; readonly message: string };

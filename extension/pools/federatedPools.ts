@@ -1,6 +1,6 @@
 /**
- * Observes along with a Consul pool its WAN pool and the LAN pools of the other datacenters, with the same key and
- * within the same IP ranges. Each is listed once it has answered. No VS Code here.
+ * For each observed Consul pool, also observes its WAN pool and the LAN pools of the other datacenters, using the same
+ * key and IP ranges. Each is listed once it has answered. No VS Code here.
  */
 import {
   areLinked,
@@ -20,10 +20,10 @@ import type { PoolMemories } from "./poolMemories.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
 
-/** After each server was tried once, one is tried this often. */
+/** The pause between attempts, once every server has been tried. */
 const RETRY_MS = 60_000;
 
-/** A pool that belongs to the cluster of a named one. */
+/** A pool to observe because it is in the same cluster as a pool that the user named. */
 interface Wanted {
   readonly pool: KnownPool;
   readonly addresses: readonly { readonly ip: string; readonly port: number }[];
@@ -34,7 +34,7 @@ interface Search {
   readonly named: PoolSession;
   wanted: Wanted;
   tries: number;
-  /** Infinity while a server is being asked, and once only the user can help. */
+  /** When to try next. Infinity while a request is pending, and after a problem that only the user can fix. */
   dueAtMs: number;
   session?: PoolSession | undefined;
   problem?: Pick<PoolProblem, "message" | "advice"> | undefined;
@@ -76,7 +76,10 @@ export class FederatedPools {
     }
   }
 
-  /** Why pools of its cluster aren't read. A datacenter outside the ranges has its offer to include it instead. */
+  /**
+   * Explains why pools of this cluster aren't read. Skips datacenters outside the allowed IP ranges, because the UI
+   * offers to include them instead.
+   */
   notesOn(named: PoolSession): string[] {
     return [...this.searches.values()]
       .filter((search) => search.named === named && this.readersOf(search.wanted).length === 0)
@@ -94,7 +97,10 @@ export class FederatedPools {
       });
   }
 
-  /** Without a view, the WAN pool may still be remembered, and then shows what has become of this datacenter. */
+  /**
+   * The pools to observe along with this one. Includes the WAN pool even if this pool doesn't answer: its members may
+   * be remembered, and it shows what happened to this datacenter.
+   */
   private wantedBy({ pool, view, problem }: PoolSession): Wanted[] {
     if (view === undefined && problem === undefined) return [];
     const wan: Wanted = {
@@ -113,7 +119,7 @@ export class FederatedPools {
     return [...own, ...lans];
   }
 
-  /** An API shows no suspicions, so it doesn't replace a guest. */
+  /** The sessions that already read the wanted pool. An API can't replace a guest, because it shows no suspicions. */
   private readersOf({ pool, fits }: Wanted): PoolSession[] {
     return this.sessions
       .list()
@@ -156,7 +162,7 @@ export class FederatedPools {
       search.problem = undefined;
       session.onUpdate(({ kind }) => kind === "ended" && (search.dueAtMs = retryLater()));
       this.sessions.adopt(session);
-      // The listeners that it has now have missed its first view.
+      // Request another snapshot: the listeners that were just added missed the first one.
       return session.worker.send({ kind: "snapshot" });
     }
     search.problem =

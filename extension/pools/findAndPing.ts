@@ -104,7 +104,7 @@ async function ask(session: PoolSession, probe: MemberProbe): Promise<void> {
   void vscode.window.showInformationMessage(answerText(probe, answer, session.role === "followed"));
 }
 
-/** `isInCluster`: nothing is sent from outside to a test cluster, so another member of it pings. */
+/** `isInCluster`: the pool is a test cluster. Nothing is sent to it from outside, so one of its members pings. */
 function answerText(probe: MemberProbe, answer: ProbeAnswer, isInCluster: boolean): string {
   const { member } = probe;
   const helper = probe.kind === "pingFrom" ? probe.helper : undefined;

@@ -1,4 +1,4 @@
-/** Observes again, always as a guest, what was observed when the window was closed or reloaded. */
+/** Resumes observing the pools that were attached when the window was closed or reloaded, always as a guest. */
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { messageOf } from "../log.ts";
@@ -16,7 +16,7 @@ type Ranges = Readonly<Record<string, readonly string[] | undefined>>;
 export function registerLastSession({ sessions, workspaceState, log }: Services): vscode.Disposable {
   const ranges = workspaceState.get<Ranges>(RANGES, {});
   const unclaimed = new Set(workspaceState.get<readonly string[]>(ATTACHED, []));
-  /** They stay stored until they are attached, or declined, in case the window is reloaded again before that. */
+  /** Pools that are neither attached nor declined yet. They stay stored in case the window reloads again. */
   const waiting = new Set<KnownPool>();
 
   const store = (): void => {

@@ -13,9 +13,9 @@ import type { KnownPool } from "./pool.ts";
 type Route = Pick<KnownPool, "via" | "api">;
 
 interface Login {
-  /** Where workers reach it. */
+  /** The socket through which workers use this login. */
   socket(): string | undefined;
-  /** Logs in unless that is done, and resolves with the reason if it fails. */
+  /** Logs in unless already logged in. Resolves with the problem on failure. */
   open(): Promise<PoolProblem | undefined>;
   end(): void;
 }

@@ -72,7 +72,7 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
   );
 }
 
-/** The pool whose dashboard shows this one. That is known only after this pool's first answer. */
+/** The id of the main pool of this pool's cluster. Waits for the pool's first answer, which reveals the cluster. */
 async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Promise<string> {
   const session = sessions.get(poolId);
   if (session?.role !== "guest" || sessions.list().length === 1) return poolId;
@@ -81,7 +81,7 @@ async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Pro
   return statuses.get(poolId)?.partOf ?? poolId;
 }
 
-/** Begins at the old address, unless that step would drop the pool's bastion. */
+/** Asks how to observe a stuck pool. Starts at the address step, unless that step would drop the pool's bastion. */
 async function observeInstead(
   { sessions, secrets }: Services,
   stuck: KnownPool,

@@ -16,7 +16,7 @@ import type { PoolSession } from "./poolSession.ts";
 type SameAs = NonNullable<PoolStatus["sameAs"]>;
 
 export interface ObservedCluster {
-  /** The pool that stands for it, in lists and as its dashboard. */
+  /** The pool that represents the cluster in lists and on the dashboard. */
   readonly main: PoolSession;
   readonly parts: readonly PoolSession[];
   readonly sameAs: SameAs;
@@ -26,8 +26,8 @@ export interface ObservedCluster {
 
 export class ClusterFinder {
   /**
-   * By API, the pools that once didn't list its agent. If one of them does later, two clusters have merged, and
-   * one row for both would hide that.
+   * For each API, the pools that have been seen without its agent. If such a pool lists the agent later, two clusters
+   * have merged, and showing them in one row would hide that.
    */
   private readonly strangers = new WeakMap<PoolSession["observation"], Set<string>>();
 
@@ -74,7 +74,9 @@ export class ClusterFinder {
   }
 }
 
-/** The first pool of a cluster stands for it: one that the user named, a LAN pool, a guest. */
+/**
+ * Sort key for choosing a cluster's main pool: user-named pools first, then LAN before WAN, then guests before APIs.
+ */
 function precedence({ pool }: PoolSession): number {
   if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
   return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
@@ -84,7 +86,7 @@ function mayBeOne(a: KnownPool, b: KnownPool): boolean {
   return isReachedAlike(a, b) && new Set([a, b].flatMap(({ environment }) => environment ?? [])).size < 2;
 }
 
-/** The name of the test cluster that a pool is in; its id begins with that. */
+/** The name of the pool's test cluster, which is the first part of the pool's id. */
 export function testClusterOf({ role, pool }: PoolSession): string | undefined {
   return role === "followed" ? pool.id.split("/")[0] : undefined;
 }
@@ -116,7 +118,7 @@ function wholeOf(
   return main.view && own && new WholeCluster({ ...own, sameAs }, others);
 }
 
-/** APIs and the WAN pool have the answers that the user gave about the same members. */
+/** The groups declared to be one pool. APIs and the WAN pool inherit them from `main`, whose members they share. */
 export function meantIn(session: PoolSession, main: PoolSession): PoolSession["meant"] {
   return session !== main && (isApi(session) || session.pool.poolType === "wan")
     ? [...session.meant, ...main.meant]
@@ -129,10 +131,10 @@ function isSamePool({ pool, view }: PoolSession, other: PoolSession): boolean {
   return areOnePool({ name: pool.name, view }, { name: other.pool.name, view: other.view });
 }
 
-/** By pool, for as long as its number of members stays: parsing every address takes too long for each delta. */
+/** Caches `rangesLeftOut` until the member count changes: parsing every address on each delta is too slow. */
 const leftOut = new WeakMap<KnownPool, { readonly count: number; readonly ranges: readonly string[] }>();
 
-/** The IP ranges that a guest may not contact, in its own pool and in those that came with it. */
+/** The IP ranges that a guest may not contact, in its own pool and in the pools observed along with it. */
 export function rangesLeftOut({ pool, view }: PoolSession, parts: readonly PoolSession[]): readonly string[] {
   if (view?.info.attach !== "shadow" || !isNamed(pool)) return [];
   const views = [

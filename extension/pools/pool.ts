@@ -58,13 +58,13 @@ export function wanPoolOf(lan: KnownPool): KnownPool {
   return { ...lan, id: `wan-of/${lan.id}`, name, kind: "consul", poolType: "wan" };
 }
 
-/** The same for the LAN pool of another datacenter. */
+/** Like `wanPoolOf`, for the LAN pool of another datacenter. */
 export function lanPoolOf(named: KnownPool, datacenter: string): KnownPool {
   const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
   return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan" };
 }
 
-/** The id of the pool that the user named: the same, unless this one is observed along with it. */
+/** Maps an id from `wanPoolOf` or `lanPoolOf` back to the pool that the user named. Other ids are unchanged. */
 export function namedId(id: string): string {
   return id.replace(/^(wan-of|lan-of\/[^/]*)\//, "");
 }
@@ -73,7 +73,7 @@ export function isNamed({ id }: KnownPool): boolean {
   return namedId(id) === id;
 }
 
-/** Behind another bastion, the same addresses may be of other hosts. */
+/** Whether both pools have the same `via`. Behind different bastions, one address may mean different hosts. */
 export function isReachedAlike(a: KnownPool, b: KnownPool): boolean {
   return (a.via && formatVia(a.via)) === (b.via && formatVia(b.via));
 }
@@ -93,7 +93,7 @@ export interface AttachSecrets {
   readonly token: Uint8Array | undefined;
   /** Read from the files that the pool names. */
   readonly tls: TlsIdentity;
-  /** That of this window's login with ssh or kubectl. */
+  /** The socket of this window's ssh or kubectl login. */
   readonly socket?: string | undefined;
 }
 

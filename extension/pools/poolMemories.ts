@@ -23,7 +23,7 @@ export class PoolMemories {
     void this.memento.update(MEMORIES, [[pool.id, memory], ...others].slice(0, POOLS_MAX));
   }
 
-  /** Also the pools that were read along with it. */
+  /** Forgets the pool, and the pools that were observed along with it. */
   async forget(poolId: string): Promise<void> {
     await this.memento.update(
       MEMORIES,

@@ -1,7 +1,4 @@
-/**
- * Chooses the pool for a command: the clicked row's, the focused one, the only one, or the one that the user
- * picks.
- */
+/** Chooses the pool for a command: the clicked row's, the focused one, the only one, or the user's pick. */
 import type * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
@@ -14,7 +11,10 @@ export interface PoolArgument {
   readonly poolId: string;
 }
 
-/** `inFront`: id of the pool whose dashboard has the focus. A WAN pool that isn't offered means its LAN pool. */
+/**
+ * `inFront` is the id of the pool whose dashboard has the focus. A WAN pool that isn't in `pools` resolves to the LAN
+ * pool that it is observed along with.
+ */
 export async function choosePool(
   pools: readonly KnownPool[],
   about: PoolArgument | undefined,

@@ -46,9 +46,7 @@ export interface WorkerPort {
 /** How long a guest may take to detach before its thread is killed, ms. */
 const DETACH_MS_MAX = 3_000;
 
-/**
- * Each pool has its own thread, so pools share nothing. `onEnd` has a reason if the thread ended by itself.
- */
+/** Starts one thread per pool, so pools share nothing. `onEnd` gets a reason if the thread ended by itself. */
 export function startPoolWorker(
   script: string,
   onReply: (reply: WorkerReply) => void,
@@ -121,7 +119,7 @@ export class PoolSession {
     return this.state.kind !== "watching";
   }
 
-  /** Whether it is a guest that gets no answer, which another key or a fresh start may mend. */
+  /** Whether this is a guest that gets no answer. Another key or a restart may fix that. */
   get isStuck(): boolean {
     return (
       this.role === "guest" &&
@@ -186,7 +184,7 @@ export class PoolSession {
     return (await this.questions?.wireMessages?.(request)) ?? NOT_OBSERVED;
   }
 
-  /** A test cluster's thread outlives the session, and isn't asked after it. */
+  /** Undefined once the session has ended, even though a test cluster's thread keeps running. */
   private get questions(): WorkerPort["ask"] {
     return this.hasEnded ? undefined : this.worker.ask;
   }
@@ -232,8 +230,8 @@ export type JoinPlanAnswer =
   | { readonly ok: false; readonly problem: PoolProblem };
 
 /**
- * A worker that has queried a pool as a guest, and waits for the user's consent to join. After `drop`, it has
- * left no member in the pool.
+ * A worker that has queried a pool as a guest and waits for the user's consent to join. Calling `drop` leaves no member
+ * behind in the pool.
  */
 export class PendingJoin {
   private session: PoolSession | undefined;

@@ -99,7 +99,7 @@ export class PoolStatuses implements vscode.Disposable {
   }
 }
 
-/** A name that the user gave stays. */
+/** The cluster's display name. A name that the user chose is kept. */
 function nameOf({ main, parts, whole }: ObservedCluster): string {
   const { name } = main.pool;
   if (parts.length === 0 || whole === undefined) return name;

@@ -83,10 +83,7 @@ function versionEntryOf(kind: Kind, poolId: string): string {
 /** Sizes of AES-128, 192 and 256 keys, bytes. */
 const KEY_SIZES_BYTES: readonly number[] = [16, 24, 32];
 
-/**
- * Reads a base64 key, alone or as it was copied, in quotes or with its setting; the error never repeats what
- * was typed.
- */
+/** Parses a base64 key, which may be quoted or pasted with its setting. The error never repeats the input. */
 export function parseGossipKey(text: string): Result<Uint8Array, string> {
   const trimmed = keysIn(text)[0] ?? text.trim();
   const isBase64 = /^[A-Za-z0-9+/]+={0,2}$/.test(trimmed) && trimmed.length % 4 === 0;

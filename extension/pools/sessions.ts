@@ -112,10 +112,7 @@ export class Sessions implements vscode.Disposable {
     return this.knownPools().filter((pool) => !this.attached.has(pool.id));
   }
 
-  /**
-   * Pools that can be checked, edited and attached again, attached ones first. Test clusters are not among
-   * them.
-   */
+  /** The pools that can be checked, edited and reattached, attached ones first. Excludes test clusters. */
   ownPools(): readonly KnownPool[] {
     const attached = this.named().filter(({ role }) => role !== "followed");
     return [...attached.map(({ pool }) => pool), ...this.detachedPools()];
@@ -167,7 +164,7 @@ export class Sessions implements vscode.Disposable {
     });
   }
 
-  /** Runs an active check of the pool's health in a thread of its own, and returns the report as text. */
+  /** Runs an active check of the pool's health in a separate thread. */
   async check(
     pool: KnownPool,
     lastSeen: Extract<WorkerCommand, { kind: "check" }>["lastSeen"],
@@ -192,7 +189,7 @@ export class Sessions implements vscode.Disposable {
     });
   }
 
-  /** Starts to observe a pool as a guest; replaces an attempt that fails, but none that works. */
+  /** Starts observing a pool as a guest. Replaces a stuck or ended session, and reuses a working one. */
   attach(pool: KnownPool, continued?: PoolSession): Promise<PoolSession> {
     return this.logins.keptDuring(() => this.attachNow(pool, continued));
   }
@@ -211,9 +208,7 @@ export class Sessions implements vscode.Disposable {
     return session;
   }
 
-  /**
-   * Observes a pool for a caller that ends the session itself, with the secrets stored under `secretsId`.
-   */
+  /** Observes a pool without listing it, using the secrets stored under `secretsId`. The caller ends the session. */
   async observeUnlisted(pool: KnownPool, secretsId: string): Promise<PoolSession> {
     requireNetwork();
     return this.startSession(pool, await this.secretsOf({ ...pool, id: secretsId }));
@@ -256,7 +251,7 @@ export class Sessions implements vscode.Disposable {
     const others = session.meant.filter((each) => each.finding !== finding);
     session.meant = isMeant && sides ? [...others, { finding, sides }] : others;
     session.worker.send({ kind: "snapshot" });
-    // Not stored for a test cluster, whose next pool with this id is a different one.
+    // Don't store this for a test cluster: a later cluster may reuse the pool id.
     if (session.role !== "followed")
       await this.memento.update(MEANT, { ...this.meant(), [poolId]: session.meant });
   }

@@ -21,9 +21,7 @@ export interface ThreadPort {
 
 export type StartThread = (onReply: (reply: RecordingReply) => void) => ThreadPort;
 
-/**
- * Each recording has its own thread, whether it is written or shown. If that crashes, it replies `failed`.
- */
+/** Starts one thread per recording, for writing or playback. A crash is reported as a `failed` reply. */
 export function recordingThreads(script: string): StartThread {
   return (onReply) => {
     const thread = new Thread<RecordingCommand, RecordingReply>(script, onReply, (reason) => {
@@ -98,7 +96,7 @@ export class SessionRecording {
 
 export type RecordingUpdate = SessionUpdate | { readonly kind: "playback"; readonly playback: Playback };
 
-/** A recording with such a name opens at that moment, ms since 1970, wherever it is copied to. */
+/** A file name that makes a recording open at `atMs` (ms since 1970), even after the file is copied. */
 export function nameAtMoment(atMs: number): string {
   return `pool-at-${Math.ceil(atMs)}.lkrec`;
 }
@@ -154,7 +152,7 @@ export class RecordingInEditor {
         this.part = reply.part;
         return;
       case "jump":
-        // Listens last, so that pages get one snapshot, after the earlier events are in the session.
+        // Subscribe only after loading the earlier events, so that pages get a single snapshot.
         this.session = this.newSession(false);
         this.session.mirror.events.begin(reply.past.fromMs);
         this.session.handle({ kind: "snapshot", view: reply.view });

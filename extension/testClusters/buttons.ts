@@ -3,7 +3,7 @@ import { USUAL_TURNS, type ClusterCommand, type ClusterStatus } from "../../engi
 import { memberDatacenter, type PoolView } from "../../engine/view/view.ts";
 import { t } from "../../webview/l10n.ts";
 
-/** `view`: the pool whose dashboard has the button. Its own datacenter gets the sick member, and is joined. */
+/** `view` is the pool whose dashboard has the button. `sicken` and `merge` target a member of its datacenter. */
 export function commandOfButton(
   button: "merge" | "sicken" | "pause" | "resume" | "step" | "nextStep",
   status: Pick<ClusterStatus, "agents" | "faults"> | undefined,

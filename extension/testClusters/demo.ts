@@ -23,7 +23,7 @@ const DEMO: ClusterSpec = {
   hidesAccusers: true,
 };
 const CONFIG = "serf-cache.json";
-/** The config's longest line fits into this width, and the picture needs that one, px. */
+/** The widths needed for the config's longest line and for the picture, px. */
 const CONFIG_PX = 320;
 const PICTURE_PX = 900;
 
@@ -57,7 +57,7 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
   });
 }
 
-/** In simulated time if the addresses of the configs are taken, or if this machine has only 127.0.0.1. */
+/** Starts the cluster on loopback, or simulated if its addresses are taken or this machine has only 127.0.0.1. */
 async function startCluster({ clusters }: Services): Promise<void> {
   const start = (runs: ClusterSpec["runs"]) =>
     clusters.start({ spec: { ...DEMO, runs }, scenario: undefined });

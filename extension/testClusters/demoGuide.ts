@@ -19,7 +19,7 @@ export const EAST = `${DEMO_NAME}/lan/east`;
 const WEST = `${DEMO_NAME}/lan/west`;
 /** The member whose config is shown. */
 const JOINER = "cache-3";
-/** In slow motion, a suspicion reaches one more member about every 2 s. After a longer time, it has stopped spreading. */
+/** A suspicion has stopped spreading after this long without progress. In slow motion, a hop takes about 2 s. */
 const SPREAD_MS = 2_800;
 
 const { executeCommand } = vscode.commands;
@@ -161,7 +161,7 @@ export class DemoGuide implements vscode.Disposable {
     await cluster.send({ kind: "undo", id });
   }
 
-  /** As the finding's own button does it. */
+  /** Removes the wrong address as the finding's button does, then saves the config. */
   private async fixConfig(): Promise<void> {
     const { causes } = this.services.remediations;
     const [line] = causes.of(EAST)?.lines ?? [];
@@ -205,7 +205,7 @@ export class DemoGuide implements vscode.Disposable {
   }
 }
 
-/** Without pruning, which is optional. */
+/** The current step's actions that can be applied to the test cluster, except the optional pruning. */
 function toApply({ journal, status, shown }: OpenRunbook): OpenRunbook["status"]["actions"] {
   return [...status.actions, ...shown.map(({ action }) => action)].filter(
     (action) => canPractice(journal.case, action) && !(action.kind === "forceLeave" && action.prune),

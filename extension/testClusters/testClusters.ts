@@ -34,7 +34,7 @@ export class TestClusters implements vscode.Disposable {
     return this.ofPool(this.sessions.inFront ?? "");
   }
 
-  /** Starts one; rejects with why it does not run. */
+  /** Starts a test cluster. Rejects with the reason if it fails to start. */
   async start(start: ClusterStart): Promise<TestCluster> {
     const running = this.clusters.get(start.spec.name);
     if (running?.isRunning === true)

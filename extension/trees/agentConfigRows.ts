@@ -12,7 +12,7 @@ import { LINT_ACTIONS } from "../contributions.ts";
 import type { BaseRow } from "./treeRow.ts";
 
 export interface ConfigRow extends BaseRow<"lane" | "live" | "error" | "warning" | "file" | "unnamed"> {
-  /** Of a row that stands for a file. */
+  /** Set if the row represents a file. */
   readonly path?: string;
   /** Ids of the two lanes in a conflict: the sides for firewall rules. */
   readonly lanes?: readonly [a: string, b: string];
@@ -86,7 +86,7 @@ function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
     ...conflicts.map((conflict, index) => conflictRow(id, index, conflict)),
   ];
   return {
-    // With the id that it had without children, VS Code would keep the row collapsed.
+    // Change the id when the row gains children, or VS Code would keep it collapsed.
     id: children.length === 0 ? id : `${id}/open`,
     label: name,
     description,

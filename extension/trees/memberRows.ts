@@ -20,7 +20,7 @@ import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.t
 /** At most this many members are below one row; the dashboard has all of them. */
 export const MEMBERS_MAX = 200;
 
-/** Those that need attention come first. A suspicion moves nobody, because it comes and goes within seconds. */
+/** Members that need attention come first. Suspicions don't affect the order, because they last only seconds. */
 export function memberRows(whole: WholeCluster, rows: readonly MemberId[], parentId: string): TreeRow[] {
   const { view, own } = whole;
   const warnings = warningsOf(whole);
@@ -44,7 +44,7 @@ export function memberRows(whole: WholeCluster, rows: readonly MemberId[], paren
   ];
 }
 
-/** By member, what is held against it. A merge has a row of its own, however many members it has. */
+/** The warning text for each member. Merges are excluded, because each has a row of its own. */
 function warningsOf({ view, offWan }: WholeCluster): Map<MemberId, string> {
   const named = view.findings
     .filter((finding) => !isMerge(finding))
@@ -86,7 +86,7 @@ function looksOf(
   const word = STATE_WORDS[state];
   if (whole.pools.some((pool) => pool.view === view && pool.isStale))
     return { icon: "unknown", description: t`was ${word}` };
-  // Not its age: each refresh of a row closes its tooltip.
+  // Show a time instead of an age, which would need refreshes: each refresh closes the row's tooltip.
   if (state !== "alive")
     return {
       icon: state,

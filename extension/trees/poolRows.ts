@@ -38,7 +38,7 @@ import { memberRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
 import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.ts";
 
-/** The dashboard has all of them. */
+/** Limits for the tree only; the dashboard shows the rest. */
 const MERGES_MAX = 5;
 const DATACENTERS_MAX = 100;
 
@@ -52,13 +52,13 @@ export interface PoolFacts {
   readonly recording?: RunningFacts | undefined;
 }
 
-/** Those of the pool that stands for a cluster. */
+/** The facts of a cluster's main pool. */
 export interface MainFacts extends PoolFacts {
   readonly whole: WholeCluster | undefined;
   readonly parts: readonly PoolFacts[];
 }
 
-/** A pool that isn't observed. With the same id as when it is, VS Code would keep its row collapsed then. */
+/** The row of an unobserved pool. It has its own id, or VS Code would keep it collapsed once the pool is observed. */
 export function detachedRow(pool: KnownPool): TreeRow {
   return {
     id: `${pool.id}/detached`,
@@ -191,7 +191,7 @@ function datacenterRow(
   };
 }
 
-/** A datacenter that is a whole LAN pool has that pool's commands. One of several in a pool is a side. */
+/** The menu of a datacenter: the pool's if it is a whole LAN pool, or a side's if it is one of several in a pool. */
 function datacenterMenu({ name, view }: Datacenter, pools: readonly PoolFacts[]): string {
   const foreign = foreignDatacenters(view);
   const pool = pools.find((each) => each.view === view);

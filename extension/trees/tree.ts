@@ -11,7 +11,7 @@ interface TreeSource<Shown extends BaseRow> {
   readonly icons: Readonly<Record<Shown["icon"], Icon>>;
   /** Events after which the rows may have changed. */
   readonly changes: readonly ((listener: () => void) => vscode.Disposable)[];
-  /** What the item has besides the row's own. */
+  /** Extra properties for the row's tree item. */
   readonly item?: (row: Shown) => Partial<vscode.TreeItem>;
   /** For a tooltip that is made only when it is shown. */
   readonly tooltip?: (row: Shown) => vscode.MarkdownString | undefined;
@@ -23,11 +23,11 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
   private readonly emitter = new vscode.EventEmitter<Shown | undefined>();
   readonly onDidChangeTreeData = this.emitter.event;
   readonly view: vscode.TreeView<Shown>;
-  /** The view's own is empty while its rows are refreshed. */
+  /** A copy of `view.selection`, which is empty during a refresh. */
   selection: readonly Shown[] = [];
-  /** What VS Code last got as the rows at the top, and below each row that it has opened. */
+  /** The rows last sent to VS Code, by parent row. The top-level rows are stored under `this`. */
   private readonly sent = new WeakMap<Shown | this, readonly Shown[]>();
-  /** By the rows that VS Code has, their successors, which know the current rows below. */
+  /** Maps each row that VS Code holds to its latest version, which has the current children. */
   private readonly latest = new WeakMap<Shown, Shown>();
   private readonly clicks: Clicks;
   private readonly parts: vscode.Disposable;
@@ -94,14 +94,14 @@ export class Tree<Shown extends BaseRow> implements vscode.TreeDataProvider<Show
     return children ?? below?.() ?? [];
   }
 
-  /** A refresh closes an open tooltip. A hidden view asks for its rows only when it is shown again. */
+  /** Refreshes only what changed, because a refresh closes tooltips. A hidden view reloads when it is shown again. */
   private show(): void {
     this.source.renew?.(this.view);
     if (this.view.visible) this.refreshBelow(undefined);
     else this.refresh(undefined);
   }
 
-  /** Only once until VS Code has asked: further events would make a busy window start over. */
+  /** Fires at most once until VS Code fetches the rows: further events would make a busy window start over. */
   private refresh(parent: Shown | undefined): void {
     if (this.sent.delete(parent ?? this)) this.emitter.fire(parent);
   }
@@ -126,7 +126,7 @@ const CLICKS_MAX = 5_000;
  * click is a command of its own, without arguments.
  */
 class Clicks implements vscode.Disposable {
-  /** The one that was shown last comes last. */
+  /** Ordered from least to most recently shown. */
   private readonly commands = new Map<string, vscode.Disposable>();
 
   constructor(private readonly viewId: string) {}
@@ -162,7 +162,7 @@ function plainText({ label, description }: BaseRow, between: string): string {
 /** Between two refreshes of a view, ms. */
 const REFRESH_MS = 250;
 
-/** Runs once for all requests of the last moments, at most four times a second. */
+/** Combines a burst of requests into one run, at most four times a second. */
 export class Refresh implements vscode.Disposable {
   private timer: NodeJS.Timeout | undefined;
 

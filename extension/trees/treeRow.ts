@@ -17,7 +17,7 @@ export interface BaseRow<Icon extends string = string> {
   readonly below?: (() => readonly this[]) | undefined;
   /** What a click runs. */
   readonly click?: readonly [command: string, argument: object];
-  /** Plain text, and what a screen reader says. Without them, it is the label and the description. */
+  /** The plain-text tooltip and the screen reader's text. Both default to the label and the description. */
   readonly tooltip?: string;
   readonly ariaLabel?: string;
 }
@@ -53,7 +53,7 @@ export type RowIcon =
   | "record"
   | "recording";
 
-/** The first word of `key` says what the row is. */
+/** The part of `key` before the first slash becomes the row's `contextValue`. */
 export function plainRow(
   poolId: string,
   key: string,

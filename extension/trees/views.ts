@@ -91,7 +91,7 @@ function observedRow({ statuses, recordings }: Services, { main, parts, whole }:
   const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,
     problem,
-    // The session may have a newer one, which isn't judged yet.
+    // Use the view that the verdict is based on; the session may already have a newer one.
     view: whole?.pools.find(({ view }) => view.info.id === pool.id)?.view,
     recording: recordings.running.get(pool.id),
     status: statuses.get(pool.id),

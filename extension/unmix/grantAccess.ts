@@ -16,7 +16,7 @@ import { tokenId, type ServerApi } from "./raftReaders.ts";
 import type { OpenRunbook } from "./runbooks.ts";
 import { namesText } from "./sideOptions.ts";
 
-/** Grants what the runbook's page offers, and nothing if the page offered something else. */
+/** Grants the access that the runbook lacks. Does nothing if `kind`, which the page offered, no longer matches. */
 export async function grantAccess(services: Services, id: string, kind: string): Promise<void> {
   const { runbooks, sessions } = services;
   const runbook = await runbooks.fresh(id);
@@ -73,7 +73,7 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
     ...(runbook.isRefused ? [askToken("a"), askToken("b")] : []),
   ];
   if (!(await runSteps(t`Read Raft over HTTP`, steps)) || endpoint === undefined) return;
-  // The token of an API that is observed already stays on that API's side.
+  // Reuse the token of an already observed API, but only for that API's side.
   const knownSide = runbookCase.members.find(({ ip }) => ip === known?.host)?.side ?? "apart";
   const knownToken = known && (await secrets.token(known.id));
   const isSameScheme = endpoint.scheme === endpointOf(known)?.scheme;

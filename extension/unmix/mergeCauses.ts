@@ -19,7 +19,7 @@ import { loadTools } from "../tools.ts";
 import { Refresh } from "../trees/tree.ts";
 import type { Runbooks } from "./runbooks.ts";
 
-/** What it finds never completes a step of a runbook, because a workspace doesn't show what is deployed. */
+/** The lines found here never complete a runbook step, because a workspace doesn't show what is deployed. */
 export class MergeCauses implements vscode.Disposable {
   private found = new Map<string, Remediation["joinLines"]>();
   /** Counts the updates, so that a late answer doesn't replace a newer one. */
@@ -74,7 +74,7 @@ export class MergeCauses implements vscode.Disposable {
     editor.revealRange(editor.selection);
     const { removal } = line;
     if (!removes || removal === undefined) return;
-    // Not through the editor, which refuses edits once another one has replaced it.
+    // Use a workspace edit: an editor refuses edits once another editor has replaced it.
     const edit = new vscode.WorkspaceEdit();
     edit.delete(document.uri, toRange(removal));
     if (!(await vscode.workspace.applyEdit(edit))) throw changedError(wanted);

@@ -10,9 +10,7 @@ export interface AccessFacts {
   readonly withoutRaft: readonly RosterMember[];
   /** The observed pool through which agents are asked by gossip, if there is one. */
   readonly gossipPool: KnownPool | undefined;
-  /**
-   * Why the servers' APIs give no Raft configuration, "" while they may yet; undefined if no API was given.
-   */
+  /** Why the servers' APIs return no Raft configuration; "" while an answer is pending; undefined without an API. */
   readonly apiProblem: string | undefined;
 }
 

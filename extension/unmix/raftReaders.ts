@@ -15,9 +15,7 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import type { Tools } from "../tools.ts";
 
-/**
- * How the user said that the servers of a runbook can be asked. Tokens are in SecretStorage, under `tokenId`.
- */
+/** The user's settings for reaching a runbook's servers. Tokens are in SecretStorage, under `tokenId`. */
 export interface ServerApi {
   readonly scheme: "http" | "https";
   readonly port: number;

@@ -69,7 +69,7 @@ export class RunbookActions {
     await saveFiles(`runbook-${id}-${step}`, await this.shownFiles(id, commands), true);
   }
 
-  /** Adds output that the user says was just printed: by `agent`, unless it names its servers itself. */
+  /** Adds pasted output as a current reading. It is attributed to `agent`, unless it names its servers itself. */
   async addOutput(id: string, agent: number | undefined, text: string): Promise<void> {
     const added = await this.runbooks.change(id, (driver) => {
       const name = driver.journal.case.members[agent ?? -1]?.name ?? "";

@@ -65,7 +65,7 @@ export interface OpenRunbook extends Entry, RunbookState {
   readonly missingAccess: MissingAccess | undefined;
   /** Why a server's API gives no Raft configuration, by the server's id. */
   readonly apiProblems: ReadonlyMap<number, string>;
-  /** Whether a server's API wants a token, or another one. */
+  /** Whether a server's API refused access because the token is missing or insufficient. */
   readonly isRefused: boolean;
 }
 
@@ -343,7 +343,7 @@ export class Runbooks implements vscode.Disposable {
   }
 }
 
-/** The commands for hosts name the API's port and certificates. The editor never contacts `access`. */
+/** Records the API's URL and certificates in `access`, for the generated commands. The editor never contacts it. */
 function withApi(journal: Journal, url: string, tls: ServerApi["tls"]): Journal {
   const { caFile, clientCertFile, clientKeyFile, serverName } = tls;
   const files = {

@@ -59,10 +59,7 @@ export function selectionIn(sessions: Sessions, view: PoolView): readonly Member
   return sessions.get(view.info.id)?.selection ?? [];
 }
 
-/**
- * The sides of the pool's only merge, unless the user has selected several members, which may be meant
- * instead.
- */
+/** The sides of the pool's only merge. Undefined if several members are selected: the user may mean them instead. */
 export function evidentSides(view: PoolView, selection: readonly MemberId[]): SidesRule | undefined {
   return selection.length > 1 ? undefined : onlyMerge(view);
 }

@@ -146,7 +146,7 @@ function isRing(view: PoolView): boolean {
   return rosterOfView(view).kind === "ring";
 }
 
-/** The short cure finds out by itself whether Raft is shared, and sides that are refused need no more questions. */
+/** True for the short cure, which detects a shared Raft itself, and for fully assigned sides that were refused. */
 function hasNoMoreQuestions(draft: Draft): boolean {
   const opened = caseOf({ ...draft, kind: undefined });
   if (opened?.ok === false) return draft.placements.size === draft.groups.length;

@@ -75,10 +75,7 @@ export async function verifyIsolation(
     await showResult(session.pool.id, { atMs: Date.now(), blocks: toPage(document) });
 }
 
-/**
- * Returns whether the user says that the rules are confirmed; undefined if the user declined to send
- * anything.
- */
+/** Asks for consent to send probes. Returns whether the rules are confirmed, or undefined if the user declined. */
 async function askConsent(
   plan: IsolationPlan,
   { names, hasTimer }: VerifyQuestion,

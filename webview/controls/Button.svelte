@@ -7,7 +7,7 @@
   interface Props extends HTMLAttributes<HTMLElement> {
     label: string;
     look?: "primary" | "secondary" | "link" | "tool";
-    /** Why it can't work now; "" if it can. The page says so too, because a tooltip needs a mouse. */
+    /** Why the button is disabled, or "". The page must show the reason too, because a tooltip needs a mouse. */
     obstacle?: string;
     /** It acts on the pool, so it is hidden in a recording, and disabled while the pool isn't observed. */
     needsPool?: boolean;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** Shows its content in a task of its own. Code is slow the first time, and a whole page at once would block for too long. */
+  /** Renders its content in a later task. Cold code is slow, and a whole page at once would block for too long. */
   import { onMount, type Snippet } from "svelte";
 
   let { children }: { children: Snippet } = $props();

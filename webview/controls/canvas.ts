@@ -2,7 +2,7 @@
 
 const VISIBLE_MS = 2_000;
 
-/** A chart over time is redrawn when its content has changed, or else after this time, ms. */
+/** Limits redraws of a time chart: one is due when the content changes, or after `VISIBLE_MS`. */
 export class Pace {
   private shown: { readonly atMs: number; readonly contentKey: string } | undefined;
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The members by state, and how many members' lists that comes from, because they may see the pool differently. */
+  /** Member counts by state, and how many members reported them, since each may see the pool differently. */
   import { countStates, type PoolView } from "../../engine/view/view.ts";
   import { wholeText } from "../../engine/view/formatting.ts";
   import { t } from "../l10n.ts";

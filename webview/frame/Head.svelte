@@ -26,7 +26,7 @@
     recording: t`recording`,
     evidence: t`pasted output`,
   };
-  /** Those in which a mistake costs something. */
+  /** Only environments where a mistake is costly get a label. */
   const ENVIRONMENTS: Partial<Record<PoolView["info"]["environment"], string>> = {
     production: t`production`,
     staging: t`staging`,

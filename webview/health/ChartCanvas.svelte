@@ -5,7 +5,7 @@
   import { drawChart, type DrawnChart } from "./chart.ts";
   import type { HealthChart } from "./series.ts";
 
-  /** `sentence`: the same in words. */
+  /** `sentence` describes the chart for screen readers. */
   let { chart, sentence }: { chart: HealthChart; sentence: string } = $props();
 
   const pace = new Pace();

@@ -100,7 +100,7 @@ function colour(chart: Chart<"line">, { series }: HealthChart): void {
   });
 }
 
-/** Seconds between two ticks, all exact in words. Chart.js would choose 100 s, which reads as "2 min". */
+/** Tick intervals, in seconds, whose labels need no rounding. Chart.js would choose 100 s, shown as "2 min". */
 const AGE_STEPS = [15, 20, 60, 120, 180, 300];
 const TICKS_MAX = 4;
 

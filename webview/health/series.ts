@@ -1,4 +1,4 @@
-/** The charts of the Health page: the source's counts, and events, over time. What is not known is said, never drawn as 0. */
+/** The Health page's charts: counts and events over time. Unknown values are labelled as such, never drawn as 0. */
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
 import { timingsOf } from "../../engine/view/timings.ts";
 import { isTest, type MemberState, type PoolView } from "../../engine/view/view.ts";
@@ -15,7 +15,7 @@ import { flapsOf } from "../timeline/swimlanes.ts";
 
 export interface Series {
   readonly label: string;
-  /** If it counts members that enter this state, or messages that say so, it has the state's colour. */
+  /** Set if the series counts members entering this state, or messages about it. Determines the line's colour. */
   readonly state?: MemberState;
   /** One value per moment; undefined where it is not known. */
   readonly values: readonly (number | undefined)[];
@@ -244,7 +244,7 @@ export function valueText(value: number | undefined): string {
   return String(Number(value.toPrecision(value < 0.1 ? 1 : 3)));
 }
 
-/** Who counted the values of a chart, and why there may be none. */
+/** Describes who counted a chart's values; "" if nobody did. */
 function sourceOf({ info: { attach } }: PoolView): string {
   if (attach === "shadow") return t`Lanekeeper's guest, from its requests and the answers to them`;
   if (attach === "member") return t`Lanekeeper's observer in the pool`;
@@ -295,7 +295,7 @@ export interface Threshold {
   readonly origin: string;
 }
 
-/** The charts' thresholds: beyond each, gossip behaves differently. Each says where its value comes from. */
+/** The threshold of the round-trip chart. */
 function probeTimeout({ info, count }: PoolView): Threshold {
   const { profile, probeTimeoutMs } = timingsOf(info, count);
   return {

@@ -17,7 +17,7 @@
     view: PoolView;
     /** In the order of the table. They are sorted only when this is read. */
     ids: readonly MemberId[];
-    /** How many these are, known before they are sorted. */
+    /** The length of `ids`, available without sorting them. */
     count: number;
     columns: readonly TableColumn[];
     sorts: readonly Sort[];
@@ -41,7 +41,7 @@
   }
 
   onMount(() => {
-    // Sorting ten thousand names takes as long as drawing the first rows: it gets a task of its own, before theirs.
+    // Sort in a separate task first: sorting ten thousand names takes as long as drawing the first rows.
     const timer = setTimeout(() => {
       // Scroll to a member that was selected on another page.
       const first = ids.findIndex((id) => selection.ids.has(id));

@@ -119,7 +119,7 @@ export interface TagRow {
   readonly others: string;
 }
 
-/** The most others that are compared: so many are enough to find a common value. */
+/** How many other members are compared at most. This is enough to find a common value. */
 const LOOKED_AT_MAX = 500;
 /** A value is common if at least this share of the others has it. */
 const MOST = 0.6;

@@ -49,7 +49,7 @@ export function membersText(
   }
 }
 
-/** A name stays in its cell, and a spreadsheet must not take it for a formula. */
+/** Escapes text so that a spreadsheet keeps it in one cell and doesn't treat it as a formula. */
 function cellOfSheet(text: string): string {
   return /^[=+@-]./.test(text) ? `'${escapeControlChars(text)}` : escapeControlChars(text);
 }

@@ -74,7 +74,7 @@ function sortOnce(
   return sorted;
 }
 
-/** States that need attention come first, behind members that don't belong here. */
+/** States that need attention sort first. Only members that don't belong in the pool come before them. */
 const STATE_RANKS = { suspect: 0, failed: 1, leaving: 2, unknown: 3, alive: 4, left: 5, reaped: 6 } as const;
 /** The longest round trip, whole µs. Also stands for one that was never measured, which therefore comes last. */
 const RTT_US_MAX = 1e9;

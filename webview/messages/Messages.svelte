@@ -28,7 +28,7 @@
   const { filter, moment, pool } = dashboard;
   const [isHeard, whose] = $derived(HEARD[view.info.attach]);
   const isPast = $derived(moment.atMs !== undefined);
-  /** If the filter of all pages shows only one member, its address: then we listen only to that one. */
+  /** The address of the only member that matches the shared filter, if any. Only its messages are captured. */
   const only = $derived.by(() => {
     if (filter.filter.isEmpty) return undefined;
     const [id, ...others] = shownIds(view, filter.filter, false);

@@ -12,7 +12,7 @@
   let { picture, nowMs, onrules }: { picture: Picture; nowMs: number; onrules: (link: Link) => void } =
     $props();
 
-  /** From this width of the page on, px, many groups stand on both sides of the first. */
+  /** The minimum page width, px, for placing many groups on both sides of the first one. */
   const TWO_SIDES_PX = 940;
   /** The height that the small dots of all groups share, px. */
   const CROWDS_PX = 260;
@@ -33,7 +33,7 @@
     return to.key === home?.key ? from.key : to.key;
   }
 
-  /** A merge or an outage must be seen without scrolling. Lesser trouble comes and goes, and moves no box. */
+  /** Ranks outages and merges first, so they need no scrolling. Lesser trouble is brief and doesn't reorder cards. */
   function urgency({ key, isDown, hasOutage }: Card): number {
     const isMerged = picture.links.some((link) => outerKey(link) === key && link.kind === "merge");
     return isDown || hasOutage ? 2 : Number(isMerged);
@@ -70,7 +70,7 @@
     lines = [...links, ...arrows];
   }
 
-  // An observer also calls once at its start, after the browser's next layout.
+  // A ResizeObserver also fires once initially, after the browser's next layout.
   $effect(() => {
     const shown = picture;
     const observer = new ResizeObserver(() => drawLines(shown));

@@ -22,7 +22,7 @@
   interface Props {
     whole: WholeCluster;
     findings: readonly FindingRow[];
-    /** A first step that the page has already. */
+    /** A first step that the page already shows above, so the cards omit it. */
     stepAbove?: FindingRow["firstStep"] | undefined;
   }
   let { whole, findings, stepAbove }: Props = $props();

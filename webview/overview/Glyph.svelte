@@ -8,7 +8,7 @@
     state: MemberState;
     isServer?: boolean;
     leader?: Dot["leader"];
-    /** Where arrows find it. */
+    /** The key that arrows use to locate this glyph. */
     anchor?: string;
   }
   let { state, isServer = false, leader, anchor }: Props = $props();

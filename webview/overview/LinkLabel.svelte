@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** What a link is, in words. That of a merge is a button, unless the page shows the past. */
+  /** The label of a link. A merge's label is a button, unless the page shows the past. */
   import { offersRules } from "../../engine/view/remediation.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";

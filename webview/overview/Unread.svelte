@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** What of the cluster isn't contacted or read, and the click that allows more. */
+  /** Lists the parts of the cluster that aren't contacted or read, with a button to allow more IP ranges. */
   import { RANGES_NAMED_MAX, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";

@@ -39,10 +39,10 @@ export interface Dot {
   readonly sinceMs: number;
 }
 
-/** A group of up to so many members names them all. */
+/** Groups up to this size show every member's name. */
 const ALL_NAMED_MAX = 16;
 const SERVERS_NAMED_MAX = 7;
-/** Of each kind of trouble. */
+/** The limit applies to each kind of trouble separately. */
 const TROUBLED_NAMED_MAX = 3;
 
 export function dotKey(view: PoolView, id: MemberId): string {
@@ -56,7 +56,7 @@ export function shortName(view: PoolView, id: MemberId): string {
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
-/** By member of the group, the title of the first of these findings that names it, or what else the verdict says. */
+/** Each member's warning: from the first finding that names it, or else that it is down in the WAN or came back. */
 export function warningsOf(
   whole: WholeCluster,
   findings: readonly FindingRow[],
@@ -80,8 +80,8 @@ export function warningsOf(
 }
 
 /**
- * Servers first, then by name. A large group, and each of many (`isBrief`), names only the members that matter
- * most: those that findings name, suspected and failed ones, and their accusers.
+ * The named dots: servers first, then by name. If the group is large or there are many groups (`isBrief`), only the
+ * most important members are named: members in findings, suspected and failed ones, and their accusers.
  */
 export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, isBrief: boolean): Dot[] {
   const { view, ids } = group;
@@ -143,12 +143,12 @@ function firstOf(ids: readonly MemberId[], most: number, isWanted: (id: MemberId
   return found;
 }
 
-/** Only a test cluster's lists are fresh enough to stand in for accusations. */
+/** The members that suspect `id`. Falls back to member lists only in a test cluster, where they are fresh enough. */
 function accusersOf(view: PoolView, id: MemberId): MemberId[] {
   const isSuspect = stateOf(view.columns.state[id]) === "suspect";
   const heard = view.accusations.filter(({ accused }) => isSuspect && accused === id);
   if (heard.length > 0 || !isTest(view)) return heard.map(({ accuser }) => accuser);
-  // A list may lag behind a refutation. That is drawn only if the suspicion was seen too.
+  // A list may lag behind a refutation. Draw such a stale suspicion only if the original was seen too.
   return isSuspect || view.columns.stateSinceMs[id] !== 0 ? suspectingIds(view, id) : [];
 }
 
@@ -156,7 +156,7 @@ export function isTroubled({ state, warning }: Dot): boolean {
   return warning !== "" || isDown(state);
 }
 
-/** `failed 4 min`, `suspect 3 s`. The time left depends on how many members agree, which a guest doesn't know. */
+/** `failed 4 min`, `suspect 3 s`. No countdown: that depends on how many members agree, which a guest can't see. */
 export function stateText({ state, sinceMs }: Dot, nowMs: number): string {
   const word = STATE_WORDS[state];
   if (sinceMs === 0 || state === "alive") return word;

@@ -54,6 +54,6 @@ function ofOther(view: PoolView, finding: FindingRow, { isObserved }: Situation)
   const canPing = isObserved && ["shadow", "member", "cluster"].includes(view.info.attach);
   const check = canPing && isAboutHealth(finding) && "checkHealth";
   const members = finding.members.length > 0 && "members";
-  // More pings can confirm a cause. Once it is certain, the members are where to go on.
+  // More pings can confirm a cause. Once it is certain, looking at the members is the better next step.
   return finding.certainty === "certain" ? [members, "timeline", check] : [check, members, "timeline"];
 }

@@ -13,7 +13,7 @@ import { t } from "../l10n.ts";
 import { datacenterText } from "../words.ts";
 
 export interface Group {
-  /** The datacenter, and a number after it for all groups but its first. */
+  /** The datacenter's name, followed by a number for its second and later groups. */
   readonly key: string;
   readonly datacenter: string;
   /** Why its datacenter has several groups; `unplaced` for the members that belong to neither side. */
@@ -62,7 +62,7 @@ function datacentersOf(view: PoolView): (readonly [string, MemberId[]])[] {
   return [...byName].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
 }
 
-/** The sides' members that are among `ids`, and a last group for the rest; undefined unless two have some. */
+/** Restricts the sides to `ids` and adds a group for the rest. Undefined if fewer than two sides have members. */
 function withUnplaced(ids: readonly MemberId[], sides: readonly Side[]): Side[] | undefined {
   if (sides.length < 2) return undefined;
   const rest = new Set(ids);

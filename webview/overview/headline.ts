@@ -19,13 +19,13 @@ import type { Picture } from "./picture.ts";
 export interface Headline {
   readonly kind: LinkKind;
   readonly text: string;
-  /** A finding's card may be below the picture, out of sight. */
+  /** Shown in the headline, because the finding's card may be out of sight below the picture. */
   readonly firstStep?: Message;
 }
 
 const KINDS = { merged: "merge", trouble: "degraded", unknown: "question", well: "well" } as const;
 
-/** Never empty. A check sees more than observing does, so there is no all-clear above a result that has none. */
+/** Returns at least one headline. A health check sees more than observing, so its result overrides an all-clear. */
 export function headlinesOf(picture: Picture, check?: CheckResult): Headline[] {
   const { whole, hidden } = picture;
   const said = whole.verdict.reasons.flatMap((reason) => linesOf(reason, picture));
@@ -48,7 +48,7 @@ function aboutCheck(check: CheckResult | undefined): Headline | undefined {
   };
 }
 
-/** A link that shows the reason has the better words for it: it knows the names of both ends. */
+/** The headlines for one reason. Prefers the sentence of a link that shows the reason, because it names both ends. */
 function linesOf(reason: ClusterReason, picture: Picture): Headline[] {
   const { whole, pools, links } = picture;
   const { view, finding, sentence } = reason;
@@ -76,7 +76,7 @@ function isAbout(link: Link, { kind, finding }: ClusterReason): boolean {
   return kind === "split" ? link.to.by === "split" : kind === "question" && link.kind === "question";
 }
 
-/** One line for each datacenter, without the members for which a finding or a split says why. */
+/** One line per datacenter. Omits members whose state a finding or a split already explains. */
 function aboutMembers(reason: ClusterReason, { whole, cards }: Picture): Headline[] {
   const { view, verdict } = whole;
   const causes = findingsOf(verdict, "problem", "pastMerge");

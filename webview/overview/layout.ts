@@ -27,7 +27,7 @@ function centerOf({ left, top, right, bottom }: Box): readonly [number, number] 
   return [(left + right) / 2, (top + bottom) / 2];
 }
 
-/** From a label to a card beside, below or above it. To a card that others hide, it runs down the margin. */
+/** The path from a label to a card beside, below or above it. Follows the margin if other cards are in the way. */
 function legPath(label: Box, card: Box): string {
   const [[x, y], [cardX, cardY]] = [centerOf(label), centerOf(card)];
   if (card.top >= label.bottom && card.left < x && x < card.right) return `M${x} ${label.bottom}V${card.top}`;

@@ -55,7 +55,7 @@ export function linksOf(
   whole: WholeCluster,
 ): Link[] {
   const merges = mergesOf(verdict);
-  // A WAN pool is seen from the first member that runs, which may be of another datacenter than the page.
+  // A WAN pool is seen from its first running member, which may not be in this page's datacenter.
   const own = view.info.poolType === "wan" ? ownDatacenter(whole.own) : undefined;
   const home = groups.find(({ key }) => key === own) ?? groups[0];
   if (home === undefined) return [];

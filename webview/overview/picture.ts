@@ -38,14 +38,14 @@ export interface Picture {
   readonly links: readonly Link[];
   /** By the keys of their dots. */
   readonly suspicions: readonly { readonly from: string; readonly to: string }[];
-  /** With so many groups, each is one line. */
+  /** Whether there are so many groups that each gets only one line. */
   readonly isBrief: boolean;
 }
 
 /** A member can report any datacenter, so their number has no other limit. */
 const CARDS_MAX = 40;
 const BRIEF_FROM = 5;
-/** More would hide the members. Those who suspected first are drawn first. */
+/** More arrows would hide the members. The earliest accusers take priority. */
 const ARROWS_MAX = 5;
 
 export function pictureOf(whole: WholeCluster): Picture {
@@ -92,7 +92,7 @@ export function pictureOf(whole: WholeCluster): Picture {
   };
 }
 
-/** The WAN pool may ask about two sides whose merge their LAN pool has found. */
+/** Whether a "question" link is redundant: the WAN pool may ask about sides that their LAN pool found merged. */
 function isAnswered({ kind, from, to }: Link, links: readonly Link[]): boolean {
   const merges = links.filter((link) => link.kind === "merge");
   return kind === "question" && merges.some((link) => link.from.key === from.key && link.to.key === to.key);

@@ -4,7 +4,7 @@ import { t } from "../l10n.ts";
 import { rttText } from "../words.ts";
 import type { Group } from "./groups.ts";
 
-/** So many members, at most, represent a group. */
+/** The maximum number of members sampled per group. */
 const SAMPLE = 24;
 /** A coordinate starts with a relative error of 1.5, and says nothing until that has fallen. */
 const ERROR_MAX = 0.5;

@@ -37,8 +37,8 @@ export function indexAt({ pitch, columns }: Grid, x: number, y: number): number 
 const TROUBLED_RADIUS_MIN = 3;
 
 /**
- * By layer. Members that are `alive`, or `hidden` by the filter, are rows of a dotted line, which is much
- * shorter than a circle for each. `server` and `warning` are frames around members.
+ * One SVG path per layer. Members that are `alive`, or `hidden` by the filter, are drawn as dotted lines, which need
+ * far less path data than one circle each. `server` and `warning` are frames around members.
  */
 export function crowdPaths(
   { crowd: ids, servers, states, warnings }: Pick<Card, "crowd" | "servers" | "states" | "warnings">,

@@ -31,7 +31,7 @@
   const picture = $derived(pictureOf(whole));
   const result = $derived(pool.isLive && dashboard.result?.health ? dashboard.result : undefined);
   const [headline, ...more] = $derived(headlinesOf(picture, result));
-  /** A test cluster has nothing but its gossip. */
+  /** What an all-clear doesn't cover. Empty for a test cluster, which has only gossip. */
   const unchecked = $derived(
     headline?.kind === "well" && !isTest(view) ? whole.verdict.unchecked.sentence : "",
   );

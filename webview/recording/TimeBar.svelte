@@ -50,7 +50,7 @@
     play(isPlaying ? 0 : chosenSpeed);
   }
 
-  /** At most half of the strip. Bars of trouble fill all of it, so that they stand out without colours. */
+  /** A bar's height, at most half of the strip. Trouble bars are full height, so they stand out without colour. */
   function height(count: number): number {
     return 2 + (STRIP_HEIGHT / 2 - 2) * Math.sqrt(count / most);
   }

@@ -74,7 +74,7 @@ export interface LogAhead {
   readonly untilMs: number;
 }
 
-/** `log` has the events until the moment that is shown; `known` is the log that was shown before. */
+/** Extends `log`, which ends at the shown moment, with the later events of `known`, the previously shown log. */
 export function withLater(log: EventLog, known: EventLog): LogAhead {
   const lastMs = log.events.at(-1)?.atMs ?? log.fromMs;
   // If the logs begin at different times, their states before the first event do not fit together.

@@ -20,7 +20,7 @@
   const isAlarm = $derived(runbook.alarm !== "");
   const { joinLines } = $derived(dashboard.remedy.current);
 
-  /** What is missing unfolds by itself once the step takes longer than one round of readings, or than it should. */
+  /** The list of missing items expands once the step outlasts both its expected time and one round of readings. */
   const READING_ROUND_MS = 45_000;
   const isOverdue = $derived(dashboard.nowMs - now.sinceMs > Math.max(now.longestMs, READING_ROUND_MS));
 
@@ -35,7 +35,7 @@
   onMount(() => card?.querySelector("h2")?.scrollIntoView({ block: "nearest" }));
 
   const hidden = $derived(now.actions.filter(({ isShown, error }) => !isShown && error === ""));
-  /** The record takes commands that were shown as possibly run, so those that the user may decline wait for a click. */
+  /** Optional commands appear only after a click, because the record treats shown commands as possibly run. */
   const isOptional = $derived(now.statements.includes("kept"));
   const nextToShow = $derived(isOptional || !runbook.isAttached ? undefined : hidden[0]?.id);
 

@@ -45,7 +45,7 @@ class Dashboard {
   readonly federation = new FederationState();
   readonly filter = new FilterState();
   readonly picture = new PictureState();
-  /** By the ids of `whole`. */
+  /** Uses the member ids of `whole`. */
   readonly selection = new SelectionState((ids) =>
     this.send("noteSelected", { members: ids.filter((id) => id < (this.pool.view?.count ?? 0)) }),
   );
@@ -63,7 +63,7 @@ class Dashboard {
   pools = $state.raw<readonly PoolStatus[]>([]);
   /** The test cluster that the pool is in, if this page can steer it. */
   cluster = $state.raw<ShownCluster | undefined>();
-  /** Of the last check, until the user closes it. */
+  /** The result of the last check, until the user closes it. */
   result = $state.raw<CheckResult | undefined>();
   private readonly judgedAtMs = $derived(this.nowMs - (this.nowMs % JUDGED_EVERY_MS));
   /** The members and the verdict that all pages show. */
@@ -90,7 +90,7 @@ class Dashboard {
     return this.pools.find(({ id }) => id === poolId);
   }
 
-  /** A pool with what its view doesn't know about itself. */
+  /** Combines a view with the pool's status and the current time, which the view doesn't contain. */
   private observed(view: PoolView): ObservedPool {
     const { pool } = this;
     const { meant = [], sameAs = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
@@ -161,7 +161,7 @@ class Dashboard {
     this.goTo("members");
   }
 
-  /** The rows of other pools' members move when a pool grows, and the selection has to stay with its members. */
+  /** Applies a push and remaps the selection, because the rows of other pools' members shift when a pool grows. */
   private handle(push: PostedPush): void {
     const { whole: before, selection } = this;
     this.apply(push);

@@ -16,7 +16,7 @@ export interface AccusedRow {
   readonly sinceMs: number;
 }
 
-/** Sorted by the number of accusers, most first. A list shows that a member is suspected, but not by which. */
+/** Sorted by number of accusers, most first. A row may have none: member lists don't say who suspects a member. */
 export function accusedRows(view: PoolView): AccusedRow[] {
   const byAccused = new Map<MemberId, Accusation[]>();
   const { state, stateSinceMs } = view.columns;

@@ -11,7 +11,7 @@ const ROW_PX = 22;
 const GAP_PX = 8;
 /** The least width, so that a short state stays visible. */
 const SPAN_PX_MIN = 3;
-/** A sentence that is up to so many times as wide as its room is condensed. The rest is cut. */
+/** Text is condensed by at most this factor to fit. Anything longer is truncated. */
 const CONDENSED_MAX = 1.4;
 
 export interface Picture {
@@ -153,7 +153,8 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
 }
 
 /**
- * Alive is a line, suspect a hatched box, failed a full one with a cross, gone an empty one, unknown dots.
+ * Draws alive as a line, suspect as a hatched box, failed as a filled box with a cross, leaving and left as an empty
+ * box, and unknown and reaped as dots.
  */
 function paintSpan(brush: Painter, state: MemberState, from: number, to: number, middle: number): void {
   const { context, colour, background } = brush;
