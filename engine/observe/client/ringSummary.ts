@@ -92,8 +92,8 @@ function ipOf({ address }: RingInstance): string {
 /** A member across its restarts, each of which gives it a new name. */
 interface Resident {
   /**
-   * The last answer without it, and the first with it, ms since 1970; `absentAtMs` is 0 if it was always
-   * there.
+   * Time of the last answer without this member, ms since 1970; 0 if it was there from the start. `appearedAtMs` is the
+   * time of the first answer with it.
    */
   readonly absentAtMs: number;
   readonly appearedAtMs: number;
@@ -127,7 +127,7 @@ export class RingTracker {
     const lately = [...new Set(present.values())].filter(
       ({ absentAtMs, appearedAtMs }) => absentAtMs > 0 && appearedAtMs >= this.answeredAtMs - TOGETHER_MS,
     );
-    // A single such member may only have been slow to join.
+    // If only one newcomer was already running, it may just have been slow to join.
     if (lately.filter(({ ranBefore }) => ranBefore).length > 1)
       for (const resident of lately) resident.origin = resident.ranBefore ? "elsewhere" : "either";
     const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");

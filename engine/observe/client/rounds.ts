@@ -51,14 +51,14 @@ export class Rounds {
     return this.targets.length;
   }
 
-  /** The next member to ping. Undefined if that one was given up: it would only log another error. */
+  /** The next member to ping. Undefined if we have given up on that member: a ping would only make it log an error. */
   nextToPing(): Target | undefined {
     const target = this.followUps.nextToPing() ?? this.nextInTurn();
     const isGivenUp = target !== undefined && this.reads.at(target.endpoint.text)?.isGivenUp === true;
     return isGivenUp ? undefined : target;
   }
 
-  /** Follows up on a member that gossip shows to be suspected, to refute, or to be back. */
+  /** Follows up on gossip that a member is suspected, has refuted a suspicion, or is back. */
   followUp(message: Suspect | ReceivedAlive): void {
     const listed = this.targets.find(({ name }) => name === message.node);
     if (message.kind === "suspect") {
@@ -96,7 +96,7 @@ export class Rounds {
     return this.targets[this.nextTarget - 1];
   }
 
-  /** The endpoint of a member of the last answer, or else of `lastAt`; or why nothing may be sent to it. */
+  /** A member's endpoint from the last answer, falling back to `lastAt`. A string says why it can't be contacted. */
   find(name: string, lastAt?: Address): Endpoint | string {
     const address = this.addresses.get(name) ?? lastAt;
     return address === undefined

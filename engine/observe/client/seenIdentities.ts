@@ -31,7 +31,7 @@ export class SeenIdentities {
     );
   }
 
-  /** Whether these are the bytes in which the member's tags were remembered. */
+  /** Whether `meta` matches the encoded tags that were remembered for the member. */
   hasMeta(id: MemberId, meta: Uint8Array): boolean {
     const before = (this.lengths[id] ?? -1) - meta.length;
     const at = (this.starts[id] ?? 0) + before;

@@ -16,7 +16,7 @@ import type { RaftReport } from "./raftAnswers.ts";
 
 /** From the start of one round to the next, ms. An answer that takes longer counts for the next round. */
 const ROUND_MS = 2_000;
-/** The same when a server is suspected. */
+/** Replaces `ROUND_MS` when a server is suspected. */
 const HURRIED_ROUND_MS = 500;
 /** A connection is given up after this time without an answer, ms. */
 const SILENT_MS_MAX = 10_000;
@@ -38,9 +38,9 @@ interface Connection {
 export class ServerPoll implements Machine<Suspicion, never> {
   deadline: Instant = 0;
   private readonly connections = new Map<StreamId, Connection>();
-  /** RPC addresses. */
+  /** RPC addresses of servers that refused a call. */
   private readonly refusing = new Set<string>();
-  /** These accept connections but read nothing, as a frozen process does. Its death is no refusal. */
+  /** RPC addresses that accept connections but don't read, like a frozen process. A close there isn't a refusal. */
   private readonly frozen = new Set<string>();
   private serverNames: readonly string[] = [];
   private reports: RaftReport[] = [];
@@ -61,7 +61,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
       this.endRound(now);
       this.startRound(now, out);
     }
-    // Calls that are open since an earlier round don't hold up this one.
+    // Calls still pending from an earlier round don't delay the end of this round.
     if (![...this.connections.values()].some(({ askedAt }) => askedAt === this.startedAt)) this.endRound(now);
   }
 

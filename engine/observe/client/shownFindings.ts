@@ -8,7 +8,7 @@ import type { ViewBuilder } from "./viewBuilder.ts";
 
 /** A finding about health outlasts its signals by this long, ms, so that it doesn't come and go. */
 const LINGER_MS = 30_000;
-/** These rest on the members' states, which don't come and go. */
+/** Findings that don't linger: they are based on member states, which don't flicker. */
 const ENDS_AT_ONCE: readonly FindingKind[] = [
   "quorumLost",
   "noLeader",
@@ -37,7 +37,7 @@ export class ShownFindings {
     return [...this.known.values()].some(({ endsAtMs = Infinity }) => endsAtMs <= nowMs);
   }
 
-  /** Takes the findings of an examination, and returns those to show. The former ones held until `heldAtMs`. */
+  /** Takes the current findings and returns the rows to show. The previous findings were valid until `heldAtMs`. */
   update(nowMs: number, found: readonly Finding[], heldAtMs: number): FindingRow[] {
     const lingering = [...this.known.values()]
       .filter(({ finding }) => !found.some(({ id }) => id === finding.id))
@@ -70,7 +70,7 @@ export class ShownFindings {
     return false;
   }
 
-  /** A merge is announced a second time when it becomes certain. */
+  /** Emits an event for a new finding, and again when a merge becomes certain. Returns the finding's record. */
   private announce(nowMs: number, finding: Finding): Known {
     const known = this.known.get(finding.id);
     const wasUndone = !isAboutHealth(finding) && nowMs >= (known?.endsAtMs ?? Infinity);
@@ -98,7 +98,7 @@ function endOf(finding: Finding, heldAtMs: number, goneAtMs: number): number {
   return isAboutHealth(finding) ? heldAtMs + LINGER_MS : goneAtMs + UNDONE_MS;
 }
 
-/** A possible difference between endpoints and pods comes and goes with every restart. */
+/** Filters out noise, such as a possible mismatch of endpoints and pods, which every restart causes briefly. */
 function isWorthAnEvent(finding: Finding): boolean {
   if (finding.certainty !== "possible" && !isOnlyInformation(finding)) return true;
   return finding.kind === "reusedAddress" || isMerge(finding) || isAboutHealth(finding);

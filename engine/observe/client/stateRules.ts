@@ -52,8 +52,8 @@ export function isStaying(received: MemberState, held: MemberState, heldMs: numb
 const DEAD_KEPT_MS = 30_000;
 
 /**
- * Whether a list that has a member as alive may just not know that it failed or left. While the pool remembers
- * that, the member needs a new incarnation to come back.
+ * Whether a list that shows a member as alive may just not have heard yet that it failed or left. As long as the pool
+ * remembers a member as gone, that member needs a new incarnation to come back.
  */
 export function mayBeUnaware(listedBefore: MemberState, held: MemberState, heldMs: number): boolean {
   return (held === "failed" || held === "left") && heldMs < DEAD_KEPT_MS && !isGone(listedBefore);
@@ -87,14 +87,14 @@ export function eventForChange(
   return { kind: isRefuted ? "memberRefuted" : EVENT_OF_STATE[state], detail: "" };
 }
 
-/** Go keeps a map of up to so many entries in one of a few orders, and a larger one in any order. */
+/** Go iterates maps up to this size in one of a few orders, and larger maps in any order. */
 const FEW_TAGS = 8;
 
 /**
  * The event for an alive member whose incarnation has risen, with the same address and tags. It has refuted a
- * suspicion, restarted, or set its tags again. Only to refute does it repeat the bytes of its tags; otherwise it
- * encodes them anew, in Go's random order. So the same bytes are proof if there are many tags, as in Consul and
- * Nomad. Source: memberlist state.go, refute; serf.go, encodeTags.
+ * suspicion, restarted, or set its tags again. A refutation reuses the encoded tags; the other two encode them again,
+ * in Go's random order. So with many tags, as in Consul and Nomad, identical bytes prove a refutation. Source:
+ * memberlist state.go, refute; serf.go, encodeTags.
  */
 export function eventForRise(
   from: number,
@@ -139,7 +139,7 @@ export class PartitionSide {
     return isAcross;
   }
 
-  /** A suspected member doesn't answer this machine either, so those that call it failed are no other side. */
+  /** Stops following a suspect that we can't reach either: reports that it failed don't indicate a partition. */
   lose(address: string): void {
     if (address === this.home) this.home = "";
   }
@@ -150,7 +150,7 @@ export class PartitionSide {
   }
 }
 
-/** The most open accusations. One packet can carry thousands, and each is compared with all open ones. */
+/** Limit on open accusations. One packet can carry thousands, and each is compared with all open ones. */
 const ACCUSATIONS_MAX = 1_000;
 
 /** Tracks who suspects whom. An accusation ends when the accused member refutes it or is gone. */

@@ -10,8 +10,8 @@ import type { PoolProblem } from "../../view/view.ts";
 import { lastWords, outOfReach, problem } from "./problems.ts";
 
 /**
- * Whether an address on loopback leads elsewhere, as with `ssh -L` or `kubectl port-forward`. An agent on this
- * machine answers there too, but is listed at one of `ownIps`. Without a port, as for an API, the host decides.
+ * Whether a loopback address leads to another machine, as with `ssh -L` or `kubectl port-forward`. A local agent
+ * answers on loopback too, but is listed at one of `ownIps`. Without a port, as for an API, only IPs are compared.
  */
 export function looksLikeTunnel(
   { host, port }: { readonly host: string; readonly port?: number },
@@ -32,7 +32,7 @@ export function splitMember(address: string): { readonly member?: string; readon
   return member === undefined || place === undefined ? { place: address } : { member, place };
 }
 
-/** If this many members don't answer at their own addresses, and none does, the others aren't tried. */
+/** Stop trying members' own addresses after this many have failed and none has answered. */
 const TRIES_MAX = 3;
 
 /** Finds out whether a guest reaches the members themselves, or only the tunnel that it was given. */
@@ -51,7 +51,7 @@ export class Reach {
     return this.via === undefined && this.state !== "tunnelOnly";
   }
 
-  /** Whether a request without an answer says something about the member, and not about the way to it. */
+  /** Whether an unanswered request can be blamed on the member rather than on a tunnel or proxy. */
   get mayBlameMembers(): boolean {
     return this.via === undefined && !this.isTunnel;
   }
@@ -65,7 +65,7 @@ export class Reach {
     return !this.isOnTrial(address) || (this.state !== "tunnelOnly" && !isExtra);
   }
 
-  /** Whether `address` is a member's own, and no such address has answered yet. */
+  /** Whether `address` bypasses the tunnel, while no member has yet answered directly. */
   isOnTrial(address: string): boolean {
     return this.isTunnel && address !== formatAddress(this.seed);
   }
@@ -129,7 +129,7 @@ export function needsUdp(via: Via, instead: Message): PoolProblem {
   return problem("via", msg`This needs UDP, and ${formatVia(via)} carries only TCP.`, instead);
 }
 
-/** `ssh` doesn't tell a closed port from a forbidden one. */
+/** The advice covers both a closed and a forbidden port, because `ssh` doesn't distinguish them. */
 export function notReachedVia(via: Via, address: string): PoolProblem {
   return problem(
     "unreachable",
@@ -152,7 +152,7 @@ export function sshMissing(reason: string): PoolProblem {
   return problem("refused", reason, "");
 }
 
-/** Stands before a question of ssh that couldn't be put to the user. It stays English, like ssh's own words. */
+/** Prefix of an ssh prompt that couldn't be shown to the user. It stays English, like ssh's own words. */
 export const ASKS = "ssh asks for";
 
 // Source of these messages: OpenSSH's sshconnect.c, sshconnect2.c and kex.c.
@@ -164,7 +164,7 @@ const PROXY_ENDED =
 const TELLS_NOTHING =
   /^(?:kex_exchange_identification|stdio forwarding failed|Warning: Permanently added).*/gm;
 const NO_CONNECTION = /open failed|resolve|connection refused|timed out|no route|unreachable/i;
-/** Proxy commands word a refusal as they like. */
+/** Words that suggest a failed login. Proxy commands have no standard message for one. */
 const ABOUT_LOGIN = /\b(?:log ?in|logged|sign.in|expired|credentials?|unauthori[sz]ed)\b|authenticat|token/i;
 
 /** Why `ssh` ended before it had logged in. */

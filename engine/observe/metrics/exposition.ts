@@ -15,7 +15,7 @@ export const CONTENT_TYPES = {
 
 export type MetricsFormat = keyof typeof CONTENT_TYPES;
 
-/** `accept` is the header of a request. */
+/** Chooses the format from a request's Accept header. */
 export function formatFor(accept: string): MetricsFormat {
   if (accept.includes("application/openmetrics-text")) return "openMetrics";
   return accept.includes("text/plain") ? "prometheus" : "either";
@@ -56,7 +56,7 @@ export function expositionText(
   return [...lines, ...(format === "prometheus" ? [] : ["# EOF"]), ""].join("\n");
 }
 
-/** The two formats name the family of a counter or an info differently. Only one without a type suits both. */
+/** A family's metadata lines. The formats name counter and info families differently, so `either` omits their TYPE. */
 function headOf({ name, type, unit, help, samples }: MetricFamily, format: MetricsFormat): string[] {
   if (format === "openMetrics" || type === "gauge" || type === "histogram") {
     const units = unit === undefined ? [] : [`# UNIT ${name} ${unit}`];

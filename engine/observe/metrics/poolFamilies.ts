@@ -24,9 +24,9 @@ export interface PoolReading {
   readonly counters: PoolCounters;
 }
 
-/** Most datacenters with their own series. The members of all smaller ones count as `(other)`. */
+/** At most this many datacenters get their own series. The members of all smaller ones count as `(other)`. */
 export const DATACENTERS_MAX = 50;
-/** Most series of findings. */
+/** Maximum number of series for a pool's findings. */
 const FINDINGS_MAX = 100;
 const LABEL_LENGTH_MAX = 128;
 /** Reaped members are not counted. */

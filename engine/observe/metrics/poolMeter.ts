@@ -78,7 +78,7 @@ export class PoolMeter implements PoolCounters {
 
 /** Counts how many observations were at or below each bound. */
 class Histogram {
-  /** Observations of each bucket alone; the last one has no bound. */
+  /** Observations per bucket, not cumulative. The last bucket has no upper bound. */
   private readonly counts: number[];
   private sum = 0;
 

@@ -2,7 +2,7 @@
 import { EVENTS_SHOWN_MAX, type PoolEvent } from "../../view/event.ts";
 import { LATEST_MAX } from "../../view/playback.ts";
 
-/** Most events kept of one recording. */
+/** How many of a recording's events are kept when old ones are dropped. */
 const KEPT_MAX = 50_000;
 
 /** Events, and the time from which they are complete. */

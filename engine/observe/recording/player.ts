@@ -24,7 +24,7 @@ export interface Move {
 
 /** With more deltas than this, a new view is cheaper. */
 const DELTAS_MAX = 32;
-/** Most events of one move; the oldest are left out. */
+/** Maximum number of events that one move returns; the oldest are left out. */
 const EVENTS_MAX = 1_000;
 
 export class Player {
@@ -112,7 +112,7 @@ export class Player {
     this.isJump = true;
   }
 
-  /** Takes all entries up to `atMs`; the first later one waits. */
+  /** Applies all entries up to `atMs`, and keeps the next one in `pending`. */
   private readOn(atMs: number): void {
     for (;;) {
       const entry = this.pending ?? this.nextEntry();

@@ -14,8 +14,8 @@ const KEPT = new Set([
   ...["nomad", "<default>", "true", "false"],
 ]);
 /**
- * A software version. It is strict because a longer number could be an account or a phone number, and a
- * suffix a location.
+ * Matches a software version. The pattern is strict because a longer number could be an account or phone number, and an
+ * unknown suffix could name a location.
  */
 const VERSION = /^v?\d{1,2}(\.\d{1,3}){1,2}(-(dev|alpha|beta|rc)\d{0,2})?(\+ent)?(:([0-9a-f]{6,40})?)?$/;
 const NUMBER = /^\d{1,5}$/;

@@ -30,9 +30,7 @@ export class Redactor {
     this.names = new Pseudonyms(salt);
   }
 
-  /**
-   * Only the arguments of sentences are redacted. They are done last, when the names in the rows are known.
-   */
+  /** Redacts an update. Sentences come last, when the names in the rows are known, and only their arguments change. */
   entry(entry: RecordedUpdate): RecordedUpdate {
     return mapMessages(this.data(entry), (message) =>
       mapArguments(message, (arg) => redactArgument(arg, this.names)),
@@ -136,14 +134,14 @@ export class Redactor {
 }
 
 /**
- * An argument of one word is a name. One of several words is a foreign message, or a sentence from a
- * recording without `sentences`; there, only words on an allowlist are kept.
+ * Treats a one-word argument as a name. A longer argument is another program's message, or a sentence from a recording
+ * without `sentences`, and keeps only its allowlisted words.
  */
 function redactArgument(arg: string, names: Pseudonyms): string {
   return redactText(arg, names, (word) => arg.includes(" ") && isCommon(word.toLowerCase()));
 }
 
-/** `mix/P/dc1/dc2`, `edge/lan/dc1/dc2`. */
+/** Whether the word is a fixed part of ids such as `mix/P/dc1/dc2` and `edge/lan/dc1/dc2`. */
 function isOfId(word: string): boolean {
   return /^(?:mix|edge|lan|wan|[PRWMHB])$/.test(word);
 }

@@ -23,7 +23,7 @@ import type { Redactor } from "./redact.ts";
 import { timeOf, mapMessages, type UpdateSink, type RecordedUpdate } from "./updateSink.ts";
 import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";
 
-/** Undefined fields are not printed. The reader counts revisions itself. */
+/** Fields to omit from a line: `JSON.stringify` skips undefined values. The reader counts revisions itself. */
 const NOT_RECORDED = {
   revision: undefined,
   census: undefined,

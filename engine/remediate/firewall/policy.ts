@@ -16,8 +16,8 @@ export interface PolicyOptions {
    */
   readonly observerIps: readonly string[];
   /**
-   * Raft is read elsewhere: the user saw on every server that it is apart, or a runbook reads it before it
-   * offers the rules.
+   * Allows rules without a Raft reading: either the user has checked on every server that the sides don't share Raft,
+   * or a runbook checks this before it offers the rules.
    */
   readonly isRaftChecked: boolean;
   /** Seconds until an applied set undoes itself unless confirmed; 0 is never. */

@@ -237,7 +237,7 @@ export function isFederation(roster: Roster, split: Pick<Split, "a" | "b">): boo
   return isOfServers && !mayShareRaft(roster, split);
 }
 
-/** Names the servers, or the addresses of those that are in no member list, and the list that shows it. */
+/** Describes a shared Raft: each side's servers (by address if no list names them), and the peer list's source. */
 export function sharedRaftText(shared: SidedRaft, { a, b }: SidesRule): Message {
   const named = (peers: readonly RaftPeer[]): Message =>
     namesText(

@@ -50,7 +50,7 @@ export function rosterOfView(view: PoolView): Roster {
   return { name: view.info.name, kind, poolType, members, unread: [], isPartial, raft };
 }
 
-/** Once the sides are isolated, gossip soon keeps only the names of the other side. Its own lists have the rest. */
+/** Completes members without an address from `others`. After isolation, gossip soon keeps only their names. */
 export function placed(roster: Roster, others: readonly Roster[]): Roster {
   const known = new Map(
     others.flatMap(({ members }) => members.flatMap((one) => (one.ip === "" ? [] : [[one.name, one]]))),
@@ -95,7 +95,7 @@ function picked(from: string): string {
   return t`${from}: this list doesn't show all members, because it was filtered or only some of its lines were copied. Use the whole list: a single missing member keeps the pools connected.`;
 }
 
-/** The only place of each name, for lists in which its address was made unreadable. */
+/** Members by name, for filling in masked addresses. A name with several addresses maps to undefined. */
 function addressedOf(pools: readonly Pool[]): ReadonlyMap<string, Member | undefined> {
   const found = new Map<string, Member | undefined>();
   for (const member of pools.flatMap(({ members }) => members)) {
@@ -127,8 +127,8 @@ function reportedList(
 }
 
 /**
- * The members of a side that may run. Who left does not; but if all of them left, they were forced out, and may run on
- * behind the firewall rules.
+ * The members of a side that may be running: those that haven't left. If all have left, returns them all, because they
+ * were forced out and may still be running behind the firewall rules.
  */
 export function mayRun<Item extends Pick<Member, "state">>(side: readonly Item[]): readonly Item[] {
   const staying = side.filter(({ state }) => state !== "left");

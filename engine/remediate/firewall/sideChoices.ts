@@ -28,7 +28,7 @@ export function likelySides(view: PoolView): SideChoice | undefined {
   return pair && toChoice(roster, pair);
 }
 
-/** With more, the command is too long to read. `unmix plan` then asks for those that it can't place. */
+/** More `--assign` options would be unreadable. Without them, `unmix plan` asks about members that it can't place. */
 const ASSIGNED_MAX = 10;
 
 /**

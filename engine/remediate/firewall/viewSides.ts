@@ -19,8 +19,8 @@ export function sidesOfEdge(view: PoolView, { from, to, members }: EdgeRow): Sid
 }
 
 /**
- * The proposed sides, if these members are one of them: members of neither then get no side. Otherwise these
- * members against all others, with a name that stays English, like the documents that contain it.
+ * Returns the census's proposed sides if `members` form one of them, leaving members of neither unassigned. Otherwise
+ * sets `members` against all others, with a name that stays English, like the documents that contain it.
  */
 export function sidesOfMembers(view: PoolView, members: readonly MemberId[]): SidesRule {
   const roster = rosterOfView(view);

@@ -130,10 +130,7 @@ function addressless({ members, name }: Side): string[] {
   ];
 }
 
-/**
- * If members use the same port, some for LAN gossip and some for WAN gossip, it can't be closed for LAN
- * gossip only.
- */
+/** Warns if one member's WAN gossip port is another's LAN gossip port: closing it blocks both kinds of gossip. */
 function wanPortInGossip({ poolType }: Roster, side: Side, { ports }: PolicyOptions): string[] {
   if (poolType !== "lan" || ports.wan) return [];
   const closed = new Set(side.ports.flatMap(({ traffic }) => portsOf(traffic)));
@@ -169,7 +166,7 @@ function apart({ apart: left }: Split, a: Side, b: Side): string[] {
     : [first, t`${lineText(namesText(covered))} shares an address with a side and is blocked with it.`];
 }
 
-/** Between members that advertise different families, packets come from addresses that nobody advertises. */
+/** Warns of gossip between IPv4-only and IPv6-only members: it comes from addresses that nobody advertises. */
 function otherFamilies(a: Side, b: Side): string[] {
   const odd = [...withoutFamilyOf(a, b), ...withoutFamilyOf(b, a)];
   if (odd.length === 0) return [];

@@ -49,7 +49,7 @@ export function hasAddress({ gossip = [], http = [], rpc = [], kube = [] }: Acce
   return gossip.length + http.length + rpc.length + kube.length > 0;
 }
 
-/** What the journal remembers. Release 0.1.0 stored options as text, without the gossip address. */
+/** The journal's access settings. Release 0.1.0 stored options as text, without the gossip address. */
 export function rememberedAccess({ access, readBy }: Journal): Access {
   if (access !== undefined) return access;
   const options = `${readBy?.gossip ?? ""} ${readBy?.api ?? ""}`;
@@ -116,7 +116,7 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   };
 }
 
-/** A plan reads one installation, and the steps need those of both sides. The one with the token stays first. */
+/** Extends `kube` from the plan's one installation to those of both sides. The one with the token stays first. */
 function otherInstallations(agents: readonly CaseMember[], [first, ...others]: readonly string[]): Access {
   const releases = union(
     agents.map(({ release = "" }) => release),
@@ -150,7 +150,7 @@ function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "") {
 /** A line that calls the product's command line, by itself or through one of our scripts. */
 const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|^sh (?:force-leave|cure\.sh (?!reset))/;
 
-/** If the API is known to have TLS or another port, each block that calls it first says so in variables. */
+/** If the API uses TLS or a non-default port, exports its settings at the top of each block that calls it. */
 export function withApiSettings(journal: Journal, lines: readonly string[]): readonly string[] {
   const { http = [], caFile, clientCertFile, clientKeyFile, tlsServerName } = journal.access ?? {};
   const { scheme, port, isDefault } = likelyApi(journal, http[0]);

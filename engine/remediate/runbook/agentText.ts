@@ -38,7 +38,7 @@ export function serverFolder(kind: PoolKind): string {
   return `"\${${DATA_DIR}:?}${raftProductOf(kind).files.subfolder}`;
 }
 
-/** Goes with each copy of Raft: before Nomad 1.9, its variables can't be read without these keys. */
+/** Copies the keystore, which every copy of Raft needs: before Nomad 1.9, variables can't be read without it. */
 export function copyKeystore(kind: PoolKind): string[] {
   const { keystore } = raftProductOf(kind).files;
   if (keystore === undefined) return [];

@@ -31,8 +31,8 @@ export interface CaseMember extends RosterMember {
 export interface RunbookCase {
   readonly id: string;
   /**
-   * Decides which steps the runbook has, so that a stored one keeps them. Absent in those of the first
-   * edition. The third has the short cure.
+   * The version of the steps, so that a stored runbook keeps the steps that it began with. Absent in the first edition.
+   * Edition 3 adds the short cure.
    */
   readonly edition?: 2 | 3;
   /** Why a shared Raft is separated with a firewall, and not by the short cure. */
@@ -113,13 +113,13 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
     openedAtMs: options.nowMs,
   };
-  // Until Raft was read, its runbook is the safe one: it saves the data first, and finds out.
+  // While Raft is unread, the `raft` runbook is the safe choice: it saves the data first, then checks for a merge.
   const isRaftUnread = options.kind === undefined && (roster.raft ?? []).length === 0;
   const mayBeRaft = detected.kind === "pools" && isRaftUnread && hasSharedRaft(runbookCase);
   return ok(mayBeRaft ? { ...withKind(runbookCase, "raft"), certainty: "possible" } : withKind(runbookCase));
 }
 
-/** The case as a runbook of this edition. A shared Raft gets the short cure, unless the members forbid it. */
+/** Sets the case's kind and the current edition. A shared Raft gets the short cure, unless that is unsafe here. */
 export function withKind(runbookCase: RunbookCase, kind = runbookCase.kind): RunbookCase {
   const firewallReason = kind === "raft" ? whyNotShortCure(runbookCase) : undefined;
   const certainty = kind === runbookCase.kind ? runbookCase.certainty : "certain";

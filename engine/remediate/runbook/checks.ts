@@ -192,7 +192,7 @@ export function missingAgents(context: Context): CaseMember[] {
 
 export function unreadText(unread: readonly CaseMember[], agents: readonly CaseMember[]): Message[] {
   if (unread.length === 0) return [];
-  // If so many are unread, the way to them is missing, and stopping them would be an outage.
+  // With half or more unread, the problem is access. Don't advise stopping them: that would be an outage.
   if (2 * unread.length >= agents.length)
     return [msg`Not read since this step began: ${memberNames(unread)}.`];
   return [

@@ -34,7 +34,7 @@ import { runbookOf } from "./steps/index.ts";
 import { scriptSettleMs } from "./steps/leave.ts";
 import { freshMs } from "./windows.ts";
 
-/** Unlike `actionKey`, it differs for force-leaves of different members. */
+/** Identifies an action's commands. Unlike `actionKey`, it differs for force-leaves of different members. */
 export function commandsId(action: Action): string {
   return fingerprint(JSON.stringify(action));
 }
@@ -129,7 +129,7 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
   });
 }
 
-/** The rules that block gossip only. They come with the second set too, as its way back. */
+/** The files of the gossip-only rules. They also come with the second rule set, for rolling it back. */
 function firstRuleFiles(journal: Journal): RuleFile[] {
   const set = ruleSetOf(journal.case, "gossip");
   return set.ok ? set.value.files.filter(({ name }) => name !== "undo.sh" && name !== "README.md") : [];
@@ -217,7 +217,7 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   });
   const plan = planForceLeave(caseRoster(runbookCase), caseSplit(runbookCase), runbookCase.names, {
     ...LEAVE_DEFAULTS,
-    // The other side lists its own members as alive, which is no reason not to forget them here.
+    // Pruning ignores the other side's lists, which show that side's own members as alive.
     lists: prune ? lists.filter(({ side }) => side === on) : lists,
     prune,
     // Pruning is offered only once the list of every agent was read and shows the name as left.

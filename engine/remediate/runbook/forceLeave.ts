@@ -60,10 +60,7 @@ export interface LeavePlan {
   readonly notes: readonly string[];
 }
 
-/**
- * The list of one agent, and the agent's side. If that is undefined, it follows from the members that are
- * alive in the list.
- */
+/** One agent's list and side. An undefined side is inferred from the members that the list shows as alive. */
 export interface AgentList {
   readonly side: SideKey | undefined;
   /** undefined if the list does not name the member. */
@@ -220,8 +217,8 @@ function ownStates({ a, b }: Split): AgentList {
 }
 
 /**
- * A list of unknown origin belongs to the only side with members alive in it. If there is no such side, to
- * both.
+ * Gives each list a side. A list of unknown origin that shows only one side as alive belongs to that side; otherwise it
+ * counts for both.
  */
 function sidedLists(lists: readonly AgentList[], split: Split): SidedList[] {
   return lists.flatMap(({ side, stateOf }): SidedList[] => {

@@ -35,7 +35,7 @@ export function forceLeaveFiles(
   ];
 }
 
-/** The commands that the script comes down to, without its waits and checks: one line for each member. */
+/** The script's commands without its waits and checks: one line for each member. */
 export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string {
   return `${[
     ...comments([

@@ -15,7 +15,7 @@ import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
 
-/** So many pings to the other side must fail before a pair counts as blocked. */
+/** This many pings to the other side must fail before a pair counts as blocked. */
 const TRIES = 3;
 
 /** One pair, and a peer of each end that shows whether this end is healthy. */

@@ -226,7 +226,7 @@ function judgePartlyOpen(decided: readonly PairResult[], open: readonly PairResu
   };
 }
 
-/** Members whose judged pairs are all open, two at least. Nobody if every pair is open: then nothing is blocked. */
+/** Members with at least two judged pairs, all of them open. Empty if every pair is open: then nothing is blocked. */
 export function forgottenMembers(results: readonly PairResult[]): RosterMember[] {
   const decided = results.filter(({ verdict }) => verdict.kind !== "unknown");
   const tally = new Map<number, { readonly member: RosterMember; pairs: number; open: number }>();

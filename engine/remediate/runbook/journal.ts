@@ -78,7 +78,7 @@ export interface Offer {
 export interface LogEntry {
   readonly atMs: number;
   readonly text: string;
-  /** Why earlier steps are open again, if this entry says so. */
+  /** If this entry reopened earlier steps, the reason. */
   readonly reopenedFor?: string;
 }
 

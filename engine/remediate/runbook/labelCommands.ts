@@ -116,7 +116,7 @@ function systemOf(members: RunbookCase["members"], side: SideKey): string {
   return members.find((member) => member.side === side && member.system !== undefined)?.system ?? "";
 }
 
-/** Ids come from the network. */
+/** Whether an id is safe to put in a script. Ids come from the network. */
 function isPlain(id: string): boolean {
   return /^[\w.:@/-]+$/.test(id);
 }

@@ -22,7 +22,7 @@ export interface OneLeave {
 
 export interface LeaveRefusal {
   readonly text: string;
-  /** Whether separating pools is the way on. */
+  /** Whether the user should separate the pools with a runbook instead. */
   readonly needsRunbook: boolean;
 }
 
@@ -90,7 +90,7 @@ function inOwnDatacenter(roster: Roster, member: RosterMember): string {
     again. If it is gone for good, run this on a live server of ${lineText(datacenter, 64)}: ${lineText(line, 400)}`;
 }
 
-/** "" unless it is, or may be, a server. A member that failed before observing began has no tags. */
+/** A warning if the member is or may be a server, else "". One that failed before observing began has no tags. */
 function costOf({ kind, members }: Roster, member: RosterMember): string {
   const name = lineText(member.name, 128);
   if (!hasRaft(kind)) return "";

@@ -78,11 +78,11 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
 }
 
 /**
- * `pool` is a parameter of the URL. What CONSUL_HTTP_* variables mean here is what they mean to consul: TLS once asked for is
- * kept. curl reads secrets from standard input, so that no process list shows them, and a redirect is an error.
+ * `pool` is a URL query parameter. The CONSUL_HTTP_* variables work as in consul: TLS is used if any of them asks for
+ * it. curl reads secrets from standard input, so that no process list shows them, and a redirect is an error.
  */
 function httpFunctions(pool: string): string[] {
-  // Older agents have no such header, but count. A partition has no count of its own.
+  // Older agents lack the ACL filter header, so fall back to their member count. Partitions have no count of their own.
   const counted = pool.startsWith("partition")
     ? ""
     : ` || [ "$(request "$api/v1/agent/self" | jq -r .Stats.serf_${pool === "" ? "lan" : "wan"}.members)" = "$(count '[a-z]*')" ]`;
@@ -108,7 +108,7 @@ function httpFunctions(pool: string): string[] {
     '  setting unix-socket "$socket"; setting cacert "${CONSUL_CACERT:-}"; setting capath "${CONSUL_CAPATH:-}"',
     '  setting cert "${CONSUL_CLIENT_CERT:-}"; setting key "${CONSUL_CLIENT_KEY:-}"',
     `  case "\${CONSUL_HTTP_SSL_VERIFY:-true}" in 0|f|F|false|False|FALSE) echo insecure ;; esac`,
-    // curl takes the name in the certificate from the address.
+    // curl checks the certificate against the URL's host, so the real address goes into `connect-to`.
     '  [ -z "$place" ] || setting connect-to "::$place"',
     "}",
     'place=; case "$socket$api" in https://*) if [ -n "${CONSUL_TLS_SERVER_NAME:-}" ]; then',

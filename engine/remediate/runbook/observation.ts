@@ -147,8 +147,8 @@ export function observeView(
 }
 
 /**
- * A guest's APIs are read by themselves, so only its last round on the RPC ports counts. That shows whether the
- * sides share Raft, but not the votes that taking a shared one apart depends on.
+ * The Raft readings in a view. For a guest, APIs are read separately, so only the last poll of the RPC ports counts.
+ * That poll shows whether the sides share Raft, but not who votes, which separating a shared Raft requires.
  */
 function raftIn(view: PoolView, { kind }: RunbookCase, reporters: readonly Reporter[]) {
   const { info, raft = [], raftAnswers = [], atMs } = view;

@@ -53,7 +53,7 @@ export function peersJson<Server extends Pick<Member, "ip" | "agent">>(
   return `${JSON.stringify(peers, null, 2)}\n`;
 }
 
-/** The server deletes the file once it has read it, so it must own it. */
+/** The command that makes the server the owner of peers.json, which it must delete after reading. */
 export function ownPeersJson(kind: PoolKind): string {
   const folder = serverFolder(kind);
   // Stays English: it is a command.
@@ -86,7 +86,7 @@ export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery,
   return refusal === undefined ? ok(recovery) : fail(refusal);
 }
 
-/** A pasted answer doesn't say whose it is, so those are only counted. */
+/** The running servers without an answer. Pasted answers don't name their server, so only their number is checked. */
 function unreadServers(running: readonly Member[], { answers }: RaftCluster): readonly Member[] {
   const pasted = answers.filter((answer) => answer.member === undefined && leaderOf(answer) === "");
   if (pasted.length >= running.length) return [];

@@ -70,10 +70,10 @@ export function isLeaderless(context: Context, sinceMs: number): boolean {
 }
 
 /**
- * The server that reports itself as the leader, if no server that was read after `sinceMs` names another one.
- * Servers that name none don't object: one whose log is longer than the leader's keeps its old peers, and
- * can't show the leader that it follows. With `side`, only its servers count: the others may have a leader of
- * their own by now.
+ * The server that reports itself as the leader, unless a server read after `sinceMs` names another. Servers that name
+ * no leader are ignored: a server whose log is longer than the leader's keeps its old peers, and can't show which
+ * leader it follows. With `side`, only that side's servers count, because the other side may have its own leader by
+ * now.
  */
 export function agreedLeader(context: Context, sinceMs: number, side?: SideKey): CaseMember | undefined {
   const read = raftSince(context, sinceMs);
@@ -88,8 +88,8 @@ export function agreedLeader(context: Context, sinceMs: number, side?: SideKey):
 }
 
 /**
- * The servers of `side` that keep the old Raft of the side without the leader, with servers of both sides in it.
- * Its log is the longer one, in the leader's term, so they acknowledge the leader's entries and store none.
+ * The servers of `side` that still have the leaderless side's old Raft, which lists servers of both sides. Their log is
+ * longer than the leader's and in the same term, so they acknowledge the leader's entries but store none.
  */
 export function stalledServers(
   context: Context,

@@ -64,7 +64,8 @@ export function saveCommands(journal: Journal): ActionCommands {
 }
 
 /**
- * An existing file stays: a later snapshot has more of the other side's writes, and maybe none of its own.
+ * Saves a snapshot unless the file exists: a later snapshot has more of the other side's writes, and may have none of
+ * this side's data.
  */
 function saveLines(kind: PoolKind, file: string): string[] {
   const { snapshot, harmlessWrite } = raftProductOf(kind).raft;
@@ -74,7 +75,7 @@ function saveLines(kind: PoolKind, file: string): string[] {
   ];
 }
 
-/** One direction only: the leader still needs the votes of the other side's servers. */
+/** Blocks RPC connections to side `on`, but not from it: its leader still needs the other side's votes. */
 export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   const { names, poolKind } = journal.case;
   const [own, other] = [names[on], names[otherSide(on)]];

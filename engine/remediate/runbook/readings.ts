@@ -13,7 +13,7 @@ export interface SourceReading {
   readonly seen: Observation;
 }
 
-/** Member states that a journal holds, over all lists: enough for every agent of a pool of 2,000. */
+/** Limit on member states across a journal's lists: enough for every agent of a pool of 2,000. */
 const STATES_MAX = 4_000_000;
 const UNKNOWN_MEMBERS_MAX = 20;
 /** In place of a state's code, for a member that a list doesn't name. */
@@ -64,7 +64,7 @@ export function forgetSources(journal: Journal, sources: readonly string[]): Jou
   return { ...journal, readings: { lists: lists.filter(isKept), raft: raft.filter(isKept) } };
 }
 
-/** The remembered readings, without those from before somebody may have changed the pool. */
+/** The remembered readings that are newer than the last possible change to the pool. */
 export function recallReadings(journal: Journal, nowMs: number): Observation {
   const sinceMs = lastChangeMs(journal);
   const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];

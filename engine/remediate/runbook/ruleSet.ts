@@ -63,8 +63,8 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
 }
 
 /**
- * The second rule set has file names of its own, because the first one is its way back. One undo.sh removes
- * either.
+ * Gives the second rule set its own file names, because rolling it back needs the first set's files. One undo.sh
+ * removes either set.
  */
 export function ruleFileName(name: string, ports: BlockedPorts): string {
   return ports === "gossip" || name === "undo.sh" ? name : name.replace(/(?=\.\w+$)/, "-rpc");
@@ -78,7 +78,7 @@ export function blocksRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
   return ports === "gossipAndRpc" || kind === "federation";
 }
 
-/** Assigns each member by id to its side in the case, so that datacenters and ranges decide nothing again. */
+/** The case's sides as member ids, so that members aren't reassigned by datacenter or IP range. */
 function caseSides({ members, names }: RunbookCase): SidesRule {
   const on = (side: CaseMember["side"]): number[] =>
     members.filter((member) => member.side === side).map(({ id }) => id);

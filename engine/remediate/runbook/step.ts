@@ -74,7 +74,7 @@ export interface Check {
   readonly progress: Message;
   /** What is missing, one sentence each. */
   readonly missing: readonly Message[];
-  /** That sentence of `missing` which only a person can confirm. */
+  /** The sentence in `missing` that only a person can confirm. */
   readonly confirm?: Message;
   /** Whether that confirmation is all that the step waits for. */
   readonly isManual?: boolean;
@@ -143,7 +143,7 @@ export interface Runbook {
 /** What is left to do after the last step. */
 export interface Remaining {
   readonly notes: readonly Message[];
-  /** They list the data to review. */
+  /** Commands that list the data to review. */
   readonly commands: ActionCommands;
 }
 
@@ -177,8 +177,8 @@ export function instructionOf({ instruction }: Step, journal: Journal): Message 
 }
 
 /**
- * The instruction of the open step, given the actions that are allowed now: no order comes without its
- * commands.
+ * The instruction of the open step. While none of its actions is allowed, returns what to do meanwhile, so that the
+ * user is never told to act without the commands.
  */
 export function currentInstruction(step: Step, journal: Journal, actions: readonly Action[]): Message {
   if (step.actions === undefined || actions.length > 0) return instructionOf(step, journal);

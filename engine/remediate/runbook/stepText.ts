@@ -45,7 +45,7 @@ export interface StepTextOptions {
   readonly terminal?: Terminal;
 }
 
-/** Without `why`, so many sentences say what is missing. */
+/** Without `why`, at most this many sentences about what is missing are shown. */
 const MISSING_MAX = 3;
 const SENTENCE_LENGTH_MAX = 1_000;
 const NAME_WIDTH = 11;
@@ -120,7 +120,7 @@ function reopenedReason({ log, stepSinceMs, verified }: Journal): string {
     : lineText(entry.reopenedFor, SENTENCE_LENGTH_MAX);
 }
 
-/** Without the question, which follows the commands. */
+/** What is missing, except the request to confirm, which is shown after the commands. */
 function missingOf({ missing, confirm }: Check): Message[] {
   return missing.filter((each) => each !== confirm);
 }
@@ -163,7 +163,7 @@ function reasonRows({ why, doneWhen, otherwise }: Step): Row[] {
   ];
 }
 
-/** The same in a terminal and in the runbook's page. */
+/** The "To run" section, for both the terminal and the runbook's page. */
 export function toRunBlocks(commands: ActionCommands, pathOf = (name: string) => name): Block[] {
   const { where, files, lines, afterwards, notes } = commands;
   const paths = files.map(({ name }) => pathOf(name)).join(" ");

@@ -47,8 +47,8 @@ export function casePlan(journal: Journal): IsolationPlan {
 }
 
 /**
- * A runbook still knows the addresses that the pools have forgotten. This is allowed only while the open step
- * applies rules: later, a ping between the sides could merge the pools again.
+ * Plans a verification from the runbook, which still has addresses that the pools have forgotten. Allowed only while
+ * the open step applies rules: later, a ping between the sides could merge the pools again.
  */
 export function runbookVerification(
   journal: Journal,
@@ -70,7 +70,7 @@ export function poolVerification(view: () => PoolView, split: Split): Verificati
   return { plan: planIsolation(split), lists };
 }
 
-/** The caller must have the user's consent. A cancelled verification has the results until then. */
+/** Runs a verification, and returns partial results if it is cancelled. The caller must have the user's consent. */
 export async function verify(
   { plan, lists }: Verification,
   verifier: Verifier,

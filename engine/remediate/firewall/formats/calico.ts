@@ -1,6 +1,6 @@
 /**
- * Calico: denies in a tier of their own that passes on all other traffic, so the policies of later tiers decide
- * it as before. In the default tier, a policy would close every port that no rule allows.
+ * Calico: the deny rules get their own tier, which passes all other traffic on to the policies of later tiers. In the
+ * default tier, a policy would close every port that no rule allows.
  */
 import { formatCidr } from "../../../base/address.ts";
 import { chunks } from "../../../base/collections.ts";
@@ -21,10 +21,10 @@ import {
   type GuardedSide,
 } from "./podPolicies.ts";
 
-/** Of one rule. Source: the CRD. */
+/** Limits per rule. Source: the CRD. */
 const RANGES_MAX = 256;
 const PORTS_MAX = 50;
-/** Before Calico's own tiers, of which the first has 1,000. */
+/** Puts our tier before Calico's built-in tiers, whose order starts at 1,000. */
 const TIER_ORDER = 10;
 
 export const calico: FirewallFormat = {
@@ -117,7 +117,7 @@ function denials(
   );
 }
 
-/** The pods of the other side, and its addresses unless a pod of this side has one by now. */
+/** Matches the other side's pods, and its addresses except those that a pod of this side has since taken over. */
 function peers({ own, other }: GuardedSide): string[][] {
   // Calico refuses a rule with ranges of both families.
   const families = [4, 6].map((family) => other.ranges.filter((range) => familyOf(range) === family));

@@ -19,7 +19,7 @@ import {
   type GuardedSide,
 } from "./podPolicies.ts";
 
-/** Of one entry of `toPorts`. Source: the CRD. */
+/** Limit per entry of `toPorts`. Source: the CRD. */
 const PORTS_MAX = 40;
 
 export const cilium: FirewallFormat = {

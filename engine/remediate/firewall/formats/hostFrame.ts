@@ -62,8 +62,8 @@ const FINDING_A_ROUTER = fn("find_side", [
 ]);
 
 /**
- * The timer goes back to the revision that was confirmed last; if there is none, it removes the rules. For
- * that, a copy of the confirmed script is kept. `undo` does not need it.
+ * The timer restores the last confirmed revision from a saved copy of its script, or removes the rules if no revision
+ * was confirmed. `undo` doesn't need that copy.
  */
 const rollbackTimer = (isRouter: boolean): string[] => [
   "# arm SECONDS: outlives this shell and the connection that started it; a newer apply or a confirm disarms it.",

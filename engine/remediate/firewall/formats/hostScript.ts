@@ -145,9 +145,8 @@ function lines(all: readonly string[]): string {
 }
 
 /**
- * Deletes existing flows from the other side from the kernel's connection tracking. The drop does not need it
- * (it comes before connection tracking, or in a chain of its own), but a later stateful accept would still
- * know them.
+ * Removes the other side's flows from the kernel's connection tracking. Our drop rules work without this (they come
+ * before connection tracking, or in their own chain), but a later stateful accept would still match those flows.
  */
 function flushFlows(targets: readonly RuleTarget[]): string[] {
   const flows = targets.map(({ key, statements }) => ({ key, words: statements.flatMap(flowWords) }));

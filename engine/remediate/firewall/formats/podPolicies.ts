@@ -43,14 +43,14 @@ export function manifestText(head: readonly string[], documents: readonly (reado
   return `${[...head, documents.map((lines) => lines.join("\n")).join("\n---\n")].join("\n")}\n`;
 }
 
-/** Loki, Tempo and Mimir open a TCP connection for each message. */
+/** False for Loki, Tempo and Mimir, which open a TCP connection for each message. */
 export function gossipsOverUdp({ kind, a }: Policy): boolean {
   return kind !== "ring" || isAlertmanager(a.members);
 }
 
 /**
- * The policies come before the restart, because only a pod that starts under them has no older flow.
- * `more`: further labels, after a blank.
+ * The steps to apply the policies. The restart comes last, because only a pod that starts under the policies has no
+ * older flows. `more` holds extra labels, with a leading space.
  */
 export function applySteps({ a, b }: Policy, apply: string, more = ""): string[] {
   return [

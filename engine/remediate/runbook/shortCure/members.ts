@@ -15,7 +15,7 @@ export function cureMembers(runbookCase: RunbookCase, side?: SideKey): CaseMembe
   );
 }
 
-/** Those that were up when the runbook was opened, and that the user hasn't declared stopped. */
+/** The members that were up when the runbook was opened, and that the user hasn't declared stopped. */
 export function runningMembers(journal: Journal, side?: SideKey): CaseMember[] {
   const down = downMembers(journal);
   return cureMembers(journal.case, side).filter(
@@ -35,7 +35,7 @@ export function runningVoters(
   return runningServers(journal, side).filter(({ id }) => !replicas.includes(id));
 }
 
-/** A lone server that Raft has removed would elect itself. It is only stopped, if the quorum holds without it. */
+/** Whether a lone leaving voter can just be stopped without losing quorum. Removed from Raft, it would elect itself. */
 export function isLoneLeaver(journal: Journal, { stays }: Decision): boolean {
   return runningVoters(journal, otherSide(stays)).length === 1 && runningVoters(journal, stays).length > 1;
 }
@@ -48,7 +48,10 @@ export function serversToCheck(journal: Journal, { file, alsoClients = [] }: Dec
   );
 }
 
-/** Those that may start again, with the other side in their files. Autopilot marks a crashed server as left. */
+/**
+ * Members that are down and may restart with the other side in their files. Includes members that have left, because
+ * Autopilot marks a crashed server as left.
+ */
 export function stoppedMembers(journal: Journal, side: SideKey): CaseMember[] {
   const running = new Set(runningMembers(journal, side));
   return cureMembers(journal.case, side).filter((member) => !running.has(member));

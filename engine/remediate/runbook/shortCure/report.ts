@@ -60,7 +60,7 @@ const END = /^== end$/m;
 const FILE = /^(now|file) \d+-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
 const NAMES_MAX = 20;
 
-/** No reports if the text has none. A report that is cut short or damaged is an error. */
+/** Parses all reports in the text, if any. A truncated or damaged report is an error. */
 export function readReports(text: string, runbookCase: RunbookCase): Result<Report[], string> {
   const [, ...parts] = text
     .split("\n")

@@ -24,7 +24,10 @@ import { CLIENT_TASKS, PAUSE_FILE } from "./tasks/nomadClient.ts";
 import { KEY_FILE, resetTask, restoreTask } from "./tasks/restore.ts";
 import { saveTask } from "./tasks/save.ts";
 
-/** When and where each task may run. The host comes before the letter, so that no refusal invites changing it. */
+/**
+ * When and where each task may run. The side letter is checked last, so that a user on the wrong host isn't told to
+ * change the letter.
+ */
 const GUARDS = {
   save: "on_server; before_reset",
   leave: "from_step 4; on_leaving; on_server; before_reset; with_letter",
@@ -166,7 +169,7 @@ esac
 "$@"`;
 }
 
-/** Names come from the network. One that a shell or a URL could misread is left to the user. */
+/** The member's name, or a placeholder if a shell or URL could misread it. Names come from the network. */
 function safeName({ id, name }: CaseMember): string {
   return /^\w[\w.-]*$/.test(name) ? name : `member-${id}?`;
 }
@@ -181,7 +184,7 @@ function memberTable(runbookCase: RunbookCase): string {
       const rpc = isServer(member)
         ? formatAddress({ ip, port: rpcPortOf(member, runbookCase.poolKind) })
         : "-";
-      // A host finds itself by its address, which a member that is gone may have had before.
+      // A host finds its row by IP address, so hide the IP of a member that is gone if a live member now has it.
       const own = member.state !== "alive" && inUse.has(ip) ? "?" : ip;
       return [side, id, own, formatAddress({ ip, port: member.port }), rpc, safeName(member)].join(" ");
     })

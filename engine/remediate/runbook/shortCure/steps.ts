@@ -61,7 +61,7 @@ function confirmed(id: StepId, question: Message): Pick<Step, "id" | "check"> {
   return { id, check: ({ journal }) => confirmationCheck(hasStatement(journal, id), question) };
 }
 
-/** The decision, with the names of its sides. Only steps after the one that makes it may ask. */
+/** The decision, with the names of its sides. Throws if nothing is decided yet. */
 function decided({ decision, case: { names } }: Journal) {
   assert(decision !== undefined, "the decision comes first");
   const leaves = otherSide(decision.stays);

@@ -37,7 +37,7 @@ function on({ members }: RingList, key: SideKey): RingList["members"] {
   return members.filter(({ side }) => side === key);
 }
 
-/** Members whose side isn't known may be of either. */
+/** The members of this side, plus those whose side is unknown. */
 function mayBeOn({ members }: RingList, key: SideKey): RingList["members"] {
   return members.filter(({ side = key }) => side === key);
 }
@@ -101,8 +101,8 @@ function missingInLists(context: Context, isApart: boolean): Message[] {
 }
 
 /**
- * A side keeps the partitions of the other one, and no page removes them. While one has no owner, all its
- * queries fail.
+ * Reports partitions without an owner. A side keeps the other side's partitions, and no page removes them. While any
+ * partition has no owner, all queries of that side fail.
  */
 function missingOwners(context: Context): Message[] {
   const missing = SIDES.flatMap((side) =>

@@ -55,8 +55,8 @@ export function leaveStep({ id, title, on, shownOn, isLast }: LeaveStepOptions):
 }
 
 /**
- * How long a force-leave script waits for gossip to failed members to end. The step `waitFailed` has waited
- * for that.
+ * How long a force-leave script waits for agents to stop gossiping to failed members; 0 if the step `waitFailed` has
+ * already waited.
  */
 export function scriptSettleMs({ case: runbookCase, verified }: Journal): number {
   return verified.waitFailed === undefined ? settleMs(runbookCase.poolType) : 0;

@@ -1,8 +1,8 @@
 /**
- * The runbook for a shared Raft where the short cure isn't safe, and of stored journals. It blocks
- * gossip first, and removes the other side's servers from Raft on the side that has the leader. Only then
- * does it block the RPC port, and recover the other side with a peers.json. Tested in test/netns:
- * consulRaftRunbook, consulRaft and nomadRaft.
+ * The runbook for a shared Raft if the short cure isn't safe, or the journal is of an older edition. It blocks gossip
+ * first, and removes the other side's servers from Raft on the side that has the leader. Only then does it block the
+ * RPC port, and recover the other side with a peers.json. Tested in test/netns: consulRaftRunbook, consulRaft and
+ * nomadRaft.
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { hasWanPool } from "../../../base/products.ts";

@@ -61,7 +61,7 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
 
 interface LeadingSide {
   readonly side: SideKey;
-  /** Once the leader stops contacting the other side, that side would elect a leader for both sides. */
+  /** Whether RPC rules are still needed: once out of contact, the other side would elect a leader for both sides. */
   readonly needsGuard: boolean;
   /** Its own servers that took the other side's log. They would vote for no server of their side. */
   readonly stalled: readonly CaseMember[];
@@ -80,7 +80,7 @@ function leadingSide(context: Context): LeadingSide | undefined {
   };
 }
 
-/** Remembered readings no longer count once the rules were shown, but the rules can still be confirmed. */
+/** Whether the RPC rules were shown but not confirmed. Needs no readings: showing the rules invalidates older ones. */
 function awaitsGuard(journal: Journal): boolean {
   return (offeredAt(journal, "guardRpc") ?? -1) >= journal.stepSinceMs && !hasStatement(journal, "survivor");
 }

@@ -35,7 +35,7 @@ export function measureLoad(protocol: Protocol, n: number, seed: number, periods
   };
 }
 
-/** Seconds from a member's end until the first other declares it dead; `Infinity` if nobody does. */
+/** Seconds from killing a member until another first declares it dead; `Infinity` if none does. */
 export function measureDetection(protocol: Protocol, n: number, seed: number): number {
   const group = createGroup(protocol, n, seed, 0);
   const random = new SeededRandom(seed);
