@@ -108,7 +108,7 @@ function collectReports<R extends Rule>(
   return found;
 }
 
-/** `undefined` for a report about a file that isn't open, which no rule makes. */
+/** Returns undefined if the report's file isn't open, which should never happen. */
 function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding | undefined {
   const source = sources(report.at.path);
   if (source === undefined) return undefined;

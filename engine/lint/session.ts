@@ -189,7 +189,7 @@ export class FleetSession {
     return this.last.findings;
   }
 
-  /** By path. */
+  /** All open files, sorted by path. */
   files(): readonly LintedFile[] {
     return this.inOrder().map(({ source, read }) => ({
       path: source.path,
@@ -310,9 +310,7 @@ function syntaxFindings({ source, read }: OpenFile): LintFinding[] {
   return (read?.facts.problems ?? []).map(({ message, span }) => findingAt(source, SYNTAX, span, message));
 }
 
-/**
- * A file's assignments are new objects only after it was read again, so equal objects mean equal settings.
- */
+/** Compares assignments by identity, which is enough: they are recreated only when their file is read again. */
 function sameDraft(one: AgentDraft, other: AgentDraft): boolean {
   if (one === other) return true;
   return (

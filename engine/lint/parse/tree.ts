@@ -91,8 +91,8 @@ export interface Parsed {
   readonly comments: readonly Comment[];
   readonly problems: readonly SyntaxProblem[];
   /**
-   * Whether a template engine runs over the text first. It may add entries and list items. Then there are no
-   * problems, since the product reads another text.
+   * Whether a template engine renders the text first, which may add entries and list items. A template has no
+   * `problems`, because the product reads only the rendered text.
    */
   readonly isTemplate: boolean;
 }

@@ -31,7 +31,7 @@ import {
 const ALIASED_NODE_COUNT_MAX = 20_000;
 const DEPTH_MAX = 200;
 
-/** Reads all documents of a text; a list, as a playbook is, is an entry without a key. */
+/** Parses all documents of a text. A top-level list, such as a playbook, becomes one entry without a key. */
 export function parseYaml(text: string): Parsed {
   const problems = new Problems();
   const comments: Comment[] = [];
@@ -183,7 +183,7 @@ function entriesOf(value: ConfigNode): readonly ConfigEntry[] {
   return value.kind === "object" ? value.entries : [];
 }
 
-/** `!vault`, `!Ref`: only the program that invented the tag knows the value. */
+/** Whether the node has a custom tag, such as `!vault` or `!Ref`. Only the tag's own program knows the value. */
 function hasOwnTag({ tag }: ParsedNode): boolean {
   return tag !== undefined && !tag.startsWith("tag:yaml.org,2002:");
 }

@@ -18,7 +18,7 @@ export function junitReport({ findings, files, verdict, notChecked }: LintReport
   ].join("\n");
 }
 
-/** CI servers take a report without any test case for a broken run. */
+/** A suite with one passing test, because CI servers treat a report without test cases as a broken run. */
 function cleanSuite(files: number): string {
   const opening = '<testsuite name="lanekeeper" tests="1" failures="0" errors="0">';
   return `${opening}<testcase classname="lanekeeper" name="${files} files, no findings"/></testsuite>`;

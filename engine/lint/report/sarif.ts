@@ -27,7 +27,7 @@ const LEVEL = {
 /** Must never change: a service compares a fingerprint only with those of the same name. */
 const FINGERPRINT = "lanekeeper/v1";
 const ROOT = "%SRCROOT%";
-/** A key from documentation may be the very key of the cluster that the report is about. */
+/** Matches example keys in rule pages. They are masked, because the linted cluster may really use one. */
 const EXAMPLE_KEY = /[A-Za-z0-9+/]{22,43}={1,2}/g;
 
 /** The first paragraph of a rule's page: what goes wrong, and what to do. */

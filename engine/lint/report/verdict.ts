@@ -1,4 +1,4 @@
-/** The verdict of a lint run. Every format shows it, and none works it out. */
+/** The verdict of a lint run. It is computed only here; the output formats just display it. */
 import { listed, t, textOf } from "../../base/message.ts";
 import { judge, type Outcome, type ReasonKind } from "../../view/verdict.ts";
 
@@ -6,7 +6,7 @@ export interface UncheckedPlace {
   readonly path: string;
   readonly line: number;
   readonly reason: string;
-  /** If not, it may only add a join or change one. */
+  /** Whether the place is known to contain a join. If false, it might still add or change one. */
   readonly holdsJoin: boolean;
   /** Whether the values that lead to its join are compared with the base commit. */
   readonly isWatched: boolean;

@@ -64,9 +64,7 @@ interface Foreigner {
   readonly cluster: string;
 }
 
-/**
- * The foreign agent that a range admits, computed once for all agents of a datacenter with the same range.
- */
+/** Finds an agent of another datacenter that a range admits. Results are cached by datacenter and range. */
 class Admissions {
   private readonly foreigners = new Map<string, readonly Foreigner[]>();
   private readonly known = new Map<string, Foreigner | undefined>();

@@ -44,8 +44,8 @@ export const autoJoinSelectorShared: Rule = {
 const ACCOUNT_KEYS = ["project_name", "project", "project_id", "subscription_id"];
 
 /**
- * Environments in separate cloud accounts may share a selector. So it is a warning only if it names the
- * account, the region, or another environment.
+ * Reports a selector that two environments share. That is harmless in separate cloud accounts, so the report is a
+ * warning only if the selector names the account, the region, or another environment.
  */
 function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): Iterable<Report> {
   const { agent, join, autoJoin } = use;
@@ -71,7 +71,7 @@ function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): It
   };
 }
 
-/** `mesh-production` names `prod`, and `prod1` names `prod1-push`. */
+/** Whether the value refers to the site's environment: `mesh-production` to `prod`, or `prod1` to `prod1-push`. */
 function namesSite(value: string, site: string): boolean {
   const wordOf = (name: string): string | undefined =>
     environmentWord(name) ?? /\b(?:prod|stag|test|dev)[a-z]*\d+\b/.exec(name)?.[0];

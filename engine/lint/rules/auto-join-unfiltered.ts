@@ -22,7 +22,7 @@ export const autoJoinUnfiltered: Rule = {
 
 function* reportsOf(join: Join, autoJoin: AutoJoin, product: GossipProduct, texts: Texts): Iterable<Report> {
   const { provider, repeated, values } = autoJoin;
-  // A placeholder as a value hides only that value; one without a key may be the whole filter.
+  // A placeholder in a value hides only that value, but a bare placeholder may expand to the whole filter.
   if ([...values.keys()].some((key) => !/^[a-z0-9_]+$/i.test(key)) || hasPlaceholder(provider)) return;
   if (repeated.includes("provider")) {
     yield {

@@ -46,10 +46,7 @@ export const autoJoinWithoutDatacenter: Rule = {
   },
 };
 
-/**
- * A machine that names its datacenter after its zone, and waits for servers that the provider finds in all
- * zones.
- */
+/** Reports a server whose datacenter is named after its zone, but whose auto-join finds servers in all zones. */
 function* zoneReports(agent: Agent, fleet: Fleet): Iterable<Report> {
   const { product, cluster, joins, isDev } = agent;
   const finder = joins.find(({ list, target }) => list === "lan" && target.kind === "autoJoin");

@@ -40,7 +40,7 @@ export const bootstrapExpectMismatch: Rule = {
   },
 };
 
-/** The `bootstrap_expect` of each server; a server without one was added later. */
+/** The servers' `bootstrap_expect` settings. Servers without one are skipped, as later additions to the cluster. */
 function expectations({ servers }: ConfigLane): Known<number>[] {
   return servers.flatMap(({ bootstrapExpect }) =>
     bootstrapExpect?.known === true && bootstrapExpect.value > 0 ? [bootstrapExpect] : [],

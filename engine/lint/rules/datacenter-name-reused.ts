@@ -66,8 +66,8 @@ function clustersOf({ lanes }: Fleet): NamedCluster[] {
 }
 
 /**
- * Two environments must not share a name. Examples within one site often do, so there the keys must differ
- * too.
+ * Whether two separate clusters share a name and should be reported. Two environments must never share one. Examples
+ * within one site often do, so those are reported only if their gossip keys differ.
  */
 function areAlike(one: NamedCluster, other: NamedCluster): boolean {
   if (one.component === other.component || one.product !== other.product || one.name !== other.name)

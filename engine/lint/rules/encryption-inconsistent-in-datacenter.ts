@@ -62,7 +62,8 @@ interface KeyUse {
 }
 
 /**
- * `gossip-key-invalid` reports unusable keys. A missing key counts only if the agent's whole config is known.
+ * The key of each agent in the lane. Unusable keys are left to `gossip-key-invalid`. A missing key counts only if the
+ * agent's whole config is known.
  */
 function usesOf({ agents }: ConfigLane): KeyUse[] {
   const members = agents.filter(gossips);

@@ -85,7 +85,7 @@ function whatIsLeft({ lane: a }: KeyUse, { lane: b }: KeyUse): string {
     : t`Only the names keep the two apart.`;
 }
 
-/** Never advises a new key for a part of a federation. One that was joined by hand is in no file. */
+/** Never advises a new key for only part of a federation. Datacenters may be federated by hand, which no file shows. */
 function adviceFor({ lane, product }: KeyUse, other: KeyUse, fleet: Fleet): string {
   const names = federatedNames(lane, fleet);
   if (names.length > 1) return t`Give the whole federation of ${series(names)} one new key.`;
@@ -103,7 +103,7 @@ function isCertain(uses: readonly KeyUse[], fleet: Fleet): boolean {
   );
 }
 
-/** Whether it WAN-joins an address at which no file describes an agent. */
+/** Whether a server of the lane WAN-joins an address that belongs to no known agent. */
 function mayBeFederated({ product, servers }: ConfigLane, fleet: Fleet): boolean {
   return (
     hasWanPool(product) &&

@@ -36,7 +36,7 @@ export const gossipKeyInvalid: Rule = {
   },
 };
 
-/** The name for the key that people take from another product. */
+/** For each product, the key setting of another product that people use by mistake. */
 const WRONG_NAMES: Readonly<Partial<Record<GossipProduct, string>>> = {
   consul: SERF.settings.gossipKey,
   serf: CONSUL.settings.gossipKey,

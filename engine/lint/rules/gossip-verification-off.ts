@@ -44,7 +44,7 @@ function* reportsOf(agent: Agent, fleet: Fleet): Iterable<Report> {
   }
 }
 
-/** An agent of the same cluster that this one joins and that rejects its gossip, if all of them do. */
+/** The first agent that this one LAN-joins, provided that all of them are in its cluster and reject its gossip. */
 function refuserOf(agent: Agent, { contacts }: Fleet): Agent | undefined {
   const joined = contacts.of(agent).filter(({ join }) => join.list === "lan");
   const owners = joined.flatMap(({ owners }) => owners.filter((owner) => owner !== agent));

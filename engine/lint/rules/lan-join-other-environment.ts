@@ -55,7 +55,7 @@ export const lanJoinOtherEnvironment: Rule = {
   },
 };
 
-/** Undefined where another rule reports the join. */
+/** Sentences that say what the join can cause; undefined if another rule reports the join. */
 function consequenceOf(crossing: Crossing, fleet: Fleet): (Message | string)[] | undefined {
   const { agent, join, other } = crossing;
   const isDescribed = fleet.ownersOf(join, agent).length > 0;
@@ -78,7 +78,7 @@ function consequenceOf(crossing: Crossing, fleet: Fleet): (Message | string)[] |
   ];
 }
 
-/** Clients of Nomad whose list of servers has one of another environment. */
+/** Joins from a Nomad client to a server of another environment. */
 function clientCrossings(fleet: Fleet): Crossing[] {
   return fleet.index.filter(isNomadClient).flatMap((agent) =>
     fleet.contacts.of(agent).flatMap(({ join, owners }) => {
@@ -107,7 +107,10 @@ function joinsService({ product, joins }: Agent): boolean {
   return product !== "memberlist" && joins.some((join) => namespaceIn(join) !== undefined);
 }
 
-/** Consul compares names; `nomad-region-name-collision` reports servers of one region. */
+/**
+ * Whether the join can merge two pools. Consul needs equal datacenter names for that. Nomad servers with equal region
+ * names are left to `nomad-region-name-collision`.
+ */
 function mayMerge({ agent, join, other }: Crossing): boolean {
   const isOneName = clusterOf(agent) === clusterOf(other);
   if (join.list !== "lan" || !acceptsJoin(other, agent)) return false;

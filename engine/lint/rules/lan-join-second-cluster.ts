@@ -48,9 +48,8 @@ function isInScope({ agent, other }: Crossing): boolean {
 }
 
 /**
- * Whether the join is certainly a mistake. It is for a client, and for servers that each bootstrap
- * themselves. It isn't for servers that expect others, which may be replacements, or for Serf pools, which
- * are known only by their folders.
+ * Whether the join is certainly a mistake. True for a client, and for two self-bootstrapping servers. False for servers
+ * that expect others (they may be replacements) and for Serf (only folders tell its pools apart).
  */
 function isCertain({ agent, other }: Crossing): boolean {
   if (!hasRaft(agent.product)) return false;

@@ -23,8 +23,7 @@ export const lanJoinSharedSeed: Rule = {
     for (const uses of seedUses(fleet).values()) {
       if (uses.every(({ cluster }) => cluster === uses[0]?.cluster)) continue;
       for (const { join, agent, cluster } of uses) {
-        // One file may start agents of both, such as a unit for all hosts: name a use in another file if
-        // there is one.
+        // Prefer to cite another file: one file, such as a unit for all hosts, may start agents of both clusters.
         const elsewhere = uses.filter((use) => use.cluster !== cluster && use.join.at.path !== join.at.path);
         const others = elsewhere.length > 0 ? elsewhere : uses.filter((use) => use.cluster !== cluster);
         const other = others.find((use) => !isSpellingVariant(use.cluster, cluster));
@@ -49,7 +48,8 @@ export const lanJoinSharedSeed: Rule = {
 };
 
 /**
- * Environments may reuse addresses. But an address that only one inventory lists belongs to that environment.
+ * Reports joins to a machine in another environment's inventory. Environments may reuse addresses, so an address counts
+ * only if a single inventory lists it.
  */
 function* acrossInventories(fleet: Fleet): Iterable<Report> {
   if (fleet.records.length === 0) return;

@@ -40,7 +40,7 @@ function* withoutJoins(agent: Agent, agents: readonly Agent[]): Iterable<Report>
   };
 }
 
-/** An address, or the name of one pod of a StatefulSet. Any other name may lead to all members. */
+/** Whether the join names a single host: an IP or a StatefulSet pod. Other names may resolve to all members. */
 function isOneHost({ target }: Join): boolean {
   if (target.kind !== "host" || isLoopbackHost(target.host)) return false;
   return !target.isName || /^[a-z][\w-]*-\d+\.[\w.-]*\bsvc\b/.test(target.host);

@@ -45,7 +45,7 @@ export const memberlistJoinOtherSystem: Rule = {
   },
 };
 
-/** A service's name alone leads into the pod's own namespace, whatever that is called. */
+/** A fix that removes the namespace from the address. A bare service name resolves in the pod's own namespace. */
 function ownService(agent: Agent, join: Join, fleet: Fleet): Fix[] {
   if (foreignNamespaceOf(join, agent, fleet) === undefined) return [];
   const own = join.text.replace(/\.[\w-]+\.svc[\w.-]*/, "");
@@ -100,7 +100,7 @@ function* reportsOf(
       ? undefined
       : sharedSeed(agent, host, portOf(join) ?? agent.ports.lan, agents);
   if (twin === undefined) return;
-  // Each Kubernetes cluster answers the name with its own pods, or else the other list is the wrong one.
+  // Either each Kubernetes cluster resolves the name to its own pods, or the mistake is in the other join list.
   if (twin.agent.system === agent.system && staysInEnvironment(join, agent)) return;
   yield {
     at: join.at,

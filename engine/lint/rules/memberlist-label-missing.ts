@@ -73,7 +73,7 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
   };
 }
 
-/** For a ring with its chart's own join list. There is no fix unless the file has one place for it. */
+/** The fix for a ring that uses its chart's default join list. Needs exactly one insertion point in the values file. */
 function fixInValues(agent: Agent, fleet: Fleet): Pick<Report, "fix"> {
   const {
     system,
@@ -83,7 +83,7 @@ function fixInValues(agent: Agent, fleet: Fleet): Pick<Report, "fix"> {
   const { roots } = parseConfig(path, fleet.text(path), "yaml");
   const [place, ...others] = roots.flatMap((root) => ringPlaces(root, system));
   if (place === undefined || others.length > 0) return {};
-  // In a file of values, a block without a join list is read apart from the chart's ring.
+  // In a values file, a memberlist block without a join list is read as a separate agent.
   const block = memberlistAgents(fleet).find(
     (other) => other.system === system && other.home.path === path && other.joins.length === 0,
   );

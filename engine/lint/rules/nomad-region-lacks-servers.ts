@@ -35,7 +35,7 @@ export const nomadRegionLacksServers: Rule = {
   },
 };
 
-/** All servers that the agent joins; none if no file describes one of them. */
+/** The servers that the agent joins; empty if any join address belongs to no known agent. */
 function joinedServers(agent: Agent, { contacts }: Fleet): readonly Agent[] {
   const joins = contacts.of(agent).filter(({ join }) => join.list === "lan");
   if (joins.some(({ owners }) => owners.length === 0)) return [];

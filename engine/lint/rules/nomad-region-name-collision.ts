@@ -46,8 +46,8 @@ function foreignServerBehind(
   const owners = agentsAnywhereAt(target.host, fleet).filter(isNomadServer);
   if (owners.length === 0 && isAnsweredNearby(target.host)) return undefined;
   const reached = owners.length > 0 ? owners : servers.filter((server) => namesSeed(server, target.host));
-  // If a server of the agent's own cluster has the address too, the join is fine.
-  // One that only reads the same line doesn't count.
+  // The join is fine if a server of the agent's own cluster also has or joins this address. A server that merely shares
+  // the same config line doesn't count.
   const vouches = (other: Agent): boolean =>
     owners.length > 0 || !other.joins.some((each) => isSameLocation(each.at, at));
   if (reached.some((other) => other !== agent && isSameCluster(agent, other) && vouches(other)))

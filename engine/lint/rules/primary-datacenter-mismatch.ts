@@ -74,7 +74,7 @@ function opinionOf(server: Agent, { product, name }: ConfigLane): Opinion | unde
   return { server, primary: name, isExplicit: false, at: clusterLocation(server) };
 }
 
-/** Groups of federated lanes, of those that have servers. */
+/** Groups the lanes that have servers by federation. */
 function federationsOf(fleet: Fleet): ConfigLane[][] {
   const groups: ConfigLane[][] = [];
   for (const lane of fleet.lanes.filter(({ product, servers }) => servers.length > 0 && hasRaft(product))) {
@@ -85,7 +85,7 @@ function federationsOf(fleet: Fleet): ConfigLane[][] {
   return groups;
 }
 
-/** Datacenters with one server's address can't run together, so they may be variants of a lab. */
+/** Whether two datacenters claim the same server address. They can't run together, so they may be lab variants. */
 const hasAlternatives = memoize((opinions: readonly Opinion[]): boolean => {
   const claims = opinions.flatMap(({ server }) =>
     server.addresses

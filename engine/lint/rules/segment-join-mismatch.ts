@@ -49,8 +49,8 @@ function serversBehind(join: Join, agent: Agent, fleet: Fleet): readonly Agent[]
 }
 
 function portsOf(servers: readonly Agent[], segment: string): ReadonlySet<number> {
-  const doors = servers.flatMap((server) => segmentsOf(server));
-  return new Set(doors.filter(({ name }) => name === segment).map(({ port }) => port.value));
+  const segments = servers.flatMap((server) => segmentsOf(server));
+  return new Set(segments.filter(({ name }) => name === segment).map(({ port }) => port.value));
 }
 
 function listenerText(servers: readonly Agent[], port: number): string {

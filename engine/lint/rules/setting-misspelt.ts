@@ -40,11 +40,11 @@ export const settingMisspelt: Rule = {
 
 /** Memoized, because most files have the same keys. */
 const meanings = memoizeByText(4, (product) =>
-  memoizeByText(5_000, (key) => likest(key, product as GossipProduct)),
+  memoizeByText(5_000, (key) => closestSetting(key, product as GossipProduct)),
 );
 
 /** The most similar setting in the same block. */
-function likest(key: string, product: GossipProduct): string | undefined {
+function closestSetting(key: string, product: GossipProduct): string | undefined {
   const at = key.lastIndexOf(".") + 1;
   const name = key.slice(at);
   const names = GOSSIP[product]?.[key.slice(0, at)];
@@ -53,7 +53,7 @@ function likest(key: string, product: GossipProduct): string | undefined {
   return closestName(name, long) ?? closestName(name, names, 2);
 }
 
-/** Many words resemble a name as short as this. */
+/** Names up to this length need a closer match, because many unrelated words resemble them. */
 const SHORT = 8;
 
 /** Keys of old versions that resemble a current one. */

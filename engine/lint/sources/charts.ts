@@ -72,7 +72,7 @@ export interface RingPlace {
   readonly missing: readonly string[];
 }
 
-/** The place in each set of values for Grafana's chart of Loki or Mimir. Other charts have other places. */
+/** The insertion point in each set of values for Grafana's Loki or Mimir chart. Other charts have other layouts. */
 export function ringPlaces(root: ConfigNode, system: string): readonly RingPlace[] {
   if (system !== "loki" && system !== "mimir") return [];
   return findBelow(root, (values) => {

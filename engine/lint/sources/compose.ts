@@ -41,7 +41,7 @@ export function readComposeHosts(source: Source, document: Document): NameRecord
   );
 }
 
-/** The name scope of a project, which is the file's folder: its names are not valid outside. */
+/** The scope in which a project's host names are valid. The Compose file's folder identifies the project. */
 function projectOf(path: string): string {
   return `compose:${folderOf(path)}`;
 }
@@ -129,10 +129,7 @@ function networksOf({ root }: Document, service: ObjectNode): string[] {
   });
 }
 
-/**
- * Volumes, `./a.json:/consul/config/a.json:ro` or `{ type, source, target }`, and the files that `configs`
- * brings.
- */
+/** A service's `volumes` (`./a.json:/consul/config/a.json:ro` or `{ type, source, target }`) and `configs`. */
 function mountsOf(source: Source, document: Document, service: ObjectNode): Mount[] {
   const folder = folderOf(source.path);
   const volumes = itemsOf(entryOf(service, "volumes")?.value).flatMap((node) =>

@@ -66,7 +66,7 @@ export function containerCommands(
   return whole.length === 0 ? [] : [whole, ...parts.flatMap(([, ...inside]) => inside)];
 }
 
-/** A list is one command; its items may hold more, as after `sh -c`. */
+/** The commands in a string or list. A list is one command, but its items may contain more, as after `sh -c`. */
 export function wordsOfNode(source: Source, document: Document, node: ConfigNode): (readonly Word[])[] {
   if (node.kind === "string") {
     const script = readShell(
@@ -88,7 +88,7 @@ export function wordsOfNode(source: Source, document: Document, node: ConfigNode
 function wordOf(document: Document, node: ConfigNode): Word[] {
   const written = stringOf(node);
   if (written === undefined) return [];
-  // `var.key` of Terraform stands without quotes: what it computes is unknown.
+  // An unquoted Terraform expression, such as `var.key`, has an unknown value, so it becomes a placeholder.
   const text = node.kind === "unknown" && !hasPlaceholder(written) ? `\${${written}}` : written;
   const { start, end } = innerSpan(document.text, node.span);
   const equals = /^-{0,2}[\w.-]+=/.exec(text)?.[0].length ?? 0;

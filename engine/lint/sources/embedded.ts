@@ -13,7 +13,7 @@ import { Source, type Part } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { ConfigNode, ObjectNode, StringNode } from "../parse/tree.ts";
 
-/** A string of YAML or JSON as a file of its own. */
+/** Wraps the content of a YAML or JSON string as a `Source`, so that it can be parsed like a file. */
 export function embeddedSource(source: Source, node: StringNode): Source {
   return source.derive(partsOf(source, node));
 }
@@ -56,7 +56,7 @@ export function embeddedAssignments(embedded: Source, within: string): Assignmen
   }));
 }
 
-/** Values as a tree, as text in YAML, or as a list of both. */
+/** Reads values that are given as an object, as a YAML string, or as a list of either. */
 export function valuesIn(source: Source, node: ConfigNode): ObjectNode[] {
   if (node.kind === "object") return [node];
   if (node.kind === "list") return node.items.flatMap((item) => valuesIn(source, item));

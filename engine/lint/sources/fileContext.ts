@@ -17,11 +17,11 @@ export interface Influence {
   readonly values: Values;
   /** Words that its `sed` replaces. */
   readonly words: readonly string[];
-  /** Settings that its `sed` gives another value, by their names. */
+  /** Names of the settings whose values the file's `sed` commands replace. */
   readonly settings: readonly string[];
-  /** Whether these are a chart's values that say nothing of a ring. */
+  /** Whether the file has Helm values without any memberlist settings. */
   readonly isWithoutRing: boolean;
-  /** Folders and files that it shows to be no part of the deployment. */
+  /** Folders and files that aren't deployed, according to this `Chart.yaml`. */
   readonly notDeployed?: readonly string[];
 }
 
@@ -90,7 +90,7 @@ function wordIn(pattern: string): string[] {
   return isPlain && /[A-Z_]|^\W.*\W$/.test(word) && !/[\s=]/.test(word) ? [word] : [];
 }
 
-/** `encrypt` of `encrypt = ""` and `^"encrypt": .*`. */
+/** The setting that a `sed` pattern matches: `encrypt` for both `encrypt = ""` and `^"encrypt": .*`. */
 function settingIn(pattern: string): string[] {
   return /^\W*([a-z]\w*)\W*?[=:]/.exec(pattern)?.slice(1) ?? [];
 }
@@ -100,16 +100,13 @@ export function hasInfluence({ influence }: { readonly influence: Influence }): 
   return isWithoutRing || values.size + words.length + settings.length + notDeployed.length > 0;
 }
 
-/** A release of a chart that brings a ring, and names files of values. */
+/** A file that matches both patterns may install a chart with a ring, using separate values files. */
 const RING = /\b(?:loki|mimir|tempo)\b/;
 const VALUES = /\bvalue(?:s|Files|sFile)\b/;
 
 const WORD = /[\w.-]+/g;
 
-/**
- * The words with a dot in a script. Every file name is searched for in every script, and this is much shorter
- * than the whole text.
- */
+/** A script's words that contain a dot. Every file name is looked up in every script, so a short text saves time. */
 const dottedWords = memoize(({ text }: Source): string =>
   [...new Set(text.match(WORD))].filter((word) => word.includes(".")).join(" "),
 );

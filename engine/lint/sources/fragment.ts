@@ -74,7 +74,7 @@ function isMostlyForeign(root: ObjectNode, keys: ReadonlySet<string>): boolean {
   return isText && keys.size > 2 * known;
 }
 
-/** For an agent, `server` is a switch. An address there belongs to a client of the API. */
+/** Whether `server` is an address, as in an API client's config. In an agent's config it is a boolean. */
 function namesServer(root: ObjectNode): boolean {
   const server = entryOf(root, "server")?.value;
   return server?.kind === "string" && /:\d+$|:\/\/|^[\w-]+\.[\w.-]+$/.test(server.value);

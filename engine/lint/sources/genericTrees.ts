@@ -64,8 +64,8 @@ class PieceReader implements Pieces {
   }
 
   /**
-   * `image` and `args` of a task in Docker, of a container in any other description; `command` and `args`
-   * without one.
+   * Reads a Docker task or any other container (`image` and `args`), or a plain `command` with `args`. Returns whether
+   * it starts an agent.
    */
   private readContainer(object: ObjectNode): boolean {
     const image = stringOf(entryOf(object, "image")?.value) ?? "";
@@ -94,7 +94,7 @@ class PieceReader implements Pieces {
     });
   }
 
-  /** Flags alone, as charts and modules take them beside the command. */
+  /** Reads a list of flags without a command, as charts and modules accept. Returns whether it was recognized. */
   private readFlags(list: ConfigNode & { readonly kind: "list" }): boolean {
     const areFlags = list.items.some((item) => /^--?(?:memberlist|cluster)\./.test(stringOf(item) ?? ""));
     const [words = []] = areFlags ? wordsOfNode(this.source, this.document, list) : [];

@@ -64,7 +64,7 @@ function runs(values: ObjectNode, role: "server" | "client"): boolean {
   const everything = nodeAt(values, "global", "enabled");
   const isOff = everything?.kind === "boolean" && !everything.value;
   const joins = entryOf(nodeAt(values, "client"), "join") !== undefined;
-  // Clients that join others are for servers outside of the chart.
+  // `client.join` suggests that the servers run outside this release.
   return role === "server" ? !isOff && (!joins || entryOf(values, "server") !== undefined) : joins;
 }
 

@@ -43,10 +43,7 @@ export function readYamlInventory(
   });
 }
 
-/**
- * `extra_hosts` of a Compose service, a mapping or a list of `name:ip`: the project's containers know the
- * name.
- */
+/** Reads a Compose service's `extra_hosts`, a mapping or a list of `name:ip`. The names are valid in its project. */
 export function readExtraHosts(
   document: Document,
   node: ConfigNode | undefined,

@@ -45,8 +45,8 @@ export function isManifest(root: ObjectNode): boolean {
 const DEPTH_MAX = 12;
 
 /**
- * The object and all objects inside it, such as the items of a `List` or the `objects` of an OpenShift
- * Template. One whose owner is among them is left out, because it repeats the owner's settings.
+ * The object and all objects inside it, such as the items of a `List` or the `objects` of an OpenShift Template. An
+ * object is skipped if its owner is also present, because it repeats the owner's settings.
  */
 export function objectsIn(root: ObjectNode): ObjectNode[] {
   const below = (node: ConfigNode, depth: number): ObjectNode[] => {
@@ -228,7 +228,7 @@ function runs(image: string, system: string): boolean {
   return name === system || name.startsWith(`${system}-`);
 }
 
-/** Undefined where a placeholder hides any of it. */
+/** The labels; undefined if any value isn't a literal string. */
 function labelsOf(node: ConfigNode | undefined): PodLabels | undefined {
   if (node?.kind !== "object") return undefined;
   const labels = new Map<string, string>();

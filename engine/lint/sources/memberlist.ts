@@ -55,7 +55,7 @@ export function readMemberlist(source: Source, document: Document, context: Ring
     const { block, entry, path, system, values } = own;
     const beside = blocks.filter((each) => each.system === system && !rings.includes(each));
     const text = document.text.slice(entry.span.start, entry.span.end);
-    // The config text in a chart's values adds only blocks of those values, and `beside` has them.
+    // These template tags only insert other blocks of the same values, which are already in `beside`.
     const isOwn = path.includes("config") && /\.Values\.(?:loki\.)?\w*[mM]emberlist/.test(text);
     const isTemplate = isOpen || (!isOwn && ADDS.test(text));
     const home = document.locate(block.span);
@@ -80,7 +80,7 @@ export function readMemberlist(source: Source, document: Document, context: Ring
   });
 }
 
-/** Of a block that the chart ignores, only the label is kept, to be reported. */
+/** The block's settings. If the chart ignores the block, only its label is returned, marked as misplaced. */
 function settingsOf({ block, instead }: Block, document: Document): Assignment[] {
   const settings = readAssignments({ ...document, root: block });
   if (instead === undefined) return settings;
@@ -117,7 +117,7 @@ const ADDS = /\n[ \t]*(?:\{\{|\{%|<%|%\{)/;
 
 /** Finds the blocks in a tree, and in strings that hold a ring's config. */
 function blocksOf(source: Source, root: ObjectNode, { within = source.path, chart }: RingContext): Block[] {
-  // A config text of the user's own may take settings from any place.
+  // A custom config template may read values that the chart's default template ignores.
   const hasOwnPlaces = source.find(/\.Values\.(?:memberlist|loki\.extraMemberlistConfig)\b/) !== null;
   const search = (object: ObjectNode, path: readonly string[], outer: ObjectNode): Block[] => {
     if (path.length > DEPTH_MAX) return [];
@@ -146,7 +146,7 @@ function ringNamed(key: string): string | undefined {
   return RING_SYSTEMS.find((system) => key === system || key.startsWith(`${system}-`));
 }
 
-/** By the keys around the block, then by the file's name. */
+/** Guesses which system a block configures, from the keys around it and from the file's name. */
 function systemOf(file: string, around: readonly ObjectNode[], path: readonly string[]): string {
   const beside = around.flatMap(({ entries }) => entries.map(({ keys }) => keys[0]?.text ?? ""));
   const keys = new Set([...path, ...beside]);

@@ -1,4 +1,4 @@
-/** Finds where Jsonnet or a program sets up gossip. Such code is never run, so it is only named as not read. */
+/** Finds where Jsonnet or a program sets up gossip. Such code is never run, so it is only reported as unread. */
 import { t } from "../../base/message.ts";
 import type { Unread } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
@@ -9,7 +9,7 @@ const JOIN =
   /\b(?:(?:retry|start)_?join(?:_?wan)?|join_members)\\?["']?\]?[ \t]*[:=](?!=)|-(?:retry-join|memberlist\.join|cluster\.peer)\b/i;
 /** The libraries of Loki, Mimir, Tempo and Cortex bring a ring with them. */
 const RING_LIBRARY = /\bimport[ \t]*["'][^"'\n]{0,200}\b(?:loki|mimir|tempo|cortex)\.libsonnet|\bmemberlist/;
-/** Tests and libraries of others deploy nothing by themselves. */
+/** Paths of tests and third-party libraries, which deploy nothing by themselves. */
 export const NOT_DEPLOYED = /(?:^|\/)(?:vendor|site-packages|tests?|spec)\/|[._](?:test|spec)\.\w+$|\.d\.ts$/;
 
 export function mentionsJoin(text: string): boolean {

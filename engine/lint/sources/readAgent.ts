@@ -232,10 +232,7 @@ function readNomad(draft: AgentDraft, site: string): Agent {
   });
 }
 
-/**
- * A file that enables a server or client would also name its region; if it doesn't, the default region
- * counts.
- */
+/** Whether a missing `region` means the default. A file that enables a server or client would also name its region. */
 function isWhole(draft: AgentDraft, settings: Assignments): boolean {
   const starts = ["server.enabled", "client.enabled"].some(
     (key) => known(switchSetting(settings, key)) === true,

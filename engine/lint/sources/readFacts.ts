@@ -295,10 +295,7 @@ function readForeign(source: Source, context: FileContext): ReadFile {
   return readAs(source, { fragments, launches, unread }, hashComments(source.text));
 }
 
-/**
- * Files and folders that hold agent configs, if any setting of an agent is in them: `consul.d/join.hcl`,
- * `nomad.json`.
- */
+/** Paths at which a single agent setting identifies the file as an agent config: `consul.d/join.hcl`, `nomad.json`. */
 const AGENT_PATH = /(?:^|\/)(?:(?:consul|nomad|serf)\.d\/[^/]+|(?:consul|nomad|serf)\.(?:hcl|json))$/i;
 
 /** Further syntax errors in one file usually follow from the first ones. */
@@ -351,7 +348,7 @@ function readOtherJson(source: Source, document: Document): Partial<FileFacts> {
   return { fragments, launches: isPacker ? withCarried(source, launches) : launches };
 }
 
-/** Adds what scripts in the file start, where the tree hasn't shown it already. */
+/** Adds the agents that embedded scripts start, unless they are already in `launches`. */
 function withCarried(source: Source, launches: readonly Launch[]): Launch[] {
   const isNew = ({ home: { span } }: Launch): boolean =>
     !launches.some(({ home }) => overlaps(home.span, span));

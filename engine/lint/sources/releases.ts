@@ -35,7 +35,7 @@ const RING_CHARTS: ReadonlyMap<string, string> = new Map([
   ["grafana-tempo", "tempo"],
 ]);
 
-/** `withoutRing`: files of values, as the release names them, that say nothing of a ring. */
+/** `withoutRing` lists the values files that have no memberlist settings, by the paths that a release would use. */
 export function readReleases(
   source: Source,
   document: Document,
@@ -154,10 +154,7 @@ export function readChartMentions(source: Source): Fragment[] {
   );
 }
 
-/**
- * Values of such a chart, alone or below its name in those of an umbrella chart; and the dependencies in
- * `Chart.yaml`.
- */
+/** Finds charts with a ring from their values (top-level or in an umbrella chart) or from `Chart.yaml` dependencies. */
 export function readChartValues(source: Source, document: Document): Fragment[] {
   const { root } = document;
   const isRootOfChart = hasComponents(root);
@@ -211,7 +208,7 @@ function givenValues(source: Source, release: ObjectNode, withoutRing: ReadonlyS
   };
 }
 
-/** `./values.yaml`, or the arguments of Terraform's `file("${path.module}/values.yaml")`. */
+/** Extracts `values.yaml` from `./values.yaml` or from Terraform's `file("${path.module}/values.yaml")`. */
 function fileIn(written: string): string {
   const read = /^\(\s*"([^"]+)"/.exec(written)?.[1];
   return (read ?? written.replace(/["']/g, "")).replace(/^(?:\.|\$\{path\.\w+\})\//, "");
@@ -222,7 +219,7 @@ function isFile(node: ConfigNode): boolean {
   return node.kind === "unknown" || (node.kind === "string" && !node.value.includes(":"));
 }
 
-/** `set { name = "a.b", value = 1 }`, once or often, or a list of such objects. */
+/** Reads one or more `set { name = "a.b", value = 1 }` blocks, or a list of such objects. */
 function setsIn(holder: ObjectNode | undefined, key: string): ConfigEntry[] {
   const blocks = holder?.entries.filter(({ keys }) => keys[0]?.text === key) ?? [];
   return blocks

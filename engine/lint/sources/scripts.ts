@@ -136,7 +136,7 @@ function readEdit(source: Source, { words, target }: Command): Launch[] {
 /** Where the description of another machine begins: Vagrant, Terraform, a play. */
 const NEXT_MACHINE = /\bvm\.define\b|^resource[ \t]+"|^-[ \t]+hosts:/m;
 
-/** An agent's line opens a group; joins before the first agent go to it. */
+/** Groups commands by agent. Each agent command starts a group; joins before the first agent belong to that agent. */
 function groupLines<T extends Command & { line: CommandLine }>(
   commands: readonly T[],
   source: Source,

@@ -38,7 +38,7 @@ export function numberSetting(settings: Assignments, key: string): Located<numbe
     : { ...setting, known: false, text: String(setting.value) };
 }
 
-/** The setting, the default where it is absent, `undefined` where a placeholder hides it. */
+/** The setting's value; `fallback` if it is absent, and undefined if a placeholder hides it. */
 export function effective<T>(setting: Located<T> | undefined, fallback: T): T | undefined {
   if (setting === undefined) return fallback;
   return setting.known ? setting.value : undefined;
@@ -69,7 +69,7 @@ export function ringJoinsOf(settings: Assignments, key: string): Join[] {
     if (!value.known || !String(value.value).includes(",")) return [readJoin(item, "lan", false)];
     const text = String(value.value);
     const { path, span } = value.at;
-    // Escapes and variables move the parts, so then each is reported at the whole value.
+    // If escapes or variables shift the offsets, each part gets the location of the whole value.
     const isAsWritten = span.end - span.start === text.length;
     return [...text.matchAll(/[^\s,]+/g)].map(({ 0: part, index }) => {
       const start = span.start + index;

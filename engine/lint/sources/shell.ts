@@ -13,12 +13,12 @@ export interface Command {
   readonly target: string | undefined;
   /** Its heredoc, or what it echoes. */
   readonly content: Source | undefined;
-  /** The other branches after its own, which don't run if it does. */
+  /** The later branches of the enclosing `if` or `case`, which don't run if this command does. */
   readonly rivals: Location | undefined;
 }
 
 export interface Script {
-  /** Without those that only print a message. Each is followed by the commands that it quotes. */
+  /** Excludes commands that only print a message. Commands nested in a string follow the command that contains it. */
   readonly commands: Command[];
   readonly comments: Location[];
   /** Scripts inside that are nested too deeply to be read. */

@@ -1,4 +1,4 @@
-/** Expands a command as a shell would. A variable is known only where no other assignment can have run last. */
+/** Expands a command as a shell would. A variable is expanded only if it is certain which assignment ran last. */
 import { addTo } from "../../base/collections.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
 import { VARIABLE, type Location, type Part, type Source } from "../model/source.ts";
@@ -18,7 +18,7 @@ export class ScriptWord implements Word {
     this.text = wordText({ parts });
   }
 
-  /** Its text as a file of its own. */
+  /** The word's text as a `Source`, so that it can be parsed like a file. */
   get content(): Source {
     return (this.derived ??= this.source.derive(this.parts));
   }
@@ -58,7 +58,7 @@ export class Expander {
   /** Bounds the characters that variables add, and how deeply values nest. */
   private budget = 100_000;
 
-  /** `commands` are all that may set variables. */
+  /** `commands` must include every command that may set a variable. */
   constructor(
     private readonly source: Source,
     commands: readonly ShellCommand[],
@@ -156,7 +156,7 @@ function asPrinted(echoed: Source, isFormat: boolean): Source {
   );
 }
 
-/** Also finds the file in a quoted command, such as `sudo sh -c "cat > FILE"`. */
+/** The file that a command writes with `>` or `tee`, even inside quotes, as in `sudo sh -c "cat > FILE"`. */
 function outputOf(words: readonly string[], redirected: string | undefined): string | undefined {
   const tee = words.findIndex((word) => /(?:^|\/)tee$/.test(word));
   const teed = tee === -1 ? undefined : words.slice(tee + 1).find((word) => !word.startsWith("-"));

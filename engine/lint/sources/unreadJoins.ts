@@ -1,4 +1,4 @@
-/** The net below the readers: it finds the join lists that none of them understood, which prevent an all-clear. */
+/** A safety net that finds the join lists that no reader understood. They prevent an all-clear. */
 import { t } from "../../base/message.ts";
 import type { Document } from "../model/assignments.ts";
 import type { FileFacts, Fragment, Unread } from "../model/facts.ts";
@@ -15,7 +15,7 @@ const APPLIED = /\blast-applied-configuration"?: (?:\|\n)?.*/g;
 const SIGN_OF_JOIN =
   /\b(?:consul|nomad|serf)\b(?!-template)|(?:retry|start)[-_]?join|memberlist|join_members|cluster\.(?:peer|join)|ha_peers|additionalPeers/i;
 
-/** If a file can't, nothing is lost when a part of it isn't read. */
+/** Whether the file might contain a join. If not, its unread parts don't matter. */
 export function mayHoldJoin({ text }: Source): boolean {
   return SIGN_OF_JOIN.test(text);
 }
@@ -66,7 +66,7 @@ export function unreadIn(source: Source, ...found: readonly (readonly unknown[])
   return [/join|peer/.test(location[0]) ? { at, what, join: "computed" } : { at, what }];
 }
 
-/** A Terraform module that isn't in the workspace gets a join list, in no form that was read. */
+/** Finds unread join lists that are passed to a Terraform module outside the workspace. */
 export function joinsOfRemoteModules(document: Document, fragments: readonly Fragment[]): Unread[] {
   return document.root.entries.flatMap(({ keys, value }) => {
     if (

@@ -9,7 +9,7 @@ import type { CheckedPair, Results } from "./results.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
 const MISSED_SHARE_MAX = 0.1;
-/** So many pings between a member and its peers may get lost by chance, however few there were. */
+/** Up to this many lost pings between a member and its peers count as chance, however few were sent. */
 const LOST_PINGS_MAX = 4;
 /** A screened member that missed this many pings has missed its second chance too. */
 const SCREENING_MISSES = 2;

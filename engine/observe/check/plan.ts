@@ -6,19 +6,19 @@ import { type KnownMember } from "./memberList.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
 import type { Results } from "./results.ts";
 
-/** So many members are checked closely, each with every other. */
+/** The most members that are checked closely, which includes a ping between each pair. */
 export const CHECKED_MAX = 16;
-/** Suspects leave room for some healthy members, which they are compared with. */
+/** Lower than `CHECKED_MAX`, to leave room for healthy members to compare the suspects with. */
 const SUSPECTS_MAX = 12;
-/** In a larger pool, so many members are pinged once to find the suspects. */
+/** In a larger pool, up to this many members are pinged once to find the suspects. */
 const SCREENED_MAX = 1_000;
-/** Rounds of pings to each member. They alternate, which tells a blocked port from a restart. */
+/** Rounds of pings to each member. UDP and TCP alternate, to tell a blocked port from a restart. */
 const ROUNDS = 4;
 const ROUND = ["udp", "paddedUdp", "udp", "tcp"] as const;
 /** A longer round, for a member that answers only some pings, and the limit for all such members together. */
 const LONG_ROUND = [...repeat(12, ["udp"] as const), "paddedUdp", "tcp"] as const;
 const REPEATS_MAX = 400;
-/** Further tries of a pair whose ping failed, and of all such pairs together. */
+/** Retries for each pair whose ping failed, and the limit on retries across all pairs. */
 const RETRIES = 4;
 const RETRIES_MAX = 200;
 /** Lists name further members, such as the other side of a split. They are followed this many times. */
@@ -53,7 +53,7 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
   results = yield [...direct, ...repeat(tries, pairs)];
   if (isTcpOnly) return;
   results = yield [...retryPairs(results, pairs, RETRIES), ...repeatPings(results, peers)];
-  // A member that has restarted meanwhile must not look as if only some could reach it.
+  // Try once more, so that a member that restarted during the check doesn't look reachable from only some peers.
   const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));
   yield [
     ...retryPairs(
@@ -124,7 +124,7 @@ function repeatPings(results: Results, peers: readonly Peer[]): Request[] {
 }
 
 function isMissed(results: Results, exchange: Exchange): boolean {
-  // A nack is an answer of the helper.
+  // A nack isn't a miss: the helper itself did answer.
   return exchange.result !== "notReached" && results.outcomeOf(exchange) !== "answered";
 }
 

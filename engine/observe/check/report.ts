@@ -126,7 +126,7 @@ function shownBy({ kind, members }: Results, checked: number): Message {
     : msg`Gossip is healthy: every member answers, and reaches all others.`;
 }
 
-/** The answer in one sentence. What the members did says more than that others have failed. */
+/** The answer in one sentence. An observed symptom is more informative than a list of failed members, so it wins. */
 function summaryOf({ reasons, established = "" }: Verdict, symptoms: readonly Message[]): Message {
   const [first] = reasons;
   const [symptom] = symptoms;

@@ -56,7 +56,7 @@ export class Results {
     this.probeTimeoutMs = timingsOf({ kind: this.kind, poolType: target.poolType }, 1).probeTimeoutMs;
   }
 
-  /** None until one has answered at its own address: the seed may be the local end of a tunnel. */
+  /** Empty until a member has answered at its advertised address, because the seed may be the local end of a tunnel. */
   get reachableMembers(): readonly KnownMember[] {
     return this.lists.some(({ reporter }) => reporter !== "") ? this.members : [];
   }

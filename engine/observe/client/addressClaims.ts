@@ -11,9 +11,7 @@ interface Claim {
 }
 
 const CLAIMS_MAX = 1_000;
-/**
- * Only a disagreement that lasts this long, ms, counts: all members know a new address within about a minute.
- */
+/** How long a disagreement must last to count, in ms. A new address reaches all members within about a minute. */
 const DISAGREEMENT_MS = 90_000;
 
 export class Claims {

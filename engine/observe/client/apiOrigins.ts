@@ -17,9 +17,7 @@ interface Reading {
 const UNSEEN = { perSecond: 0.5, atOnce: 2 };
 /** An agent adopts the other pool's clock at once, but may learn of its members only this much later, ms. */
 const MEMBERS_LAG_MS = 60_000;
-/**
- * The origin of newcomers is decided at the first reading without further ones, or after this many readings.
- */
+/** Newcomers get their origin once a reading adds no more members, or after this many readings. */
 const READINGS_MAX = 4;
 
 export class ApiOrigins {

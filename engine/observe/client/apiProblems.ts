@@ -220,9 +220,9 @@ export function wholenessUnknown(url: string, count: number): PoolProblem {
 }
 
 /**
- * Without Raft's peers, a merged Raft can't be ruled out. `leader` is readable with any token, and "" if
- * there is none. `advice` replaces the advice about tokens when the request failed for another reason.
- * Source: nomad operator_endpoint.go, RaftGetConfiguration (management tokens only).
+ * The problem for unreadable Raft peers, without which a merged Raft can't be ruled out. `leader` is readable with any
+ * token, and "" if there is none. Unless the token was refused, the failed request's own `advice` is used. Source:
+ * nomad operator_endpoint.go, RaftGetConfiguration (management tokens only).
  */
 export function raftUnknown(
   url: string,

@@ -31,8 +31,8 @@ const SCALE_THRESHOLD = 64;
 const LARGE_POOL = 10_000;
 
 /**
- * The budget for the interval that the user chose, but never below the minimum intervals. A user who chose a
- * longer one wants little traffic, and through a tunnel each read may cost a login.
+ * The budget for the user's read interval, raised to the minimum intervals. Extra reads are off if the interval is
+ * longer than the default (the user wants little traffic), and through a tunnel (each read may cost a login).
  */
 export function guestBudget(readIntervalMs: number, isTunneled = false): GuestBudget {
   return {
@@ -59,15 +59,15 @@ export function bulkScale(members: number): number {
 }
 
 const EXTRA_READ_MS = 500;
-/** The answers to extra reads: the most bytes in one spell of trouble, and per ms at most and on average. */
+/** Limits on the answers to extra reads: bytes per burst (`spell`), and peak and average bytes per ms. */
 const EXTRA_BYTES = { spell: 1_000_000, peak: 100, average: 10 } as const;
 
 /** Limits extra reads by the size of their answers, so that they thin out in large pools and long troubles. */
 export class ExtraReadAllowance {
-  /** When the average rate will have made up for all that was spent. */
+  /** When the allowance will be full again. It refills at the average rate. */
   private paidAt: Instant = -Infinity;
 
-  /** The earliest moment for a read of so many bytes, after another read at `lastAt`. */
+  /** The earliest time for a read of size `bytes`, given that the previous read was at `lastAt`. */
   nextAt(lastAt: Instant, bytes: number): Instant {
     if (bytes > EXTRA_BYTES.spell) return NEVER;
     const affordableAt = this.paidAt - (EXTRA_BYTES.spell - bytes) / EXTRA_BYTES.average;

@@ -1,4 +1,4 @@
-/** What the members that answer say about each other, where that differs: the view shows only one side. */
+/** Turns disagreements between reporters' member lists into signals, because the view shows only one side. */
 import type { Member } from "../../diagnose/evidence/member.ts";
 import type { Listing, Signal } from "../../diagnose/evidence/signals.ts";
 import { isGone } from "../../view/memberStates.ts";
@@ -33,7 +33,7 @@ export class Disagreements {
     return [...lists, ...this.excluded(latest, nowMs)];
   }
 
-  /** The lists of pods that should agree and don't. Once a pool is watched, they get time to catch up. */
+  /** Signals for pods whose lists differ. A difference that appears during observation must last `SETTLED_MS`. */
   private ofPods(reporters: readonly Reporter[], nowMs: number): Signal[] | undefined {
     const lists = podReporters(this.viewBuilder.get("info"), reporters).map((each) => this.listOf(each));
     const differ = new Set(lists.map(({ alive }) => alive.join("\n"))).size > 1;
@@ -81,7 +81,7 @@ export function podReporters({ attach }: PoolInfo, reporters: readonly Reporter[
   return attach === "api" && whole.length > 1 ? whole : [];
 }
 
-/** The members of each pool that these reporters are in. That of the first has all that no other has. */
+/** Splits `all` into the reporters' separate pools. The first reporter's pool gets all remaining members. */
 export function separatePools([first, ...others]: readonly Reporter[], all: readonly Member[]): Member[][] {
   const pools: Member[][] = [];
   let rest = all;
@@ -95,7 +95,7 @@ export function separatePools([first, ...others]: readonly Reporter[], all: read
   return [[...rest], ...pools];
 }
 
-/** Autopilot marks a server that it doesn't reach as left. */
+/** Whether the first reporter lists the second as gone. That includes left: Autopilot marks unreachable servers so. */
 function listsAsGone({ states }: Reporter, { member = 0 }: Reporter): boolean {
   return isGone(stateOf(states[member]));
 }

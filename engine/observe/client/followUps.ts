@@ -19,12 +19,12 @@ interface FollowUp {
 }
 
 const MEMBERS_MAX = 4;
-/** After a request of the guest failed, and after a member was suspected or came back. */
+/** How many follow-up pings a member gets after missing our request, and after being suspected or coming back. */
 const PINGS = { missed: 8, doubted: 4 } as const;
 /** This many pings are enough for a finding, so the member then makes room for another one. */
 const PINGS_ENOUGH = 24;
 const INCARNATIONS_MAX = 100;
-/** Every third ping goes to the member whose turn it is. */
+/** The most follow-ups in a row, so that at least every third ping goes to the regular rotation. */
 const IN_ROW_MAX = 2;
 
 export class FollowUps {
@@ -52,12 +52,12 @@ export class FollowUps {
     this.incarnations.set(target.name, incarnation);
   }
 
-  /** `isFresh`: it hasn't had its first pings yet. */
+  /** Drops the members that `isKept` rejects. `isFresh` is true until a member has had `PINGS.doubted` pings. */
   keepOnly(isKept: (target: Target, isFresh: boolean) => boolean): void {
     this.queue = this.queue.filter(({ target, pingsSent }) => isKept(target, pingsSent < PINGS.doubted));
   }
 
-  /** The member to ping now; undefined if the ping is for the member whose turn it is. */
+  /** The next member to follow up on; undefined if this ping belongs to the regular rotation. */
   nextToPing(): Target | undefined {
     const next = this.inRow < IN_ROW_MAX ? this.queue.shift() : undefined;
     this.inRow = next === undefined ? 0 : this.inRow + 1;

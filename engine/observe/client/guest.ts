@@ -92,7 +92,7 @@ export interface GuestOptions {
   readonly pingTimeoutMs: number;
   /** How long a push/pull may take in all. Source: memberlist config.go, TCPTimeout. */
   readonly streamTimeoutMs: number;
-  /** What the streams go through. No datagram is sent then. */
+  /** The tunnel or proxy for TCP streams. If it is set, no UDP is sent. */
   readonly via?: Via | undefined;
   /** This machine's addresses, if the seed may be a tunnel that the user made. */
   readonly ownIps?: readonly string[] | undefined;
@@ -268,7 +268,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (isExtra) return;
     if (this.reach.unanswered(endpoint.text, this.rounds.targetCount)) this.poolProblems.notify(out);
     const target = this.rounds.targetAt(endpoint);
-    // This is news about a failed member too: whether its host can be reached.
+    // Report this for failed members too, because it shows whether their host can be reached.
     const name = target?.name ?? this.rounds.failedAt(endpoint);
     if (name === undefined || !this.reach.mayBlameMembers) return;
     if (target !== undefined) this.rounds.followUps.add(target, "missed");

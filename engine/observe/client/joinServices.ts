@@ -1,4 +1,4 @@
-/** Holds the endpoints of the Services that an installation joins by against its pods. */
+/** Compares an installation's pods with the endpoints of the Services that they use as join addresses. */
 import { groupBy } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { installationOf, type JoinService, type Pod } from "../../diagnose/evidence/pods.ts";

@@ -31,7 +31,7 @@ export class KnownRaft {
     this.publish(nowMs);
   }
 
-  /** A guest gets these from the APIs that are read beside it. */
+  /** Takes the Raft peers that a guest receives from APIs of the same cluster. */
   handleShared(nowMs: number, raft: readonly ReportedRaft[]): void {
     this.viewBuilder.set("raft", raft);
     this.ofApis = raft.map(({ reporter, self, peers }) => ({ reporter, self, raft: peers }));

@@ -56,7 +56,10 @@ interface Answer {
   readonly body: { toString(): string };
 }
 
-/** Undefined if an answer of `kubectl proxy` is that of a pod's agent. `prompt` is what a login plugin has printed. */
+/**
+ * The problem, if `kubectl proxy` or the API server refused a request; undefined if the pod's agent answered. `prompt`
+ * is what a login plugin has printed.
+ */
 export function clusterRefusal(
   context: string,
   { status, headers, body }: Answer,

@@ -42,7 +42,7 @@ export function parseKubeTarget(text: string): Result<KubeTarget, string> {
   );
 }
 
-/** With `name`, only that installation, or else that pod. */
+/** Groups running pods into pools. With `name`, returns only the installation of that name, or else the pod. */
 export function findPools(pods: readonly Pod[], name?: string): KubePool[] {
   const running = pods.filter(({ agent, ips }) => agent !== undefined && ips.length > 0).sort(compareAsked);
   const all = [...groupBy(running, installationOf)].map(([installation, own]) => toPool(installation, own));

@@ -25,10 +25,7 @@ function pauseMs(count: number): number {
   return Math.min(1_000, count / 10);
 }
 
-/**
- * While there is evidence that depends on its age, the pool is evaluated this often, ms, even without
- * changes.
- */
+/** While some evidence depends on its age, the pool is evaluated at this interval (ms) even without changes. */
 const LASTING_MS = 10_000;
 
 /**
@@ -55,7 +52,7 @@ export class LiveFindings {
   private evaluatedAtMs = -Infinity;
   /** When the pool was last heard from, with news or without. */
   private heardAtMs = 0;
-  /** The census costs about 20 microseconds per member, so a large pool's follows its changes more slowly. */
+  /** When the census may run again. It costs about 20 microseconds per member, so large pools wait longer. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
   private resumedAtMs: readonly number[] = [];
@@ -192,7 +189,7 @@ export class LiveFindings {
     }
   }
 
-  /** Pods of one installation may be in several pools, which must not look like one that has merged. */
+  /** One list for each pool that the installation's pods are in. A combined list would look like a merge. */
   private listsOfPods(list: MemberList, nowMs: number): MemberList[] {
     const reporters = podReporters(this.viewBuilder.get("info"), this.viewBuilder.get("reporters"));
     const dropped = this.reader.dropped(this.rows, nowMs);

@@ -109,7 +109,7 @@ export class LiveSignals {
       this.recorded = this.recorded.filter((each) => each.member !== member);
   }
 
-  /** The same object until new signals are due and something has changed. */
+  /** The current signals. Returns the same array until a refresh is due and something has changed. */
   gather(nowMs: number): readonly PoolSignals[] {
     const { count } = this.viewBuilder.table;
     if (count > 0 && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, count)) this.renew(nowMs);
@@ -173,7 +173,7 @@ export class LiveSignals {
     });
   }
 
-  /** None while they are only answers. */
+  /** The recorded signals, or none if they are all answered probes. */
   private recordedSignals(): Signal[] {
     const recorded = this.recorded.map(({ signal }) => signal);
     return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered")
@@ -190,7 +190,10 @@ export class LiveSignals {
       .map(({ name }) => ({ kind: "keyRefused", member: name }));
   }
 
-  /** An Alertmanager's name says when it started, and only a suspicion raises its incarnation. */
+  /**
+   * Finds Alertmanagers that were suspected at least once a minute on average. An Alertmanager's name encodes its start
+   * time, and only a suspicion raises its incarnation.
+   */
   private alwaysSuspected(nowMs: number, members: readonly Member[]): Signal[] {
     return (isAlertmanager(members) ? members : []).flatMap(({ name, id = 0 }) => {
       const times = this.viewBuilder.incarnation(id) - 1;
@@ -201,7 +204,7 @@ export class LiveSignals {
     });
   }
 
-  /** The signal outlasts the member, whose next start may have another name. */
+  /** Records that a member started. The record isn't tied to the member, which may restart under another name. */
   private recordStart(atMs: number, name: string): void {
     const { table } = this.viewBuilder;
     const id = table.find(name);

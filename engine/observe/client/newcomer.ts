@@ -28,15 +28,13 @@ export interface Silence {
 /** What its first join time shows when it is compared with the readings of our clock. */
 export interface JoinSigns {
   readonly joined: "here" | "elsewhere" | "unknown";
-  /** It directly follows our clock, as expected of a member that joins this pool. */
+  /** The join time directly follows our clock, as expected of a member that joins this pool. */
   readonly isNext: boolean;
-  /** Our clock had long passed it: the member is from elsewhere, or it joined one that was behind. */
+  /** Our clock had long passed the join time: the member is from elsewhere, or joined through a lagging member. */
   readonly isLate: boolean;
-  /** The ticks that belong to no member, before and after it. */
+  /** How many clock ticks before and after the join time belong to no member. */
   readonly gaps: { readonly before: number; readonly after: number };
-  /**
-   * The clock had just moved without a known member: it may have joined us unnoticed, and then another pool.
-   */
+  /** Recent clock ticks belong to no known member, so the newcomer may have joined us unnoticed, then another pool. */
   readonly mayBeOurs: boolean;
 }
 
@@ -59,9 +57,7 @@ export type Newcomer =
   | (Appearance & { readonly state: "silent"; readonly silence: Silence })
   | Announced;
 
-/**
- * The newcomer after an answer without its join time. `clock` is undefined if a newcomer gave that answer.
- */
+/** Records an answer that lacks the newcomer's join time. `clock` is undefined if any newcomer sent that answer. */
 export function withSilence(
   newcomer: Newcomer,
   answer: {

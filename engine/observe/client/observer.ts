@@ -129,7 +129,7 @@ export class Observer {
       if (!isFromOtherSide || answer.state(id) !== "alive") continue;
       if (this.viewBuilder.heldMs(id, nowMs) < SPREAD_MS) continue;
       const incarnation = this.viewBuilder.incarnation(id);
-      // It has really refuted or come back, which its row will show. A restart may bring no new incarnation.
+      // Leave a real refutation or return to `handleRow`. A restart doesn't always raise the incarnation.
       if (answer.incarnation(id) > incarnation || isGone(this.reporters.stateOf(reporter, id))) continue;
       this.setState(nowMs, id, "alive", incarnation);
       const detail = msg`only the other side of a partition reported it as ${term(held)}`;
@@ -195,7 +195,7 @@ export class Observer {
     this.findings.evaluate(nowMs);
   }
 
-  /** For a test cluster, which knows when a fault has ended. In a real pool, only time shows that. */
+  /** Clears the recorded signals. For test clusters, which know when a fault ends; in real pools, signals age out. */
   forgetSymptoms(): void {
     this.findings.signals.forget();
   }
@@ -238,7 +238,7 @@ export class Observer {
    */
   reporterFailed(nowMs: number, reporter: string, problem: PoolProblem): void {
     if (!this.reporters.isAnswering(reporter)) this.findings.forget(reporter);
-    // What other pods said with it is outdated too.
+    // The answers of the other pods from the same round are outdated too.
     if (this.viewBuilder.get("info").attach === "api") this.reporters.keepOnly([reporter]);
     this.reporters.setProblem(reporter, problem);
     this.silence.failed(nowMs, reporter, problem);
@@ -386,7 +386,7 @@ export class Observer {
 
   private setState(nowMs: number, id: MemberId, state: MemberState, incarnation: number): void {
     const held = this.viewBuilder.state(id);
-    // The first answer doesn't say how old a state is, and a later one may be the first to list an old failure.
+    // A state's age is unknown in the first answer, and for an old failure that only a later answer lists.
     const isUnwatched = this.reporters.answeredAtMs === 0 || this.viewBuilder.address(id) === UNKNOWN_ADDRESS;
     const isOld = held === "unknown" && LASTING.has(state) && isUnwatched;
     this.viewBuilder.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);

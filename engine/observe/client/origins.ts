@@ -288,8 +288,7 @@ export class Origins {
     const arrivals = [...this.newcomers.values()].filter((each): each is Announced =>
       hasJoined(each, "here"),
     );
-    // Some member ran the join and announced the later of the two clocks. If it wasn't ours, it is a
-    // newcomer.
+    // The member that caused the merge announced the later of the two clocks. If none of ours did, a newcomer did.
     const joiners = arrivals.filter(
       (each) => isAtMerge(each.seenMs) && !arrivedInMerge(each) && each.gaps.after < gapMin,
     );
@@ -387,7 +386,7 @@ export class Origins {
     return isChanged;
   }
 
-  /** The remembered origins by member, only once. */
+  /** The remembered origins, indexed by member id. Later calls return an empty list. */
   private recall(nowMs: number): (Origin | undefined)[] {
     const { remembered, viewBuilder } = this;
     this.remembered = undefined;

@@ -15,7 +15,7 @@ import {
 } from "../../view/view.ts";
 import { contactable } from "./ranges.ts";
 
-/** So many members of so many groups, because the servers of a datacenter tend to fail together. */
+/** The most groups to keep, and the most members per group. One datacenter's servers tend to fail together. */
 const EACH_MAX = 3;
 const HOUR_MS = 3_600_000;
 /** After a longer pause, members may have been moved to the other side on purpose. */
@@ -38,7 +38,7 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
       originKey(memberName(view, id), addressOf(view, id)),
       ORIGINS[view.columns.origin[id] ?? 0] ?? "unknown",
     ] as const;
-  // In whole hours, so that it seldom has to be stored again.
+  // Rounded down to the hour, so that the memory rarely changes and needs saving.
   const untilMs = view.atMs - (view.atMs % HOUR_MS) + SIDES_KEPT_MS;
   return { members, sides: { untilMs, origins: [...Array(view.count).keys()].map(entryOf) } };
 }
@@ -47,7 +47,10 @@ export function originKey(name: string, address: string): string {
   return `${name} ${address}`;
 }
 
-/** Addresses are reused, and agents move: the one that answered must be the same, and list most of the others. */
+/**
+ * Whether the view shows the remembered pool. Addresses are reused and agents move, so the agent that answered must be
+ * a remembered member, and must list most of the remembered members.
+ */
 export function isRemembered({ members }: PoolMemory, view: PoolView): boolean {
   const asked = view.reporters[0]?.member;
   if (asked === undefined) return false;

@@ -286,7 +286,10 @@ export function problem(kind: PoolProblem["kind"], message: Message, advice: Mes
   return { kind, message: mapArguments(message, hideSecrets), advice };
 }
 
-/** The end of what another program has said, as a part of one sentence. Secrets go first, since a cut one isn't recognized. */
+/**
+ * A program's last lines of output, joined for use in a sentence. Secrets are hidden before the lines are shortened,
+ * because a truncated secret wouldn't be recognized.
+ */
 export function lastWords(text: string): string {
   const lines = hideSecrets(text.slice(-8_000)).match(/\S.*/g) ?? [];
   return lines
@@ -299,7 +302,7 @@ export function outOfReach(kind: PoolProblem["kind"], message: Message, advice: 
   return { ...problem(kind, message, advice), mayNeedVia: true };
 }
 
-/** The advice for a reader who has no buttons. */
+/** The advice for the command line, which names a flag where the editor would offer a button. */
 export function adviceWithFlags({ advice, mayNeedVia }: PoolProblem): Message {
   return mayNeedVia ? msg`${advice} Behind a bastion, use \`--via ssh://BASTION\`.` : advice;
 }

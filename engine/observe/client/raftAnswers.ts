@@ -17,7 +17,10 @@ export interface RaftReport {
   readonly health?: RaftAnswer["health"];
 }
 
-/** A follower names a dead leader until its own timer fires. A live leader calls at least every 2 s. */
+/**
+ * A leader that has been silent for longer counts as lost. A follower keeps naming a dead leader until its own timer
+ * fires, while a live leader makes contact at least every 2 s.
+ */
 const CONTACT_MS_MAX = 4_500;
 const REPORTERS_MAX = 1_000;
 

@@ -23,8 +23,8 @@ export function refusalToContact(address: Address, isSeedLoopback: boolean): str
 }
 
 /**
- * Which addresses may serve as seeds. A guest asks its seed whatever the ranges are, but members named these
- * addresses, not the user. `seedHost` is the one that the user named.
+ * Returns a test for whether an address learned from members may be used as a seed. Seeds bypass the guest's range
+ * check, so the ranges are checked here. `seedHost` is the host that the user gave.
  */
 export function contactable(seedHost: string, confirmed: readonly string[]): (address: Address) => boolean {
   return (address) =>

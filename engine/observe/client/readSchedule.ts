@@ -11,7 +11,7 @@ import type { Endpoint } from "./guestTransport.ts";
 export interface Read {
   readonly endpoint: Endpoint;
   readonly isExtra: boolean;
-  /** The size of the answer before it. */
+  /** The size of the previous answer, as an estimate for this one. */
   readonly expectedBytes: number;
 }
 
@@ -88,7 +88,7 @@ export class ReadSchedule {
     return isWanted ? earliest(this.nextTurnAt, extraAt) : this.nextTurnAt;
   }
 
-  /** The read that is due, if any member that `isFree` may be asked. Each must be reported to `ended`. */
+  /** The read that is due, if `isFree` accepts a member for it. Call `ended` when the read is over. */
   next(now: Instant, isFree: (endpoint: Endpoint, isExtra: boolean) => boolean): Read | undefined {
     if (now < this.deadline) return undefined;
     const isExtra = now < this.nextTurnAt;
@@ -161,7 +161,7 @@ export class ReadSchedule {
     return true;
   }
 
-  /** Takes in a list of so many `members`, by address. */
+  /** Updates the schedule from a member list. `members` is its size, and `listed` has the states by address. */
   learn(members: number, listed: ReadonlyMap<string, Listed>): void {
     if (this.members === 0)
       this.nextTurnAt = this.lastTurnAt + this.budget.readIntervalMs * bulkScale(members);
@@ -169,7 +169,7 @@ export class ReadSchedule {
     for (const [text, one] of this.asked) {
       one.listed = listed.get(text) ?? (one.listed === "left" ? "left" : "failed");
       const isBehindPartition = one.hasAnswered && one.failures < SILENCES_MAX;
-      // One with another key fails again before its turn, and only its answer shows why.
+      // Keep a failed member until its first read: with a wrong key it fails at once, and only its answer shows why.
       const isAwaited = one.isFirstReadDue && listed.get(text) === "failed";
       if (!one.isPresent && text !== this.seed && !isBehindPartition && !isAwaited) this.asked.delete(text);
     }
@@ -184,7 +184,7 @@ export class ReadSchedule {
     return this.asked.get(text);
   }
 
-  /** Only the first miss is a hint: a member that this machine can't reach would give one forever. */
+  /** Records a ping's result. Only the first miss in a row is a hint, or an unreachable member would hint forever. */
   pinged(now: Instant, { text }: Endpoint, isAnswered: boolean): void {
     const one = this.asked.get(text);
     if (one === undefined) return;

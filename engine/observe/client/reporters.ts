@@ -17,10 +17,7 @@ import { utcText } from "../../base/time.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { RingSummary } from "./ringSummary.ts";
 
-/**
- * The most entries of all reporters, five bytes each: 1,000 reporters in a pool of 500, or 50 in one of
- * 10,000.
- */
+/** The limit on reporters × members, at five bytes each: 1,000 reporters in a pool of 500, or 50 in one of 10,000. */
 const ENTRIES_MAX = 500_000;
 
 /**
@@ -168,7 +165,7 @@ export class Reporters {
     return [...this.byAddress.values()].some(({ problem }) => problem === undefined);
   }
 
-  /** The problems that concern the whole pool. A silent member is none as long as another one answers. */
+  /** The problems that concern the whole pool. A silent member doesn't count while another one answers. */
   problems(): PoolProblem[] {
     const all = [...this.byAddress.values()];
     const { isAnyAnswering } = this;
@@ -215,7 +212,7 @@ const UNANSWERED_MAX = 3;
 
 export class Silence {
   private isSilent = false;
-  /** The causes of this silence that only the user can end. One may show late, as after a restart. */
+  /** The causes already reported for this silence. One that needs the user may appear late, as after a restart. */
   private readonly causesNamed = new Set<PoolProblem["kind"]>();
   /** Requests since the last answer. */
   private unanswered = 0;
