@@ -117,7 +117,7 @@ export function rangesContain(ranges: readonly Cidr[], ip: string): boolean {
   return basesByPrefix(ranges).some(([prefixBits, bases]) => bases.has(networkBase(ip, prefixBits)));
 }
 
-/** The narrowest range that covers all these addresses; undefined if there are none, or IPv4 and IPv6. */
+/** The narrowest range that covers all these addresses; undefined if there are none, or IPv4 and IPv6 are mixed. */
 export function rangeAround(ips: readonly string[], ipv4BitsMax: number): Cidr | undefined {
   const [first] = ips;
   if (first === undefined || ips.some((ip) => ip.includes(":") !== first.includes(":"))) return undefined;
@@ -151,7 +151,7 @@ export function isLoopback(host: string): boolean {
   return ip.ok ? ip.value.startsWith("127.") || ip.value === "::1" : /(^|\.)localhost\.?$/i.test(host);
 }
 
-/** A socket may listen there, but nobody can send to it. */
+/** Whether this is the wildcard address, which a socket can listen on but nobody can send to. */
 export function isUnspecified(ip: string): boolean {
   return ip === "0.0.0.0" || ip === "::";
 }

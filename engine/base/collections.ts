@@ -7,7 +7,7 @@ export function addTo<K, T>(map: Map<K, T[]>, key: K, item: T): void {
   else list.push(item);
 }
 
-/** The items of each key, both in the order of the items. */
+/** Groups the items by key. Both the keys and the items keep their original order. */
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) addTo(groups, keyOf(item), item);
@@ -97,7 +97,7 @@ export function changeBetween<T>(
     : { removed, added };
 }
 
-/** `undefined` if two values are equally frequent, or there is none. */
+/** The most frequent value; `undefined` for a tie, or if there are no values. */
 export function majorityOf<T>(values: Iterable<T>): T | undefined {
   const counts = new Map<T, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -163,7 +163,7 @@ function reached<T>(start: T, next: ReadonlyMap<T, readonly T[]>, seen: Set<T>):
   return found;
 }
 
-/** A string that was sliced from a large text keeps all of that text in memory. Its copy doesn't. */
+/** Copies a string, because a slice of a large text keeps all of that text in memory. */
 export function copyText(text: string): string {
   return ` ${text}`.slice(1);
 }

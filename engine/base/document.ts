@@ -6,7 +6,7 @@
  */
 import type { Message, Sentence } from "./message.ts";
 
-/** Blocks with an empty line between them. A terminal leaves none between those of an inner array. */
+/** Blocks, separated by empty lines. In a terminal, the blocks of an inner array have no empty line between them. */
 export type Document = readonly (Block | readonly Block[])[];
 
 export type Block =
@@ -34,7 +34,7 @@ export type LineKind =
   | "warning"
   | "list";
 
-/** A name, and what it stands before. A terminal shows the name once. */
+/** A name and the texts that it labels. A terminal shows the name only before the first text. */
 export type Row = readonly [name: Message, ...texts: Text[]];
 
 /** A terminal aligns a column of numbers to the right. */
@@ -54,7 +54,7 @@ export function markedOf(text: Text): MarkedText {
   return typeof text === "object" && "message" in text ? text : { message: text };
 }
 
-/** Names and other strings are shown letter by letter, backticks too. The patterns around them may have Markdown. */
+/** Shows names and other string arguments literally, even backticks. The pattern around them may contain Markdown. */
 export function literal(message: Message): Text {
   return { message, isLiteral: true };
 }

@@ -202,7 +202,7 @@ export function hideSecrets(text: string): string {
 const ESCAPE =
   /%(?:25){0,3}(?<url>[0-9a-f]{2})|\\{1,8}(?:(?:u00|x)(?<json>[0-9a-f]{2})|(?<plain>[/nrt]))|&#(?:x(?<html>[0-9a-f]{2})|(?<decimal>\d{2,3}));/gi;
 
-/** Looks for the forms of secrets in the unescaped text, and hides them in the text as it is. */
+/** Searches the unescaped text for `FORMS`, and hides each match in the original text. */
 function hideEscapedForms(text: string): string {
   if (text.search(ESCAPE) < 0) return text;
   const escapes: { readonly at: number; readonly removedAfter: number }[] = [];

@@ -23,7 +23,7 @@ export type Input<Command> =
   | { readonly kind: "deadline" }
   | { readonly kind: "command"; readonly command: Command };
 
-/** Why a stream ended. `ended`: the other side closed it in order; the others name the failure that the host saw. */
+/** Why a stream ended. `ended`: the other side closed it cleanly; the others name the failure that the host saw. */
 export type StreamEnd = "ended" | "refused" | "reset" | "unreachable" | "timeout" | "failed";
 
 /** All that a machine can ask for. The caller owns the outbox and reuses it; a step only appends. */

@@ -89,7 +89,7 @@ function codeSpan(text: string): string {
   return `${fence}${gap}${escapeControlChars(text)}${gap}${fence}`;
 }
 
-/** Code has no escapes, so its fence is longer than any that the text has. */
+/** A fence longer than any run of `mark` in the text, since nothing can be escaped inside code. */
 function fenceAround(text: string, mark: "`" | "~"): string {
   const runs = text.match(new RegExp(`${mark}+`, "g")) ?? [];
   return mark.repeat(runs.reduce((longest, run) => Math.max(longest, run.length), 0) + 1);

@@ -6,10 +6,10 @@
 /** `ring` is the memberlist of Loki, Tempo and Mimir; `memberlist` is that of any other program. */
 export const POOL_KINDS = ["consul", "nomad", "serf", "memberlist", "ring"] as const;
 export type PoolKind = (typeof POOL_KINDS)[number];
-/** Those that are programs of their own, built on Serf. `serf` also stands for an agent of unknown product. */
+/** The standalone programs built on Serf. `serf` also stands for an agent of unknown product. */
 export const AGENT_KINDS = ["consul", "nomad", "serf"] as const;
 export type Product = (typeof AGENT_KINDS)[number];
-/** Those whose servers keep data in Raft. */
+/** The products whose servers keep data in Raft. */
 export const RAFT_KINDS = ["consul", "nomad"] as const;
 export type RaftKind = (typeof RAFT_KINDS)[number];
 /** A row of `PRODUCTS`. `serfOrRing`: the members have no tags, and names like those of a ring. */
@@ -27,11 +27,11 @@ type Service = "RPC" | "server RPC" | "HTTP" | "HTTPS" | "gRPC" | "gRPC TLS" | "
 interface ProductFacts {
   readonly name: Name;
   readonly poolKind: PoolKind;
-  /** What it calls one cluster. Where there is Raft, each has its own. */
+  /** The product's word for one cluster. If the product uses Raft, each cluster has its own Raft. */
   readonly clusterNoun: "datacenter" | "region" | "cluster";
-  /** The default, like every port here. */
+  /** The default gossip port. All other ports here are defaults too. */
   readonly gossipPort: number;
-  /** Of a second pool, in which the servers of all clusters meet. */
+  /** The gossip port of a second pool, which the servers of all clusters share. */
   readonly wanPort?: number;
   /** The ports on which it listens for anything but gossip, each with its name. */
   readonly services: Readonly<Record<number, Service>>;
@@ -46,7 +46,7 @@ interface ProductFacts {
   readonly addressKeys: { readonly advertise: readonly string[]; readonly bind: readonly string[] };
   /** Shows its members, if it has no `commands`. */
   readonly showMembers?: string;
-  /** Of the pages below, as its Helm chart sets it. */
+  /** The port that serves the pages below, as the product's Helm chart sets it. */
   readonly httpPort?: number;
   readonly membersPage?: string;
   readonly ingestersPage?: string;
@@ -109,7 +109,7 @@ interface Commands {
 
 interface HttpApi {
   readonly ports: { readonly http: number; readonly https: number };
-  /** Of the variables that its command line reads, such as `CONSUL_CACERT`. */
+  /** The prefix of the environment variables that its command line reads, such as `CONSUL_CACERT`. */
   readonly variablePrefix: string;
   readonly addressVariable: string;
   readonly tokenVariable: string;
@@ -120,7 +120,7 @@ interface ServerFiles {
   /** What follows `data_dir` in the path of the folder with `node-id`, `raft`, and the files below. */
   readonly subfolder: string;
   readonly keyring: string;
-  /** Has the members that it joins when it starts. */
+  /** The file that lists the members that the server joins when it starts. */
   readonly serfSnapshot: string;
   /** The folder with the keys that decrypt the secrets in Raft. */
   readonly keystore?: string;
@@ -133,7 +133,7 @@ interface Raft {
   readonly removePeer: Command;
   /** Followed by `save`, `inspect` or `restore`. */
   readonly snapshot: Command;
-  /** After servers were added, Raft takes no snapshot until something is written. */
+  /** A write that makes a snapshot possible: after servers are added, Raft takes none until something is written. */
   readonly harmlessWrite: Command;
   /** Lists the data of the server that it runs on: top-level keys, or jobs. */
   readonly listData: Command;
@@ -304,7 +304,7 @@ const MEMBERLIST: ProductFacts = {
   addressKeys: { advertise: ["advertise_addr"], bind: ["bind_addr"] },
 };
 
-/** What the three have in common. The name stays English, like the others. Source: dskit kv/memberlist. */
+/** What Loki, Tempo and Mimir share. The name stays English, like the others. Source: dskit kv/memberlist. */
 const RING: ProductFacts = {
   ...MEMBERLIST,
   name: "Loki, Tempo, or Mimir",
@@ -341,7 +341,7 @@ const MIMIR: ProductFacts = {
 };
 
 /**
- * It has no `replicas`: the default is 1, of 2 a write needs only one, and no metric shows the factor.
+ * No `replicas`: the default factor is 1, a factor of 2 needs only one replica per write, and no metric shows it.
  * Source: tempo modules/ingester/config.go, pkg/ring/ring.go.
  */
 const TEMPO: ProductFacts = {
@@ -394,7 +394,7 @@ export function familyOf(product: ProductId): ProductId {
   return RING_PRODUCTS.some((each) => each === product) ? "ring" : product;
 }
 
-/** The row for what pods or members are said to run; `ring` for several products, or one such as Cortex. */
+/** The product with this name; `ring` if the names differ, or name an unknown product such as Cortex. */
 export function productNamed(...names: readonly string[]): ProductId {
   const [name = "", ...others] = new Set(names.filter((each) => each !== ""));
   return others.length === 0 && Object.hasOwn(PRODUCTS, name) ? (name as ProductId) : "ring";
@@ -423,7 +423,7 @@ export function gossipPortOf(kind: PoolKind, poolType: PoolType): number {
   return poolType === "wan" ? wanPort : gossipPort;
 }
 
-/** The list of join addresses that leads to the servers of other clusters. */
+/** Which join list, LAN or WAN, names the servers of other clusters. */
 export function federationListOf(kind: PoolKind): PoolType {
   return PRODUCTS[kind].onlyServersGossip ? "lan" : "wan";
 }
@@ -433,7 +433,7 @@ export function membersCommandOf(kind: PoolKind, poolType: PoolType): string {
   return agentProductOf(kind).commands.members + (isWanPool(kind, poolType) ? " -wan" : "");
 }
 
-/** The product that gossips on this port by default. Serf stands for all that use memberlist's. */
+/** The product that gossips on this port by default. `serf` stands for every product on memberlist's port. */
 export function productOfPort(port: number): Product | undefined {
   return AGENT_KINDS.find((kind) => port === PRODUCTS[kind].gossipPort || port === PRODUCTS[kind].wanPort);
 }

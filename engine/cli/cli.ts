@@ -62,7 +62,7 @@ const COMMANDS: Readonly<Record<string, Group>> = {
   },
 };
 
-/** The whole life of the process. Node exits with 0 if a promise never settles, and with 1, "found", after a bug. */
+/** Runs the process. A bug or a promise that never settles exits with 2, where Node would use 1 ("found") or 0. */
 export async function lanekeeper(): Promise<void> {
   watchOutputStreams();
   process.on("uncaughtException", (error) => {

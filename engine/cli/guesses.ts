@@ -1,4 +1,4 @@
-/** Leads from what a user of `consul` or `kubectl` would type to what it is called here. */
+/** Maps the commands and options that a user of `consul` or `kubectl` would type to Lanekeeper's. */
 import type { Command } from "commander";
 import { warn } from "./terminal.ts";
 
@@ -12,7 +12,7 @@ const COMMANDS = new Map([
   ["version", "--version"],
 ]);
 
-/** An unknown option without its dashes, and what to write. A hint is given if the command has its flag. */
+/** Unknown options (without dashes) and their replacements. A hint appears only if the command has the replacement. */
 const OPTIONS: readonly (readonly [typed: RegExp, meant: string])[] = [
   [/^(?:http-addr|addr|address|server|url)$/, "--http URL"],
   [/^rpc-addr$/, "--rpc HOST:PORT"],

@@ -3,8 +3,8 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseCidr } from "../base/address.ts";
 
 /**
- * `--format`; the first of `formats` is the default. Of two long names the help shows the first (`cli.ts`), and the value is
- * stored under the second, which stays for scripts.
+ * `--format`; the first of `formats` is the default. `--output` is an alias kept for scripts: the help hides it
+ * (see `cli.ts`), but the value is stored under that name.
  */
 export function formatOption(formats: readonly string[] = ["text", "json"]): Option {
   return new Option("--format, --output <format>", "output format").choices(formats).default(formats[0]);
@@ -135,8 +135,8 @@ export function repeatable(command: Command, ...names: readonly string[]): Comma
 }
 
 /**
- * Commander keeps only an option's last value. That suits a setting such as `--format`, but would leave a pool
- * unchecked without a word. A bare `--http` replaces collected values too.
+ * Rejects a repeated option that would lose a value. Commander keeps only the last one, which suits a setting such as
+ * `--format` but would silently leave a pool unchecked. A bare `--http` also replaces the values collected so far.
  */
 export function refuseLostValues(command: Command): void {
   for (const option of command.options) {

@@ -179,7 +179,7 @@ export function verdictPart({ view, verdict }: WholeCluster): Block[] {
   ];
 }
 
-/** Only in Kubernetes is more than one API asked. */
+/** Says how many members' lists were compared, if only some were. More than one API is asked only in Kubernetes. */
 function sampleText(view: PoolView): string {
   const asked = view.reporters.length;
   const { alive } = countStates(view);
@@ -222,7 +222,7 @@ export function membersPart(view: PoolView, membersMax = Infinity): Block[] {
   return [table(heads, body.slice(0, membersMax)), paragraph(hidden > 0 ? `and ${hidden} more members` : "")];
 }
 
-/** The column is called by what it holds: `datacenterOf` reads the region of a Nomad server. */
+/** The heading of the DC column, which holds the product in a ring, and the region for Nomad (see `datacenterOf`). */
 function groupHeading(view: PoolView): string {
   if (isRingView(view)) return "PRODUCT";
   return PRODUCTS[preflightReport(view).kind].clusterNoun === "region" ? "REGION" : "DC";

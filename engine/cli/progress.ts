@@ -32,7 +32,7 @@ function endProgress(): void {
   line = undefined;
 }
 
-/** A command that asks a question prints it right after it begins to listen, and needs no note. */
+/** Tells the user that standard input is being read, unless the command prints its own prompt right away. */
 function noteTypedInput(event: string): void {
   if (event !== "data" && event !== "readable") return;
   setImmediate(() => {

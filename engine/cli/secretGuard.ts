@@ -61,7 +61,7 @@ function secretsOfLogin(login: string): string[] {
   return [password, unescape(password), Buffer.from(unescape(login)).toString("base64")];
 }
 
-/** `--token-file TOKEN` is an easy slip after `consul -token`. */
+/** Values of secret-file flags that name no existing file: a user of `consul -token` may type `--token-file TOKEN`. */
 function mistakenForFiles(words: readonly string[]): string[] {
   return words.flatMap((word, at) => {
     if (!SECRET_FILE_FLAG.test(word)) return [];

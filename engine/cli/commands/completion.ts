@@ -68,7 +68,7 @@ complete -o default -F _lanekeeper lanekeeper
 function fish(all: readonly Completion[]): string {
   return all
     .map(({ command, words }) => {
-      // Given several words, the function asks for any of them.
+      // One test per word: given several words, this fish function matches any one of them.
       const seen = command.split(" ").map((word) => `__fish_seen_subcommand_from ${word}`);
       const when = command === "" ? "__fish_use_subcommand" : seen.join("; and ");
       return `complete -c lanekeeper -n "${when}" -a "${words.join(" ")}"\n`;

@@ -67,7 +67,7 @@ export async function runDiagnose(
   { lane, output, verbose = false }: DiagnoseOptions,
   streams: Streams = process,
 ): Promise<number> {
-  // Node opens each of the three when it is first asked for.
+  // Take only stdout here: Node opens each standard stream on first access.
   const { stdout } = streams;
   const lanes = lanesOf(lane);
   const folders = await readDebugFolders(files);
@@ -100,7 +100,7 @@ export async function runDiagnose(
   return worst([diagnosis && toDiagnoseVerdict(diagnosis.verdict), start?.verdict]);
 }
 
-/** A problem comes first. */
+/** Joins the diagnosis and the report on the agent's next start. The latter comes first if it shows a problem. */
 function inOrder(diagnosis: string, start: NextStart | undefined): string {
   if (start === undefined) return diagnosis;
   const text = start.lines.map((line) => `${escapeControlChars(line)}\n`).join("");
@@ -108,13 +108,13 @@ function inOrder(diagnosis: string, start: NextStart | undefined): string {
   return parts.filter((part) => part !== "").join("\n");
 }
 
-/** A pool that is merged, or will be, counts more than what is not known. */
+/** The exit code for these verdicts. A current or upcoming merge or problem (1) outranks "can't tell" (2). */
 function worst(verdicts: readonly (DiagnoseVerdict | undefined)[]): number {
   const codes = verdicts.flatMap((verdict) => (verdict === undefined ? [] : [EXIT_CODES[verdict]]));
   return codes.includes(1) ? 1 : Math.max(...codes);
 }
 
-/** Names that a list of today shows as alive. */
+/** The names of the members that the given member lists show as present. */
 function presentIn(texts: readonly ReadText[]): ReadonlySet<string> {
   const lists = texts.flatMap(({ evidence }) => evidence.lists);
   return new Set(lists.flatMap(({ members }) => members.filter(isPresent).map(({ name }) => name)));

@@ -86,10 +86,10 @@ export async function runExplain(
   return explained.unknown === 0 ? 0 : 1;
 }
 
-/** What is more likely a mistyped file than a log line. */
+/** Matches a word that is more likely a mistyped file name than a log line. */
 const FILE_NAME = /^[\w./~*-]+\.(?:log|txt|json)(?:\.\w+|\*)?$/;
 
-/** The words are files if one is, and the others at least look like files. Else they are one line. */
+/** Reads the words as files if at least one exists and the rest look like file names; otherwise as one log line. */
 async function readArguments(
   words: readonly string[],
   streams: Streams,

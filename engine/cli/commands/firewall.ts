@@ -135,7 +135,7 @@ export async function firewall(options: FirewallOptions): Promise<number> {
     if (!written.ok) return exitWith(2, written.error.message);
     warn(`wrote ${outputs.map(({ path }) => path).join(", ")}`);
   }
-  // The files are written all the same: a quota may be higher, and separate pools are kept apart.
+  // A shortcoming doesn't stop the output: the quota may be higher, and the rules still keep separate pools apart.
   const shortcoming = format.shortcoming?.(policy.value);
   return shortcoming === undefined ? 0 : exitWith(1, shortcoming);
 }

@@ -112,8 +112,8 @@ export class PoolWords {
 }
 
 /**
- * For half a minute after a merge, a member may not have heard of those who came: then one is asked that lists more. The first
- * vantage is the one that the user named.
+ * The address of the reporter that lists the most members: for half a minute after a merge, a member may not know the
+ * newcomers. Prefers `place`, which the user named and which is the first reporter.
  */
 function knowingPlace({ reporters }: PoolView, place: string): string {
   const known = reporters.map(({ address, problem, states }) => ({

@@ -1,4 +1,4 @@
-/** Which pool a command is about: the one that it names, or else the one of the agents' own variables. */
+/** Picks a command's pool: the one in its arguments, or else the one in a variable such as `CONSUL_HTTP_ADDR`. */
 import { apiOf, hasApi, type RepeatedApis } from "../../io/network/apiAccess.ts";
 import { warn } from "../terminal.ts";
 import { withoutLogin } from "./accessArguments.ts";
@@ -17,7 +17,7 @@ export function withDefaultPool<Options extends RepeatedApis>(
   const [first, second] = VARIABLES.filter(([name]) => process.env[name]);
   if (pools.length > 0 || hasApi(options) || first === undefined) return options;
   const [name, flag] = first;
-  // A bare `--http` refuses to choose between two.
+  // No notice if both HTTP variables are set, because a bare `--http` then refuses to choose.
   if (second?.[1] !== flag) warn(`using ${name} (${withoutLogin(process.env[name] ?? "")})`);
   return { ...options, [flag]: true };
 }
@@ -35,7 +35,7 @@ export function withApiFlags<Options extends RepeatedApis>(
   return { ...options, ...apis, from: from.filter((pool) => apiOf(pool) === undefined) };
 }
 
-/** For a command that needs gossip: what to do if one of these is an API. */
+/** For a command that needs gossip: the error message if one of `pools` is an API, otherwise undefined. */
 export function refusalOfApi(pools: readonly string[]): string | undefined {
   const url = pools.find((pool) => apiOf(pool) !== undefined);
   return (

@@ -79,7 +79,7 @@ export async function readRoster(options: RosterOptions): Promise<Result<RosterS
   if (hasApi(options) === sources.length > 0)
     return fail(`name one source: a file with a member list; or ${NAME_A_POOL}`);
   const places = sources.filter((from) => from !== "-" && !existsSync(from));
-  // Else a mistyped name of a file would be looked up as a host's.
+  // A mistyped file name must not be looked up as a host name.
   const mistyped = places.find(
     (from) => apiOf(from) === undefined && /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from),
   );
@@ -126,7 +126,7 @@ function sourceName(file: string): string {
   return file === "-" ? "standard input" : file;
 }
 
-/** A list does not tell a ring's members from Serf agents, and what is right for one harms the other. */
+/** The pool's kind. Fails if the list could be a ring or Serf agents, since advice for one harms the other. */
 function kindOf(
   { kind }: Roster,
   { lists }: Evidence,
@@ -143,7 +143,7 @@ function kindOf(
   return ok(kind);
 }
 
-/** Several members of one pool: the list that has the members of all others, and what each says about Raft. */
+/** Reads several members of one pool. Returns the list that covers all the others, with every member's Raft answers. */
 async function readLongest(
   places: readonly string[],
   options: RosterOptions,
@@ -212,7 +212,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
   }
   const split = splitMembers(roster.members, rule);
   const empty = [rule.a, rule.b].filter((_, index) => split[index === 0 ? "a" : "b"].length === 0);
-  // In a mingled pool, all members are of one side.
+  // If a LAN and a WAN pool have merged, all members are on one side, so the other may be empty.
   if (empty.length === 0 || lanWanMerge(roster) !== undefined) {
     const unmet = [...rule.a.ranges, ...rule.b.ranges].filter(
       (range) => !roster.members.some(({ ip }) => ip !== "" && cidrContains(range, ip)),
@@ -231,7 +231,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
   });
 }
 
-/** Only members of a live pool have no address and no row either. Source: memberlist config.go, GossipToTheDeadTime. */
+/** Advice for members whose address a live pool has forgotten. Source: memberlist config.go, GossipToTheDeadTime. */
 export function forgottenText(members: readonly RosterMember[]): string {
   const forgotten = members.filter(({ ip, row }) => ip === "" && row === undefined);
   return forgotten.length === 0
@@ -262,7 +262,7 @@ function cause(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-// Opens the case of an accident from what `--from` names and from the two sides.
+// The code below opens a runbook case from the `--from` sources and the two sides.
 
 export interface CaseSourceOptions extends RosterOptions, SideOptions {
   readonly firewallFormat: FirewallFormatId;

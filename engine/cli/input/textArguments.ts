@@ -21,7 +21,7 @@ export function expandLogFolders(places: readonly string[]): string[] {
   });
 }
 
-/** What can't be listed is reported when it is read. */
+/** The names of the files in a folder; empty on an error, which is reported later, when `place` is read. */
 function listFolder(place: string): string[] {
   try {
     const entries = place === "-" ? [] : readdirSync(place, { withFileTypes: true });
@@ -33,7 +33,7 @@ function listFolder(place: string): string[] {
   }
 }
 
-/** `-` is standard input. Node opens that only when `streams` is asked for it. */
+/** Reads the files; `-` is standard input. Takes `streams` because Node opens stdin on first access. */
 export async function readTexts(
   files: readonly string[],
   streams: { readonly stdin: Bytes },
@@ -56,7 +56,7 @@ export async function readTexts(
 function openFile(file: string): Bytes {
   const found = statSync(file);
   if (!found.isDirectory()) return withProgress(openText(file), file, found.size);
-  // This throws if it is the permission that is missing.
+  // Throws if the folder can't be listed, so that a missing permission is reported as such.
   readdirSync(file);
   throw new UnreadableText("it is a folder without *.log files. Name the files to read");
 }

@@ -8,7 +8,7 @@ export const CAUSES: readonly Cause[] = [
     example: "serf: EventMemberJoin: web-3 0.0.0.0",
     means:
       "{member|A member} announces an address at which other members can't reach it, so it fails again and again.",
-    // The first step that `diagnose` names for it; `fillIn` puts it in.
+    // `fillIn` replaces this with the first step that `diagnose` gives for this cause.
     todo: "{ownAddress}",
     source: "memberlist state.go, aliveNode",
   },

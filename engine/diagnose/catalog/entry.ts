@@ -35,7 +35,7 @@ export type Speaker =
  */
 export type Weight = "routine" | "watch" | "act";
 
-/** What a log shows when a trouble is over. `verdict/history.ts` looks for each. */
+/** Log events that show that a problem is over. `verdict/history.ts` looks for each. */
 export type Ending =
   | "start"
   | "join"
@@ -51,7 +51,7 @@ export type Ending =
   | "otherLeader"
   | "quiet";
 
-/** What ends the failed calls of each kind. */
+/** For each kind of failed call, the events that show that the failure is over. */
 export const CALL_ENDINGS = {
   gossip: ["return", "reconnection", "quiet"],
   raft: ["replication", "return", "otherLeader", "quiet"],
@@ -77,7 +77,7 @@ interface Explanation {
   /** The upstream file and symbol that writes the line. */
   readonly source: string;
   readonly fact?: FactReader;
-  /** Any start or election brings this. It is over when one of these follows. */
+  /** Set for messages that are normal during a start or an election. Any of these events then ends the problem. */
   readonly endedBy?: readonly Ending[];
 }
 
@@ -106,7 +106,7 @@ export function family(saidBy: Speaker, entries: readonly FamilyEntry[]): Catalo
   return entries.map((entry) => ({ saidBy, todo: NOTHING, ...entry }));
 }
 
-/** Nomad's servers began as a copy of Consul's, and say many things in the same words. */
+/** The program that wrote the line. Nomad's servers began as a copy of Consul's, and share many of its messages. */
 export function speakerOf({ saidBy }: CatalogEntry, logger: string): Speaker {
   return saidBy === "Consul" && /^nomad\b/.test(logger) ? "Nomad" : saidBy;
 }
@@ -115,7 +115,7 @@ export function speakerOf({ saidBy }: CatalogEntry, logger: string): Speaker {
 export interface Cause extends Explanation {
   readonly words: RegExp;
   readonly fails?: FailureError;
-  /** Any short outage or any client's mistake has this cause. The others stay until a person acts. */
+  /** The cause may be transient: a short outage or a client's mistake. Other causes last until someone acts. */
   readonly isPassing?: true;
 }
 

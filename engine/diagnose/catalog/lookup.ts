@@ -36,7 +36,7 @@ const frequentByInitial = memoizeByText(1_000, (initial) =>
   ),
 );
 
-/** The message's entry if that `isOnlyCounted`. This is all the work that most lines of a long log cause. */
+/** The `isOnlyCounted` entry that matches the message, if any. Most lines of a long log need only this lookup. */
 export function findFrequentEntry(message: string): CatalogEntry | undefined {
   return frequentByInitial(message.charAt(0)).find(({ line }) => line.test(message));
 }
@@ -61,7 +61,7 @@ const SEARCHES = CATALOG.flatMap(({ line, fact }) => {
   return fact === undefined ? [] : [{ fact, words: new RegExp(`\\b${inner}(?![^\\s"',;}])`, line.flags) }];
 });
 
-/** A message in an unknown wrapper, or with more words around it, isn't explained. Its fact still counts. */
+/** Finds a fact anywhere in the text. A message inside unknown text isn't explained, but its fact still counts. */
 function searchFact(text: string): BareFact | undefined {
   for (const { fact, words } of SEARCHES) {
     const found = words.exec(text);

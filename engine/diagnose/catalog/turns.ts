@@ -34,7 +34,7 @@ const OF_FACTS: Readonly<Partial<Record<BareFact["kind"], readonly TurnKind[]>>>
   memberLeft: ["departed"],
 };
 
-/** Each group of a pattern is a peer. */
+/** Each capture group of these patterns names a peer. */
 const OF_WORDS: readonly (readonly [TurnKind, RegExp])[] = [
   ["elected", /entering follower state.*(?: leader(?:-address)?=|\(Leader: ")[^\s"]/i],
   // Nomad's followers don't log who leads. But only a leader writes to an empty log.
@@ -58,13 +58,13 @@ export function turnsOf(text: string, facts: readonly BareFact[]): Turn[] {
   return turns;
 }
 
-/** The first that matches counts. */
+/** Patterns that capture the peer in a message. The first match wins. */
 const PEERS = [
   /(?:->|Theirs: | both \S+ and |\bdial tcp |\b(?:peer|server|from|candidate)=|\{\w+ \S+ )\[?([\da-f.:]+?)\]?:\d+(?![\da-f.\]]|:\S)/,
   /\b(?:server-id=|fallback address: id=|server=|Failed to contact (?!quorum)|health from "|\(from: )([\w.-]+)/,
 ];
 
-/** The other end of what a message says has failed; "" if it doesn't say. */
+/** The peer of the failed call that a message reports; "" if it names none. */
 export function peerIn(text: string): string {
   return PEERS.map((pattern) => pattern.exec(text)?.[1]).find((peer) => peer !== undefined) ?? "";
 }

@@ -111,7 +111,7 @@ function describe({ by, parts }: Partition, all: readonly Member[]): Grouping {
   const groups = [...parts.values()].map((members, at) => {
     let selector: string | undefined;
     return {
-      // It takes several passes over the whole pool, and most groupings are never shown.
+      // Computed lazily: a selector takes several passes over the whole pool, and most groupings are never shown.
       get selector(): string {
         return (selector ??= selectorFor(members, all, by));
       },
@@ -133,7 +133,7 @@ function describe({ by, parts }: Partition, all: readonly Member[]): Grouping {
   };
 }
 
-/** Undefined where the groups have names of their own, or their members' names don't tell them apart. */
+/** Names each side after its members. Undefined if the groups already have names, or member names are too alike. */
 export function sideNames(sides: readonly (readonly Member[])[], by: readonly Trait[]): string[] | undefined {
   return haveOwnNames(by) ? undefined : groupNames(sides.map((side) => side.map(({ name }) => name)));
 }

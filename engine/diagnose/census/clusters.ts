@@ -64,7 +64,7 @@ function isServerCluster(group: Group, grouping: Grouping, all: Members) {
     return group.isWhole || servers === 0 || members.some(({ release }) => release === NO_POD);
   if (!isBy(grouping, "datacenter", "raft", "environment", "tag", "name", "network")) return false;
   if (group.isWhole) return true;
-  // Servers that are named for no environment may serve several.
+  // Servers without an environment in their names may serve several environments.
   if (isBy(grouping, "environment"))
     return countServers(grouping.unplaced) === 0 && (servers > 0 || members.length > 1);
   // Three servers are one set, whatever their names.

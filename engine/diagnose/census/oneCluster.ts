@@ -18,9 +18,9 @@ export interface Torn {
 }
 
 /**
- * What the sides tear from their own cluster; undefined if each can be a cluster, or one has only stray members.
- * Clients may be strays if the servers keep other clients, and no second cluster in the pool has them. For a
- * guess, it is enough that nothing shows them to be strays.
+ * The members that these sides would cut off from their own cluster; undefined if each side can be a cluster, or one
+ * has only stray members. Clients may be strays if the servers keep other clients, and no second cluster in the pool
+ * has them. With `isGuess`, clients count as cut off unless something shows that they are strays.
  */
 export function tornBy(
   sides: readonly [readonly Member[], readonly Member[]],
@@ -56,7 +56,7 @@ export function tornBy(
   }
 }
 
-/** Where pods show several installations, each belongs on one side. The members named are its smaller part. */
+/** If pods show several installations and one of them spans both sides, returns the smaller of its two parts. */
 function tornRelease(a: Members, b: Members): Torn | undefined {
   const releases = new Set(
     [...a, ...b].map(({ release = "" }) => release).filter((each) => !["", NO_POD].includes(each)),

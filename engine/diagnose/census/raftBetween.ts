@@ -10,7 +10,7 @@ import { isInLane, peerPlace, type Lane, type SideKey } from "./sides.ts";
 export type RaftState = "unread" | "oneSide" | "strayPeer" | "apart" | "merged";
 
 interface Sides extends Readonly<Record<SideKey, readonly Member[]>> {
-  /** All other members. If they are given, a configuration that fits none may have the old addresses of either side. */
+  /** All other members. If given, a configuration that matches no member counts too: its addresses may be old. */
   readonly apart?: readonly Member[];
   /** Only if a user has declared the sides. */
   readonly lanes?: Readonly<Record<SideKey, Lane>>;
@@ -53,7 +53,7 @@ function groupsIn({ peers, member }: RaftConfiguration, sides: Sides): Group[] {
   return own === undefined ? ofPeers : [own, ...ofPeers];
 }
 
-/** In a live pool, every server must have just answered: any one of them may be a peer of the other side. */
+/** The servers of a live pool that gave no Raft answer. Any of them may be a peer of the other side. */
 export function silentServers({ a, b }: Sides, raft: readonly RaftConfiguration[]): Member[] {
   if (raft.every(({ member }) => member === undefined)) return [];
   const servers = [...a, ...b].filter((member) => isServer(member) && !hasLeft(member.state));
@@ -77,8 +77,8 @@ function withSides(sides: Sides, raft: readonly RaftConfiguration[]): SidedRaft[
 }
 
 /**
- * The first sign that fits only one side decides. Declared sides also take in peers that no list has as they are
- * in Raft: by name first, because Raft may keep an old address.
+ * The side of a Raft peer, by the first test that matches exactly one side. With declared lanes, a peer that matches
+ * no listed server is placed by name, then by address, because Raft may keep an old address.
  */
 function sideOf(peer: RaftPeer, { lanes, ...members }: Sides): SideKey | undefined {
   const { name, ip } = peerPlace(peer);

@@ -88,7 +88,7 @@ export function canJoin(program: string, { agent }: Pod): boolean {
   return JOINING_PRODUCTS.get(program)?.includes(agent?.product ?? "") === true;
 }
 
-/** A pod that is being deleted may still show the address that a newer one has. */
+/** Maps each address to its newest pod, because a pod that is being deleted may still show a reassigned address. */
 function podsByAddress(pods: readonly Pod[]): ReadonlyMap<string, Pod> {
   const claims = pods.flatMap((pod) => (pod.isHostNetwork ? [] : pod.ips.map((ip) => ({ ip, pod }))));
   const holders = new Map<string, Pod>();
@@ -113,7 +113,7 @@ function isOlderThanPod({ member, pod }: ReusedAddress): boolean {
   return (startOfPeer(member.name) ?? Infinity) < (pod.createdAtMs ?? 0) - CLOCK_SKEW_MS;
 }
 
-/** A release's pods without an agent, such as its gateway, belong to each of its installations. */
+/** Tests whether a pod shares an installation with `ownPods`. Agentless pods, such as a gateway, match by release. */
 function inReleasesOf(ownPods: readonly Pod[]): (pod: Pod) => boolean {
   const names = new Set(ownPods.flatMap((pod) => [pod, { ...pod, agent: undefined }].map(installationOf)));
   return (pod) => names.has(installationOf(pod));

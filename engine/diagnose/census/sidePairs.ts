@@ -16,8 +16,8 @@ export interface SidePair extends Pick<Grouping, "by" | "unplaced"> {
 const WITHIN_CLUSTERS: readonly Trait[] = ["tag", "name", "network", "version"];
 
 /**
- * The most telling first. Of more than two groups, each is paired with all the others together. No pair tears a
- * cluster apart.
+ * Candidate pairs of sides, the most telling first. With more than two groups, each is paired against all the others.
+ * Pairs that would tear a cluster apart are left out.
  */
 export function sidePairs(members: readonly Member[], raft?: Parameters<typeof takeCensus>[1]): SidePair[] {
   const census = takeCensus(members, raft);
@@ -52,9 +52,9 @@ export function sideArguments({ a, b }: SidePair): string {
 }
 
 /**
- * The sides that every surface proposes for a merge: the members that its finding names are all on one side, which becomes side B.
- * Sides that couldn't be clusters fit only if the finding names all of side B. Failing that, two whole groups
- * fit.
+ * The sides to propose for a merge, the same in every UI. Prefers a pair where the members that the finding names are
+ * all on side B, and either they are the whole of side B or both sides could be clusters. Falls back to any pair of
+ * whole groups.
  */
 export function sidesOfMerge(
   members: readonly Member[],

@@ -21,9 +21,9 @@ export interface Lane {
   /** For Nomad, these are parts of a region. */
   readonly datacenters: readonly string[];
   readonly names: readonly string[];
-  /** Of names, such as `dev-*`. */
+  /** Name patterns, such as `dev-*`. */
   readonly patterns: readonly RegExp[];
-  /** This lane has every member that isn't in that one. */
+  /** If set, this lane consists of all members outside the given lane. */
   readonly allBut?: Lane;
 }
 
@@ -34,7 +34,7 @@ export const EVERYBODY: Lane = { ...NOBODY, name: "*", patterns: [/^/] };
 /** A datacenter may be called `eu/west`, but hardly like an address. */
 const LIKE_RANGE = /^(?:\d[\d.]*(?:\/|\.\d+$)|[\da-f]*:[\da-f:.]*(?:\/|$))/i;
 
-/** The whole text is the lane's name. A plain word has all its meanings, until `laneAmong` chooses. */
+/** Parses a selector, which also names the lane. A word may be a cluster, datacenter or member; `laneAmong` decides. */
 export function parseLane(text: string): Result<Lane, string> {
   const ranges: Cidr[] = [];
   const words: string[] = [];
@@ -62,7 +62,7 @@ function patternOf(word: string): RegExp {
   return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
 }
 
-/** A word that names a cluster of these members means only that: not a member, nor a datacenter in another region. */
+/** Disambiguates a lane's words: a cluster's name then matches neither a member nor a datacenter in another region. */
 export function laneAmong(lane: Lane, members: readonly Member[]): Lane {
   const clusters = new Set(members.map(clusterName));
   const regions = new Set(members.map(({ agent }) => agent.region));
@@ -150,7 +150,7 @@ export interface Split {
   readonly contested: readonly RosterMember[];
 }
 
-/** The members that it names count as put there by hand, so that `dev-*` can be taken out of a range. */
+/** Parses one side. Members matched by name count as assigned by hand, so `dev-*` overrides the other side's range. */
 export function parseSide(members: readonly RosterMember[], text: string): Result<SideRule, string> {
   const parsed = parseLane(text);
   if (!parsed.ok) return parsed;
@@ -174,7 +174,7 @@ export function sideOfMembers(name: string, members: readonly number[]): SideRul
   return { ...NOBODY, name, members };
 }
 
-/** These clusters against those. */
+/** Puts the clusters named in `a` on side A, and those in `b` on side B. */
 export function clusterSides(a: readonly string[], b: readonly string[]): SidesRule {
   const side = (clusters: readonly string[]): SideRule => ({
     ...sideOfMembers(clusters.join("+"), []),

@@ -18,7 +18,7 @@ export type Trait =
   | "network"
   | "version";
 
-/** Whether groups with these traits are known by a better name than their members'. */
+/** Whether these traits give the groups a name (a datacenter or release), so that member names aren't needed. */
 export function haveOwnNames(by: readonly string[]): boolean {
   return by.includes("datacenter") || by.includes("release");
 }
@@ -97,7 +97,7 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
   };
 }
 
-/** Names are compared by their first, their last and all of the words that not every member has. */
+/** Drops the words that all names share, and returns three keys: the first remaining word, the last, and all. */
 function byName(members: readonly Member[]): GroupKey[] {
   const stems = members.map(({ name }) => stemWords(name));
   const common = stems[0]?.filter((word) => stems.every((stem) => stem.includes(word))) ?? [];

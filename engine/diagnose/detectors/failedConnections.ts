@@ -57,7 +57,7 @@ function wrongAddress(failed: readonly Failure[], { logs }: Evidence): Detection
   );
 }
 
-/** A client of Nomad joins the RPC port. */
+/** Finds joins and RPC requests sent to the wrong port. Joining Nomad's RPC port is fine: its clients do that. */
 function wrongPort(failed: readonly Failure[]): Detection | undefined {
   const isWrong = ({ purpose, port }: Failure): boolean =>
     purpose === "rpc"
@@ -95,7 +95,7 @@ function otherNetwork(failed: readonly Failure[], { logs }: Evidence): Detection
   );
 }
 
-/** All members have private addresses, and no join address is one. A firewall would rather drop than refuse. */
+/** Finds refused joins to public addresses, where all members have private ones. A firewall would usually drop. */
 function joinsOutside({ failures, logs }: Evidence): Detection | undefined {
   const joins = failures.filter(({ purpose }) => purpose === "join");
   const own = joins.length === 0 ? [] : logs.flatMap(memberEvents).map(({ ip }) => ip);
@@ -112,7 +112,7 @@ function joinsOutside({ failures, logs }: Evidence): Detection | undefined {
   );
 }
 
-/** So many hosts rarely fail together. */
+/** This many hosts rarely fail together, so the fault is probably on the host that can't reach them. */
 const ALL_TARGETS_MIN = 3;
 
 function unreached({ failures, lists, logs, warnings }: Evidence): Detection | undefined {
@@ -156,7 +156,7 @@ function unreached({ failures, lists, logs, warnings }: Evidence): Detection | u
       );
 }
 
-/** The end that refuses knows why. The other only learns that its certificate is bad. */
+/** Reports the most specific TLS error. The refusing end logs the reason; the other only sees "bad certificate". */
 function certificate(failures: readonly Failure[]): Detection | undefined {
   const about = (error: Failure["error"], words: (peer: Message) => Message): Detection | undefined =>
     aboutFailures(

@@ -1,4 +1,4 @@
-/** What logs show to fail above the network, lowest layer first: the join, the election or ring, requests. */
+/** Logged failures above the network layer, lowest layer first: the join, the election or ring, requests. */
 import { msg } from "../../base/message.ts";
 import { CONSUL } from "../../base/products.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";

@@ -62,7 +62,7 @@ function isOfLanPool(member: Member, pool: Pool): boolean {
   return isThere && (member.agent.product === pool.product || hasSerfCluster(pool)) && !isWanSelf(member);
 }
 
-/** All had one datacenter when they were first seen, so the tag is being changed, member by member. */
+/** Whether all members had the same datacenter when first seen. If so, they are being retagged one by one. */
 function isBeingRenamed(members: readonly Member[]): boolean {
   return new Set(members.map(({ agent, beganIn = agent.datacenter }) => beganIn)).size === 1;
 }

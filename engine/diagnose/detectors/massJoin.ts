@@ -61,8 +61,8 @@ function subnetsOf(members: readonly { readonly ip: string }[]): string[] {
 }
 
 /**
- * Servers are also replaced several at once. They were a pool before if they brought clients, if this agent
- * joined them, or if one of them took over from a leader that is still there.
+ * Whether the newcomers were already a pool, since replacement servers also arrive several at once. They were if they
+ * brought clients, if this agent joined them, or if one of them took over from a leader that is still there.
  */
 function wasPool(log: AgentLog, { newcomers, isFromOtherNetworks }: MassJoin): boolean {
   // Nodes of Docker Swarm, and pods of a ring, are often added several at once.

@@ -10,7 +10,7 @@ import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../
 import { raftBetween } from "../verdict/raftGroups.ts";
 import { namesOf } from "../verdict/words.ts";
 
-/** An agent that doesn't list a living member after this time refuses it, ms. */
+/** An agent that still doesn't list a live member after this many ms must be refusing that member. */
 const LAG_MS_MAX = { lan: 90_000, wan: 180_000 } as const;
 /** One refusal may be a single failed join. This many show that the other side keeps gossiping. */
 const REFUSALS_MIN = 3;
@@ -60,7 +60,7 @@ function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection
   };
 }
 
-/** The shorter list may just be older. It counts if it is another agent's, or a log has refusals. */
+/** The shorter list may just be older, so a difference counts only between two agents, or if a log has refusals. */
 function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Generator<Detection> {
   const missing = missingFrom(smaller, larger);
   if (missing.length === 0 || [...missing, ...smaller.members].some(({ ip }) => ip === "")) return;

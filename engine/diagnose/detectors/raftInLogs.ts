@@ -126,7 +126,7 @@ function foreignLeader(log: AgentLog): Detection | undefined {
   };
 }
 
-/** Consul forgets a server's address when its member fails or leaves, which it logs before. */
+/** Whether the log shows that the leader failed or left before this line. Consul then forgets the server's address. */
 function hadGone({ facts }: AgentLog, { leader, line }: FactOf<"leaderUntracked">): boolean {
   const last = facts
     .filter((fact) => fact.line < line && "ip" in fact && fact.ip === ipOf(leader) && fact.poolType !== "wan")
@@ -166,7 +166,7 @@ function overruled(log: AgentLog): Detection | undefined {
   return undefined;
 }
 
-/** A new server gets its vote only after some seconds. One that leads at once was a leader before it came. */
+/** Finds a server that leads as soon as it joins. New servers wait seconds for a vote, so it was already a leader. */
 function strangerLeads(log: AgentLog): Detection | undefined {
   const eventsByName = grouped(memberEvents(log), ({ name }) => name);
   const elections = factsOf(log, "leaderElected");

@@ -16,7 +16,7 @@ export const twoReleases: Detector = {
     if (first === undefined) return;
     const [own, ownMembers] = first;
     for (const [other, members] of others) {
-      // With the id that two products have in `ringMembers.ts`, both findings become one.
+      // For two products, use the same id as `ringMembers.ts`, so that both findings become one.
       const products = [ownMembers, members].map(([member]) => (member ? systemOfMember(member) : ""));
       const areTwoProducts = !products.includes("") && products[0] !== products[1];
       yield {
@@ -59,7 +59,7 @@ export const reusedAddress: Detector = {
   },
 };
 
-/** In a list of all namespaces, such a pod may be of any pool. */
+/** Finds agent pods that don't run. Skips lists of all namespaces, where such a pod may belong to any pool. */
 export const stuckPods: Detector = {
   *inAll({ evidence }) {
     for (const { from, pods } of evidence.pods.filter(({ isWhole }) => !isWhole)) {

@@ -20,7 +20,7 @@ export const ringInstances: Detector = {
   },
 };
 
-/** In a store that gossip gave, and on pasted pages. */
+/** Finds unhealthy instances without pod data: in stores read by gossip, and on pasted ring pages. */
 function withoutPods({ lists, stores }: Evidence): Detection[] {
   const found = [
     ...stores.flatMap(({ from, strays = [] }) =>
@@ -56,13 +56,13 @@ interface PodState {
 
 interface Ring {
   readonly page: RingPage;
-  /** The instances that take no writes. One that isn't down only starts or stops. */
+  /** The instances that take no writes. Those without `isDown` are just starting or stopping. */
   readonly idle: readonly (Member & PodState & { readonly isDown: boolean })[];
-  /** The replication factor that was read, or else the product's default, if that says anything. */
+  /** The replication factor that was read, or else the product's default, if `PRODUCTS` has one. */
   readonly replicas: number | undefined;
 }
 
-/** The page calls a crashed instance active until its heartbeat times out, which may take ten minutes. */
+/** Adds pod states, since the page shows a crashed instance as active until its heartbeat times out (up to 10 min). */
 function withPods(page: RingPage, all: Pools): Ring {
   const running = new Set(
     all.pools.flatMap(({ present }) => present.flatMap(({ name, ip }) => [hostOf(name), ip])),
@@ -106,7 +106,7 @@ function inKubernetes(ring: Ring): Detection[] {
   });
 }
 
-/** It is gone if it is another release's, or if all pods were seen and none is its own. */
+/** The state of an instance's pod: gone if it is in another release, or all pods were seen and none matches. */
 function podOf({ name, ip }: Member, page: RingPage, { evidence, pools }: Pools): PodState {
   const pods = evidence.pods.flatMap((list) => list.pods);
   const near = pods.filter(({ namespace }) => namespace === page.pod.namespace);
@@ -147,14 +147,14 @@ function placesOf({ page: { instances }, idle }: Ring): { all: number; down: num
 }
 
 /**
- * A write goes to so many places, working or not, and needs a majority of them.
+ * Whether writes fail. A write goes to `replicas` zones or instances, healthy or not, and needs a majority of them.
  * Source: dskit ring/replication_strategy.go.
  */
 function failsWrites(ring: Ring): boolean {
   if (!ring.page.takesWrites) return false;
   if (ring.replicas === undefined) return ring.idle.length === ring.page.instances.length;
   const { all, down } = placesOf(ring);
-  // A ring that is smaller than the default needs is presumably set up for its size.
+  // If the factor wasn't read and the ring is too small for the default, assume that it matches the ring's size.
   const { replicas = Math.min(ring.replicas, all) } = ring.page;
   return Math.min(all, replicas) - down < majority(replicas);
 }

@@ -75,7 +75,7 @@ function* joinedAlertmanager(log: AgentLog): Generator<Detection> {
     };
 }
 
-/** A log names other members when probes fail. */
+/** Finds a log that names members of two products. Other members appear in a log when probes fail. */
 function* namesTwoProducts(log: AgentLog): Generator<Detection> {
   const named = factsOf(log, "ringMember");
   const byProduct = grouped(named, ({ member }) => systemOfName(member));
@@ -121,7 +121,7 @@ function readStarts({ from, facts }: AgentLog): Start[] {
   return [...latest.values()];
 }
 
-/** "" for a name or a loopback address. */
+/** The IP of a join address; "" for a host name or a loopback address. */
 function seedIp(address: string): string {
   const place = parseHostPort(address, PRODUCTS.ring.gossipPort);
   const ip = parseIp(place.ok ? place.value.host : "");

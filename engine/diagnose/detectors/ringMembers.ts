@@ -61,7 +61,7 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   });
 }
 
-/** Empty if only their names show the members' product. */
+/** Evidence from ring heartbeats that the members run this product; empty if only their names suggest it. */
 function proofOfProduct(system: string, members: readonly Member[]): Message[] {
   const proven = members.filter((member) => member.system !== undefined);
   if (proven.length === 0) return [];

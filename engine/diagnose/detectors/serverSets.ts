@@ -151,7 +151,7 @@ function outsideOfRaft({ servers }: RaftGroup, pool: Pool, { evidence: { raft } 
   const outside = servers.filter((server) => !raft.some((each) => isPeer(server, each)));
   // Raft may have been read before they joined.
   if (laterArrivals(pool, outside).length > 0) return undefined;
-  // Peers that match no listed server may be the old addresses of these.
+  // Peers that match no listed server may be the `outside` servers under their old addresses.
   const areAllListed = raft.every(({ peers }) =>
     peers.every((peer) => servers.some((server) => isSameServer(peer, server))),
   );
@@ -184,7 +184,7 @@ function differentExpectations({ servers }: RaftGroup): Sign | undefined {
   };
 }
 
-/** Each of two environments has an odd number of servers. Those that are gone count, as half a set may be. */
+/** Each of two environments has an odd number of servers. Failed and left ones count, since half a set may be gone. */
 function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): Sign | undefined {
   const servers = raftGroups(pool, pool.members).find((group) => group.name === name)?.servers ?? [];
   const sets = [

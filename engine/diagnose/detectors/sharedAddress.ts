@@ -11,7 +11,7 @@ import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped, isRing, type Pool } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
 
-/** Every host has Docker's default bridge, and can't reach that of another host. */
+/** Docker's default bridge network. Every host has the same range, and can't reach it on another host. */
 const DOCKER = /^172\.17\.0\./;
 
 export const sharedAddress: Detector = {

@@ -49,7 +49,7 @@ export interface RaftConfiguration extends RaftAnswer {
   readonly coverage: Coverage;
 }
 
-/** A member lists another one as alive, but that one, asked later, does not list the first one at all. */
+/** `lister` lists `unlisting` as alive, but `unlisting`, asked later, doesn't list `lister` at all. */
 export interface OneSided {
   readonly lister: Member;
   readonly unlisting: Member;
@@ -79,13 +79,13 @@ export interface Return {
   readonly times: number;
 }
 
-/** How many members an agent counts in a pool, whoever may read their names. */
+/** How many members an agent counts in a pool, including those whose names the reader may not see. */
 export interface MemberCount {
   readonly from: string;
   readonly poolType: PoolType;
   readonly members: number;
   readonly failed?: number;
-  /** No agent's count: so many Alertmanagers run or are configured as peers. */
+  /** Set if `members` is the number of Alertmanagers that run or are configured as peers, not an agent's own count. */
   readonly isDeployed?: true;
 }
 
@@ -117,11 +117,11 @@ export interface LoggedWarning {
   /** What the catalog says of the message and its causes; "" if it knows neither. */
   readonly means: Message;
   readonly todo: Message;
-  /** It names a cause that stays until a person acts, or it is an effect that `Failure` has too. */
+  /** `cause`: the message names a cause that lasts until someone acts. `effect`: a `Failure` covers it too. */
   readonly shows: "cause" | "effect" | undefined;
 }
 
-/** What the words of one text suggest; undefined where they don't. */
+/** What the wording of one text suggests about the setup. A field is undefined if the text gives no hint. */
 export interface Clues {
   readonly program: Facts["program"] | undefined;
   readonly platform: Facts["platform"] | undefined;
@@ -133,7 +133,7 @@ export interface Evidence {
   readonly raft: readonly RaftConfiguration[];
   readonly logs: readonly AgentLog[];
   readonly warnings: readonly LoggedWarning[];
-  /** Those that nothing shows to be over. */
+  /** Only failures with no sign that they have ended. */
   readonly failures: readonly Failure[];
   readonly clues: readonly Clues[];
   readonly counts: readonly MemberCount[];
@@ -142,7 +142,7 @@ export interface Evidence {
   readonly oneSided: readonly OneSided[];
   readonly claims: readonly NameClaim[];
   readonly returns: readonly Return[];
-  /** From a source that talks to the members. Without them, lists and logs give the signals. */
+  /** Signals from a source that talks to the members. If empty, signals are derived from the lists and logs. */
   readonly signals: readonly PoolSignals[];
 }
 

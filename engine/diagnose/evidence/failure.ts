@@ -30,7 +30,7 @@ export interface Failure {
 
 export type PortRole = "gossip" | "rpc" | "api";
 
-/** Alertmanager's gossip, the gRPC of a ring's members, and the RPC for commands before Consul 0.8. */
+/** Alertmanager's gossip port, the gRPC port of ring members, and the CLI's RPC port before Consul 0.8. */
 const OTHER_PORTS: Readonly<Partial<Record<number, PortRole>>> = { 9094: "gossip", 9095: "rpc", 8400: "api" };
 
 /** What a port is for by default. */

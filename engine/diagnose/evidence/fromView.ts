@@ -16,15 +16,15 @@ import { isPresent, type Member } from "./member.ts";
 /** The part of a view that is read here. The observer passes its own table without copying it. */
 export type ViewRows = Pick<PoolView, "info" | "count" | "strings" | "tagSets" | "columns">;
 
-/** Most members that are compared with each other, pair by pair. */
+/** The maximum number of reporters to compare pair by pair. */
 const REPORTERS_MAX = 64;
 const ONE_SIDED_MAX = 20;
-/** A lister that answered this much earlier than the other one, ms, may be gone since. */
+/** If the lister's answer is this many ms older than the other reporter's, the lister may have gone since. */
 const LATELY_MS = 60_000;
-/** Fewest members that show what a pool consists of: a single one may just be its first. */
+/** Members needed in the first answer to infer the pool's datacenter. A lone one may just have started first. */
 const BEGINNERS_MIN = 2;
 
-/** Reads the same view again and again, and each tag set only once. */
+/** Reads members from successive states of one view, and parses each tag set only once. */
 export class ViewReader {
   /** By number of the tag set. */
   private readonly facts: AgentFacts[] = [];
@@ -125,7 +125,7 @@ function beganAs(members: readonly Member[]): string {
   return datacenters.size === 1 && first.length >= BEGINNERS_MIN ? only : "";
 }
 
-/** Since when each asked member's answers have lacked another one that is there, ms since 1970. */
+/** For each pair of reporters: since when the first has been present but unlisted by the second, ms since 1970. */
 export type Gaps = ReadonlyMap<string, number>;
 
 /** Pairs of reporters of which only one lists the other, and the gaps to pass in next time. */

@@ -87,7 +87,7 @@ export type LogFact = At &
     | { readonly kind: "serverElsewhere"; readonly server: string; readonly datacenter: string }
     /** A member of a pool of servers, Consul's WAN pool or Nomad's, whose tags are no server's. */
     | { readonly kind: "nonServer"; readonly member: string; readonly pool: RaftKind }
-    /** Members of the pool have a new leader; `name` is its name. */
+    /** The pool has a new leader; `leader` is its name. */
     | { readonly kind: "leaderElected"; readonly leader: string }
     /** Raft follows a leader that is no live server of the LAN pool; `leader` is its address, "" if not said. */
     | { readonly kind: "leaderUntracked"; readonly leader: string }
@@ -132,7 +132,7 @@ export interface RaftStart {
   readonly id: string;
   readonly peers: readonly RaftPeer[];
   readonly line: number;
-  /** It has had no leader since, which could have changed the peers. */
+  /** The server has had no leader since it started, so the peers can't have changed. */
   readonly isCurrent: boolean;
 }
 
@@ -160,7 +160,7 @@ export interface AgentLog {
   readonly hasStart: boolean;
   /** Its agent has started again since. */
   readonly isOutdated?: true;
-  /** A command picked its lines, and may have dropped some about members. */
+  /** The log was filtered by a command, which may have dropped lines about members. */
   readonly isPartial: boolean;
   /** Its text has more starts, hosts or events than are kept: some from the middle are missing. */
   readonly isShortened?: boolean;
@@ -174,13 +174,13 @@ export interface TextLine {
   readonly from: string;
   /** From 1. */
   readonly line: number;
-  /** As it stands there, shortened and without secrets. */
+  /** The line as written, but shortened and without secrets. */
   readonly text: string;
 }
 
-/** What a text has of a list, a Raft configuration or a log, but could not be read. */
+/** The parts of a member list, a Raft configuration or a log that couldn't be read. */
 export interface Coverage {
-  /** Lines that were not understood. Each may be a row: where there is one, nothing follows from who is absent. */
+  /** Lines that weren't understood. Each may be a row, so if there are any, a member's absence proves nothing. */
   readonly unread: readonly TextLine[];
   /** Rows whose end is missing, and with it a state or a datacenter. */
   readonly truncated: readonly TextLine[];

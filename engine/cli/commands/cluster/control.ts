@@ -50,7 +50,7 @@ export function sendToCluster(name: string, command: ClusterCommand): Promise<Re
     const none = `no cluster named ${name} is running on this machine; start one with: lanekeeper cluster start`;
     socket.once("error", () => resolve(fail(none)));
     socket.setTimeout(ANSWER_MS_MAX, () => {
-      // An answer and no error: the cluster still has its name.
+      // Return an answer, not an error: an error would mean that the cluster's name is free.
       const text = `the cluster ${name} doesn't answer. If you suspended it with Ctrl-Z, run \`fg\` there`;
       resolve(ok({ isDone: false, text }));
       socket.destroy();

@@ -35,11 +35,11 @@ export function wrongFederation(pools: number, options: FederationOptions): stri
 export interface Federation {
   /** The WAN pool, then the LAN pools. */
   readonly pools: readonly WatchedSource[];
-  /** Set if there is a WAN pool that wasn't read: the servers at which it may be asked. */
+  /** Set if the WAN pool exists but wasn't read: the server addresses at which to try again. */
   readonly unreadAt?: readonly Address[];
 }
 
-/** Warns of each pool that it can't read. */
+/** Attaches to the WAN pool and the other datacenters' LAN pools. Warns about each pool that can't be read. */
 export async function attachFederation(lan: PoolView, request: AttachRequest): Promise<Federation> {
   const { api, seed, confirmedCidrs } = request;
   const advertised = wanAddressesOf(lan);

@@ -59,7 +59,7 @@ export class HealthSummary {
   }
 }
 
-/** What the silence is worth: a member that wasn't pinged can't show a blocked port. APIs and rings get no pings. */
+/** A caveat if some members answered no ping, since a blocked port shows only in pings. APIs and rings get no pings. */
 function coverage(view: PoolView, words: PoolWords | undefined): string {
   if (view.info.attach === "api" || isRingView(view) || words === undefined) return "";
   const { state, rttMs } = view.columns;

@@ -5,7 +5,7 @@ import { kubeTarget } from "../../../io/kubernetes/kubeFlags.ts";
 import type { ApiFlags } from "../../../io/network/apiAccess.ts";
 import { problemText, type CommandProblem } from "../../terminal.ts";
 
-/** The flags for each pool, once, even if several targets have it. */
+/** One set of flags per pool, even if several targets match the same pool. */
 export async function kubeFlagsOf(
   targets: readonly string[],
   flags: ApiFlags,

@@ -67,7 +67,7 @@ export interface ObserveOptions extends PoolAccess, WebhookOptions {
   /** File to write a recording to; with pseudonyms unless `redact` is false. */
   readonly record?: string;
   readonly redact?: boolean;
-  /** Address to serve metrics at, as `parseMetricsPlace` reads it. */
+  /** Address to serve metrics at, as `parseMetricsAddress` reads it. */
   readonly metrics?: string;
   /** Whether to serve series for each member too. */
   readonly metricsMembers?: boolean;
@@ -90,13 +90,13 @@ export interface Watch {
   /** Compares this pool with the others; absent if it is the only one. */
   readonly comparison?: PoolComparison | undefined;
   readonly alarm?: PoolAlarm | undefined;
-  /** With `--federation`: the watch of another pool of its cluster. */
+  /** With `--federation`: creates the watch for another pool of the same cluster. */
   readonly along?: (name: string) => Watch;
   /** The view without the findings that another pool of its cluster overrules. */
   readonly inCluster?: (view: PoolView) => PoolView;
 }
 
-/** The exit codes of `--once` for merged pools, and with `--alarm-on trouble` for all else. */
+/** The exit codes of `--once`. `TROUBLE_CODES` apply only with `--alarm-on trouble`. */
 const MERGED = 3;
 const TROUBLE_CODES = { healthy: 0, problem: 4, unknown: 5 } as const;
 const WORST_FIRST = [MERGED, TROUBLE_CODES.problem, 2, 1, TROUBLE_CODES.unknown];
@@ -202,7 +202,7 @@ async function followCluster(
     await follow(pool, options, stopped, options.output === "text" ? { ...its, inCluster } : its);
     return its.alarm?.end();
   });
-  // Metrics and alarms keep trying.
+  // With metrics or alarms, keep trying to reach the WAN pool that couldn't be read.
   if (unread !== undefined && (watch.metered ?? watch.alarm) !== undefined) {
     const address = own.snapshot().info.attach === "api" ? undefined : formatAddress(unread);
     following.push(observeOnePool(address, { ...options, poolType: "wan" }, stopped, along("WAN")));
@@ -263,7 +263,7 @@ async function follow(
   if (options.output === "text") printBelow(summary.document(snapshot(), watch.title, watch.words));
 }
 
-/** These lines go to standard error, because scripts read the events. */
+/** Returns a handler that prints leader changes. It uses standard error, because scripts read the events on stdout. */
 function leaderChanges(first: PoolView): (delta: ViewDelta) => void {
   const leaders = new Map(first.servers?.map(({ cluster, leader }) => [cluster, leader]));
   return ({ servers = [], atMs }) => {
@@ -275,7 +275,7 @@ function leaderChanges(first: PoolView): (delta: ViewDelta) => void {
   };
 }
 
-/** A pipe gets `eventText` instead, which scripts rely on. */
+/** Prints an event for a terminal. A pipe gets `eventText` instead, which scripts rely on. */
 function printForPeople(event: PoolEvent, pool: string, finding: FindingRow | undefined): void {
   const start = `${clockText(event.atMs)}  ${pool === "" ? "" : `${pool}  `}`;
   if (finding === undefined) return print(escapeControlChars(start + eventSentence(event)));
@@ -322,7 +322,7 @@ function printFirst(whole: WholeCluster, options: ObserveOptions, watch: Watch):
   if (options.output === "json") {
     const [first = "", ...others] = pools.map((pool) => jsonText(poolJson(pool.view, pool.verdict)));
     const cluster = others.length === 0 ? [] : [jsonText(clusterJson(whole))];
-    // The WAN pool, which is the last, is the second in released output.
+    // The WAN pool is last in `pools`, but the published format has it as the second pool.
     return [first, ...leader, ...others.reverse(), ...cluster].forEach(print);
   }
   const title = watch.along === undefined ? watch.title : "";

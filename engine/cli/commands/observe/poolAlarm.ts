@@ -28,7 +28,7 @@ interface Raised {
   readonly startsAtMs: number;
   row: FindingRow;
   finding: NamedFinding;
-  /** Since when it is missing; undefined while it is seen, or the pool doesn't answer. */
+  /** When the finding disappeared; undefined while it is still seen, or the pool doesn't answer. */
   missingSinceMs: number | undefined;
   accepted: { readonly atMs: number; readonly isCertain: boolean } | undefined;
 }
@@ -65,7 +65,7 @@ export class PoolAlarm extends PoolMirror {
     this.timers.forEach(clearInterval);
   }
 
-  /** Pools that merged before they were observed may show nothing but that they list each other. */
+  /** Compares this pool with the others. Listing each other may be the only sign of a merge before we attached. */
   private compare(): void {
     const { view } = this;
     if (view === undefined) return;
@@ -155,7 +155,7 @@ export class PoolAlarm extends PoolMirror {
   }
 }
 
-/** When all members are down, none is left to report that. */
+/** The finding for a pool that no longer answers. It is built here because no member is left to report the outage. */
 function silence(view: PoolView): FindingRow {
   return {
     id: "silent",

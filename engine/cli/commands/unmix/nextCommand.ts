@@ -53,7 +53,7 @@ const NAMED_TUNNELS_MAX = 12;
 /** Returns "" when all steps are done. The first command in the text is the one to run. */
 export function nextCommandText(folder: string, shown: ShownStep, options: NextCommandOptions): string {
   if (shown.status.current === undefined) return "";
-  // `unmix next unmix` would read like a slip.
+  // `unmix next unmix` would look like a typo.
   const dir = quoteIfNeeded(folder === "unmix" || folder.startsWith("-") ? `./${folder}` : folder);
   const lists = quoteIfNeeded(path.join(folder, "lists"));
   const paragraphs = isShortCure(shown.journal.case)
@@ -165,8 +165,8 @@ function pastTunnels(journal: Journal, tunnels: readonly string[], readLive: str
 }
 
 /**
- * What to save by hand, from the agents that the open step needs and that didn't answer; undefined for
- * nothing.
+ * Tells the user what output to save from agents that the open step needs but that didn't answer. Undefined if
+ * nothing is needed.
  */
 function outputToCollect(
   { journal: before, status, nowMs }: ShownStep,
@@ -208,7 +208,7 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
   const isPartlyRead =
     (seen.lists.length > 0 && silent.lists.length > 0) || (journal.reports ?? []).length > 0;
   const mayBeDown = status.alarm !== "" || isPartlyRead;
-  // The short cure shows each step's way back, and says once where the reasons are.
+  // The short cure already shows how to undo each step, so it mentions `--why` only once.
   const isWhyKnown = why || (isShortCure(journal.case) && stepNumber(journal) > 1 && !isPartlyRead);
   const access = confirmedAccess(journal);
   const hasUdp = access.via === undefined && confirmedTunnels(journal).length === 0;

@@ -58,7 +58,7 @@ function agentFiles(runbookCase: RunbookCase, source: string): Result<AgentFile[
     .filter((name) => name.endsWith(".txt"))
     .map((name) => ({ agent: path.basename(name, ".txt"), file: path.join(source, name) }));
   if (files.length === 0) return fail(t`${source} has no files named AGENT.txt`);
-  // A ring's pages, and the reports of the short cure, say whose they are.
+  // A ring's pages and the short cure's reports name their own agent, so their file names don't matter.
   const needsNames = !isLabelRunbook(runbookCase) && !isShortCure(runbookCase);
   return needsNames ? checkAgents(runbookCase, files) : ok(files);
 }
@@ -79,7 +79,7 @@ function checkAgents({ members }: RunbookCase, files: AgentFile[]): Result<Agent
   return ok(files);
 }
 
-/** A file is as old as its last change, so reading it twice proves nothing new. */
+/** Dates a file's output by its modification time, so that reading it twice doesn't count as a new reading. */
 async function readAgentFile({ agent, file: given }: AgentFile): Promise<PastedOutput> {
   const text = await readWhole(given);
   if (given === "-") return { text, agent, name: "standard input", atMs: Date.now() };

@@ -50,7 +50,7 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
   const { done, why } = options;
   const stored = readJournal(folder);
   if (!stored.ok) return exitWith(2, stored.error);
-  // A confirmation comes first: it is kept whatever happens to the reading, and the reading is newer than it.
+  // Save the confirmation first, so that it survives a failed reading and is older than the reading.
   if (done !== undefined) {
     const confirmed = await updateRunbook(folder, (journal) => confirmStep(journal, done));
     if (!confirmed.ok) return exitWith(2, confirmed.error);
@@ -169,8 +169,8 @@ function confirmStep(journal: Journal, number: number): Result<Screen, string> {
 }
 
 /**
- * Whether addresses were typed, and nothing at all could be read. If so, this says why; they aren't
- * remembered.
+ * Whether the user typed addresses and nothing at all could be read. If so, prints the reasons, and the caller
+ * doesn't remember the addresses.
  */
 function isWrongAddress({ typed, pasted, requests }: Sources, answers: AgentReadings): boolean {
   const wereAsked = (hasAddress(typed) || typed.via !== undefined) && requests.length > 0;
