@@ -1,4 +1,4 @@
-/** A member of a pool, in the one form that it has from a list to a firewall rule. */
+/** A pool member. The same type is used everywhere, from member lists to firewall rules. */
 import { hasRaft, PRODUCTS, type PoolKind, type PoolType } from "../../base/products.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
@@ -63,7 +63,7 @@ export function clusterName({ agent, system }: Pick<Member, "agent" | "system">)
   return PRODUCTS[agent.product].clusterNoun === "region" ? agent.region : (system ?? agent.datacenter);
 }
 
-/** Whose commands a side of a pool takes: a Serf cluster that has merged with Consul keeps its own. */
+/** The product whose commands apply to one side. A Serf cluster that has merged with Consul still uses Serf's. */
 export function kindOfSide(kind: PoolKind, side: readonly Member[]): PoolKind {
   const isSerf = ({ agent }: Member): boolean =>
     agent.product === "serf" && agent.build === "" && agent.datacenter !== "";

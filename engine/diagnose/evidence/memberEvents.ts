@@ -42,7 +42,7 @@ export function lastEventOf(log: AgentLog, nameOrIp: string): MemberEvent | unde
   return events.get(events.get(nameOrIp)?.name ?? "");
 }
 
-/** Only a log from the agent's last start on stands for its list. */
+/** The members that are still failed when the log ends. Empty unless the log includes the agent's latest start. */
 export function failedAtEnd(log: AgentLog): string[] {
   const names = log.hasStart && !log.isOutdated ? memberEvents(log).map(({ name }) => name) : [];
   return names.filter((name) => lastEventOf(log, name)?.kind === "memberFailed");
@@ -166,13 +166,13 @@ export function joinThatReached(
   );
 }
 
-/** Consul logs which members are servers. All members of Nomad's pool are, and those of a ring are alike. */
+/** The events about servers. Only Consul's need filtering: Nomad's members are all servers, and a ring's all alike. */
 export function serversAmong(log: AgentLog, events: readonly MemberEvent[]): readonly MemberEvent[] {
   const servers = new Set(factsOf(log, "serverSeen").map(({ name }) => name));
   return log.product === "consul" ? events.filter(({ name }) => servers.has(name)) : events;
 }
 
-/** A log may show no more than which product wrote it, or that its own member is there. */
+/** Whether the log shows more than which product wrote it and that its own member is present. */
 export function showsMembers({ product, facts, coverage }: AgentLog): boolean {
   const events = facts.filter(({ kind }) => !kind.startsWith("ring"));
   const distinct = new Set(events.map((fact) => (fact.kind === "memberJoined" ? fact.name : fact.kind)));

@@ -64,16 +64,16 @@ export function isOutOfRing({ state, isJoining }: Member): boolean {
   return state !== "alive" || isJoining === true;
 }
 
-/** Where the endpoints of a Service that members join by differ from the installation's pods. */
+/** How the endpoints of the Service that members use to join differ from the installation's pods. */
 export interface JoinService {
   readonly name: string;
   /** Addresses that none of its pods has. */
   readonly strangers: readonly string[];
-  /** Ready pods that are no endpoint. */
+  /** Ready pods that aren't among the endpoints. */
   readonly missing: readonly Pod[];
 }
 
-/** A text doesn't say how its pods were listed. With several namespaces, it was with `--all-namespaces`. */
+/** Wraps pods read from text. If they span several namespaces, assumes they were listed with `--all-namespaces`. */
 export function savedPods(from: string, pods: readonly Pod[]): PodList[] {
   const namespaces = new Set(pods.map(({ namespace }) => namespace));
   return pods.length === 0 ? [] : [{ from, pods, isWhole: namespaces.size > 1 }];

@@ -19,7 +19,7 @@ type Peers = Pick<RaftConfiguration, "peers">;
 /** What Raft's configuration calls a peer that is no member. */
 export const UNKNOWN_NODE = "(unknown)";
 
-/** With Raft protocol 2, a peer's ID is its address instead. */
+/** Whether a peer's ID is a node ID. With Raft protocol 2, it is the peer's address instead. */
 export function isNodeId(id: string): boolean {
   return /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(id);
 }
@@ -80,7 +80,7 @@ export function leaderOf({ leader, peers }: Pick<RaftAnswer, "leader" | "peers">
   return leader ?? peers.find((peer) => peer.leader)?.address ?? (isNamed ? "" : undefined);
 }
 
-/** The answers that list peers. A configuration that can't be read any more still shows a merge, but speaks for no server. */
+/** The answers that list peers, plus older configurations. Those can still show a merge, but belong to no server. */
 export function configurationsOf({
   raftAnswers = [],
   raft = [],

@@ -21,7 +21,7 @@ export interface Explained {
   /** Members that only the other messages name, as many as fit into a line. */
   readonly others: readonly string[];
   readonly answer: Answer;
-  /** It is of a banner or of systemd. */
+  /** The message comes from a startup banner or from systemd. */
   readonly isFrame: boolean;
   /** What ended these messages, if a diagnosis has found them to be over. */
   readonly end: Message | undefined;
@@ -88,7 +88,7 @@ function nearestTo(message: string): readonly CatalogEntry[] {
     .map(({ entry }) => entry);
 }
 
-/** A word with digits is a name or a number of this one message. */
+/** The words of a text, except those with digits: these are names or numbers that vary between messages. */
 function fixedWords(text: string): ReadonlySet<string> {
   const words = text.toLowerCase().match(/[a-z][a-z'/-]*(?![\w.:]*\d)/g) ?? [];
   return new Set(words.slice(0, WORDS_MAX));

@@ -33,7 +33,7 @@ function answeringOnly(tally: Tally, open: Transport, blocked: Transport, misses
   return tally.subjects.filter((member) => answersOnly(tally.ownProbes(member), open, blocked, misses));
 }
 
-/** All members that answer over TCP, if none answers over UDP. That takes too long to show for each of them. */
+/** The members that answer over TCP, if none answers over UDP. Proving that member by member would take too long. */
 function allWithoutUdp(tally: Tally): string[] {
   const own = tally.all("probe").filter(({ from }) => from === THIS_MACHINE);
   const probes = sinceLastAnswer(own, "udp");
@@ -67,7 +67,7 @@ export function udpBlocked(tally: Tally): Found[] {
   return [...found, ...udpBlockedInLogs(tally)];
 }
 
-/** Without UDP, no member can be asked to ping another one, so the two causes look the same. */
+/** Without UDP there are no indirect pings, so a block at the members looks the same as one at this machine. */
 function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
   return {
     kind: "udpBlocked",
@@ -220,7 +220,7 @@ export function tcpBlocked(tally: Tally): Found[] {
   const fromPeers = tally.subjects.flatMap((member) => {
     const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
     const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
-    // Their pings go over TCP too.
+    // In a TCP-only product, pings use TCP too.
     if (PRODUCTS[tally.pool.kind].isTcpOnly) return [];
     if (peers.length < 2 || isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
     const evidence = msg`Connections from ${tally.names(peers)} timed out, but no member suspected it.`;
@@ -258,7 +258,7 @@ export function unreachableFromHere(tally: Tally): Found[] {
     const isAlive = tally.members.get(member)?.state === "alive" && !tally.isDoubted(member);
     const decisive = probes[UNNOTICED_MISSES - 1];
     if (!isAlive || decisive === undefined || tally.ownProbes(member, "tcp").length < 2) return false;
-    // Only a list that was read after that shows that the pool still has no doubts.
+    // Only a list read after the decisive miss proves that the pool still doesn't suspect the member.
     const all = tally.all("probe");
     return all.slice(all.indexOf(decisive)).some((probe) => probe.over === "tcp" && isAnswered(probe));
   });

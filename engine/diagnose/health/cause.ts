@@ -11,7 +11,7 @@ export interface Found extends Omit<Detection, "id" | "members" | "checks"> {
   readonly toBeCertain?: Message;
   /** Members that aren't at fault, but whose signals this finding explains. */
   readonly affected?: readonly string[];
-  /** What tells it from other findings of its kind, if its members don't. */
+  /** Distinguishes findings of the same kind where their members don't. */
   readonly about?: string;
   /** Only for a kind whose released IDs have another form. */
   readonly id?: string;

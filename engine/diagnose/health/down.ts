@@ -20,7 +20,7 @@ function namesOf(members: readonly HealthMember[]): string[] {
   return members.map(({ name }) => name).sort(compareNames);
 }
 
-/** Only one member is left in a list. That it lost its network is likelier than that all others stopped. */
+/** Finds a member that lists all others as failed. It more likely lost its network than that all others stopped. */
 export function aloneInList(tally: Tally): Found[] {
   return tally.all("states").flatMap((states) => {
     const [alone, other] = states.members.filter(isPresent);
@@ -71,7 +71,7 @@ export function cutOff(tally: Tally, member: string, evidence: Message): Found {
   };
 }
 
-/** It is reported at once, and even if another finding says why the servers are missing. */
+/** Reports a lost quorum without delay, even if another finding explains why the servers are missing. */
 export function quorumLost(tally: Tally, servers: Servers): Found[] {
   const { states, down } = servers;
   const isRead = peersOf(servers) !== undefined;
@@ -103,7 +103,7 @@ export function quorumLost(tally: Tally, servers: Servers): Found[] {
   ];
 }
 
-/** Undefined if they weren't read, or there are none. */
+/** The Raft peers; undefined if they weren't read, or there are none. */
 function peersOf({ raft }: Servers): readonly RaftPeer[] | undefined {
   return raft?.peers.length === 0 ? undefined : raft?.peers;
 }
@@ -176,12 +176,12 @@ function outsideWan(tally: Tally, servers: Servers): Found {
   };
 }
 
-/** A server that restarts, or a cluster that is starting, is no finding. */
+/** Whether the shortage of servers has lasted long enough to rule out a restart or a cluster that is starting. */
 function isLasting({ down, running }: Servers): boolean {
   return down.length > 0 ? down.some(hasSettled) : running.every(hasSettled);
 }
 
-/** As many run as expected, and none was seen to go: one may have been added to replace another. */
+/** Whether there may be an extra server, added as a replacement: the expected number run, and none was seen to go. */
 function isOneTooMany({ running, expected, down }: Servers): boolean {
   const isOld = ({ state, forMs }: HealthMember): boolean => state === "left" && forMs === undefined;
   return running.length >= Math.max(3, expected) && expected > 0 && down.every(isOld);

@@ -45,7 +45,7 @@ export function failedNetworks({ members }: Pick<States, "members">): FailedNetw
   });
 }
 
-/** From the widest to the subnet itself. */
+/** The ranges that contain a subnet, from the widest to the subnet itself. */
 function rangesAround(subnet: string): string[] {
   if (subnet.includes(":")) return [subnet];
   const [base = ""] = subnet.split("/");

@@ -18,7 +18,7 @@ export interface PoolEvidence extends Pick<PoolSignals, "kind" | "poolType"> {
 }
 
 /**
- * Of a log, the busiest stretch of this length counts, ms. Over weeks, every pool has a bit of everything.
+ * Only a log's busiest period of this length counts, ms. Over weeks, every pool shows some of every symptom.
  */
 const STRETCH_MS = 1_800_000;
 
@@ -71,7 +71,7 @@ export function statesOf(lists: readonly MemberList[], { raft, failures }: Evide
   return [...states, ...withoutList];
 }
 
-/** A log's word on Raft, where it shows why the server has no leader. Pasted peers are newer. */
+/** Raft's state according to logs that show why their server has no leader. Pasted peers are newer, and win. */
 export function statesInLogs({ logs, failures, raft }: Evidence): Signal[] {
   return logs.flatMap(({ from, isOutdated, raftStart: { peers, address, id, isCurrent } }): Signal[] => {
     const open = failedWith(failures, "noLeader", "noPeers").filter(({ first }) => first.from === from);
@@ -208,7 +208,7 @@ function signalsInLog(
 
 const TCP_OUTCOMES = { tcpSilent: "silent", tcpRefused: "refused", tcpLate: "late" } as const;
 
-/** Every agent logs the same failure. For each member, only the log that has the most of them counts. */
+/** Drops duplicate failures and returns, which every agent logs. For each member, the log with the most counts. */
 function withoutEchoes(logs: readonly (readonly Signal[])[]): Signal[] {
   const memberOf = (signal: Signal): string =>
     signal.kind === "failed" || signal.kind === "returned" ? signal.member : "";

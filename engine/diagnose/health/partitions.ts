@@ -7,7 +7,7 @@ import { cutOff } from "./down.ts";
 import { THIS_MACHINE, type Listing } from "../evidence/signals.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
-/** Lists are compared in pairs, so only this many different ones are. */
+/** The maximum number of distinct lists to compare, since they are compared in pairs. */
 const LISTS_MAX = 50;
 
 function distinctLists(tally: Tally): Listing[] {

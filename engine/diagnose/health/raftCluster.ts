@@ -22,7 +22,7 @@ export interface RaftCluster {
   readonly moved: readonly HealthMember[];
   /** Servers that Raft has at the right IP address, but with another ID or port. */
   readonly mismatched: readonly HealthMember[];
-  /** Servers that run, but have long been without the leader, and those of which that isn't known. */
+  /** Running servers that have long been without the leader. For `unheard` ones, it is unknown whether they follow. */
   readonly notFollowing: readonly HealthMember[];
   readonly unheard: readonly HealthMember[];
 }
@@ -73,7 +73,7 @@ export function raftClusterOf(
   };
 }
 
-/** A server without peers may be an empty replacement, so the servers that run stand in for them. */
+/** Whether the silent voters could form a majority. Without peers (an empty replacement), running servers count. */
 function isMajoritySilent(
   { answers, peers, missing }: Pick<RaftCluster, "answers" | "peers" | "missing">,
   running: readonly HealthMember[],
@@ -88,7 +88,7 @@ function hasGone(server: HealthMember | undefined): boolean {
   return server !== undefined && isGone(server.state);
 }
 
-/** A server with a leader has the current peers. */
+/** Sorts the most reliable answer first. A server that knows a leader has the current peers. */
 function compareAuthority(a: RaftAnswer, b: RaftAnswer): number {
   return (
     Number(Boolean(leaderOf(b))) - Number(Boolean(leaderOf(a))) ||
@@ -129,7 +129,7 @@ function isFollowing(server: HealthMember, answers: readonly RaftAnswer[]): bool
   return own === undefined ? undefined : true;
 }
 
-/** An empty replacement is at a new address too, but it has a new ID, and no peers. */
+/** Whether the server runs with its data at a new address. An empty replacement has a new ID and no peers instead. */
 function hasMoved(
   server: HealthMember,
   best: RaftAnswer,

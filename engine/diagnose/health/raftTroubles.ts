@@ -11,7 +11,7 @@ import type { RaftCluster } from "./raftCluster.ts";
 import { allServers, whyNoLeader, type Servers } from "./servers.ts";
 import type { Tally } from "./tally.ts";
 
-/** At most one finding for each cluster. A lost majority is reported at once, and all else after an election's time. */
+/** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
 export function noLeader(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap((servers) => {
     const { raft, running, down } = servers;

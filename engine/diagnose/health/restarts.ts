@@ -60,7 +60,7 @@ function stopsOf(tally: Tally, member: string): number {
 export function vanished(tally: Tally): Found[] {
   const { kind, members } = tally.pool;
   if (hasForceLeave(kind) && members.every(({ system }) => system === undefined)) return [];
-  // Each start under a new name takes the place of one.
+  // Each start under a new name counts as the replacement for one forgotten member.
   const gone = tally.all("forgotten").slice(tally.all("started").length);
   return gone.map(({ member, address }) => ({
     kind: "vanished",

@@ -50,7 +50,7 @@ export function summaryOf({ cluster, size, running, tolerance, raft }: Servers):
   };
 }
 
-/** Undefined if there is a leader, or may be one. Only a lost majority shows without an answer of a server. */
+/** Undefined if there is or may be a leader. Unless a server has answered, only a lost majority can be detected. */
 export function whyNoLeader({ raft, tolerance, running, down, states }: Servers): Facts["cause"] {
   if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
   const misfit = raft.answers[0]?.misfit;
@@ -67,7 +67,7 @@ export function whyNoLeader({ raft, tolerance, running, down, states }: Servers)
   // Consul's list of peers doesn't mark a leader that it has at an old address.
   const mayHideLeader = raft.answers.every(({ leader }) => leader === undefined);
   if (mayHideLeader && raft.moved.some(({ agent }) => agent.product === "consul")) return "oldAddresses";
-  // If those that stayed are a majority, the move isn't the cause.
+  // If the servers that kept their addresses are a majority, the move isn't the cause.
   return raft.moved.length > tolerance ? "oldAddresses" : "portBlocked";
 }
 
@@ -116,7 +116,7 @@ function count(
   const removed = gone.filter((server) => !voting.includes(server));
   const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
   const newestMs = Math.min(...running.map(({ ageMs = Infinity }) => ageMs));
-  // While servers are replaced one by one, there is one too many, beside those that went before it came.
+  // A rolling replacement briefly has one extra server, and all departures predate the newest server.
   const isReplacing =
     running.length >= Math.max(3, expected) &&
     newestMs < Infinity &&
@@ -160,7 +160,7 @@ function spareVotes(votes: number, silent: number): number {
   return votes - silent - (Math.floor(votes / 2) + 1);
 }
 
-/** A whole new set of servers came beside a whole old one, and only old ones have left since. */
+/** Whether a full set of new servers joined a full set of old ones, and only old ones have left since. */
 function isTakenOver(
   running: readonly HealthMember[],
   gone: readonly HealthMember[],
@@ -176,7 +176,7 @@ function isTakenOver(
   );
 }
 
-/** A cluster has an odd number of servers, at least as many as they expect. Those that left beyond that were replaced. */
+/** Estimates the intended size: normally odd, and at least `expected`. Further servers that left were replaced. */
 function usualSize(running: number, failed: number, left: number, expected: number): number {
   const isOdd = running >= 3 && running % 2 === 1;
   if (isOdd || (expected > 1 && running === expected)) return Math.max(running, expected);

@@ -33,7 +33,7 @@ function hostLocalNetwork(tally: Tally, member: string): (typeof HOST_LOCAL)[num
   return HOST_LOCAL.find(([pattern]) => pattern.test(ip));
 }
 
-/** A pool that runs on one host may use such addresses, so most healthy members must have other ones. */
+/** Unreachable members in a host-local network. None if half the healthy members use it too, as on a single host. */
 function unreachedIn(tally: Tally, network: RegExp): string[] {
   const { members } = tally.pool;
   const unreached = members
@@ -65,7 +65,7 @@ function reachedOverTcpBy(tally: Tally, member: string): string[] {
   return targetsOf(tally.all("tcpOnly").filter(({ from }) => from === member));
 }
 
-/** A request that fails this soon, ms, after a sign of life was sent to a running member. */
+/** A member is assumed to be still running for this long after a sign of life, ms. */
 const STILL_RUNNING_MS = 15_000;
 
 function isRunningUnreached(tally: Tally, member: string): boolean {
@@ -212,7 +212,7 @@ export function datacenterUnreachable(tally: Tally): Found[] {
   });
 }
 
-/** A WAN pool exchanges lists once a minute, so it takes longer than that to see whether the server runs. */
+/** Whether a doubted server's probes time out. Signs of life are slow: a WAN pool exchanges lists once a minute. */
 function isSilent(tally: Tally, member: string): boolean {
   const probes = tally.ownProbes(member);
   const missed = probes.slice(probes.map(({ outcome }) => outcome === "silent").lastIndexOf(false) + 1);

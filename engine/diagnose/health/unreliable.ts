@@ -35,7 +35,7 @@ function certaintyFromHere(tally: Tally, member: string): Pick<Found, "certainty
 /** Fewer pings may all have fallen into one pause. */
 const SLOW_PINGS_MIN = 8;
 
-/** A process that pauses answers at once between its pauses. A slow network never does. */
+/** Finds members whose answers are all slow. A process that only pauses would answer quickly between pauses. */
 export function highLatency(tally: Tally): Found[] {
   const { probeTimeoutMs } = timingsOf(tally.pool, 1);
   const slowness = (pings: readonly Probe[]): Message | undefined => {

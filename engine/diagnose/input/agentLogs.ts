@@ -54,14 +54,14 @@ function newLog(reporter: string, run: number): OpenLog {
   };
 }
 
-/** After each so many facts, a member event that repeats is kept only the first and the last time. */
+/** Compaction waits for this many more facts. It keeps only the first and last of each repeated member event. */
 const COMPACT_EVERY = 10_000;
-/** Most facts and logs of one text. */
+/** The maximum numbers of facts and logs kept per text. */
 const FACTS_MAX = 100_000;
 const LOGS_MAX = 2_000;
-/** Most unread lines of one log, and most names that it mentions. */
+/** The maximum number of unread lines, and of mentioned names, kept per log. */
 const LINES_MAX = 1_000;
-/** Most symptoms of one log, and of all logs together. */
+/** The maximum number of symptoms kept per log, and across all logs. */
 const SYMPTOMS_MAX = { log: 4_000, all: 100_000 };
 
 export class AgentLogs {
@@ -79,7 +79,7 @@ export class AgentLogs {
     return this.last?.run ?? this.opened;
   }
 
-  /** `agent` is the one that the text named before, "" if none. `isPartial`: a command picked the lines. */
+  /** `agent`: the agent named earlier in the text, or "". `isPartial`: a command filtered the lines. */
   add(message: LogLine, parsed: ParsedMessage, cursor: Cursor, agent: string, isPartial: boolean): void {
     const { host, product, poolType } = message;
     const { number, text } = cursor.line;
@@ -102,7 +102,7 @@ export class AgentLogs {
       for (const name of parsed.mentioned)
         if (log.mentioned.size < LINES_MAX && !log.mentioned.has(name)) log.mentioned.set(name, number);
     const { facts, symptom } = parsed;
-    // A part of a line would keep the whole part of the text in memory.
+    // Copy the substring, or it would keep the whole chunk of text in memory.
     const time = facts.length === 0 && symptom === undefined ? "" : copyText(message.time);
     for (const fact of facts) {
       if (fact.kind === "serverSeen" && log.product === "serf") log.product = "consul";
@@ -131,7 +131,7 @@ export class AgentLogs {
     if (ip !== "") log.ip = copyText(ip);
   }
 
-  /** Ends all logs: what follows is of other agents, or of a later start. */
+  /** Closes all logs. Later lines belong to other agents, or to a later start. */
   close(): void {
     const first = Math.max(0, this.logs.length - this.byHost.size);
     this.logs.push(...joinFalseHosts(this.logs.splice(first)).filter(isInformative));
@@ -235,7 +235,7 @@ function joinPrograms(before: Writer, next: Writer): Writer {
   return next === "serf" ? next : (before ?? next);
 }
 
-/** With Docker's lines beside those of a ring's member, it is the member's log unless a Swarm node joins. */
+/** The program that wrote the log. Docker's lines mixed with a ring member's count as Swarm only if a node joins. */
 function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
   const isOfRing =
     program === "swarm" && product === "ring" && !facts.some(({ fact }) => fact.kind === "memberJoined");
@@ -245,7 +245,7 @@ function writerOf({ program, product, facts }: OpenLog): AgentLog["program"] {
 /** Somebody may paste one line from each of five servers. */
 const FALSE_HOSTS_MIN = 6;
 
-/** If each line has another word before it, that is no host, but a request's ID or an odd time. */
+/** Merges the logs if every line has a different "host": that prefix is really a request ID or an unusual time. */
 function joinFalseHosts(logs: readonly OpenLog[]): readonly OpenLog[] {
   if (logs.length < FALSE_HOSTS_MIN || logs.some(({ hostLines }) => hostLines > 1)) return logs;
   return [

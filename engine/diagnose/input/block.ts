@@ -34,7 +34,7 @@ export interface TableHead {
   readonly hasDatacenters: boolean;
 }
 
-/** A row of a table. A member's `isTruncated` if its end is missing, with the state or the datacenter. */
+/** A table row. `isTruncated`: the end of a member's row is missing, including its state or datacenter. */
 export interface Row<Value> {
   /** Index of its line. */
   readonly at: number;
@@ -52,7 +52,7 @@ export interface Rows<Value> extends TableHead {
   readonly rows: readonly Row<Value>[];
 }
 
-/** What a value in JSON or another notation has of members and of Raft. */
+/** The members and Raft data found in a value of JSON or another notation. */
 export interface Found {
   readonly lists: readonly FoundMembers[];
   readonly raft: readonly FoundPeers[];
@@ -64,7 +64,7 @@ export interface Found {
 
 export interface FoundMembers extends Pick<MemberList, "ring"> {
   readonly members: readonly Member[];
-  /** Values that are no member as far as we understand them. */
+  /** Values that couldn't be parsed as members. */
   readonly unread: readonly string[];
   readonly command: Command;
   readonly isCatalog: boolean;
@@ -85,7 +85,7 @@ export type Block = {
   | { readonly kind: "peers"; readonly table: Rows<RaftPeer> }
   /** Lists and Raft configurations that were found by their fields, and unread lines between them. */
   | (Found & { readonly kind: "found"; readonly unreadAt: readonly number[] })
-  /** Outputs of commands that stand inside of a value. */
+  /** Command outputs embedded in a value. */
   | { readonly kind: "outputs"; readonly texts: readonly string[]; readonly unreadAt: readonly number[] }
   | { readonly kind: "pods"; readonly pods: readonly Pod[] }
   | { readonly kind: "self"; readonly name: string }

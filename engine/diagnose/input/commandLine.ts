@@ -28,7 +28,7 @@ const PICKS = /(?:^|[;&|] *)(?:head|tail(?! -n ?\+1\b)|grep) /;
 /** Programs that pick lines of a log, unless they keep all lines about members. */
 const PICKS_LINES =
   /(?:^|[;&|] *)(?:[ez]?grep|rg|awk|sed -n|findstr|select-string) (?!(?:-[^\sv]+ )*["']?(?:consul|nomad|serf|info|(?:event)?member)(?![\w.-])|(?:-\w+ )+["'\\[]*(?:debug|trace)\b)| --grep| -p (?:warn|err)/i;
-/** The program of `jq`, whose pipes are none of the shell. */
+/** Matches a `jq` filter, so that its pipes aren't mistaken for shell pipes. */
 const JQ = /\bjq (?:-\S+ )*'(?![^']*(?:select|\[-?\d))([^']*)'/;
 
 /** A typed command: the host where it ran, which pool it asks for, and whether its output is filtered. */

@@ -70,7 +70,7 @@ function plainSpaces(line: string): string {
 /** The longest line in the source of a mail. Source: RFC 2045 §6.7. */
 const MAIL_WIDTH = 76;
 
-/** A line that continues ends with `=`. It may be two short, since an escape like `=3D` isn't split. */
+/** Whether a line ends with the continuation mark `=`. It may be two characters short, since `=3D` isn't split. */
 function hasSoftBreak({ text }: Line): boolean {
   return text.length >= MAIL_WIDTH - 2 && text.endsWith("=");
 }

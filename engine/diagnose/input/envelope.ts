@@ -36,7 +36,7 @@ const PREFIXES: readonly RegExp[] = [
   new RegExp(String.raw`^\[(?<host>[a-z][\w.]*-[\w.-]+)(?: [\w.-]+)?\] ${BEFORE_LOG}`),
   new RegExp(String.raw`^(?<host>[\w.-]*[/.][\w./-]+):(?:\d+:)?${BEFORE_LOG}`),
 ];
-/** Most prefixes before one line, and most envelopes inside of each other. */
+/** The maximum number of prefixes per line, and of nested envelopes. */
 const DEPTH_MAX = 6;
 
 /** A message that is a whole line of another agent's log, behind the name of a logger. */
@@ -143,7 +143,7 @@ function stripMarkup(line: string): string {
   );
 }
 
-/** Words that change from line to line of one host. Taken for a host, each would begin a log of its own. */
+/** Prefix words that vary between one host's lines. If mistaken for hosts, each would start a separate log. */
 const NOT_A_HOST = new RegExp(
   String.raw`^\[?(?:${[
     String.raw`std(?:out|err)|[FP]|\{.*`, // streams and labels
@@ -166,7 +166,7 @@ const hostIn = memoizeByText(1_000, (prefix) => {
 
 const LEADING_TIME = new RegExp(`^(?:${TIME})`);
 
-/** Makes a function that strips the prefix of this dated line, at any time. Other lines become "". */
+/** Returns a function that strips this dated line's prefix, ignoring its time. Lines with another prefix become "". */
 export function stripperLike(line: string): (text: string) => string {
   const prefix = line.slice(0, Math.max(0, line.search(DATED))).trimEnd();
   if (prefix === "" || prefix.includes('"')) return (text) => text;

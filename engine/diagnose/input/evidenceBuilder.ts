@@ -23,7 +23,7 @@ import type { ParsedMessage } from "./logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
 import type { Output } from "./outputs.ts";
 
-/** Most lists that are compared with each other. The second half is for those that show something new. */
+/** The maximum number of lists to compare. Once half of that is reached, duplicates are dropped. */
 const LISTS_MAX = 128;
 
 export class EvidenceBuilder {
@@ -136,7 +136,7 @@ export class EvidenceBuilder {
     return { ...NO_EVIDENCE, lists, raft, logs: this.logs.end(this.from), counts, stores, pods, failures };
   }
 
-  /** Unless the lines above have a heading too, one between them is a remark and names no agent. */
+  /** A heading in the middle of a table or log is only a remark, unless the lines above had a heading too. */
   private addHeading({ name, isInside }: Block & { kind: "heading" }, cursor: Cursor): void {
     if (isInside && this.heading === undefined) {
       this.members?.addEmpty(cursor);
@@ -196,7 +196,7 @@ export class EvidenceBuilder {
     }
   }
 
-  /** Reads the outputs as texts of their own. All their lines stand where the value begins. */
+  /** Reads each embedded output as a separate text. Its lines get the line number at which the value begins. */
   private addNestedOutputs({ texts, next, unreadAt }: Block & { kind: "outputs" }, cursor: Cursor): void {
     const from = this.placeOfBlock(cursor, next);
     const placed = (lines: readonly TextLine[]): TextLine[] =>

@@ -56,15 +56,15 @@ function unbracketed(host: string): string {
   return host.replace(/^\[|\]$/g, "");
 }
 
-/** A log in an unknown envelope: the lines that end its failures aren't read either. */
+/** Matches a whole log in an unknown envelope. Its failures are skipped, since any recovery would go unread. */
 const WHOLE_LOG = /\\n\s*\d{4}[-/]\d\d[-/]\d\d[ T]/;
 
-/** Most different failures of one text. Beyond that, only another error still counts. */
+/** The maximum number of distinct failures per text. Beyond it, only a new kind of error is recorded. */
 const FAILURES_MAX = 1_000;
 const QUOTED_CHARS_MAX = 110;
 
 export interface LoggedFailure extends Failure {
-  /** Its subject in the runs. */
+  /** The key under which `RunRecorder` tracks this failure. */
   readonly key: string;
 }
 
@@ -116,7 +116,7 @@ export class FailureCounter {
   }
 }
 
-/** An error is wrapped by each function that passes it on, so its end says most. */
+/** Shortens a long line to the part that ends with `words`. Callers wrap an error, so its end says the most. */
 export function upTo(words: RegExp, line: string): string {
   const found = line.length > QUOTED_CHARS_MAX ? words.exec(line) : null;
   const head = found === null ? line : line.slice(0, found.index + found[0].length);

@@ -26,7 +26,7 @@ export interface LogLine {
   readonly host: string;
   /** A text that has the time in it, for `timeIn`: few messages need theirs. */
   readonly time: string;
-  /** Nomad's loggers for clients, workers and HTTP don't tell it from Consul. */
+  /** Nomad's client, worker and HTTP loggers can't be distinguished from Consul's. */
   readonly product: AgentLog["product"];
   /** From the logger's name, such as `…serf.lan`. */
   readonly poolType: PoolType | undefined;
@@ -34,7 +34,7 @@ export interface LogLine {
   readonly level: string;
   /** Such as `agent.server.memberlist.lan`; "" where the line has none. */
   readonly logger: string;
-  /** It is of a banner or of systemd, around the log itself. */
+  /** The line comes from a startup banner or from systemd, not from the log itself. */
   readonly isFrame?: boolean;
   /** The message. Its further lines, and an error that has a field of its own, follow after line breaks. */
   readonly text: string;
@@ -85,7 +85,7 @@ export interface Part {
   readonly offset: number;
 }
 
-/** The name of a list may make secrets of this many items below it. */
+/** How many items to look back for a list's name, which may mark them as secrets. */
 const LIST_ITEMS_MAX = 50;
 
 /** Points at one line of a part. */
@@ -108,7 +108,7 @@ export class Cursor {
     return new Cursor(this.part, at);
   }
 
-  /** What may mark this line as a secret: the line above, or all up to the name of the list it is in. */
+  /** The context that may mark this line as secret: the line above, or all lines back to the name of its list. */
   above(): string {
     const { lines } = this.part;
     let first = Math.max(0, this.at - 1);
@@ -118,7 +118,7 @@ export class Cursor {
     return texts.join("\n").slice(-SEARCHED_CHARS_MAX);
   }
 
-  /** The line for people, or a value that stands in it: shortened, and without its secrets. */
+  /** Quotes the line, or a value from it, for display: shortened, and with secrets hidden. */
   quote(text = this.line.text): TextLine {
     const searched = text.slice(0, SEARCHED_CHARS_MAX);
     const hide = hideSecretsOf([`${this.above()}\n${searched}`]);

@@ -33,7 +33,7 @@ const LOG_CHARS_MAX = 8_000;
 const ANY_WORD = /trace|debug|info|warn|err|agent|nomad|consul|serf|raft|memberlist|msg|message|received/i;
 
 export function readLogLines(line: string, hostColumn?: number): readonly LogLine[] {
-  // Most lines stand as the agent wrote them. This path decides how fast a log is read.
+  // Fast path: most lines are exactly as the agent wrote them, so this determines how fast a log is read.
   const plain = readDated(line, "");
   if (plain !== undefined && isPlainMessage(plain.text)) return [plain];
   if (!ANY_WORD.test(line)) return [];

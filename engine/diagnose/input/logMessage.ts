@@ -146,7 +146,7 @@ function nestedFacts(message: string, { match, causes }: Meaning): readonly Bare
   return causes.flatMap(({ of, names }) => of.fact?.(names, message) ?? []).slice(0, 1);
 }
 
-/** Addresses to join, and those of other datacenters, are no members. */
+/** The members and addresses that a message mentions. Join targets and other datacenters' addresses don't count. */
 function findMentions(text: string): string[] {
   const added = NOMAD_ADDS.exec(text)?.[1];
   if (added !== undefined) return [added];

@@ -34,7 +34,7 @@ export interface MessageGroup extends Meaning {
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
   readonly isFrame: boolean;
-  /** Whose text it is in, by the words of all its lines. */
+  /** The program that wrote the surrounding text, inferred from all of its lines. */
   readonly program?: ProductId | undefined;
 }
 
@@ -59,11 +59,11 @@ export const WARNING_LEVEL = /^(?:WARN|ERR|CRIT|FATAL|PANIC)/;
 const POOL_WORDS =
   /memberlist|serf|raft|gossip|autopilot|join|leader|quorum|\b(?:ring|member|peer|cluster)s?\b/i;
 
-/** Most groups of unknown warnings about the pool, and most groups of other unknown messages. */
+/** The maximum number of unknown groups. Applies separately to warnings about the pool and to other messages. */
 const UNKNOWN_GROUPS_MAX = 5_000;
 const LINES_MAX = 3;
 const MEMBERS_MAX = 9;
-/** So much of an unknown message tells its group. */
+/** Unknown messages are grouped by this many leading characters. */
 const KEY_CHARS = 200;
 
 interface OpenGroup extends MessageGroup {
@@ -177,7 +177,7 @@ const TIMED_OUT = /dial tcp \S+ i\/o timeout|keepalive/;
 function placeOf({ time, text }: LogLine, { match }: Meaning, line: number, run: number): Place {
   const { call = "gossip", isOnlyCounted } = match?.of ?? {};
   const waitedMs = call !== "gossip" && TIMED_OUT.test(text) ? TIMEOUT_MS : 0;
-  // A part of a line would keep the whole part of the text in memory.
+  // Copy the substring, or it would keep the whole chunk of text in memory.
   return { run, line, waitedMs, time: isOnlyCounted ? time : copyText(time) };
 }
 

@@ -8,7 +8,7 @@ export interface Notation {
   readonly value: unknown;
   /** Index of the first character after it. */
   readonly end: number;
-  /** The text ends before the value does. What was begun last is left out, if it is no list. */
+  /** The text ends before the value does. The unfinished item is dropped unless it is or contains a list. */
   readonly isTruncated: boolean;
 }
 
@@ -114,7 +114,7 @@ function hasList(value: unknown): boolean {
   return typeof value === "object" && value !== null && Object.values(value).some(hasList);
 }
 
-/** A word without quotes as what it stands for. */
+/** Converts an unquoted word to a boolean, null or number where possible. */
 export function wordValue(word: string): unknown {
   if (/^(?:true|yes)$/i.test(word)) return true;
   if (/^(?:false|no)$/i.test(word)) return false;

@@ -13,7 +13,7 @@ const SHOWN_MAX = 200;
 
 /** What a table needs to know of its rows. */
 export interface RowKind<Value> {
-  /** What no table has twice; "" if the row does not say. */
+  /** A key that is unique within a table; "" if the row has none. */
   readonly key: (value: Value) => string;
   /** Somebody may have copied a row to add the member's other address below it. */
   readonly isCopy: (value: Value, above: Value) => boolean;
@@ -26,7 +26,7 @@ export const MEMBERS: RowKind<Member> = {
 };
 export const PEERS: RowKind<RaftPeer> = { key: ({ id, address }) => `${id} ${address}`, isCopy: () => false };
 
-/** Of a table whose first row was not understood. */
+/** The default head for a table whose first row couldn't be parsed. */
 export const NO_HEAD = {
   form: "tags",
   hasPartitions: false,
@@ -48,7 +48,7 @@ export class OpenTable<Value> implements TableHead {
   lastNumber: number;
   /** The index of the first line after its last row. */
   private next: number;
-  /** The first line after it and the empty lines below it. */
+  /** The index of the first line after the table and any empty lines below it. */
   private reach = 0;
   readonly values: Value[] = [];
   /** Rows of tags that don't line up with the header may be another agent's. */
@@ -153,7 +153,7 @@ export class OpenTable<Value> implements TableHead {
     this.lastNumber = line.number;
   }
 
-  /** Words that go on where each row has the spaces before its second column. */
+  /** Whether the line is prose: its words run on past the start of the second column, without a column gap. */
   private isSentence(text: string): boolean {
     return this.column > 0 && text.length > this.column && !hasColumns(text) && /\S \S+ \S/.test(text);
   }

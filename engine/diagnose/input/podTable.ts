@@ -53,7 +53,7 @@ function toPod(row: Row): Pod {
     name,
     release: releaseOf((wanted) => labels.find(([label]) => label === wanted)?.[1] ?? ""),
     ips: FINISHED.test(status) ? [] : canonicalIps([ip]),
-    // The table doesn't show it. Such pods share their address, and then none of them counts.
+    // The table doesn't show this. Host-network pods share an address, and pods with a shared one are ignored.
     isHostNetwork: false,
     node,
     createdAtMs: undefined,

@@ -7,7 +7,7 @@ const CONFIGURATION = /[Ii]nitial configuration.*\[(?:\{.*\})?\]"?$/;
 /** Nomad's followers name their leader only when they lose it. */
 const HAD_LEADER = /last-leader(?:-addr)?=\S|timeout from "[^"]/;
 
-/** None if the message outdates the peers, and undefined if it says nothing about them. */
+/** The peers that a message logs at startup. Empty if it makes them outdated; undefined if it is unrelated. */
 export function initialPeersIn(text: string, turns: readonly Turn[]): RaftPeer[] | undefined {
   if (HAD_LEADER.test(text) || turns.some(({ kind }) => kind === "elected" || kind === "served")) return [];
   return CONFIGURATION.test(text) ? readPrintedPeers(text) : undefined;

@@ -118,7 +118,7 @@ export function isRecordOfPool(value: unknown): boolean {
   );
 }
 
-/** Whether it may be one of them of which the rest is missing. */
+/** Whether the value may be an incomplete record of a member or a Raft server. */
 export function mayBeOfPool(value: unknown): boolean {
   const fields = fieldsOf(value);
   return ["name", "node", "instanceid", "addr", "address"].some((name) => fields.has(name));
@@ -209,7 +209,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
 }
 
 function membersOf(values: readonly unknown[], command: Command, key: string): FoundMembers | undefined {
-  // Alertmanager lists who is there, and only them.
+  // Alertmanager's `peers` field lists only members that are alive.
   const isOfPeers = key.toLowerCase() === "peers";
   const isNamed = isOfPeers || /members$/i.test(key);
   const members: Member[] = [];
@@ -226,7 +226,7 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
       isStateless(fields) ||
       (stateOf(fields) !== undefined && member?.known !== "nothing");
     if (member === undefined || !(isOfPeers || isWhole)) unread.push(JSON.stringify(value));
-    // Whatever they are called, only its peers have nothing but a name and an address.
+    // Only Alertmanager's peers have just a name and an address, so this identifies them whatever their names.
     const system = fields.size === 2 ? { system: ALERTMANAGER } : {};
     if (member !== undefined)
       members.push(isOfPeers ? { ...member, ...system, state: "alive", known: "tags" } : member);
@@ -253,7 +253,7 @@ function isOfCatalog(fields: Fields): boolean {
   return isNode && ["dc", "datacenter", "taggedaddresses", "createindex"].some((name) => fields.has(name));
 }
 
-/** Somebody picked `dc` and no status; `nomad server members -detailed` had none until Nomad 1.0. */
+/** Whether a member has no status by design: the user selected `dc` without it, or Nomad before 1.0 (`-detailed`). */
 function isStateless(fields: Fields): boolean {
   const isPicked =
     fields.has("name") && textOf(fields, "dc") !== "" && !fields.has("id") && !fields.has("state");
@@ -343,7 +343,7 @@ function typedFacts(fields: Fields, datacenter: string, role: string): AgentFact
   };
 }
 
-/** Keeps only texts. The record has no prototype, because its keys are foreign. */
+/** Keeps strings and numbers, as strings. The record has no prototype, because its keys are untrusted. */
 function textsOf(value: unknown): Readonly<Record<string, string>> {
   const tags = Object.create(null) as Record<string, string>;
   for (const [key, text] of Object.entries(asRecord(value) ?? {}))

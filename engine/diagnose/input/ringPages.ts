@@ -90,7 +90,7 @@ function readMetrics(lines: readonly string[], at: number): Block {
     // The metrics of another program follow.
     if (own !== undefined && system !== "" && own !== system) break;
     system = own ?? system;
-    // Only as one member serves them: with more labels, they may be those of several pools.
+    // Accept only a single member's metrics. With more labels, they may come from several pools.
     const key = /memberlist_client_kv_store_value_\w{1,40}\{key="([^"]{1,200})"\}/.exec(line)?.[1];
     if (key !== undefined && (own ?? "") === system) keys.add(key);
   }

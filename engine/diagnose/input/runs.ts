@@ -1,4 +1,4 @@
-/** Notes when each kind of message, failure and turn came last in each run of an agent. */
+/** Records the last occurrence of each kind of message, failure and turn in each run of an agent. */
 import { copyText } from "../../base/collections.ts";
 import { timeIn } from "./logLine.ts";
 
@@ -40,7 +40,7 @@ interface Ends {
   last: Place;
 }
 
-/** Beyond this, the text has no runs, and so none of its troubles ends. */
+/** Beyond this many notes, no runs are returned, so no trouble in the text counts as over. */
 const NOTES_MAX = 100_000;
 
 export class RunRecorder {

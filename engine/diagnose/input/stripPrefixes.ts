@@ -26,7 +26,7 @@ export function stripQuotes(lines: readonly Line[]): readonly Line[] {
   );
 }
 
-/** For lines that are no log's: `envelope.ts` opens those. */
+/** Strips line numbers, separators, frames and prefixes from tables. `envelope.ts` handles log lines. */
 export function stripTableMarks(lines: readonly Line[]): readonly Line[] {
   return stripCommonPrefix(stripSeparators(stripLineNumbers(lines)).map(stripFrame));
 }
@@ -106,7 +106,7 @@ const ROW_PREFIX = new RegExp(
     String.raw`(?:\[?\d{4}-\d\d-\d\d[T ]|(?:[A-Z][a-z]{2} [ \d]\d )?\[?)\d\d:\d\d:\d\d\S*)\s+(?=\S)`,
 );
 
-/** Anything may stand before a header. Texts in JSON keep their quotes. */
+/** The prefix of a header (any text) or a row; "" if none. A JSON string's opening quote isn't a prefix. */
 function prefixOf(text: string): string {
   const head = text.slice(0, HEAD_CHARS);
   const header = head.search(TABLE_HEADER);

@@ -41,7 +41,7 @@ const OTHER =
   /^(?!.*(?:\t| {3}))\s*\S.{0,120}?[\s\w~)\]*}>][$#%❯»λ](?:\s+(?<typed>(?:sudo |\S*\/)?(?:consul|serf|nomad) .*|exit|logout))?$/;
 const UNSURE = /^\s{0,12}[#>](?:(?:\s+|(?=(?:curl|consul|nomad|serf) ))(?<typed>.*))?$/;
 
-/** Each of them has one of these, and most other lines have none. */
+/** A quick pre-check: every prompt contains one of these, and most other lines don't. */
 const ANY_SIGN = /[$#%>❯➜λ»▶┌╭@]| (?:in|on|via) /;
 
 /** A command that asks for members or Raft, and what stands before it, however odd. */

@@ -25,7 +25,7 @@ const UNDATED = new RegExp(
   String.raw`^\s*(?:${LEVEL} |\{"@?\w+"|(?:\w+=(?:"[^"]*"|\S*) ){0,9}msg=|(?:serf|memberlist|raft): )`,
 );
 
-/** What a line is shows within this many characters. Looking no further bounds the time for a long line. */
+/** This many characters are enough to classify a line. The limit bounds the time spent on a long one. */
 export const HEAD_CHARS = 1_000;
 /** The longest prefix that a shipper or a viewer puts before a log line. */
 export const PREFIX_CHARS = 400;

@@ -116,7 +116,7 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
   return isEnough || (isProved && breaks === 1) ? joined : undefined;
 }
 
-/** No remark closes a quote that a line above it has opened, begins with a field, or stands inside of a join's error. */
+/** Whether the parts are surely one message: the rest closes a quote, starts with a field, or is in a join's error. */
 function isOneMessage(parts: readonly Line[]): boolean {
   const texts = parts.map(({ text }) => text);
   const closesQuote = texts.some(hasOpenQuote) && !hasOpenQuote(texts.join(""));
@@ -158,7 +158,7 @@ function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   );
 }
 
-/** Messages of one kind often have one length. So many kinds don't, unless they were truncated. */
+/** Messages of one kind often have the same length. If this many kinds do, they were truncated. */
 const TRUNCATED_KINDS_MIN = 3;
 /** Among thousands of lines, a few share the greatest length by chance. */
 const TRUNCATED_SHARE_MIN = 0.01;

@@ -6,7 +6,7 @@ import { HEAD_CHARS, IPV4, ROW_WITH_PORT, SCREEN_WIDTH_MIN } from "./tokens.ts";
 
 /** The beginning of a header, which may be wrapped after any word. */
 const HEADER = /^\s{0,12}(?:Node|Name)\s+(?:Address|ID)\s/;
-/** The words of all headers. One that was wrapped inside of a word has others. */
+/** All words that occur in headers. A header that was wrapped mid-word has fragments that aren't among them. */
 const HEADER_WORDS = new Set(
   (
     "Node Name ID Address Port Status State Type Tags Build Protocol DC Partition Segment Leader Raft Version " +
@@ -91,7 +91,7 @@ function joinTagsBelow(table: readonly Line[]): readonly Line[] | undefined {
   const rows = groupRows(table);
   const hasTagsBelow = ([row, tags]: RowLines): boolean =>
     /:\d{1,5} +[a-z]+$/.test(row.text) && /^[\w-]+=[^\s,]*,\S+$/.test(tags?.text ?? "");
-  // More lines show a terminal, which wraps the tags again.
+  // More than two lines mean that a terminal wrapped the row, since only a terminal splits the tags.
   if (rows.find(hasTagsBelow)?.length !== 2) return undefined;
   return rows.flatMap((row) => (row.length === 2 && hasTagsBelow(row) ? joinCells(row) : row));
 }

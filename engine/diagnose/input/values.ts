@@ -15,7 +15,7 @@ import { findRecords, isRecordOfPool, mayBeOfPool } from "./records.ts";
 import { promptOf } from "./terminal.ts";
 import { STATE } from "./tokens.ts";
 
-/** Most characters that are read for nothing, in values that never end or aren't about a pool. */
+/** The budget of characters to spend on values that never end or aren't about a pool. */
 const WASTED_CHARS_MAX = 64_000_000;
 /** Parsing a value takes about four times as long as finding its end. */
 const READ_COST = 4;
@@ -24,7 +24,7 @@ const BEGINNING = /^\s*(?:\[\s*(?:\{|\]|"|$)|\{\s*(?:"|\}|$))/;
 /** A bracket, with the name of a type before it. */
 const TYPED = /(?:[&*]|\[\])*[\w.]*[[{(]/;
 const FIELD = /(?:^|[\s"'{(,:])(?:name|node|addr|address|suffrage)["']?\s*(?:=>|:|=)\s*["']?\S/i;
-/** Lines in which a value must show what it is. */
+/** A value must have a recognizable field within this many lines. */
 const FIELD_LINES_MAX = 12;
 /** Most lines of a value that is no valid JSON. */
 const NOTATION_LINES_MAX = 50_000;
@@ -51,7 +51,7 @@ export function valueReader(): BlockReader {
 
 class ValueReader {
   private charsLeft = WASTED_CHARS_MAX;
-  /** The first line that was not read for nothing already. */
+  /** Lines before this index have been tried already, and aren't parsed again. */
   private untried = 0;
 
   read(lines: readonly string[], at: number, command: Command): Block | undefined {

@@ -1,4 +1,4 @@
-/** The facts that pasted text gives for its verdict: what it leaves open, and what it shows if nothing is. */
+/** The verdict on pasted text: the gaps that prevent an all-clear, and the headline if there are none. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
@@ -18,7 +18,7 @@ import { gapsInLogs, shownByExcerpt, unexplainedWarnings, unfinishedStarts } fro
 import { unusedPods } from "./podGaps.ts";
 import { byCluster, grouped, isComplete, type Pool } from "./pools.ts";
 
-/** Each condition yields what keeps it from being proved. */
+/** The conditions for an all-clear. Each yields the gaps that leave it unproved. */
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   // Every line that may name a member, a join or a peer was understood, and no list lacks members.
   unreadLines,

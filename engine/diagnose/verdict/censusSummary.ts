@@ -33,7 +33,7 @@ export function summarizeCensus(
       lanes,
       found.clusters.flatMap((group) => group.members),
     );
-  // A group for each member is the list again.
+  // Skip a grouping by name that has one group per member: it would only repeat the list.
   const telling = census.find((each) => each.by[0] !== "name" || each.groups.length < members.length);
   const { by = [], groups = [] } = found ?? telling ?? {};
   const shown = (found?.clusters ?? groups).slice(0, SHOWN_MAX);
@@ -51,7 +51,7 @@ export function summarizeCensus(
   };
 }
 
-/** Datacenters and regions are meant to share a WAN pool, but each is one cluster. */
+/** Looks for several clusters within one datacenter or region. Different ones share a WAN pool by design. */
 function findInOneDatacenter(
   members: readonly Member[],
   raft: readonly RaftConfiguration[],

@@ -89,7 +89,7 @@ export function diagnoseRead(texts: readonly ReadText[], lanes: readonly Lane[] 
   };
 }
 
-/** The sides of the surest merge: the two declared lanes unless they tear a cluster apart, or the census's groups that fit it. */
+/** The sides of the surest merge: the two declared lanes, unless they split a cluster; else matching census groups. */
 function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]): Diagnosis["sides"] {
   const merge = surestMerge(findings);
   const members = pools.flatMap(({ present }) => present);

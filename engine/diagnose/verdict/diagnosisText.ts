@@ -64,7 +64,7 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
   const { findings, sides } = diagnosis;
   const census = openQuestion(diagnosis);
   const question = census === undefined ? [] : [questionBlocks(census, findings)];
-  // The copy of Raft's folder comes before the advice of any finding.
+  // The advice to copy Raft's folder comes before that of any finding.
   const isQuestionFirst =
     census !== undefined && hasRaft(census.pool.product) && cautionOf(census, findings) !== "";
   const hasOwnStep = (finding: Finding, at: number): boolean =>
@@ -141,7 +141,7 @@ function withoutFinding(diagnosis: Diagnosis): Block[] {
   ];
 }
 
-/** The most frequent warning that is over. Any start has a few. */
+/** Describes the most frequent warning that has ended. Ignores rare ones, since every start logs a few. */
 function pastTrouble({ warnings }: Diagnosis): Message {
   const [past] = warnings.filter(({ end }) => end !== undefined).sort((a, b) => b.count - a.count);
   if (past?.end === undefined || past.count < REPEATED_MIN) return "";

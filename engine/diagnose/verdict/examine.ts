@@ -64,7 +64,7 @@ function countedAsFailed(all: Pools): Reason<never>[] {
   return failed === 0 ? [] : [{ kind: "failed", sentence }];
 }
 
-/** Where a source has compared the lists, its signals have the state that most of them give. */
+/** The names of the members in a state. Signals take precedence over lists, because they have the majority's view. */
 export function namesIn({ signals, lists, logs }: Evidence, wanted: MemberState): string[] {
   if (signals.length + lists.length === 0 && wanted === "failed")
     return [...new Set(logs.flatMap(failedAtEnd))];

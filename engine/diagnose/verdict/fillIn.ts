@@ -27,7 +27,7 @@ export interface Filled<Of extends CatalogEntry | Cause> {
   readonly todo: Message;
 }
 
-/** What a group of messages means and what to do. A cause that the message names beats an entry's guess, but never the copy of Raft. */
+/** Explains a message group. A named cause's advice replaces the entry's, unless that says to copy Raft's folder. */
 export function adviceFor(group: MessageGroup): {
   readonly entry: Filled<CatalogEntry> | undefined;
   readonly causes: readonly Filled<Cause>[];

@@ -42,7 +42,7 @@ export interface Finding {
   readonly isByLooks?: boolean | undefined;
 }
 
-/** What a first step is chosen from, and worded with. */
+/** The facts used to choose and word a first step. */
 export interface Situation extends Facts {
   readonly kind: FindingKind;
   readonly members?: readonly Member[];

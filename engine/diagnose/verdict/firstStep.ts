@@ -15,10 +15,10 @@ const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KIN
 
 const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
 
-/** The most certain first, but the advice to copy Raft's folder before all other: minutes count. */
+/** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
 export function withFirstSteps(reports: readonly Report[]): Finding[] {
   const kept = reports.filter((report) => !reports.some((other) => supersedes(other, report)));
-  // Beside a merge that rules would make worse, nothing is cut: that finding gives the step instead.
+  // If firewall rules would make any merge worse, that finding's step replaces every step that leads to them.
   const forbidding = kept.find(forbidsCut);
   return kept
     .map((report) => ({ report, reason: leadsToCut(report) ? (forbidding ?? report) : report }))
@@ -48,7 +48,7 @@ export function chooseStep(situation: Situation): Pick<Finding, "step" | "firstS
   return { step, firstStep: typeof words === "function" ? words(situation) : words };
 }
 
-/** For texts that are no finding, but know that servers of two sides are in one Raft. */
+/** The first step for a merged Raft, for use in texts other than findings. */
 export function stepForMergedRaft(kind: ProductId): Message {
   const facts = { raft: "merged", certainty: "certain", platform: "unknown" } as const;
   return chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).firstStep;
@@ -60,7 +60,7 @@ export function leadsToCut(report: Report): boolean {
 }
 
 function supersedes(winner: Report, loser: Report): boolean {
-  // Lists and Raft's peers name the servers, where a log shows only the same trouble.
+  // Prefer the finding from lists or Raft's peers: it names the servers, while a log only shows the trouble.
   if (winner.kind === loser.kind && winner.isOfMembers !== loser.isOfMembers)
     return winner.isOfMembers === true;
   if (ROWS[loser.kind].isLastResort === true) return ROWS[winner.kind].isLayer !== true;

@@ -34,7 +34,7 @@ export function openQuestions({ censuses, texts }: Case): Gap[] {
   }));
 }
 
-/** Servers that look alike, but are more than one cluster has or aren't all in its Raft. */
+/** Gaps for similar-looking servers that are too many for one cluster, or aren't all in its Raft. */
 export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }: Case): Generator<Gap> {
   const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
   for (const { pool, question } of censuses) {
@@ -77,7 +77,7 @@ function areTooMany({ program }: Pool, count: number, expect: number): boolean {
   return count === 6 || count > 7 || (expect > 1 && count >= 2 * expect);
 }
 
-/** A lane without members is an answer if every member is in another lane. If not, it may be misspelled. */
+/** Gaps for lanes with only failed members, and for empty lanes (perhaps misspelled) if some member is in no lane. */
 export function* emptyLanes({ censuses, lanes, pools, evidence, texts }: Case): Generator<Gap> {
   const declared = lanes.filter(({ allBut }) => allBut === undefined);
   if (declared.length === 0) return;

@@ -13,7 +13,7 @@ import { isNodeId, peerName } from "../evidence/raft.ts";
 import type { Situation, StepWords } from "./finding.ts";
 import { NEVER_RETURN, RECOVERY, setting } from "./layerSteps.ts";
 
-/** A restart with another `encrypt` isn't enough. */
+/** How to replace an agent's gossip key. Restarting with another `encrypt` isn't enough. */
 export function replaceKey(kind: ProductId): Message {
   if (!hasRaft(kind)) return msg`To replace a key, also move the agent's keyring file away, if it has one.`;
   const { files, commands } = raftProductOf(kind);

@@ -168,7 +168,7 @@ export class History {
     return this.sequelsOf(run).some((other) => isSameAgent(run, other) === true && cameUp(other));
   }
 
-  /** A follower of Nomad logs no election. Without a leader, it would time out, or say that it has no peers. */
+  /** Whether a Nomad server seems to have a leader. Followers log no election, only timeouts or a lack of peers. */
   private followsSilently({ run, atMs = NaN, lastedMs }: Sighting): boolean {
     const start = run.latest.get("following")?.get("");
     if (run.log?.product !== "nomad" || start === undefined) return false;
@@ -182,7 +182,7 @@ export class History {
     return isListed || run.endMs - atMs > ELECTION_MS;
   }
 
-  /** Alertmanager logs no return, but a peer's name in a list has the time of its start. */
+  /** Whether a list shows that the peer started later. Alertmanager logs no return, but names encode start times. */
   private isListedAnew({ peer, atMs = NaN }: Sighting): boolean {
     return (this.startsByIp.get(peer) ?? NaN) > atMs;
   }
@@ -232,7 +232,7 @@ function isSameAgent(one: AgentRun, other: AgentRun): boolean | undefined {
   return one.log?.ip && other.log?.ip ? one.log.ip === other.log.ip : undefined;
 }
 
-/** A start alone proves nothing. Whether a server then found a leader is asked by `unfinishedStarts`. */
+/** Whether the agent started and got into its cluster. `unfinishedStarts` checks whether it then found a leader. */
 const cameUp = memoize(({ log, latest }: AgentRun): boolean => {
   if (log?.hasStart !== true) return false;
   const isInCluster = latest.has("won") || memberEvents(log).some(({ name }) => name !== ownName(log));
@@ -258,7 +258,7 @@ function wasRemoved({ run, peer, atMs = NaN }: Sighting): boolean {
   return atMs - (run.latest.get("removed")?.get(peer)?.atMs ?? NaN) < ELECTION_MS;
 }
 
-/** That a server of another cluster catches up is no cure: it has lost its own data. */
+/** Whether the peer came from another cluster. Catching up is then no recovery: it has lost its own data. */
 function isStranger({ log }: AgentRun, peer: string): boolean {
   return log !== undefined && strangersWithHistory(log).some(({ address }) => ipOf(address) === peer);
 }

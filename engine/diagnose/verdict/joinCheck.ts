@@ -109,7 +109,7 @@ function overlapping(a: Side, b: Side): JoinAnswer | undefined {
   );
 }
 
-/** Who is missing in a filtered list may still be there. */
+/** Answers "unknown" if a list is filtered, since members missing from it may still be in the pool. */
 function hidden(a: Side, b: Side): JoinAnswer | undefined {
   const partial = [a, b].find(({ list }) => list.isPartial);
   if (partial === undefined) return undefined;

@@ -34,7 +34,7 @@ export function setting(program: ProductId, which: keyof typeof UNNAMED_SETTINGS
   return settings[which] === undefined ? UNNAMED_SETTINGS[which] : msg`\`${settings[which]}\``;
 }
 
-/** With another product's setting, a member may not start. */
+/** Names the setting for the ring address. It must be the right product's, or the member may not start. */
 export function ringAddress(program: ProductId): Message {
   const name = PRODUCTS[program].settings.ingesterAddress;
   const ofEach = RING_PRODUCTS.map(

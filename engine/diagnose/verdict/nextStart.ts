@@ -36,7 +36,7 @@ function troubleOf(
 ): Trouble | undefined {
   const { path, pool, members } = file;
   if (members.length === 0) return undefined;
-  // Datacenters and regions share a wide pool on purpose, under names of its own.
+  // Datacenters and regions share a WAN pool on purpose, and members have different names there.
   const isWide = pool === "WAN pool" || pool === "Nomad's pool";
   const comparable = [...present].filter((name) => !isWide || name.includes("."));
   const strangers =

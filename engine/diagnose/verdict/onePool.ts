@@ -45,7 +45,7 @@ export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined 
   };
 }
 
-/** The sides aren't known, so any two servers count whose datacenter is that of both members that were asked. */
+/** Whether a datacenter has several servers and both queried members. The sides are unknown, so any servers count. */
 function isRaftAtRisk(pool: Pool, views: readonly PoolView[]): boolean {
   const asked = views.flatMap((view) =>
     new ViewReader().list(view).members.filter(({ id }) => id === view.reporters[0]?.member),
@@ -72,7 +72,7 @@ function listing(lister: NamedPool, { name, view }: NamedPool): Listing | undefi
   return { isCertain: true, evidence: msg`${lister.name} lists ${asked.name}, which is ${name}, as alive` };
 }
 
-/** Behind a tunnel, it is unknown which member answered. But it is one of those that it lists as alive. */
+/** Compares all alive members. Behind a tunnel, it is unknown which member answered, but it must be one of them. */
 function listingOfAll(lister: NamedPool, { name, view }: NamedPool): Listing | undefined {
   const listed = new Set(aliveMembers(lister.view));
   const own = aliveMembers(view);
@@ -84,7 +84,7 @@ function listingOfAll(lister: NamedPool, { name, view }: NamedPool): Listing | u
   };
 }
 
-/** With their tags, which tell apart two clusters that were built with the same names and addresses. */
+/** A key per active member. It includes the tags, to distinguish clusters with the same names and addresses. */
 function aliveMembers(view: PoolView): string[] {
   return Array.from({ length: view.count }, (_, id) => memberRow(view, id))
     .filter(({ state }) => isActive(state))

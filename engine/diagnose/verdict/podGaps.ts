@@ -1,4 +1,4 @@
-/** A list of pods says something only beside the members of a pool that runs in them. */
+/** Reports pod lists that prove nothing, because no member list of a pool in those pods was given. */
 import { msg } from "../../base/message.ts";
 import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
 import type { Case, Gap } from "./gaps.ts";

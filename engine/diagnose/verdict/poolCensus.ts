@@ -56,7 +56,7 @@ function takeCensuses(all: Pools): PoolCensus[] {
  * Where several members are asked, such names show as conflicts instead.
  */
 function secondClients({ present }: Pool): CensusView | undefined {
-  // A name that is made of its address says nothing more than that.
+  // Skip names derived from the address: they add no independent evidence.
   const clients = present.filter((one) => isClient(one) && !one.name.includes(one.ip.replaceAll(".", "-")));
   const groups = [...grouped(clients, ({ name }) => name.replace(/[a-z]*\d\w*$/i, ""))].flatMap(
     ([stem, members]) => {

@@ -82,7 +82,7 @@ function programOfList({ ring, members }: MemberList, product: Product): Product
     : "serfOrRing";
 }
 
-/** No proof: Serf agents without tags look the same, if their hosts are named after what runs there. */
+/** Whether the members look like a ring's. Untagged Serf agents on hosts named after such products do too. */
 export function mayBeRing({ product, members }: Pick<Pool, "product" | "members">): boolean {
   const fits = ({ port, agent }: Member): boolean =>
     port === PRODUCTS.ring.gossipPort && agent.datacenter === "";
@@ -91,7 +91,7 @@ export function mayBeRing({ product, members }: Pick<Pool, "product" | "members"
   return named.length * 2 > members.length;
 }
 
-/** A catalog has nodes that are no members, and the page of one ring has only some. Neither has gossip ports. */
+/** False for a catalog (includes non-members) and a ring's page (only some members). Neither has gossip ports. */
 export function isMemberList({ isCatalog, ring }: Pool): boolean {
   return isCatalog !== true && ring !== "instances";
 }
@@ -267,7 +267,7 @@ export function largestFirst<Group extends readonly unknown[]>(
   );
 }
 
-/** Whether it means something that the list doesn't name a member. */
+/** Whether the list is unfiltered and fully parsed, so that a member's absence is meaningful. */
 export function isComplete({ isPartial, coverage }: Pool): boolean {
   return !isPartial && coverage.unread.length === 0;
 }

@@ -1,4 +1,4 @@
-/** The servers of a pool that are meant to be one Raft, and those among them that began one alone. */
+/** Finds the servers of a pool that should share a Raft, and those that bootstrapped their own instead. */
 import type { Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";

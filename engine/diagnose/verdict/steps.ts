@@ -15,7 +15,7 @@ import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts"
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
 import { isRing, type Pool } from "./pools.ts";
 
-/** No product's own, so that a request to it reaches nothing that runs on the user's machine. */
+/** A port that no product uses, so that a request can't reach a service running on the user's machine. */
 const FORWARDED_PORT = 17_946;
 
 /**
@@ -55,7 +55,7 @@ function saveSnapshot(kind: ProductId): string {
   return `${raftProductOf(kind).raft.snapshot} save -stale saved-$(date +%s).snap`;
 }
 
-/** For users who ask for what only Serf has. */
+/** The advice for users who request a Serf-only remedy for a ring. */
 export const RING_WAY = msg`To separate Loki, Tempo, Mimir, or Alertmanager, give each side its own label. Follow ${CLI.runbook} with the same pool and sides: it has the steps and checks each one.`;
 
 /** First steps that can do no harm. Where Raft could be merged, nothing is blocked before Raft was read. */
@@ -149,7 +149,7 @@ export function stepWithoutFinding({ reasons: [reason] }: Verdict, program: Prod
     : msg`Gossip looks fine here. If something still fails, compare another member's view: \`${askFor(program).members.command}\`.`;
 }
 
-/** With the context, because another cluster may have a pod of the same name. */
+/** Builds a `kubectl` command. It names the context, because another cluster may have a pod of the same name. */
 function kubectl(page: RingPage | undefined, ...words: readonly string[]): string {
   const context = page === undefined || page.context === "" ? [] : ["--context", page.context];
   return ["kubectl", ...context, "-n", page?.pod.namespace ?? "NAMESPACE", ...words]

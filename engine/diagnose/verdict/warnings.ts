@@ -9,7 +9,7 @@ import type { Paste } from "../input/paste.ts";
 import { adviceFor } from "./fillIn.ts";
 import type { History } from "./history.ts";
 
-/** A message that the catalog calls harmless by itself counts from this many on. */
+/** A message that is harmless on its own counts as a warning once it occurs this many times. */
 export const REPEATED_MIN = 3;
 
 /** At any level, a line that the catalog doesn't know may be about a failed join or a missing leader. */
@@ -101,7 +101,7 @@ function endingsOf({ match, causes }: MessageGroup): Ending[] {
   return endings.includes("election") && match?.of.call !== "raft" ? [...endings, "write"] : endings;
 }
 
-/** That a peer is back says nothing about a certificate, a token or a leader. */
+/** The events that end a failed call. Connection errors only: a peer's return fixes no certificate, token or leader. */
 function callEndingsOf({ match, causes }: MessageGroup): readonly Ending[] {
   const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
   if (match === undefined && causes.length > 0 && isOfConnection) return ["return"];

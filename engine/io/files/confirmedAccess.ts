@@ -16,7 +16,7 @@ export function isAccessConfirmed(runbookId: string, access: Access): boolean {
   return existsSync(markerFile(runbookId, access));
 }
 
-/** Only for a record whose every field this user has typed, now or earlier. */
+/** Records a confirmation. Call it only if this user has typed every field of `access`, now or earlier. */
 export function confirmAccess(runbookId: string, access: Access): Result<undefined, WriteFailure> {
   const marker = { path: markerFile(runbookId, access), content: "", mode: 0o600 };
   return writeFiles([marker], { createFolders: true });

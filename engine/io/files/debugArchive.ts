@@ -21,7 +21,7 @@ const PADDING = /\n{100,}/g;
 /** Nomad writes its state at each interval, one folder for each; the last one counts. */
 const INTERVAL = /(?:^|\/)(?:interval|nomad)\/\d{4}\//;
 
-/** A text of any kind, or an archive of one of these commands. */
+/** Reads any text, or an archive of `consul debug` or `nomad operator debug`. */
 export async function readGiven(name: string, given: Bytes): Promise<Paste> {
   const parts = plainBytes(given);
   const first = await parts.next();
@@ -45,7 +45,7 @@ async function readArchive(name: string, bytes: AsyncIterable<Uint8Array>): Prom
   return read;
 }
 
-/** Those of the given places that are folders of one of these commands. */
+/** Reads the paths that are unpacked debug archives, and skips all others. */
 export async function readDebugFolders(places: readonly string[]): Promise<ReadText[]> {
   const found: ReadText[] = [];
   for (const name of places) {
@@ -59,7 +59,7 @@ export async function readDebugFolders(places: readonly string[]): Promise<ReadT
 async function readFolder(folder: string): Promise<Paste | undefined> {
   const all = readdirSync(folder, { recursive: true, encoding: "utf8" });
   const names = all.map((file) => file.replaceAll("\\", "/")).sort();
-  // Both commands write one, and no data folder of an agent has it.
+  // Both debug commands write an index.json. An agent's data folder has none.
   if (!names.some((file) => /(?:^|\/)index\.json$/.test(file))) return undefined;
   const files = new Map<string, string>();
   for (const file of names)

@@ -16,7 +16,7 @@ export function git(folder: string, args: readonly string[], input = ""): Promis
   // A hook inherits variables such as GIT_DIR, which describe the repository that runs it.
   const inherited = Object.entries(process.env).filter(([name]) => !/^GIT_(?!CONFIG_)/.test(name));
   const options = {
-    // Older versions don't know the first variable. Then their fetch finds no protocol that it may use.
+    // Older Git ignores GIT_NO_LAZY_FETCH. The empty GIT_ALLOW_PROTOCOL makes its fetch fail instead.
     env: { ...Object.fromEntries(inherited), GIT_NO_LAZY_FETCH: "1", GIT_ALLOW_PROTOCOL: "" },
     // Windows looks for a program in the working folder first.
     cwd: path.dirname(process.execPath),

@@ -9,7 +9,7 @@ import { decoderFor, encodingOf, type Encoding } from "./decodeText.ts";
 /** What can be read of a file or of standard input, and of an archive when it is unpacked. */
 export const TEXT_BYTES_MAX = 8 * 1024 ** 3;
 const TOO_LARGE = `it has more than ${TEXT_BYTES_MAX / 1024 ** 3} GB. Give the part from the time of the merge`;
-/** The encoding is recognized by this many bytes, so the first part has as many. */
+/** The minimum size of the first part, which is used to detect the encoding. */
 const FIRST_PART_BYTES = 1_048_576;
 /** Each read costs a trip to another thread. */
 const READ_BYTES = 524_288;
@@ -19,7 +19,7 @@ export type Bytes = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 /** Why a text can't be read, as a whole sentence without a full stop. */
 export class UnreadableText extends Error {}
 
-/** Says at once if the file is too large. */
+/** Opens a file for reading. Throws right away if it is too large. */
 export function openText(file: string): Bytes {
   const found = statSync(file);
   const { size } = found;
@@ -46,14 +46,14 @@ export async function* textParts(bytes: Bytes): AsyncGenerator<string> {
 function textDecoderFor(beginning: Uint8Array): (part: Uint8Array) => string {
   const encoding = encodingOf(beginning);
   refuseBinary(beginning, encoding);
-  // Its strings take one byte a character where possible. Those of `TextDecoder` are searched slower.
+  // `StringDecoder` returns one-byte strings where possible, which are faster to search than `TextDecoder`'s.
   const utf8 = new StringDecoder("utf8");
   if (encoding === "utf-8") return (part) => utf8.write(part);
   const other = decoderFor(beginning);
   return (part) => other.decode(part, { stream: true });
 }
 
-/** Files that are taken for logs, by their first bytes, and how to get the text out of them. */
+/** Magic bytes of formats that users mistake for plain logs, with advice on extracting the text. */
 const SIGNATURES: readonly (readonly [RegExp, string])[] = [
   [/^PK\x03\x04/, "a zip archive. Unpack it first, with `unzip`"],
   [/^7z\xbc\xaf/, "a 7-Zip archive. Unpack it first, with `7z x`"],

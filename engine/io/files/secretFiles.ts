@@ -9,7 +9,7 @@ import { keysIn, parseKeyFile } from "../../protocol/wire/encryption.ts";
 import { decodeText, readStream } from "./decodeText.ts";
 import { reasonOf } from "./fileReason.ts";
 
-/** Announces each secret to the guard of the output, which can't read a pipe a second time. */
+/** Passes each secret to the output guard, which can't read the file itself if it was a pipe. */
 export const secretFiles = new EventEmitter<{ read: [secret: string]; empty: [file: string] }>();
 
 const KEY_BYTES_MAX = 65_536;

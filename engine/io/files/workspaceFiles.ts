@@ -154,7 +154,7 @@ class Walk {
     if (isNamed) this.named.add(name);
     if (this.texts.has(name) || this.isFull) return;
     if (sizeBytes > FILE_BYTES_MAX) {
-      // Of the files without a known extension only scripts are read, and this is a program or a log.
+      // Without a known extension only scripts are read, and a file this large is a binary or a log.
       if (!isNamed && dependsOnContent(name)) return;
       const list = isNamed || mayConfigureAgent(file, sizeBytes) ? this.unreadable : this.skipped;
       this.leaveOut(file, `larger than ${FILE_BYTES_MAX / 1_048_576} MiB`, list);

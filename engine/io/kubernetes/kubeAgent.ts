@@ -93,7 +93,7 @@ export class KubeAgent implements ApiAgent {
     return this.kubectl.traffic;
   }
 
-  /** The pods are listed after all that they say, so that no new member is missing its pod. */
+  /** Lists the pods after querying their agents, so that every new member's pod is in the list. */
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
     const { pool } = this;
     const { name, namespace } = pool;

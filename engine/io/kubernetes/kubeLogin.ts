@@ -1,4 +1,4 @@
-/** The login to one context, which all of its pools share: a `kubectl proxy`, or where there is none, a run for each request. */
+/** One context's login, shared by its pools: a `kubectl proxy`, or failing that, one `kubectl` run per request. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { now } from "../clock.ts";

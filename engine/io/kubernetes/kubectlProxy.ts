@@ -18,14 +18,14 @@ import { KUBECTL_LIMITS, kubectlCall, type KubeRequest } from "./kubectlRuns.ts"
 const NAME = String.raw`\w[\w.:-]*`;
 const CONSUL_PAGES =
   "agent/(members|self|metrics)|operator/(raft/configuration|autopilot/health|keyring)|status/(leader|peers)|coordinate/nodes|regions";
-/** All that the proxy passes on. Even a GET of another page may act: `/ingester/shutdown` stops an ingester. */
+/** The only paths that the proxy forwards. Even a GET can have effects: `/ingester/shutdown` stops an ingester. */
 const PATHS = [
   "/version",
   `/api/v1(/namespaces/${NAME})?/pods`,
   `/apis/discovery.k8s.io/v1/namespaces/${NAME}/endpointslices`,
   `/api/v1/namespaces/${NAME}/pods/${NAME}/proxy(/${NAME})*/(memberlist|ring|metrics|api/v2/status|v1/(${CONSUL_PAGES}))`,
 ];
-/** Go's patterns can't say "not". */
+/** Matches every method but GET. Go's regular expressions have no negative lookahead. */
 const ALL_BUT_GET = "^([^G]|G[^E]|GE[^T]|GET.|.?.?$)";
 /** kubectl's own log repeats the errors that it answers with. */
 const LOG_ENTRY = /^[IWEF]\d{4} \d\d:[^]*/m;
@@ -57,7 +57,7 @@ export class KubectlProxy {
     const started = await startWithTerminal(kubectlCall(context, ["proxy"], options));
     if (started.ok) {
       const proxy = new KubectlProxy(context, socket.path, socket);
-      // A wrapper of kubectl may log in before the proxy listens. Why none starts is said by the runs that replace it.
+      // A kubectl wrapper may prompt before the proxy listens. Startup errors are left to the fallback runs.
       started.value.stderr.setEncoding("utf8").on("data", (text: string) => {
         const prompt = promptIn(text);
         if (prompt.trim() === "" || (/^error: /i.test(prompt) && !existsSync(socket.path))) return;

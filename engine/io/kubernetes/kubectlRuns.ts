@@ -61,7 +61,7 @@ export async function refusalOfRaw(context: string): Promise<PoolProblem | undef
   return Number(minor) >= FIRST_MINOR_WITH_PATH ? undefined : pathIsDropped(context, version);
 }
 
-/** A token in a URL would be in audit logs and in the list of processes, so it is refused. */
+/** Sends a request with `kubectl get --raw`. Refuses tokens: in a URL, audit logs and process lists would show them. */
 export async function getRaw(
   context: string,
   { path, headers, signal }: KubeRequest,

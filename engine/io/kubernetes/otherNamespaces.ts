@@ -16,7 +16,7 @@ const PAUSE_AFTER_FAILURE_MS = 60_000;
 
 interface Listing {
   readonly pods: readonly Pod[];
-  /** The addresses that were looked for. What an older list says of others may be outdated. */
+  /** The addresses that were looked up. For any other address, this listing may be outdated. */
   readonly ips: ReadonlySet<string>;
   readonly problem?: PoolProblem;
 }

@@ -57,7 +57,7 @@ export class PodAgents {
     return fail(problem ?? noPools(pool.name));
   }
 
-  /** Undefined if that isn't due. So answers that differ are always of the same moment. */
+  /** Queries the other pods in one round, so that their answers are comparable. Undefined if no comparison is due. */
   async askOthers(now: Instant, pool: KubePool, first: PodReading): Promise<Comparison | undefined> {
     if (now < this.dueAt && this.agreed === gistOf(first)) return undefined;
     const others = podsToCompare(pool, first.members).filter(({ name }) => name !== first.pod.name);

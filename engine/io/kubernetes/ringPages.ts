@@ -12,7 +12,7 @@ const TRIES_MAX = 8;
 
 type Cluster = Pick<Kubectl, "get" | "context">;
 
-/** `keys` are those of the pool's store, which may have foreign ones, and lacks that of an empty ring. */
+/** `keys`: the keys in the pool's store. They may include another system's, and an empty ring has none. */
 export async function readRings(
   kubectl: Cluster,
   pods: readonly Pod[],
