@@ -59,7 +59,7 @@ async function askLanes(): Promise<string[] | undefined> {
   return text === undefined ? undefined : lanesIn(text);
 }
 
-/** The first of the selection, the open file and the clipboard that contains an agent's output. */
+/** Tries the selection, the open file and the clipboard, and picks the first that contains an agent's output. */
 async function textInFront(reports: ReportPages): Promise<Diagnoser> {
   const { diagnose } = await loadTools();
   let first: Diagnoser | undefined;
@@ -105,7 +105,7 @@ async function* textsInFront(reports: ReportPages): AsyncGenerator<{ name: strin
     const { document, selection } = editor;
     yield { name: t`selection`, text: document.getText(selection) };
     yield { name: path.basename(document.fileName), text: document.getText() };
-    // Don't fall back to the clipboard: the user would take its diagnosis for one of the selection.
+    // Don't fall back to the clipboard: the user would think that the result is about the selection.
     if (!selection.isEmpty) return;
   }
   yield { name: t`clipboard`, text: await vscode.env.clipboard.readText() };

@@ -23,10 +23,7 @@ import { withoutLinks } from "./quickInput.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 
-/**
- * The members of the other pool appear one after another. Wait this long, ms, so that the message counts them
- * all.
- */
+/** How long to wait before notifying, ms, so that the count includes all members of the other pool as they appear. */
 const SETTLE_MS = 2_000;
 /** Workspace state entry: ids of the pools with "Don't Show for This Pool". */
 const QUIET_POOLS = "lanekeeper.quietPools";
@@ -76,7 +73,10 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
   });
 }
 
-/** It can't be changed or taken back, so it has no counts, and no button, with which it would stay on screen. */
+/**
+ * A notification can't be updated or withdrawn, so this one has no counts. It has a link instead of a button, which
+ * would keep it on screen.
+ */
 function announceOutage({ info }: PoolView, { place, finding }: Outage): void {
   const message = t`Outage in ${place || info.name}, seen at ${clockText(finding.sinceMs)}: ${titleOf(finding.kind)}.`;
   void vscode.window.showErrorMessage(`${withoutLinks(message)} [${t`Show`}](command:${STATUS_CLICK})`);

@@ -6,12 +6,12 @@ import type { Outcome } from "./verdict.ts";
 export interface CheckResult {
   /** When the check ended, ms since 1970. */
   readonly atMs: number;
-  /** Of a check of the pool's health. One of isolation says nothing about that. */
+  /** Set for a health check. An isolation check says nothing about the pool's health. */
   readonly health?: { readonly outcome: Outcome; readonly summary: string };
   readonly blocks: readonly PageBlock[];
 }
 
-/** What a text has in backticks is code. */
+/** In all texts, backticks mark code. */
 export type PageBlock =
   | { readonly kind: "title" | "paragraph" | "list"; readonly texts: readonly string[] }
   | { readonly kind: "rows"; readonly rows: readonly (readonly string[])[] }

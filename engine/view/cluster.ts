@@ -11,7 +11,7 @@ export interface DatacenterSpec {
   readonly name: string;
   readonly servers: number;
   readonly clients: number;
-  /** A Serf cluster beside Consul's datacenters. Consul lets it into a LAN pool, unlike another datacenter. */
+  /** Makes this a plain Serf cluster. Consul admits Serf agents to a LAN pool, but refuses other datacenters. */
   readonly product?: "serf";
 }
 
@@ -86,7 +86,7 @@ export type Fault =
 
 export type FaultKind = Fault["kind"];
 
-/** How long a member is stopped and running by default. One that flaps is down for long enough to fail. */
+/** Default times that a member spends stopped and running. A flapping member stays down long enough to fail. */
 export const USUAL_TURNS = {
   slow: { stoppedMs: 3_000, runningMs: 500 },
   flap: { stoppedMs: 15_000, runningMs: 10_000 },

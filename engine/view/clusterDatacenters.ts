@@ -9,7 +9,7 @@ import { compareNames } from "./nameOrder.ts";
 import { memberName, stateOf, type MemberId, type PoolView } from "./view.ts";
 import type { WholeCluster } from "./wholeCluster.ts";
 
-/** As a group, it has the members of its own LAN pool, or else of the pool that lists it. */
+/** `view` and `ids` refer to the datacenter's own LAN pool if that is observed, or else to the pool that lists it. */
 export interface Datacenter extends MemberGroup {
   readonly name: string;
   /** Its members in the cluster's list. */
@@ -21,7 +21,7 @@ const idsByDatacenter = memoize((view: PoolView) => {
   return groupBy(ids, (id) => shownDatacenter(view, id));
 });
 
-/** The one from which the cluster is seen, then the others by name. */
+/** The cluster's datacenters: first the one that it is observed from, then the others by name. */
 export function datacentersOf(whole: WholeCluster): Datacenter[] {
   const own = ownDatacenter(whole.own);
   const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
@@ -50,7 +50,7 @@ export function reasonsAbout(whole: WholeCluster, datacenter: Datacenter): Clust
   });
 }
 
-/** The sidebar has room for so many characters beside the verdict. */
+/** How many characters fit beside the verdict in the sidebar. */
 const NAME_LENGTH_MAX = 20;
 
 /** `fra and ams`; undefined unless a WAN pool has several datacenters. */

@@ -1,4 +1,4 @@
-/** The one verdict on a cluster: what its list says of members, and what each pool has found or can't see. */
+/** A cluster's overall verdict, from its combined member list and each pool's findings and gaps. */
 import { joinMessages, listed, msg } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
@@ -18,7 +18,7 @@ import {
 
 export interface JudgedPool {
   readonly view: PoolView;
-  /** On this pool alone, at `nowMs`. */
+  /** The verdict on this pool alone, at `nowMs`. */
   readonly verdict: PoolVerdict;
   readonly nowMs: number;
   /** It no longer answers, or is no longer observed. */
@@ -28,7 +28,7 @@ export interface JudgedPool {
 }
 
 export interface ClusterReason extends Reason<FindingRow> {
-  /** The pool that gives it, whose ids its finding has. Absent if it is about members of the one list. */
+  /** The source pool, to which the finding's member ids refer. Absent for reasons from the combined member list. */
   readonly view?: PoolView;
   readonly isOutage?: boolean;
 }
@@ -44,7 +44,7 @@ export interface JoinedPools {
   readonly offWan: readonly MemberId[];
 }
 
-/** `findings`: those of the pools that count. */
+/** Combines the pools' verdicts. A pool's finding counts only if it is in `findings`. */
 export function clusterVerdict(cluster: JoinedPools, findings: readonly FindingRow[]): ClusterVerdict {
   const { pools } = cluster;
   const isAnyCurrent = pools.some(({ isStale }) => !isStale);
@@ -65,7 +65,7 @@ export function clusterVerdict(cluster: JoinedPools, findings: readonly FindingR
   };
 }
 
-/** While another pool answers, a silent one is a gap, and what the others say is current. */
+/** One pool's reasons. `silent` becomes `unheard` while another pool answers, since that pool's data is current. */
 function reasonsOfPool({ view, verdict, isStale }: JudgedPool, isAnyCurrent: boolean): ClusterReason[] {
   return verdict.reasons
     .filter(({ kind, names }) => names === undefined && !(isStale && kind === "election"))
@@ -111,7 +111,7 @@ function uncheckedIn({ pools, view }: JoinedPools): Unchecked {
 
 type Shown = Ranked & Pick<ClusterReason, "isOutage">;
 
-/** The order on a screen: an outage first, and a server or leader that is gone before any client. */
+/** Compares reasons for display: outages come first, and a missing server or leader comes before any client. */
 export function byProminence(a: Shown | undefined, b: Shown | undefined): number {
   const asShown = (reason: Shown | undefined): Ranked | undefined =>
     reason?.kind === "serverLeft" || reason?.kind === "election" ? { kind: "offWan" } : reason;

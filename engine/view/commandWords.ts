@@ -15,7 +15,7 @@ export const CLI = {
   kindRaft: term(" (`--kind=raft`)"),
 } as const;
 
-/** To be added to the reader's translation, once that is set. Flags are left out. */
+/** The editor's wording for `CLI`, without flags. Add it to the user's translation bundle after that is set. */
 export function editorWords(): Bundle {
   return {
     ...Object.fromEntries(Object.values(CLI).map(({ pattern }) => [pattern, ""])),

@@ -15,7 +15,7 @@ import {
   type PoolView,
 } from "./view.ts";
 
-/** The one from which the pool is seen; "" if its members have none. */
+/** The datacenter that the pool is observed from; "" if its members have none. */
 export function ownDatacenter(view: PoolView): string {
   const { edges, reporters, info, columns } = view;
   if (info.poolType === "lan" && edges[0] !== undefined) return edges[0].from;
@@ -24,7 +24,10 @@ export function ownDatacenter(view: PoolView): string {
   return memberDatacenter(view, running?.member ?? Math.max(0, columns.state.findIndex(runs)));
 }
 
-/** Of a member that failed long ago, gossip has only the name. In a WAN pool, that ends with its datacenter. */
+/**
+ * The member's datacenter. For a member that failed long ago, gossip keeps only the name, so this falls back to a LAN
+ * pool's own datacenter, or to the name's suffix in a WAN pool.
+ */
 export function shownDatacenter(view: PoolView, id: MemberId): string {
   const tagged = memberDatacenter(view, id);
   if (tagged !== "" || addressOf(view, id) !== "") return tagged;
@@ -33,7 +36,7 @@ export function shownDatacenter(view: PoolView, id: MemberId): string {
   return hasRaft(view.info.kind) ? suffix : "";
 }
 
-/** A server that has lost its tags is known by the finding that misses it. */
+/** Whether the member is a server. A member that has lost its tags counts if a finding names it as a missing server. */
 export function isServer(view: PoolView, id: MemberId): boolean {
   const role = roleOf(view, id);
   if (role !== "") return role === "server";
@@ -48,7 +51,7 @@ function isMissed({ findings }: PoolView, id: MemberId): boolean {
 export interface MemberGroup {
   readonly view: PoolView;
   readonly ids: readonly MemberId[];
-  /** State codes by member, if they aren't the view's. */
+  /** State codes by member id, to use instead of the view's. */
   readonly states?: Uint8Array;
 }
 
@@ -58,14 +61,14 @@ export function datacenterLine(group: MemberGroup): string {
   return [counts, leader, spare].filter((text) => text !== "").join(" · ");
 }
 
-/** The parts of that line, for the sidebar, which has no room for it in one row. What isn't known is "". */
+/** The parts of `datacenterLine`, for the sidebar, where they don't fit in one row. Unknown parts are "". */
 export function datacenterTexts(group: MemberGroup): Record<"counts" | "leader" | "spare", string> {
   const { view, ids, states = view.columns.state } = group;
   const servers = ids.filter((id) => isServer(view, id));
   if (servers.length === 0) return { counts: headCount(group, "member").join(", "), leader: "", spare: "" };
   const clients = ids.filter((id) => !isServer(view, id));
   const seen = servers.filter((id) => takesPart(stateOf(states[id]))).length;
-  // A summary counts only voters. One with more of them is of more than this side, or out of date.
+  // A summary counts only voters. If it has more running than we see, it goes beyond this side or is out of date.
   const name = shownDatacenter(view, servers[0] ?? 0);
   const summary = view.servers?.find((each) => each.cluster === name && each.running <= seen);
   const { running = seen, size = sizeOf({ ...group, ids: servers }), leader, mayFail } = summary ?? {};

@@ -14,8 +14,8 @@ function serversOf(view: PoolView): MemberRow[] {
 }
 
 /**
- * The same for a server in its LAN pool and in the WAN pool, where its name ends with its datacenter. Its two
- * addresses may differ, so the node id comes first.
+ * A key that identifies a server in both its LAN pool and the WAN pool, where its name ends with its datacenter.
+ * Prefers the node id to the IP, which may differ between the two pools.
  */
 function serverKey({ name, datacenter, tags, ip }: MemberRow): string {
   const wanName = name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;
@@ -38,12 +38,12 @@ export function wanAddressesOf(view: PoolView): Address[] {
   );
 }
 
-/** Each pool that is read takes a thread and a guest's traffic. */
+/** Limited because each observed pool costs a thread and a guest's traffic. */
 const DATACENTERS_MAX = 20;
 
 /**
- * By datacenter, other than that of `lan`, where its servers probably listen for their LAN pool. The WAN pool
- * doesn't say, so the two ports are taken to be as far apart as in `lan`, or as Consul's defaults.
+ * Guesses the servers' LAN gossip addresses for each datacenter except that of `lan`. The WAN pool doesn't list them,
+ * so this assumes the same offset between LAN and WAN ports as in `lan`, or else Consul's default offset.
  */
 export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<string, Address[]> {
   const own = lan?.info.poolType === "lan" ? lan : undefined;

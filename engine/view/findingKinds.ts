@@ -24,7 +24,7 @@ const SYMPTOMS = {
 const SEPARATION = {
   kinds: ["split", "cutOff", "networkDown", "notJoined", "viewsDiffer", "missingKey", "wanUnreachable"],
 } as const;
-/** What the pool makes of a wrong name or address. */
+/** The symptoms of a wrong name or address. */
 const UNREACHABLE = {
   kinds: ["unreachableAddress", "flapping", "crashLoop"],
   atLeast: "likely",
@@ -39,9 +39,9 @@ const RAFT_AT_RISK = [
 ] as const;
 
 const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
-/** In a pool that is split, the failed members run. */
+/** The symptoms of a split pool, in which members that are listed as failed are still running. */
 const SPLIT = { kinds: ["quorumLost", "serversDown", "networkDown"], atLeast: "likely" } as const;
-/** A server's old data is safe only while Raft counts on it. */
+/** Restarting a server with its old data is safe only while it is still a Raft peer. */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
   { missing: "removed", step: "addEmptyServers" },
@@ -388,7 +388,7 @@ export const KINDS = {
 export type FindingKind = keyof typeof KINDS;
 type StepsOf<Row> = Row extends KindRow<string, infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
-/** Released: JSON output has these words, as `toPublicStep` maps them. */
+/** These names are public: they appear in JSON output, mapped by `toPublicStep`. */
 export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
 export type MergeKind = KindsWith<{ severity: "merge" }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
@@ -412,7 +412,7 @@ export function isAboutHealth<Found extends { readonly kind: string }>(
   return ROWS.get(finding.kind)?.isAboutHealth === true;
 }
 
-/** The kinds with which a whole datacenter or ring stops serving, once they are likely. */
+/** Kinds that mean a whole datacenter or ring has stopped serving, if the finding is at least likely. */
 const OUTAGES: readonly FindingKind[] = ["quorumLost", "noLeader", "wanUnreachable", "ringUnusable"];
 const SERVER_COUNTS: readonly FindingKind[] = ["quorumLost", "noLeader", "serversDown"];
 
@@ -420,7 +420,7 @@ export function isOutage({ kind }: { readonly kind: string }): boolean {
   return OUTAGES.some((each) => each === kind);
 }
 
-/** Whether it says how many servers of a datacenter run, and names those that don't. */
+/** Whether the finding counts a datacenter's running servers and names the missing ones. */
 export function countsServers({ kind }: { readonly kind: string }): boolean {
   return SERVER_COUNTS.some((each) => each === kind);
 }

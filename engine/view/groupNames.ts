@@ -1,11 +1,11 @@
 /** Names the sides of a merge or split as people do: by what their members' names have in common. */
 
-/** A word, with the number that belongs to it in `env1-web`, but not the one that counts hosts in `blue1`. */
+/** Matches a word in a name. Includes the number in `env1-web`, but not a trailing host number as in `blue1`. */
 const WORD = /(?<![a-z\d])[a-z]+(?:\d*[-_.]|(?=\d*$))/gi;
 
 type Names = readonly string[];
 
-/** Such as `prod-*` and `stage-*`, or `*prod*`. Undefined unless each group has a word that no other has there. */
+/** A pattern per group, such as `prod-*` or `*prod*`. Undefined unless each group has a unique prefix or word. */
 export function groupNames(groups: readonly Names[]): string[] | undefined {
   const patterns = groups.flatMap(
     (own) => patternOf(own, groups.filter((group) => group !== own).flat()) ?? [],

@@ -28,8 +28,8 @@ export interface Incident {
   readonly noticedMs: number;
   readonly contact: FirstContact | undefined;
   /**
-   * `merge` is undefined once it is over. Its kind may have changed since the peak, and with it the safe
-   * step.
+   * The latest state. `merge` is undefined once the merge is over. Its kind may have changed since the peak, and so may
+   * the safe next step.
    */
   readonly last: { readonly atMs: number; readonly alive: number; readonly merge: FindingRow | undefined };
 }

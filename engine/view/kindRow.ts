@@ -24,7 +24,7 @@ export interface Facts {
     | "split" //      several, whose servers may be of one cluster
     | "merged"
     | undefined;
-  /** `diagnose/health` found it. Some kinds also show in a log, which names no member to start. */
+  /** Set if `diagnose/health` made the finding. A log can show the same kind, but doesn't say which member to start. */
   readonly isOfMembers?: true;
   /** Where the trouble is, unless it is at the members that the finding names. */
   readonly scope?: "host" | "paths" | "network" | "datacenter";
@@ -38,7 +38,7 @@ export interface Facts {
     | undefined;
   /** Why the servers have no leader. */
   readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
-  /** A ring's page was held against the pods, which show whether an instance may be forgotten. */
+  /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. */
   readonly mayBe?:
@@ -60,7 +60,7 @@ export interface Facts {
 export interface KindRow<Kind extends string = string, Step extends string = string> {
   readonly title: Sentence;
   readonly severity: Severity;
-  /** The severity while it is only possible, if that differs. */
+  /** Overrides `severity` while the finding's certainty is `possible`. */
   readonly severityIfPossible?: Severity;
   /** Only for merges: the title of the runbook, and what helps a user to choose it. */
   readonly runbook?: { readonly title: Sentence; readonly detail: Sentence };
@@ -68,18 +68,18 @@ export interface KindRow<Kind extends string = string, Step extends string = str
   readonly forbidsCut?: true;
   /** `diagnose/health` finds it. */
   readonly isAboutHealth?: true;
-  /** If it is `atLeast` that certain, it hides findings of these kinds that are `atMost` that certain. */
+  /** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
   readonly supersedes?: readonly {
     readonly kinds: readonly Kind[];
     readonly atLeast?: Certainty;
     readonly atMost?: Certainty;
   }[];
-  /** A layer that a log shows to fail. Layers don't supersede each other: the lowest comes first. */
+  /** A failing layer, such as DNS or TLS, seen in a log. Layers don't supersede each other: the lowest comes first. */
   readonly isLayer?: true;
   /** Every kind that isn't a layer supersedes it. */
   readonly isLastResort?: true;
-  /** The first of these whose facts all hold gives the step. */
+  /** The first entry whose facts all match decides the step. */
   readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
-  /** The step otherwise. */
+  /** The step if no entry of `when` matches. */
   readonly step: Step;
 }

@@ -14,7 +14,7 @@ import type { MemberState } from "./view.ts";
 
 type Listed = MemberState | undefined;
 
-/** The others gossip with it, and it means to stay. */
+/** Whether the member still gets gossip and isn't leaving. */
 export function isActive(state: Listed): boolean {
   return state === "alive" || state === "suspect";
 }
@@ -28,7 +28,7 @@ export function isInPool(state: Listed): boolean {
   return takesPart(state) || state === "failed";
 }
 
-/** It doesn't answer, and hasn't said that it would stop. */
+/** Whether the member stopped answering without announcing a leave. */
 export function isDown(state: Listed): boolean {
   return state === "suspect" || state === "failed";
 }

@@ -66,20 +66,20 @@ export type ApiAccess =
 /** A pool in Kubernetes, which is read through the user's `kubectl`. */
 export interface KubeAccess {
   readonly kind: "kubernetes";
-  /** Of the kubeconfig; "" for the one that is current when observing begins. */
+  /** The kubeconfig context; "" for the context that is current when observing begins. */
   readonly context: string;
   /** `NAMESPACE[/SELECTOR]`. */
   readonly target: string;
   /** Consul's ACL token. No other product gets it. */
   readonly token?: Uint8Array;
-  /** That of a `KubeLogin` which the caller keeps open; if absent, the thread logs in itself. */
+  /** The socket of a `KubeLogin` that the caller keeps open; if absent, the thread logs in itself. */
   readonly socket?: string | undefined;
 }
 
 /** What a guest knew of a pool when it last observed it. */
 export interface PoolMemory {
   readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
-  /** During a merge: where each member came from, by name and address. It counts until then, ms since 1970. */
+  /** During a merge: where each member came from, by name and address. Expires at `untilMs`, ms since 1970. */
   readonly sides?: { readonly untilMs: number; readonly origins: readonly (readonly [string, Origin])[] };
 }
 
@@ -139,10 +139,7 @@ export interface PreflightReport {
   /** `ip:port` that answered. */
   readonly answeredBy: string;
   readonly members: number;
-  /**
-   * Datacenters named in the answer, with their number of members; the one of the answering member comes
-   * first.
-   */
+  /** The datacenters in the answer, with their member counts. The answering member's datacenter comes first. */
   readonly datacenters: readonly { readonly name: string; readonly members: number }[];
   /** Guessed from the answer; the user's choice wins. */
   readonly kind: PoolKind;
@@ -172,7 +169,7 @@ export type WorkerCommand =
   | { readonly kind: "planJoin"; readonly request: AttachRequest; readonly name: string }
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
-  /** For a guest: all that APIs of its cluster report of Raft now. */
+  /** Gives a guest the current Raft reports from all APIs of its cluster. */
   | { readonly kind: "raft"; readonly raft: readonly ReportedRaft[] }
   /** Asks for a snapshot again, after a gap. */
   | { readonly kind: "snapshot" }

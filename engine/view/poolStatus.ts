@@ -37,7 +37,7 @@ export interface PoolStatus {
   readonly sameAs?: readonly Pick<PoolStatus, "id" | "name" | "address">[];
   /** It is no longer asked, or a problem keeps the observer from asking. */
   readonly isFailing?: boolean;
-  /** Unless this pool stands for its cluster, the id of the one that does. */
+  /** The id of the cluster's main pool; undefined if this is the main pool. */
   readonly partOf?: string | undefined;
   /** IP ranges whose members are listed, but not contacted. */
   readonly leftOut?: readonly string[];
@@ -48,7 +48,7 @@ export interface PoolStatus {
   /** Undefined if it is not known. */
   readonly isEncrypted: boolean | undefined;
   readonly outcome: Outcome;
-  /** The first of each kind, the most urgent first. */
+  /** The first reason of each kind, ordered by urgency. */
   readonly reasons: readonly BriefReason[];
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
@@ -92,7 +92,7 @@ export type PoolTitle = Pick<
 /** The most names that a row or the status bar has room for. */
 export const NAMED_MAX = 2;
 
-/** One click confirms at most so many IP ranges, because its label has to name them all. */
+/** The most IP ranges that one click can confirm, because the label has to name them all. */
 export const RANGES_NAMED_MAX = 3;
 
 /** `cluster` is undefined before the first answer. */
@@ -174,7 +174,7 @@ function labelOf(
   }
 }
 
-/** Without a certainty, the merge is over. */
+/** A label such as `likely merged with dc2`. An undefined `certainty` means that the merge is over. */
 export function mergeLabel(certainty: FindingRow["certainty"] | undefined, others = ""): string {
   const labels = { certain: t`merged`, likely: t`likely merged`, possible: t`possibly merged` };
   const label = certainty === undefined ? t`was merged` : labels[certainty];
@@ -214,7 +214,7 @@ export function mergedSides({ edges }: PoolView): string[] {
   return [...new Set(ends.filter((name) => name !== ""))];
 }
 
-/** `merged with dc2 · web-1 failed`; "" if the pool is well. What comes after silence is out of date. */
+/** `merged with dc2 · web-1 failed`; "" if the pool is well. Omits reasons after `silent`, which are out of date. */
 export function statusText({ reasons }: PoolStatus): string {
   const silence = reasons.findIndex(({ kind }) => kind === "silent");
   const current = silence < 0 ? reasons : reasons.slice(0, silence + 1);
@@ -227,14 +227,14 @@ export function worstText({ reasons }: PoolStatus): string {
   return shown.map(({ label }) => label).join(" · ");
 }
 
-/** When all members are down, one of them says enough. */
+/** The view's problems, keeping only one of those that say a member is down. */
 export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
   const keyOf = (problem: PoolProblem) =>
     ["noListener", "unreachable", "timeout"].includes(problem.kind) ? "down" : problem;
   return [...new Map(view?.problems.map((each) => [keyOf(each), each])).values()];
 }
 
-/** Whether it is worth a look even while the user is at another pool. */
+/** Whether the pool needs attention even while the user is looking at another one. */
 export function isUrgent(status: PoolStatus): boolean {
   return status.outcome === "merged" || hasOutage(status) || hasReason(status, "silent", "unheard");
 }
@@ -266,7 +266,7 @@ export function withoutMeant(view: PoolView, ids: readonly string[]): Pick<PoolV
   return { findings, edges: view.edges.filter((edge) => !edges.has(edge)) };
 }
 
-/** The view without the doubts that end once the user says that all members are meant to share the pool. */
+/** The view without its census question and dismissible merges, for when the user says that it is all one pool. */
 export function asOnePool(view: PoolView): PoolView {
   const { by = [], groups = [] } = view.census ?? {};
   return {

@@ -1,4 +1,4 @@
-/** The facts that the view of a live or recorded pool gives for its verdict. */
+/** Derives the verdict on a live or recorded pool from its view. */
 import { listed, msg } from "../base/message.ts";
 import { productOfRole } from "../base/products.ts";
 import { isGone } from "./memberStates.ts";
@@ -23,7 +23,7 @@ import {
 
 export type PoolVerdict = Verdict<FindingRow>;
 
-/** What a view doesn't know about itself. */
+/** Inputs to the verdict that aren't part of the view. */
 export interface Circumstances {
   /** By default the time of the view. */
   readonly nowMs?: number;
@@ -112,7 +112,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
   const { alive, suspect, failed } = countStates(view);
   if (alive + suspect + failed === 0) yield { kind: "gap", sentence: msg`No member is alive.` };
   const { stateSinceMs } = view.columns;
-  // A server that stays away becomes a finding, which takes a little longer than that in a large pool.
+  // A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool.
   const justLeftAtMs = nowMs - SETTLED_MS - Math.max(SILENT_AFTER_MS, view.count);
   const left = namesIn(
     view,
@@ -154,7 +154,7 @@ function namesIn(
     .map((id) => memberName(view, id));
 }
 
-/** Whether members may be missing: ACLs filtered every list, it was cut short, or pods are in none. */
+/** Whether members may be missing: ACLs filtered every list, a list was truncated, or some pods are in no list. */
 export function isIncomplete({ reporters, problems }: Pick<PoolView, "reporters" | "problems">): boolean {
   if (problems.some(({ kind }) => kind === "unlistedPods" || kind === "tooLarge")) return true;
   return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
@@ -186,7 +186,7 @@ export function lastAnswerMs(view: PoolView): number {
   return Math.max(0, ...answers) || view.atMs;
 }
 
-/** Whether the last answer is overdue. With a long interval between reads, that may be as the user wants it. */
+/** Whether the last answer is overdue. This can be normal if the user chose a long interval between reads. */
 export function isOld(view: PoolView, nowMs: number): boolean {
   return isPolled(view) && nowMs - lastAnswerMs(view) >= OLD_AFTER_MS;
 }

@@ -1,6 +1,6 @@
 /**
- * The names that JSON output, metrics, settings and stored files use where the code uses others. They are
- * released and never change. Whatever writes or reads such data translates with the functions here.
+ * Maps names in the code to the public names in JSON output, metrics, settings and stored files. Public names are
+ * released and never change. All code that reads or writes such data must translate with these functions.
  */
 import type { Message } from "../base/message.ts";
 import { hasReason, type Outcome, type Verdict } from "./verdict.ts";

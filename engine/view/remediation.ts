@@ -311,7 +311,8 @@ export function isIsolationNext(view: PoolView, finding: FindingRow): boolean {
 }
 
 /**
- * Whether a finding has a button for firewall rules at all. Labels separate rings. A test cluster has no Raft to read.
+ * Whether a finding gets a button for firewall rules. Rings never do, because labels separate them. Test clusters don't
+ * need `mayCut`, because they have no Raft to read.
  */
 export function offersRules(view: PoolView, finding: FindingRow | undefined): boolean {
   if (isRingView(view) || view.findings.some(forbidsCut)) return false;
@@ -351,7 +352,7 @@ export function mergeStart(
   return undefined;
 }
 
-/** Without the lists from before this member went down. In a large pool, minutes pass until each is read again. */
+/** The view without lists that were read before the member went down. A large pool takes minutes to refresh them. */
 export function withListsSince(view: PoolView, id: MemberId): PoolView {
   const sinceMs = isGone(stateOf(view.columns.state[id])) ? (view.columns.stateSinceMs[id] ?? 0) : 0;
   return { ...view, reporters: view.reporters.filter(({ answeredAtMs }) => answeredAtMs >= sinceMs) };
@@ -380,12 +381,12 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
   return risk === "" ? "" : textOf(joinMessages([risk, copyNotice(view), t`Follow the runbook.`]));
 }
 
-/** Why no server may be force-left beside these findings, live or pasted; "" if one may. */
+/** Why these findings (live or pasted) make it unsafe to force-leave a server; "" if they don't. */
 export function serverLeaveRisk(findings: readonly Pick<FindingRow, "kind">[]): string {
   return findings.some(forbidsCut) ? t`Force-leaving a server now can cost the quorum.` : "";
 }
 
-/** The first advice in short, for where a command has no room; "" unless the servers may share Raft. */
+/** Short advice to copy Raft's folder, for places too small for the command; "" unless the servers may share Raft. */
 export function copyNotice({ findings }: PoolView): string {
   return findings.some(({ kind }) => kind === "raft")
     ? t`Copy Raft's folder on every server, now: minutes count. The overview has the command.`

@@ -80,7 +80,7 @@ export function ringRoles(bits: number): string {
   return [...new Set(ringsIn(bits).map(({ role }) => role))].join();
 }
 
-/** The product that alone has one of these rings; "" if there is none, or several. */
+/** The product that these rings identify; "" if none is unique to a product, or if they point to several. */
 export function systemOfRings(bits: number, name = ""): string {
   const [system = "", ...others] = new Set(ringsIn(bits).flatMap((ring) => ring.system ?? []));
   if (others.length > 0) return "";
@@ -114,10 +114,7 @@ export function isRingView({ info, columns }: Pick<PoolView, "info" | "columns">
   return info.kind === "ring" || columns.rings.some((bits) => bits !== 0);
 }
 
-/**
- * A member's name without the random suffix that it gets at each start. By default, this is its id in the
- * rings.
- */
+/** A member's name without the random suffix that it gets at each start. This is its default id in the rings. */
 export function hostOf(name: string): string {
   return name.replace(/-[0-9a-f]{8}$/, "");
 }

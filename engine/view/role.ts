@@ -51,7 +51,7 @@ export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   return listed.some(({ voter }) => voter) ? "voter" : "nonvoter";
 }
 
-/** Whether it is the last leader heard of by gossip. Once Raft is read, only Raft says who leads. */
+/** Whether gossip last announced this member as the leader. Always false once Raft has been read. */
 export function isLastElected(view: PoolView, id: MemberId): boolean {
   return (
     view.lastElected === id &&

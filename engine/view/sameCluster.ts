@@ -22,8 +22,8 @@ export function listsAgentOf(view: PoolView, api: PoolView): boolean {
 }
 
 /**
- * An agent that still answers after the pool has lost it may be of another cluster, from which the pool was
- * separated. An agent without a node id proves it only if both views were asked of that very agent.
+ * Whether `api` belongs to the view's cluster. False if its agent still answers after the pool lost it: it may be in a
+ * cluster that was separated from this pool. An agent without a node id counts only if both views were read from it.
  */
 export function isApiOf(view: PoolView, api: PoolView): boolean {
   const agent = agentIn(view, api);
@@ -32,7 +32,7 @@ export function isApiOf(view: PoolView, api: PoolView): boolean {
   return isActive(agent.state) || (api.reporters[0]?.answeredAtMs ?? 0) <= agent.stateSinceMs;
 }
 
-/** What agents that run in this pool have said of Raft in their last answers. */
+/** The Raft reports from the latest answers of the APIs whose agents are active in this pool. */
 export function raftFor(view: PoolView, apis: readonly PoolView[]): ReportedRaft[] {
   return apis.flatMap((api) => {
     const agent = agentIn(view, api);

@@ -22,7 +22,7 @@ export interface RaftAnswer {
   readonly leader?: string | undefined;
   /** The member that has just given this answer, or "" if that is unknown. Absent in pasted text. */
   readonly member?: string;
-  /** Only in a log: the server's own `ip:port` and the peer that should stand for it, but doesn't fit. */
+  /** Only from a log: the server's own `ip:port`, and its entry in `peers`, which is missing or doesn't match. */
   readonly misfit?: { readonly address: string; readonly entry: RaftPeer | undefined };
   /** Only the addresses of the peers were read. Their IDs, names and votes come from the members' tags. */
   readonly hasOnlyAddresses?: boolean;
@@ -40,11 +40,11 @@ export interface ServerSummary {
   readonly running: number;
   /** The leader's name, or "" if no server that answered knows one. Undefined if no server has said. */
   readonly leader: string | undefined;
-  /** `leader` is "", but the servers that didn't answer are enough to have one. */
+  /** `leader` is "", but enough servers didn't answer that they could have elected a leader among themselves. */
   readonly mayHaveLeader?: boolean;
   /** How many more servers may fail. Undefined without a leader, or if the voters weren't read. */
   readonly mayFail: number | undefined;
-  /** Whether it is known of each running server if it follows the leader. */
+  /** True if we know for every running server whether it follows the leader. */
   readonly areFollowersRead: boolean;
 }
 

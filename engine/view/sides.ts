@@ -14,7 +14,10 @@ export interface ShownSide {
   readonly states?: Uint8Array;
 }
 
-/** Empty if the datacenter is one. They may have members of other datacenters too. `meant`: the answered questions. */
+/**
+ * The sides that a datacenter is divided into; empty if it is undivided. Sides may include members of other
+ * datacenters. `meant` has the ids of the questions that the user has answered.
+ */
 export function sidesIn(view: PoolView, datacenter: string, meant: readonly string[]): ShownSide[] {
   const question = view.census?.question;
   const ofMerge = proposedSides(view);
@@ -33,7 +36,7 @@ function proposedSides({ census, reporters }: PoolView): ShownSide[] | undefined
     .sort((a, b) => Number(b.ids.includes(asked)) - Number(a.ids.includes(asked)));
 }
 
-/** For a view without proposed sides, such as a recorded one. */
+/** The two ends of an edge as sides, for a view without proposed sides, such as a recorded one. */
 function endsOf(view: PoolView, { members, to }: EdgeRow): ShownSide[] {
   const came = new Set(members);
   const isPlaced = (id: MemberId): boolean =>
@@ -54,7 +57,7 @@ function censusGroups({ census }: PoolView): ShownSide[] {
   );
 }
 
-/** The labels of the census groups that have the sides' members, or else what their names have in common; or none. */
+/** Titles for the sides: their census groups' labels, or else patterns of their members' names. May be empty. */
 function titlesOf(view: PoolView, sides: readonly (readonly MemberId[])[]): readonly string[] {
   const groups = censusGroups(view).map(({ title, ids }) => ({ title, ids: new Set(ids) }));
   const titles = new Set(

@@ -32,5 +32,5 @@ export function timingsOf({ kind, poolType }: Pick<PoolInfo, "kind" | "poolType"
   return { profile, probeTimeoutMs, suspicionMs: { shortest, longest: LONGEST * shortest } };
 }
 
-/** A member that restarts is back within this time, ms, and an election is over. */
+/** Enough time for a member to restart or for an election to finish, ms. */
 export const SETTLED_MS = 20_000;

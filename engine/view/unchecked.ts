@@ -1,4 +1,4 @@
-/** What a source can't see by its nature. Every answer says so, but it rules out no all-clear about the rest. */
+/** What a source inherently can't see. Every verdict lists these parts, but they don't prevent an all-clear. */
 import { listed, msg, term, type Message } from "../base/message.ts";
 import {
   hasForceLeave,

@@ -17,7 +17,7 @@ export type Outcome = (typeof OUTCOMES)[number];
 /** What keeps a cluster from being well, the most urgent first. The first that applies gives the outcome. */
 const OUTCOME_OF = {
   merge: "merged",
-  /** Nobody answers any more, so all that follows is out of date. */
+  /** No member answers any more, so all reasons below are out of date. */
   silent: "unknown",
   /** Members that run report each other as failed. */
   split: "trouble",
@@ -39,9 +39,9 @@ const OUTCOME_OF = {
   incomplete: "unknown",
   /** Anything else that wasn't read, asked or explained. */
   gap: "unknown",
-  /** The servers have no leader, but not yet for longer than an election takes. */
+  /** The servers have no leader, but an election may still be under way. */
   election: "unknown",
-  /** It may be restarting. Autopilot also marks a server that crashed as left. */
+  /** A server has just left and may be restarting. Autopilot also marks a crashed server as left. */
   serverLeft: "unknown",
   /** Members that failed and came back. It takes several rounds to call that flapping. */
   returned: "unknown",
@@ -69,12 +69,12 @@ export interface VerdictFacts<Found> {
   readonly isOver?: (merge: Found) => boolean;
   readonly failed: readonly string[];
   readonly suspect?: readonly string[];
-  /** Whether some groups are meant to be one pool. A merge has answered that. */
+  /** Open questions on whether some groups are meant to be one pool. Ignored if a merge was found. */
   readonly questions?: readonly Message[];
   readonly seen?: Seen;
   /** What only this source knows, above all what it couldn't see. */
   readonly reasons: readonly Reason<never>[];
-  /** What the source has shown, if it has no findings and no other reasons. */
+  /** The all-clear message. It becomes `established` if there are no findings and no other reasons. */
   readonly shown: Message;
 }
 
@@ -124,7 +124,7 @@ function weigh<Found extends Finding>(finding: Found, isOver: (merge: Found) => 
   return severity === "trouble" && finding.certainty !== "possible" ? "problem" : "doubt";
 }
 
-/** No reason if there are no names. */
+/** A list with one reason about these members; empty if `names` is empty. */
 export function aboutMembers(kind: ReasonKind, names: readonly string[], sentence: Message): Reason<never>[] {
   return names.length === 0 ? [] : [{ kind, names, sentence }];
 }

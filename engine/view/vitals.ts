@@ -65,10 +65,7 @@ export function rttBucketEnd(bucket: number): number {
   return FIRST_MS * FACTOR ** bucket;
 }
 
-/**
- * What happened between two samples of one source. `stepBetween` returns undefined if the source started
- * anew.
- */
+/** The change between two samples of one source. `stepBetween` returns undefined if the source restarted. */
 export interface VitalsStep {
   readonly atMs: number;
   readonly seconds: number;

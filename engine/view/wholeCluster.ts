@@ -41,21 +41,21 @@ interface Source {
   readonly finding: FindingRow;
 }
 
-/** Who knows best how a member is doing; the lowest wins. */
+/** Ranks pools by how reliably they know a member's state; the lowest rank wins. */
 const RANKS = { ownLan: 0, wan: 1, otherLan: 2, silent: 3 } as const;
 
 export class WholeCluster {
   readonly own: PoolView;
   /** The first is `own`. */
   readonly pools: readonly JudgedPool[];
-  /** The first pool's members keep their ids. Those of the others follow, so their ids change. */
+  /** The combined member list. Members of `own` keep their ids; members of other pools are appended with new ids. */
   readonly view: PoolView;
   readonly verdict: ClusterVerdict;
   /** The servers that are alive in their LAN pool, but not in the WAN pool. */
   readonly offWan: readonly MemberId[];
-  /** Where each row is listed, unless only `own` has it. The first place decides. */
+  /** Each row's places in the pools; the first decides its state. No entry for rows that only `own` lists. */
   private readonly places = new Map<MemberId, Place[]>();
-  /** By the id of another pool, the row that stands for each of its members. */
+  /** For each other pool, by pool id: maps its member ids to rows of the combined list. */
   private readonly rows = new Map<string, readonly (MemberId | undefined)[]>();
   private readonly sources = new Map<FindingRow, Source>();
 
@@ -84,7 +84,7 @@ export class WholeCluster {
     return all.filter(({ view }) => view.info.poolType !== place.view.info.poolType);
   }
 
-  /** The states of the one list, by the ids of this pool. */
+  /** The state codes of the combined list, indexed by the member ids of `view`. */
   statesIn(view: PoolView): Uint8Array {
     const { state } = this.view.columns;
     if (view === this.own) return state;
@@ -95,7 +95,7 @@ export class WholeCluster {
     return this.sources.get(finding) ?? { view: this.own, finding };
   }
 
-  /** The events of each member, from the pool that decides it. `logs`: by pool id. */
+  /** Combines the logs, taking each member's events from the pool that decides its state. `logs` is by pool id. */
   log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
     if (this.pools.length === 1) return own;
     const decided = [...this.places].filter(([, [place]]) => place?.view !== this.own);
@@ -157,7 +157,7 @@ export class WholeCluster {
     return withKnownNames(this.withoutOutdated(whole), own);
   }
 
-  /** Returns whether this place decides from now on. While the pools agree, a row stays with the first. */
+  /** Adds a place to a row, and returns whether it now decides the state. If the pools agree, the first still does. */
   private addPlace(row: MemberId, place: Place): boolean {
     const known = this.placeOf(row);
     const all = this.places.get(row) ?? [known];
@@ -210,7 +210,7 @@ export class WholeCluster {
     return [...this.sources.keys()];
   }
 
-  /** Only the pool that knows members best counts their servers, or says why they are down. */
+  /** Whether to drop a health finding. Only the best-ranked pool may count servers, or say why members are down. */
   private isOverruled({ view, finding }: Source): boolean {
     const isKnownBetter = (id: MemberId): boolean =>
       (this.places.get(this.rowOf({ view, id }) ?? -1) ?? []).some(
@@ -220,7 +220,7 @@ export class WholeCluster {
       );
     if (!isAboutHealth(finding)) return false;
     if (finding.members.length === 0) return this.isOutdated(view);
-    // The WAN pool gives up the servers of a lost datacenter one by one.
+    // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
     const lost = view.findings.flatMap(({ kind, certainty, members }) =>
       kind === "wanUnreachable" && certainty !== "possible" ? members : [],
     );
@@ -252,7 +252,7 @@ function judged({ view, ...circumstances }: ObservedPool): JudgedPool {
   };
 }
 
-/** Most pools haven't changed when one has. */
+/** The members that aren't reaped. Memoized, because an update to one pool usually leaves the others unchanged. */
 const listedIn = memoize((view: PoolView) =>
   [...Array(view.count).keys()]
     .filter((id) => stateOf(view.columns.state[id]) !== "reaped")
@@ -266,7 +266,7 @@ function fullNameOf(view: PoolView, id: MemberId): string {
   return datacenter === "" || name.endsWith(`.${datacenter}`) ? name : `${name}.${datacenter}`;
 }
 
-/** Of two namesakes. A server may have another address in the WAN pool, so the node id comes first. */
+/** Whether two members with one name may be the same agent. Prefers node ids: a server's WAN address may differ. */
 function mayBeSame(a: Place, b: Place): boolean {
   const [idA, idB] = [a, b].map(({ view, id }) => tagRecord(view, id)["id"]);
   if (idA !== undefined && idB !== undefined) return idA === idB;
@@ -293,7 +293,7 @@ function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], coun
     other.columns,
     Uint32Array.from(copies, ({ id }) => id),
   );
-  // A name is looked up by its first string, so these come before those of `other`.
+  // Name lookups use the first matching string, so these texts must precede `other.strings`.
   const texts = copies.flatMap(({ id, name }) => [name, shownDatacenter(other, id)]);
   const moved = (string: number): number => view.strings.length + texts.length + string;
   for (const column of textColumns(columns)) column.set(column.map(moved));
@@ -317,7 +317,7 @@ const knownNames = new WeakMap<
   { readonly added: string; readonly name: MemberColumns["name"] }
 >();
 
-/** The order of names is cached by their column, so the column stays the same object while its content does. */
+/** Reuses the previous name column if its content is unchanged, because the sort order is cached per column object. */
 function withKnownNames(view: PoolView, own: PoolView): PoolView {
   const { name } = view.columns;
   const added = [...name.subarray(own.count, view.count)].map((id) => `${id} ${view.strings[id]}`).join("\n");

@@ -292,7 +292,7 @@ export class LintService implements LintQuestions {
     });
   }
 
-  /** Sends only files whose findings changed, or the document version that they are for. */
+  /** Sends only the files whose findings or document version changed. */
   private sendFindings(findings: readonly LintFinding[]): void {
     const found = new Map(byPath(findings));
     const before = this.shown;
@@ -307,7 +307,7 @@ export class LintService implements LintQuestions {
     if (files.length > 0) this.reply({ kind: "findings", files });
   }
 
-  /** Fixes are proven on request, so that an edit doesn't pay for them. */
+  /** Returns a file's verified fixes. Verification runs only on request, so that it doesn't slow down edits. */
   private proveFixes(name: string, wanted: readonly FindingKey[] | undefined): readonly FixedFinding[] {
     const { all, fresh } = this.filtered();
     const here = fresh.filter((finding) => finding.path === name);

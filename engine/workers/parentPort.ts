@@ -14,11 +14,11 @@ interface Listener<Command> {
   readonly onCommand: (command: Command) => void;
   /** The functions that the parent calls through `Thread.ask`. */
   readonly questions: object;
-  /** Reports the error of such a function. The parent's call gets `undefined`. */
+  /** Called if one of the `questions` throws. The parent's call gets `undefined`. */
   readonly onFailure?: (error: unknown) => void;
 }
 
-/** A command has a `kind`; what birpc posts has none. */
+/** Routes the parent's messages: those with a `kind` are commands, and the rest are birpc calls. */
 export function listen<Command extends { readonly kind: string }>(
   port: MessagePort,
   { onCommand, questions, onFailure }: Listener<Command>,

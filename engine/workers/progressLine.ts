@@ -12,7 +12,7 @@ export interface ProgressSetup {
   readonly label: string;
 }
 
-/** How long to wait for a terminal that doesn't take the line that is being drawn. */
+/** How long `end` waits for a draw in progress, in case the terminal is blocked. */
 const DRAWING_MS_MAX = 200;
 
 export class ProgressLine {
@@ -21,9 +21,9 @@ export class ProgressLine {
 
   constructor(program: URL, label: string, columns: number) {
     const workerData: ProgressSetup = { state: this.state, columns, label };
-    // Without `stdout` and `stderr` of its own, the thread would be piped into the command's.
+    // Without the `stdout` and `stderr` options, Node would pipe the thread's output into the command's.
     this.worker = new Worker(program, { workerData, stdout: true, stderr: true });
-    // A command works without its progress line.
+    // Ignore errors: the command works without its progress line.
     this.worker.on("error", () => undefined).unref();
   }
 

@@ -28,7 +28,7 @@ import { inOneBuffer } from "./oneBuffer.ts";
 /** What to show when a panel is opened: a page, or a selected member. */
 export interface DashboardTarget extends Omit<PageTarget, "page"> {
   readonly member?: number;
-  /** The pool that `member` is an id of, if it is another one of the cluster. */
+  /** The pool that the id `member` refers to, if that is another pool of the cluster. */
   readonly of?: string;
   /** A page's name, of this release or an earlier one. */
   readonly page?: string;
@@ -41,7 +41,7 @@ export class DashboardPanel {
   /** `loading` until the page has asked for its first snapshot: anything pushed earlier would be lost. */
   private state: "loading" | "ready" | "closed" = "loading";
   private target: DashboardTarget = {};
-  /** Of the last check. The page forgets it while it is hidden. */
+  /** The result of the last check. Kept here because the page loses its state while hidden. */
   private result: CheckResult | undefined;
   private sentRemediation = "";
   private sentPools = "";
@@ -155,7 +155,7 @@ export class DashboardPanel {
     this.recording?.send(command);
   }
 
-  /** A live pool's page stays at that moment until `goLive`, but still gets new events. */
+  /** Shows the moment `atMs`. A live pool's page stays there until `goLive`, but still gets new events. */
   moveTo(atMs: number): void {
     if (this.recording !== undefined) return this.controlRecording({ kind: "moveTo", atMs });
     this.pastMs = atMs;
@@ -193,7 +193,7 @@ export class DashboardPanel {
     this.push({ kind: "pools", pools });
   }
 
-  /** A new feed sends them all again. */
+  /** Sends the changed views of the cluster's other pools. Pass a new feed to resend all of them. */
   private sendRelated(feed: FederationFeed): void {
     this.federation = feed;
     const related = relatedPools(this.services, this.poolId);

@@ -11,10 +11,7 @@ import { onSettingsChange } from "../settings.ts";
 import type { DashboardPanel, DashboardTarget } from "./dashboardPanel.ts";
 
 export class Dashboards implements vscode.Disposable {
-  /**
-   * A pool may have two: VS Code restores an old tab only when it is looked at, and by then another may be
-   * open.
-   */
+  /** A pool may have two panels: VS Code restores an old tab only when it is shown, and by then another may be open. */
   private readonly panels = new Set<DashboardPanel>();
   private readonly listening: vscode.Disposable;
 

@@ -5,7 +5,7 @@ import type { Push } from "../../webview/protocol.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 
-/** Whole views are sent, so a large pool's is sent more rarely: after this time, ms. */
+/** The minimum time between two updates of a pool, ms. Longer for large pools, because the whole view is sent. */
 function pauseMs({ count }: PoolView): number {
   return Math.max(1_000, count / 2);
 }
@@ -14,7 +14,7 @@ export class FederationFeed {
   private sent = new Map<string, { readonly view: PoolView; readonly atMs: number }>();
   private readonly lastEvents = new Map<string, unknown>();
 
-  /** What the page lacks of these pools, and of their events; undefined if nothing. */
+  /** The next push, with the views and events that the page doesn't have yet; undefined if nothing is due. */
   next(
     views: readonly PoolView[],
     nowMs: number,

@@ -24,7 +24,7 @@ import type { Remediations } from "../unmix/remediations.ts";
 export interface PanelPort {
   readonly poolId: string;
   readonly session: PoolSession | undefined;
-  /** The API that adds to the pool, or else `session`. */
+  /** The API session that supplements this pool, or else `session`. */
   readonly apiSession: PoolSession | undefined;
   sendFirstSnapshot(): void;
   agentMetrics(): Promise<AgentMetricsAnswer>;
@@ -109,9 +109,7 @@ const READ_ONLY: ReadonlySet<string> = new Set<RequestName>([
   "play",
 ]);
 
-/**
- * The same handlers, but requests that act on a pool are refused: a recording is past, and may be redacted.
- */
+/** The same handlers, but refusing requests that act on a pool: a recording's data is old and may be redacted. */
 export function readOnlyHandlers(handlers: Handlers): Handlers {
   const refuse = (): Promise<never> =>
     Promise.reject(

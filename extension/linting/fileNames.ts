@@ -8,11 +8,11 @@ const VARIABLES = /(?:^|\/)(?:group|host)_vars\//;
 const ENDING = endsIn(LINTED_ENDINGS);
 const BEGINNING = new RegExp(`^(?:${LINTED_BEGINNINGS.join("|")})`, "i");
 
-/** Which files are worth a message to the linter's thread, by name; the thread then reads the text. */
+/** Whether to send a file to the linter's thread, judging by its name alone. The thread then reads the text. */
 export function isLintedName(path: string): boolean {
   const folders = path.split("/");
   const name = folders.pop() ?? "";
-  // Scripts, inventories and Ansible's variables often have no ending, or a host's name as their own.
+  // Scripts, inventories and Ansible variable files often have no extension, or are named after a host.
   const mayBeRead = ENDING.test(name) || BEGINNING.test(name) || !name.includes(".") || VARIABLES.test(path);
   return mayBeRead && !folders.some((folder) => FOLDERS_IGNORED.includes(folder));
 }
@@ -30,7 +30,7 @@ export function folderPrefixes(names: readonly string[]): string[] {
   });
 }
 
-/** The rest of a file's URI path. It goes by length, because Windows spells one drive `/C:/` and `/c:/`. */
+/** A file's URI path relative to `folder`. Cuts by length, because Windows spells a drive both `/C:/` and `/c:/`. */
 export function nameInFolder(folder: string, file: string): string {
   return file.slice(folder.length).replace(/^\//, "");
 }

@@ -46,7 +46,7 @@ export function toDiagnostic(finding: LintFinding): vscode.Diagnostic {
   return diagnostic;
 }
 
-/** The Problems view shows no Markdown. */
+/** Replaces backticks with quotes, because the Problems view doesn't render Markdown. */
 export function withQuotes(message: string): string {
   return message.replace(/`([^`]*)`/g, "'$1'");
 }

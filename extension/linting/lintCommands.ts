@@ -111,9 +111,7 @@ async function createConfig(): Promise<void> {
   await vscode.window.showTextDocument(uri);
 }
 
-/**
- * Writes a new baseline, or adds the findings at one place to it. If no setting names a baseline, sets it.
- */
+/** Writes a new baseline, or adds the findings at `add` to it. Also sets `lint.baseline` if that is unset. */
 async function createBaseline(linting: Linting, add?: FindingStart): Promise<void> {
   requireLinting();
   const text = await linting.ask()?.baselineText(add);

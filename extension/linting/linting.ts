@@ -91,7 +91,7 @@ export class Linting implements vscode.Disposable {
     this.sendStart(this.thread);
   }
 
-  /** Resolves after the next complete round, at once where nothing is linted. */
+  /** Resolves after the next complete lint round, or immediately if the linter isn't running. */
   async whenRead(): Promise<void> {
     if (this.thread === undefined) return;
     await new Promise<void>((resolve) => {
@@ -123,7 +123,7 @@ export class Linting implements vscode.Disposable {
     return version === undefined ? !document.isDirty : version === document.version;
   }
 
-  /** Asks the thread, which is started if it isn't yet; undefined while linting is off. */
+  /** The thread's query interface. Starts the thread if needed; undefined while linting is off. */
   ask(): LintQuestions | undefined {
     this.start();
     return this.thread?.ask;
@@ -140,8 +140,8 @@ export class Linting implements vscode.Disposable {
   }
 
   /**
-   * Undefined if the workspace has no agent configs. `document` counts as it is now, whatever `lint.run`
-   * says.
+   * The config lines that join the sides of `pool`; undefined if the workspace has no agent configs. Uses the current
+   * text of `document`, regardless of `lint.run`.
    */
   async joinLines(
     pool: MergedPool,
@@ -288,7 +288,7 @@ function startLinter(
   return thread;
 }
 
-/** One folder has plain relative paths; of several, each path starts with its folder's name. */
+/** The workspace folders. If there are several, each relative path is prefixed with its folder's name. */
 function lintRoots(): LintRoot[] {
   return roots().map(({ uri, prefix }) => ({
     folder: uri.scheme === "file" ? uri.fsPath : undefined,
@@ -304,7 +304,7 @@ export function configOf(document: vscode.TextDocument): { path: string; text: s
   return text.length > TEXT_LENGTH_MAX ? undefined : { path, text };
 }
 
-/** Undefined for what is outside the workspace. */
+/** The linter's path for a URI; undefined outside the workspace. */
 export function pathOf(uri: vscode.Uri): string | undefined {
   const folder = vscode.workspace.getWorkspaceFolder(uri);
   if (folder === undefined || uri.scheme !== folder.uri.scheme) return undefined;

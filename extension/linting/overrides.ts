@@ -58,7 +58,7 @@ export function takesComment(fileName: string, languageId: string, above: string
   return fileName.endsWith(".hcl") || !/^\s*["{}[\]]/.test(line);
 }
 
-/** The comment that disables a rule for the line below, as indented as that is. */
+/** The comment to insert above `line` to disable a rule for it, with the same indentation. */
 export function suppressionComment(line: string, rule: string, reason: string): string {
   const indent = /^\s*/.exec(line)?.[0] ?? "";
   const why = reason.trim() === "" ? "" : ` -- ${reason.trim()}`;

@@ -20,15 +20,13 @@ export interface ObserveDraft {
   sourceKind: SourceKind;
   /** The parsed address; undefined until one was typed. */
   source: PoolAddress | undefined;
-  /** What the connections go through, and whether a step of its own asks for that. */
+  /** The SSH or SOCKS proxy to connect through, and whether the flow includes a step that asks for it. */
   via: Via | undefined;
   asksVia: boolean;
   choice: PoolChoice;
   /** The kind of pool came with the address, and the user chose to observe it at once. */
   isChosen: boolean;
-  /**
-   * The gossip key that was typed; undefined keeps the stored one. It is stored when the pool is observed.
-   */
+  /** The typed gossip key, which is stored once the pool is observed. Undefined keeps the stored key. */
   key: string | undefined;
   /** The ACL token or RPC auth key that was typed; undefined keeps the stored one. */
   token: string | undefined;

@@ -45,9 +45,9 @@ import {
 } from "./steps.ts";
 
 /**
- * Runs the steps and returns the attached pool's id, or undefined if the user canceled. With `asBefore`, it
- * starts at the last step, where the user only confirms the traffic. It first asks for the secret if it never
- * has, because a request with the wrong key leaves an error in a member's log.
+ * Runs the steps and returns the attached pool's id, or undefined if the user canceled. With `asBefore`, starts at the
+ * last step, where the user only confirms the traffic. If the user was never asked for the pool's secret, starts one
+ * step earlier, because a request with the wrong key leaves an error in a member's log.
  */
 export function observePool(
   sessions: Sessions,
@@ -64,7 +64,7 @@ export function observePool(
   });
 }
 
-/** Asks for a bastion, and observes the pool through it with the key that it has. */
+/** Asks for a bastion, and observes the pool through it with the pool's stored key. */
 export async function observeThroughBastion(
   { sessions, secrets }: Pick<StepServices, "sessions" | "secrets">,
   { pool, view }: PoolSession,
@@ -93,7 +93,7 @@ async function askAndAttach(services: StepServices, draft: ObserveDraft, first: 
     await secrets.store(pool.id, draft.key ?? "");
   if (draft.token !== undefined) await secrets.storeToken(pool.id, draft.token);
   await sessions.attach(pool);
-  // The other ways show the warnings in their last step.
+  // Without `isChosen`, the last step has already shown the warnings.
   for (const { message, advice } of draft.isChosen ? (draft.report?.warnings ?? []) : [])
     void vscode.window.showWarningMessage(t`${message} ${advice}`);
   return pool.id;

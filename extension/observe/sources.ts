@@ -78,7 +78,7 @@ export interface PoolAddress {
 export interface SourceChoice {
   readonly kind: SourceKind;
   readonly label: string;
-  /** The address with its port. Not in the label, where VS Code would sort the choices by its position. */
+  /** The address with its port. Kept out of the label, or VS Code would sort the choices by where the text matches. */
   readonly location: string;
   readonly detail: string;
   /** Undefined: the address is asked for in the next step. */
@@ -158,10 +158,7 @@ export function viaChoices(text: string): readonly SourceChoice[] {
   return [{ kind: first.kind, source: first.source, location: "", ...VIA_ITEM, asksVia: true }];
 }
 
-/**
- * The network of a typed IP address; none for a name. Unlike the ranges in an answer, no member can choose
- * it.
- */
+/** The network around a typed IP; empty for a host name. Members can't influence it, unlike the ranges in an answer. */
 export function ownRanges(host: string): string[] {
   return parseCidr(host).ok ? coveringRanges([host]) : [];
 }

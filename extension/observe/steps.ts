@@ -107,7 +107,7 @@ export const confirmBudget: ObserveStep = async (frame, draft, services) => {
   return askCidrs(frame, draft, draft.report);
 };
 
-/** Sends one question, and another only after the user has changed something or asks again. */
+/** Sends one preflight request. After a failure, retries only when the user changes an answer or asks for a retry. */
 const askPool: ObserveStep = async (frame, draft, services) => {
   const answer = await preflight(services.sessions, poolOf(draft), typedSecrets(draft));
   if (answer === undefined) return { kind: "back" };

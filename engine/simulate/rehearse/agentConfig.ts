@@ -12,7 +12,7 @@ import type { PoolType, PoolKind } from "../../view/view.ts";
 import { Keyring, type Aead } from "../../protocol/wire/encryption.ts";
 import type { SimulatedMember } from "./plan.ts";
 
-/** Leaves out coordinates and compression, which do not matter here, and votes on names, which could stop members. */
+/** Turns off coordinates and compression, which don't matter here, and name conflict votes, which can stop members. */
 export function agentConfig(product: PoolKind, poolType: PoolType, agent?: Agent): SerfConfig {
   const base = profileOf(product, poolType);
   const swim =
@@ -111,9 +111,7 @@ export function keyringOf(seal: GossipEncryption): Keyring | undefined {
     : undefined;
 }
 
-/**
- * Replaces each unknown key by a known one of the same pool, or else of another, so that it is no barrier.
- */
+/** Replaces each unknown key with a known one, from the same pool if possible, so that it doesn't block a join. */
 export function withKnownSeals(members: readonly SimulatedMember[]): readonly SimulatedMember[] {
   const known = members.filter(({ seal }) => seal.kind !== "any");
   return members.map((member) => {

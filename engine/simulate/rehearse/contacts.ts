@@ -84,7 +84,7 @@ class Planner {
     return { members, crossings, skipped: this.skipped, assumptions: [...this.assumptions] };
   }
 
-  /** Puts a join last if more agents of another pool name its seed, because the seed is then likelier theirs. */
+  /** Moves a join to the end if more agents of another pool name its seed: the seed is probably in that pool. */
   private majorityFirst(joins: readonly AgentJoin[]): AgentJoin[] {
     const counts = new Map<string | undefined, Map<PlannedPool, number>>();
     for (const { agent, join } of joins.filter(({ agent }) => this.pools.isCertain(agent))) {
@@ -190,7 +190,8 @@ class Planner {
   }
 
   /**
-   * An address in two environments is the same machine only if the clusters could be copies of each other.
+   * Whether the join address means the same machine to both agents. Across two environments, that requires clusters
+   * that could be copies of each other.
    */
   private isSameSeed(join: Join, one: Agent, other: Agent): boolean {
     if (this.pools.of(one) === this.pools.of(other)) return true;
@@ -269,7 +270,8 @@ class Planner {
   }
 
   /**
-   * A starting agent joins the members in its snapshot. One that no file describes may be in another pool.
+   * Adds contacts from Serf snapshots, whose members an agent rejoins when it starts. A snapshot path that another pool
+   * also uses is reported as skipped.
    */
   private snapshots(): void {
     for (const { agent, foreignMembers } of snapshotsOf(this.fleet))

@@ -53,7 +53,7 @@ export class SimulatedMembers {
     return this.byAgent.get(agent)?.find(({ pool }) => pool.poolType === poolType);
   }
 
-  /** The agent's member that listens at a port, and at an address if a segment has one of its own there. */
+  /** The agent's member that listens on `port`. Prefers a segment that is bound to `host`. */
   at(agent: Agent, port: number, host?: string): SimulatedMember | undefined {
     const here = this.byAgent.get(agent)?.filter(({ address }) => address.port === port) ?? [];
     return (
@@ -164,7 +164,7 @@ export class SimulatedMembers {
     return added;
   }
 
-  /** The next address of the simulation, from the range for benchmarks, because two sites may use the same real one. */
+  /** The next simulated IP, from the benchmarking range. Real IPs won't do: two sites may use the same one. */
   private nextIp(): string {
     this.hosts += 1;
     return `198.${18 + (this.hosts >> 16)}.${(this.hosts >> 8) & 0xff}.${this.hosts & 0xff}`;
@@ -204,7 +204,7 @@ function identity(node: string, datacenter: string, host: number): ConsulServer 
   return { node, datacenter, id, build: BUILD, port: CONSUL.raft.port };
 }
 
-/** A unit that starts the configs beside it is no further member, unless it has a join or an address of its own. */
+/** Whether this is only a unit that starts neighboring configs, with no join or address to make it a member itself. */
 function onlyStartsOthers(agent: Agent, { agents }: Fleet): boolean {
   const hasOwn = agent.joins.length + agent.addresses.length > 0;
   return !agent.isClosed && !hasOwn && belongsToNeighbor(agent, agents);

@@ -15,7 +15,7 @@ export interface PlannedPool {
   readonly title: string;
 }
 
-/** One gossip member: an agent's in its LAN or WAN pool, or one that is known only from a join list. */
+/** One gossip member: an agent in its LAN or WAN pool, or a seed that is known only from a join list. */
 export interface SimulatedMember {
   /** Unique in the rehearsal, and its name in gossip. */
   readonly name: string;
@@ -23,13 +23,13 @@ export interface SimulatedMember {
   /** Undefined for a seed that no file describes. */
   readonly agent: Agent | undefined;
   readonly address: Address;
-  /** The member's configured address, if its network segment has another one than its agent. */
+  /** The bind address of the member's network segment, if it differs from the agent's address. */
   readonly bind: string | undefined;
   readonly tags: Tags;
   readonly guard: MergeGuard | undefined;
   readonly seal: GossipEncryption;
   readonly label: string;
-  /** Whether its allow list admits an address, by the files' own addresses; undefined without a list. */
+  /** Whether this member's allow list admits the configured address of `other`; undefined without a list. */
   readonly admits: ((other: SimulatedMember) => boolean) | undefined;
 }
 

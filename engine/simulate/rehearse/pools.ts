@@ -1,6 +1,4 @@
-/**
- * Assigns each agent to its intended gossip pool: its cluster's, or for Nomad that of all federated regions.
- */
+/** Assigns each agent to the intended gossip pool of its cluster. Federated Nomad regions share one pool. */
 import { series, t } from "../../base/message.ts";
 import { agentName, clusterOf, type Agent, type GossipProduct } from "../../lint/model/agent.ts";
 import type { AgentCluster } from "../../lint/model/clusters.ts";
@@ -12,7 +10,7 @@ import { areTwoSystems, systemName } from "../../lint/model/memberlistSystem.ts"
 import { tagValue } from "../../protocol/serf/tags.ts";
 import type { PlannedContact, PlannedPool, SimulatedMember } from "./plan.ts";
 
-/** One WAN pool for all Consul servers; `apartWanPools` splits it later by who joins whom. */
+/** One WAN pool for all Consul servers; `splitWanPools` splits it later by who joins whom. */
 export const WAN: PlannedPool = {
   id: "consul|wan",
   product: "consul",
@@ -198,7 +196,7 @@ function linksOf(
 ): UnionFind {
   const links = new UnionFind(sides.length);
   const index = new Map(sides.map((side, at) => [side, at]));
-  // In the simulation each agent has its own address, which leads from its WAN member to its LAN pool.
+  // Each simulated agent has a unique IP, so a WAN member's IP identifies its LAN pool.
   const lanPools = new Map(
     members.flatMap(({ pool, address }) => (pool.poolType === "lan" ? [[address.ip, pool] as const] : [])),
   );

@@ -33,16 +33,14 @@ export interface SimulatedJoin {
   readonly text: string;
   readonly place: string;
   readonly at: Location;
-  /** Further agents with the same join, for which this one was simulated. */
+  /** Other agents with an equivalent join. They share this result and aren't simulated separately. */
   readonly alike: readonly { readonly by: string; readonly place: string }[];
   /** `merged`: some member has one of the other pool in its list. `held`: they met, and a barrier kept them apart. */
   readonly outcome: "merged" | "held";
   readonly result: JoinResult;
-  /**
-   * Whether the pools merge only if these two meet before the others start, whom a merge guard would refuse.
-   */
+  /** Whether the merge needs `by` and `target` to meet first, because a merge guard would refuse the other members. */
   readonly isEarly: boolean;
-  /** If held: by what, and what would happen without any barrier. */
+  /** For a `held` join: the barriers that stopped it, and the result without any barriers. */
   readonly barriers: readonly Barrier[];
   readonly unguarded: JoinResult | undefined;
 }
@@ -78,10 +76,7 @@ export interface Rehearsal {
 const POOL_MEMBERS_MAX = 24;
 /** The most contacts that are simulated, counting those that are alike as one. */
 const CROSSINGS_MAX = 60;
-/**
- * With more contacts than this, only slow ones are run again, since gossip may have missed a member by
- * chance.
- */
+/** With more contacts than this, only slow merges are simulated again: gossip may have missed a member by chance. */
 const TIMED_MAX = 5;
 const SLOW_MS = 2_000;
 
@@ -119,7 +114,7 @@ export function rehearse(session: FleetSession): Rehearsal {
   };
 }
 
-/** Equal for contacts that no barrier can tell apart. */
+/** A grouping key. Contacts with the same key meet the same barriers. */
 function likenessOf({ from, to, text }: PlannedContact): string {
   const { pool, agent, seal, label } = from;
   const admitted = [from.admits?.(to), to.admits?.(from)];
@@ -261,7 +256,7 @@ function poolsOf(members: readonly SimulatedMember[]): Rehearsal["pools"] {
 
 export interface RehearsedTwice {
   readonly asIs: Rehearsal;
-  /** Undefined if none of these lines has a fix. */
+  /** Undefined if no line that joins two pools has a fix. */
   readonly fixed: { readonly rehearsal: Rehearsal; readonly fixes: readonly TriedFix[] } | undefined;
 }
 

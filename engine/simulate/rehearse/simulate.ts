@@ -34,10 +34,10 @@ export interface JoinResult {
   readonly wholeMs: number | undefined;
   /** `wholeMs` of the slowest run, if gossip missed a member there but not in the median run. */
   readonly slowestMs?: number;
-  /** Members that list one of another pool at the end, and how many take part. */
+  /** How many members end up listing a member of another pool, out of `members` in total. */
   readonly mergedMembers: number;
   readonly members: number;
-  /** The pools of these members. */
+  /** The pools of the members that `mergedMembers` counts. */
   readonly mergedPools: readonly PlannedPool[];
   /** Why contacts were refused, each reason with the member that gave it. */
   readonly refusals: readonly string[];
@@ -54,8 +54,8 @@ export function simulate(
 }
 
 /**
- * Simulates the contacts several times, and returns the median run. `shared` simulations divide one time
- * budget.
+ * Simulates the contacts several times and returns the median run. `shared` is the number of simulations that share one
+ * time budget.
  */
 export function medianRun(
   members: readonly SimulatedMember[],

@@ -33,7 +33,7 @@ export interface ClusterOptions {
 
 export type ClusterListener = (agent: ClusterAgent, poolType: PoolType, event: SerfEvent) => void;
 
-/** Members of simulated pools from this size on know each other from the start instead of joining. */
+/** In simulated pools of at least this size, members know each other from the start instead of joining. */
 const INTRODUCED_FROM = 500;
 
 /** The WAN pool of all servers. */
@@ -150,7 +150,7 @@ export class Cluster implements FaultTarget {
     for (const [poolType, running] of agent.nodes) this.joinPool(agent, poolType, running);
   }
 
-  /** Adds a plain Serf agent that belongs to no datacenter and joins the LAN pool of this one. */
+  /** Adds a stray agent to the LAN pool of `datacenter`: plain Serf, or a duplicate of the agent named `nodeName`. */
   addRogue(datacenter: string, nodeName?: string): Result<ClusterAgent, string> {
     if (!this.pools.has(lanKey(datacenter))) return fail(t`no datacenter is named ${datacenter}`);
     const plan = this.planExtraAgent();

@@ -47,8 +47,8 @@ function agentArguments(plan: AgentPlan, spec: ClusterSpec, topology: Topology, 
 type HostName = (plan: AgentPlan) => string;
 
 /**
- * The agents through which one joins its datacenter. Clients use servers. Where servers are few they use
- * clients too, so that a replaced single server finds its pool again.
+ * The seeds through which an agent joins its datacenter. Clients use servers. If there are few servers, the servers
+ * also use clients, so that a lone server finds its pool again after it is replaced.
  */
 function seedsOf({ name, datacenter, role }: AgentPlan, { agents }: Topology): AgentPlan[] {
   const near = agents.filter((plan) => plan.datacenter === datacenter);

@@ -79,8 +79,8 @@ export class Gathering {
       return this.onDone(lacking.length === 0);
     }
     this.round += 1;
-    // The first member's table is incomplete only after a failed join. If no other is, that join is unknown:
-    // retry all.
+    // Only a failed join leaves the first member's table incomplete. If all other tables are complete, we can't tell
+    // which join failed, so retry them all.
     const again = lacking.filter((member) => member !== this.first);
     const next = again.length > 0 ? again : this.others;
     this.waiting = next.map((member) => ({ member, through: this.first }));

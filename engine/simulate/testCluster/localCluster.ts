@@ -27,7 +27,7 @@ export interface LocalOptions {
   readonly hasOneAddress?: boolean;
 }
 
-/** On one address, each cluster gets a block of ports. All are below those that systems give to clients. */
+/** With only one loopback address, each cluster gets a block of ports, all below the ephemeral range. */
 const FIRST_PORTS = [21_000, 23_500, 26_000, 28_500];
 
 /** Starts all members and resolves when every pool has come together. The error names an address that is taken. */
@@ -47,7 +47,7 @@ export async function startLocalCluster(
         );
   }
   for (const firstPort of FIRST_PORTS) {
-    // Claims the block first. Members that start in another cluster's gaps would join that cluster.
+    // Claim the block first: a member that binds a free port in another cluster's block would join that cluster.
     const claim = await occupy(SHARED_IP, firstPort - 1);
     if (!claim.ok) continue;
     const started = await start(spec, { firstPort }, key, () => claim.value.close());
@@ -83,14 +83,14 @@ async function start(
   return ok({ cluster, addressing, isComplete, key, end });
 }
 
-/** Linux has all of 127.0.0.0/8. macOS has only 127.0.0.1, unless somebody configured more. */
+/** Whether the first agent's IP exists here. Linux has all of 127.0.0.0/8, macOS by default only 127.0.0.1. */
 async function hasAddress({ agents: [first] }: Topology): Promise<boolean> {
   const probe = await occupy(first?.lan.ip ?? SHARED_IP, 0);
   if (probe.ok) probe.value.close();
   return probe.ok || probe.error !== "EADDRNOTAVAIL";
 }
 
-/** The error is the system's code. */
+/** Holds a TCP port by listening on it. Fails with the system's error code. */
 async function occupy(host: string, port: number): Promise<Result<Server, string>> {
   const server = createServer((socket) => socket.destroy()).unref();
   const bound = await listen(server, { host, port });

@@ -3,7 +3,7 @@ import type { ClusterAgent } from "./agent.ts";
 import type { Cluster } from "./cluster.ts";
 
 const HOLD_MS = 2_000;
-/** A clock can't stand quite still. */
+/** Nearly stopped, because a clock's rate can't be 0. */
 const HELD_CLOCK_RATE = 0.001;
 
 /**

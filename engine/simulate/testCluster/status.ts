@@ -8,7 +8,7 @@ import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Addressing } from "./topology.ts";
 
-/** On a machine with one loopback address, real agents get ports from this far below those of members. */
+/** With only one loopback address, the ports for real agents start this far below the members' first port. */
 const GUEST_PORTS = 200;
 
 export interface Progress {
@@ -55,7 +55,7 @@ export function keyFileText(program: AttachCommand["program"], key: Secret): str
   return `${JSON.stringify({ [agentProductOf(program).settings.gossipKey]: text })}\n`;
 }
 
-/** Commands by which a real agent joins the LAN pool of a datacenter at a free address. `keyFile` has `keyFileText`. */
+/** Commands that join a real agent to a datacenter's LAN pool, at a free address. For `keyFile`, see `keyFileText`. */
 export function attachCommands(
   cluster: Cluster,
   datacenter: string,

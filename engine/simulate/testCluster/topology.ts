@@ -28,7 +28,7 @@ export const AGENTS_MAX: Readonly<Record<ClusterSpec["runs"], number>> = {
 export interface AgentPlan {
   /** Its name in the LAN pool; in the WAN pool it is `name.datacenter`. */
   readonly name: string;
-  /** The name that it gossips under instead, which is that of another agent. */
+  /** Another agent's name, which this agent uses in gossip instead of `name`. */
   readonly nodeName?: string;
   readonly datacenter: string;
   readonly product: ClusterSpec["product"];

@@ -9,7 +9,7 @@ const WAITING_MAX = 256;
 export class Pausable<C, E> implements Machine<C, E> {
   private isPaused = false;
   private readonly waiting: Input<C>[] = [];
-  /** Seconds that pass inside in each second outside. */
+  /** Seconds that pass on the wrapped machine's clock per second of the outside clock. */
   private rate = 1;
   /** The same moment on the clock outside and on the machine's own. */
   private outside: Instant = 0;

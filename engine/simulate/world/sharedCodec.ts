@@ -19,7 +19,7 @@ import type { PacketSealing, PacketSecurity } from "../../protocol/wire/packet.t
 import type { StreamReader, StreamSealing } from "../../protocol/wire/stream.ts";
 import { RecentNumbers } from "./recentNumbers.ts";
 
-/** Real bytes. A copy loses the reference, and is decoded as usual. */
+/** The encoded bytes, with a reference to their messages. A copy loses the reference and is decoded as usual. */
 type SharedPacket = Uint8Array & { parts?: readonly Part[] };
 type SharedPiece = Uint8Array & { message?: StreamMessage };
 
@@ -77,8 +77,8 @@ export class SharedCodec implements SwimCodec {
   }
 
   /**
-   * A member dies only once: when a suspicion runs out, hundreds declare the same death, each in its own name, and only
-   * the first of them changes anything.
+   * Numbers a rumour for the duplicate filter. All declarations of one death share a number: when a suspicion expires,
+   * hundreds of members each declare the death, and only the first declaration changes anything.
    */
   private numberOf(rumour: SentMessage): number {
     const death = rumour.kind === "dead" ? `${rumour.incarnation} ${rumour.node}` : undefined;

@@ -42,7 +42,7 @@ export class SwimPool {
     this.world = new World(new Network(this.random, link));
   }
 
-  /** Adds a member that starts `at` and joins the one with the number `through`, unless it is that one. */
+  /** Adds a member that starts at time `at` and joins the member at index `through`, unless that is its own index. */
   add(name: string, at: Instant = this.world.now, through = 0): PoolMember {
     const member = this.prepare(name, at);
     const index = this.members.length - 1;
@@ -50,7 +50,7 @@ export class SwimPool {
     return member;
   }
 
-  /** The member joins the one with the number `through` now. */
+  /** Makes the member join the member at index `through` now. */
   join({ node }: PoolMember, through: number): void {
     const join = this.members.findIndex((member) => member.node === node);
     node.command({ kind: "join", join, addresses: [memberAddress(through)] });
@@ -102,8 +102,8 @@ export class SwimPool {
 }
 
 /**
- * Forwards to a world's node, which is created after its machine. A class, since V8 is slow with getters in
- * literals.
+ * Forwards to a `WorldNode`, which is created after its machine. This is a class because V8 is slow with getters in
+ * object literals.
  */
 class NodeUplink implements Uplink {
   node = OPEN_UPLINK;

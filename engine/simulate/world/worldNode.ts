@@ -35,7 +35,7 @@ export class WorldNode<C, E> implements Outbox<E>, NetworkEnd, ScheduledEvent {
   /** False once killed: the node neither sends nor receives nor runs any more. */
   isRunning = true;
   isBlocked = false;
-  /** Its packets and those to it are lost and nobody can dial it, but it can dial others. */
+  /** A muted node loses all packets in both directions and accepts no streams, but can still dial others. */
   isMuted = false;
   readonly traffic = noTraffic();
   /** Receives the node's events before the world's listeners do. */

@@ -77,12 +77,12 @@ function kilo(bytes: number): number {
 /** One pool spread over regions: its traffic at rest, and how soon its members know that one is gone. */
 export interface PoolCost {
   readonly members: number;
-  /** Sent by a member in a second: packets, and bytes including its share of push/pulls. */
+  /** Packets and bytes that one member sends per second. The bytes include its share of push/pulls. */
   readonly packets: number;
   readonly bytes: number;
   /** Bytes between regions in a second, sent by all members. */
   readonly farBytes: number;
-  /** Seconds from a member's death until the first other declares it dead, and until the last one knows. */
+  /** Seconds from a member's death until it is first declared dead, and until the last member knows. */
   readonly firstS: number;
   readonly lastS: number;
   /** Living members that somebody suspected while nothing was wrong. */

@@ -1,4 +1,4 @@
-/** Does to the rehearsed pool what the runbook asks people to do, with the effect of the real commands. */
+/** Carries out the runbook's actions on the simulated pool, with the same effects as the real commands. */
 import { unreachable } from "../../../base/assert.ts";
 import { listed, t } from "../../../base/message.ts";
 import { hasRaft } from "../../../base/products.ts";
@@ -175,7 +175,7 @@ export class RunbookOperator {
     });
   }
 
-  /** On how many hosts the rules are, and what they drop there. */
+  /** Says how many hosts have the rules, and which protocols the rules drop. */
   get rulesText(): string {
     const { forgotten, onlySide, protocols } = this.selection.whatIf;
     const hosts = this.members.filter(({ side }) => side !== "apart");

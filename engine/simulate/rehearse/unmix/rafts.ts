@@ -72,9 +72,7 @@ export class Rafts {
       });
   }
 
-  /**
-   * The first electable server that this one reaches. All servers choose the same one, as with Raft's terms.
-   */
+  /** The first electable server that `server` can reach. All servers pick the same one, as Raft's terms ensure. */
   private leaderFor(server: number): number | undefined {
     if (!this.pool.isRunning(server)) return undefined;
     return [...(this.voters.get(server) ?? [])].find(

@@ -76,7 +76,7 @@ export function rehearseUnmix(
   );
 }
 
-/** The short cure depends on the servers' data, which isn't simulated. */
+/** Replaces the short cure with the firewall runbook: the short cure depends on server data, which isn't simulated. */
 function withFirewall(runbookCase: RunbookCase): RunbookCase {
   return isShortCure(runbookCase) ? { ...runbookCase, firewallReason: t`This is a rehearsal.` } : runbookCase;
 }
@@ -160,7 +160,7 @@ class Performance {
     }
   }
 
-  /** Whether this is the runbook of another kind, and the two sides share a Raft by now. */
+  /** Whether the two sides now share a Raft cluster, although the runbook (kind `pools`) assumes they don't. */
   get hasMergedRaft(): boolean {
     const context = { journal: this.journal, seen: this.operator.read(this.nowMs), nowMs: this.nowMs };
     return this.selection.case.kind === "pools" && isMerged(context, 0);

@@ -68,7 +68,7 @@ export class SimulatedPool {
     return this.wait(() => this.areTogether(all)) ? this.world.now - from : undefined;
   }
 
-  /** Lets all join the first one, 20 ms apart. */
+  /** Makes the other members join through the first, 20 ms apart. */
   gather(ids: readonly number[]): void {
     const [first, ...others] = ids;
     if (first === undefined) return;
