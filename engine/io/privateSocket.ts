@@ -17,8 +17,8 @@ const FOLDER_LENGTH_MAX = 55;
 const POLL_MS = 20;
 
 /**
- * Its input closes when we end, in whatever way. Then it ends the process whose id it read last, and what that has
- * started, such as a login plugin. A process group would do that too, but would take the terminal from them.
+ * A watchdog script. When we exit, in any way, its stdin closes. It then kills the last PID that it read and all its
+ * descendants, such as a login plugin. A process group would also work, but would cut them off from the terminal.
  */
 const GUARD = `PATH=$PATH:/usr/bin:/bin
 end() {
@@ -33,7 +33,7 @@ rm -rf "$1"`;
 
 const open = new Set<PrivateSocket>();
 
-/** For a command that is told to stop: it may be waiting for a login. */
+/** Ends all sockets and their programs. A command that is told to stop needs this: it may be waiting for a login. */
 export function endPrivateSockets(): void {
   for (const socket of open) socket.end();
 }
@@ -65,11 +65,11 @@ export class PrivateSocket {
     let isRunning = true;
     program.once("exit", () => {
       isRunning = false;
-      // Another process may get its id.
+      // Make the guard forget the PID, which the system may reuse.
       if (!this.hasEnded) this.guard.stdin.write("\n");
       rmSync(this.path, { force: true });
     });
-    // The last pause lets its last words arrive.
+    // Pause once more at the end, so that the program's final output arrives.
     for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs += POLL_MS) {
       const isOver = !isRunning || existsSync(this.path);
       await pause(POLL_MS);

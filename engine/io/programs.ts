@@ -24,7 +24,7 @@ export interface ProgramOutput {
   /** Undefined if the program was ended: by the time limit, by `signal`, or from outside. */
   readonly code: number | undefined;
   readonly stdout: string;
-  /** Only the end of a long one. */
+  /** Long output is cut to its last `STDERR_CHARS_MAX` characters. */
   readonly stderr: string;
 }
 
@@ -55,7 +55,7 @@ export function startProgram(
   return start(invocation, (args) => spawn(invocation.program, args, SPAWN));
 }
 
-/** The same for a program that logs in: if our input is a terminal, it can read answers there. */
+/** Like `startProgram`, but passes on our stdin if it is a terminal, so that the user can answer login prompts. */
 export function startWithTerminal(
   invocation: Invocation,
   variables: Readonly<Record<string, string>> = {},
@@ -110,7 +110,7 @@ export async function runProgram(
   if (!started.ok) return started;
   const child = started.value;
   const stderr = collectStderr(child);
-  // A program that it started itself, such as a login plugin, may keep the pipes open.
+  // Close the pipes too: the program's children, such as a login plugin, may keep them open.
   const stop = (): void => {
     child.kill("SIGKILL");
     child.stdout.destroy();

@@ -66,7 +66,7 @@ export function gapsOf({ computed, unread, incomplete }: Coverage): Unread[] {
   ];
 }
 
-/** A chart's own join list leads to the members of its release, so it is known without its text. */
+/** Whether the address is only known later. A chart's built-in join doesn't count: it reaches its own release. */
 export function isComputed({ target, written }: Join): boolean {
   if (target.kind === "autoJoin") return target.autoJoin.hasPlaceholder;
   return target.kind === "unknown" && written !== "chart";
@@ -78,7 +78,7 @@ export function mayJoinElsewhere({ isClosed, isDev, joins }: Agent): boolean {
   return !isClosed && !isDev && !hasList;
 }
 
-/** Whether it is a unit or a fragment that names no cluster, beside whole configs that no command starts. */
+/** Whether `part`, a unit or fragment that names no cluster, lies near a complete config that no command starts. */
 export function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolean {
   if (!part.isPart || part.cluster.kind !== "unknown" || part.cluster.setting !== undefined) return false;
   const above = folderOf(folderOf(part.home.path));
@@ -95,7 +95,7 @@ export function belongsToNeighbor(part: Agent, agents: readonly Agent[]): boolea
 /** The output of `helm template` or `kubectl get`. Tags that are left in it belong to alerts and dashboards. */
 const RENDERED = /^---\n# Source: |^ +"?resourceVersion"?: "\d+"/m;
 
-/** A file that Ansible's evaluation has replaced describes no agent any more. */
+/** Whether the file is an unrendered template for an agent. False once Ansible's evaluation has replaced it. */
 const isTemplate = memoize(({ source: { path, text }, fragments, launches }: FileFacts): boolean => {
   if (fragments.length + launches.length === 0) return false;
   const isRendered = RENDERED.test(text) && !isTemplateName(path) && !path.includes("templates/");
@@ -120,7 +120,7 @@ function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {
   return mayJoinElsewhere(agent) ? [] : [{ at: home, what: t`a template may give this agent joins` }];
 }
 
-/** Where no reader found an agent, a join in any form shows that there is one. */
+/** Anything that looks like a join. If no reader found an agent, such a join shows that one was missed. */
 function strayJoins(files: readonly FileFacts[]): Unread[] {
   return files.flatMap(({ source }) => {
     if (NOT_DEPLOYED.test(source.path) || ["readme", "script"].includes(fileKind(source.path) ?? ""))

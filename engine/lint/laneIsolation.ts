@@ -77,8 +77,8 @@ function isMember({ product, isServer }: Agent): boolean {
 }
 
 /**
- * One member for each literal address, since a host may send from any of them; without any, one without an
- * address.
+ * One member for each literal address, since a host may send from any of them. An agent without a literal address
+ * becomes one member with an empty IP.
  */
 function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
   const ips = literalIps(agent);

@@ -53,7 +53,7 @@ export function attachPool(
   return request.api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, request.api);
 }
 
-/** If the seed is down, tries the remembered members. The problem is always the seed's, which the user knows. */
+/** If the seed is down, tries the remembered members. If all fail, returns the error of the user's own seed. */
 async function attachAtAnyMember(
   request: AttachRequest,
   trace?: (line: string) => void,
@@ -86,7 +86,7 @@ export async function attachGuest(
   });
 }
 
-/** A list doesn't say whose it is, but only the member that a ping names answers it. */
+/** Checks by ping that the seed is `seedMember`. A list doesn't name its sender, but only the named member acks. */
 async function wrongMember(
   pool: GuestPool,
   { seed, seedMember: member }: AttachRequest,
@@ -131,7 +131,7 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
 
 type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
 
-/** An agent of Consul or Nomad, or else Alertmanager, Loki, Tempo or Mimir. */
+/** Attaches to the URL as a Consul or Nomad agent, and falls back to Alertmanager, Loki, Tempo or Mimir. */
 async function attachHttp(
   request: AttachRequest,
   api: HttpAccess,
@@ -163,8 +163,7 @@ async function attachAgent(
   const http = open();
   const consul = await sourceOrProblem(startPolling(request, new ConsulAgent(http, request.poolType)));
   if (!http.isNomad) return consul;
-  // The agent turned out to be Nomad. Attach again as that, so that the view has Nomad's commands and
-  // timings.
+  // The agent turned out to be Nomad. Attach again, so that the view has Nomad's commands and timings.
   return sourceOrProblem(
     startPolling({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())),
   );
@@ -184,7 +183,7 @@ async function loginFor(
   return product.ok ? ok(loginOf(api, product.value)) : product;
 }
 
-/** If the product is unknown, the port decides. */
+/** The credentials for `product`. An unknown product is guessed from the port. */
 function loginOf({ logins, url, basicAuth }: HttpAccess, product: RaftKind | undefined): HttpLogin {
   const usual = Number(new URL(url).port) === NOMAD.api.ports.http ? "nomad" : "consul";
   return { ...logins?.[product ?? usual], ...(basicAuth && { basicAuth }) };

@@ -11,7 +11,7 @@ import type { PoolType, PoolInfo } from "../../view/view.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { apiOf, hasApi, resolveApiTarget, type ApiFlags, type Environment } from "./apiAccess.ts";
 
-/** The value of `--via` that makes a runbook forget the one it remembers. */
+/** The value of `--via` that clears the tunnel saved in a runbook. */
 export const NO_VIA = "none";
 
 export const NAME_A_POOL =
@@ -29,7 +29,7 @@ export interface PoolAccess extends ApiFlags {
   readonly environment?: PoolInfo["environment"];
 }
 
-/** `address` is HOST:PORT, a URL or `rpc://`; undefined if an option names the pool. The error says what to write instead. */
+/** `address` is HOST:PORT, a URL or `rpc://`; undefined if an option names the pool. Errors suggest a correction. */
 export async function attachRequest(
   address: string | undefined,
   options: PoolAccess,

@@ -1,4 +1,4 @@
-/** Runs a check of a pool's health on sockets. */
+/** Runs a pool's health check over real sockets. */
 import { formatAddress, type Address } from "../../base/address.ts";
 import { msg } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";

@@ -60,7 +60,7 @@ export interface ConsulMemberList {
 const ASIDE_TIMEOUT_MS = 2_500;
 /** Answers with 429 while a server is unhealthy. */
 const HEALTH_PATH = "/v1/operator/autopilot/health";
-/** A query to all members waits for those that don't answer. */
+/** Long, because listing keys queries all members and waits for unresponsive ones. */
 const KEYRING_TIMEOUT_MS = 60_000;
 
 export interface MoreAccess {
@@ -82,7 +82,7 @@ export class ConsulHttp {
   readonly url: string;
   /** Whether the last member list had the form of Nomad's API. */
   isNomad = false;
-  /** Whether the servers have network segments, of Consul Enterprise. Members of all of them are then asked for. */
+  /** Whether the servers have network segments (Consul Enterprise). If so, we request the members of all segments. */
   hasSegments = false;
   private readonly client: AgentClient;
   private readonly kept = new Map<string, Kept>();
@@ -175,7 +175,7 @@ export class ConsulHttp {
     return isWellFormed(status) ? status : undefined;
   }
 
-  /** Autopilot also calls a server unhealthy for a moment after its start, and after an election. */
+  /** Autopilot's server health. Omits servers that only just became unhealthy, as after a start or an election. */
   async serverHealth(): Promise<Result<RaftAnswer["health"], PoolProblem>> {
     const answer = await this.ask(HEALTH_PATH, ASIDE_TIMEOUT_MS);
     if (!answer.ok) return answer;
@@ -225,21 +225,22 @@ export class ConsulHttp {
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers } = answer.value;
     if (status === 200 || (status === 429 && path === HEALTH_PATH)) return answer;
-    // Before the text is shortened, and because it also goes into views and recordings.
+    // Hide our credentials before the text is shortened. It also ends up in views and recordings.
     const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
     const text = hideValues(body.toString("utf8", 0, 20_000), sent);
     return fail(this.client.withProxy(httpRefusal(this.url, path, status, text, headers.location)));
   }
 
   /**
-   * Source: consul agent_endpoint.go, AgentMembers; without the parameter it takes the agent's own partition.
+   * Appends the partition to `path`, which must end in `?` or `&`. Without the parameter, Consul uses the agent's own
+   * partition. Source: consul agent_endpoint.go, AgentMembers.
    */
   private inPartition(path: string): string {
     const { partition } = this;
     return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;
   }
 
-  /** A token for any product is sent in the headers of both. */
+  /** The authentication headers. A token that isn't tied to one product goes in both Consul's and Nomad's header. */
   private loginHeaders(): Record<string, string> {
     const { basicAuth, tokenOf } = this.more;
     const token = this.token === undefined ? undefined : headerText(this.token);

@@ -279,8 +279,8 @@ function typeOf(ip: string): SocketType {
 }
 
 /**
- * We send only to IP addresses. Without this, Node would still call the resolver, a fifth of the time of a
- * send.
+ * Skips name resolution, since we send only to IP addresses. By default Node calls the resolver anyway, which takes a
+ * fifth of each send's time.
  */
 function noLookup(
   ip: string,

@@ -174,7 +174,7 @@ export class GuestPool extends FedPool implements PoolSource {
     return Promise.resolve();
   }
 
-  /** Advice about this machine's route would be wrong for a member behind a tunnel. */
+  /** Rewords "no answer" errors for members behind a tunnel, where advice about the local route would be wrong. */
   private withTunnel(event: GuestEvent): GuestEvent {
     const { tunnel } = this.options;
     if (tunnel === undefined || event.kind !== "unanswered") return event;

@@ -3,7 +3,7 @@ import type { Server as HttpServer } from "node:http";
 import type { ListenOptions, Server } from "node:net";
 import { fail, ok, type Result } from "../../base/result.ts";
 
-/** Gives the port, which is 0 for a unix socket. Later errors are about single connections, and are ignored. */
+/** Resolves with the port, or 0 for a unix socket. Later errors affect only single connections, and are ignored. */
 export function listen(server: Server, at: ListenOptions): Promise<Result<number, NodeJS.ErrnoException>> {
   return new Promise((resolve) => {
     server.on("error", (error) => resolve(fail(error)));

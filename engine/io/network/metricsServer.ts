@@ -9,7 +9,7 @@ import { closeServer, listen } from "./listen.ts";
 const REQUEST_MS_MAX = 10_000;
 const CONNECTIONS_MAX = 32;
 const HEADER_BYTES_MAX = 8_192;
-/** Addresses, and names that no web site can own and point at loopback to read the metrics through a browser. */
+/** Hosts that are safe from DNS rebinding to loopback: IP addresses, and names that no website can own. */
 const LOCAL_HOST = /^(?:[\d.]+|\[.+\]|[\w-]*|.+\.(?:localhost|internal))(?::\d+)?$/i;
 
 export interface MetricsServer {
@@ -46,7 +46,7 @@ function answer(
   const path = (request.url ?? "").split("?")[0];
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cache-control", "no-store");
-  // A page can't keep a browser from sending this header. Scrapers send none, and may come through a proxy with any name.
+  // Browsers always send this header. Scrapers don't, and are exempt because a proxy may give them any Host.
   const isBrowser = request.headers["accept-language"] !== undefined;
   if (isLocal && isBrowser && !LOCAL_HOST.test(request.headers.host ?? "")) {
     response.writeHead(403, { "content-type": "text/plain; charset=utf-8" });

@@ -1,4 +1,4 @@
-/** Gives a request its tunnel. All requests of a thread share one login to each host, which ends with the thread. */
+/** Opens the tunnel for a request. A thread's requests share one ssh login per host, until the thread ends. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 import { formatVia } from "../../base/via.ts";

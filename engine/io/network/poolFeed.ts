@@ -21,7 +21,7 @@ const VITALS_MS = 1_000;
 export abstract class FedPool {
   private vitalsAt = -Infinity;
   private listener: () => void = () => undefined;
-  /** The listener was called, and has taken nothing since. */
+  /** Whether the listener was called and hasn't fetched a snapshot or delta since. */
   private isNotified = false;
 
   constructor(
@@ -60,7 +60,7 @@ export abstract class FedPool {
 
   onChange(listener: () => void): void {
     this.listener = listener;
-    // Changes from before this listener are reported with the next one.
+    // The new listener learns of earlier changes with the next notification.
     this.isNotified = false;
   }
 

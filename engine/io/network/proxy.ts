@@ -26,7 +26,7 @@ export function agentFor(
   const proxy = proxyFor(url, environment);
   if (!proxy.ok) return proxy;
   const isTls = url.protocol === "https:";
-  // Node's own agents would hand an aborted signal to a socket before anything listens for its error.
+  // Drop the signal: if it is already aborted, Node's agents fail the socket before it has an error listener.
   const direct = { ...options, signal: undefined };
   if (proxy.value === undefined) return ok(isTls ? new TlsAgent(direct) : new Agent(direct));
   if (proxy.value.protocol.startsWith("socks")) return ok(agentThrough(socksOf(proxy.value), isTls, options));

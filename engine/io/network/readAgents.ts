@@ -21,9 +21,9 @@ export interface AgentReadings {
 }
 
 /**
- * Sends all requests at once. If a gossip request may contact further members, this goes on until every agent
- * was read, or for `longestMs`. An address that doesn't answer is only a problem in the result: some steps
- * stop servers.
+ * Sends all requests at once. If a gossip request may contact further members, waits up to `longestMs` until every
+ * agent has been read. An address that doesn't answer is listed in `problems` and isn't fatal, because some runbook
+ * steps stop servers.
  */
 export async function readAgents(
   journal: Journal,
@@ -65,7 +65,7 @@ export async function readAgents(
   }
 }
 
-/** The list that a tunnel gives counts as that of the member that answered the ping there. */
+/** Attributes the list that was read through a tunnel to `seedMember`, which answered the ping at that address. */
 function withSeedMember(view: PoolView, { seedMember }: AttachRequest): PoolView {
   const [seed, ...others] = view.reporters;
   if (seedMember === undefined || seed === undefined) return view;
@@ -99,8 +99,8 @@ async function attach(journal: Journal, request: AttachRequest): Promise<Result<
 }
 
 /**
- * A ring's runbook changes the labels. The likeliest comes first, because a wrong one leaves an error in a
- * log.
+ * The labels that the seed may have by now, since a ring's runbook changes them. The likeliest comes first, because
+ * each wrong label leaves an error in the member's log.
  */
 function labelsToTry(journal: Journal, { label, seed }: AttachRequest): string[] {
   if (!isLabelRunbook(journal.case)) return [label];

@@ -7,7 +7,7 @@ import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import type { FailedRequests } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
 
-/** `ownPeers` are those in the agent's statistics. */
+/** `ownPeers` are the Raft peers from the agent's own statistics, a fallback for when there is no leader. */
 export async function readRaft(
   http: ConsulHttp,
   failed: FailedRequests,
@@ -22,7 +22,7 @@ export async function readRaft(
   // Consul refuses even a stale read until it has heard from a leader since its start.
   if (!raft.ok && status?.leader === "" && ownPeers.length > 0)
     return { status, raft: ownPeers, problems: [] };
-  // Consul asks for the same right in both requests, and logs each refusal.
+  // Consul needs the same permission for health as for Raft, and logs each refusal, so don't provoke a second one.
   const mayReadHealth = Boolean(status?.leader) && (raft.ok || kind === "nomad");
   const health = mayReadHealth ? await failed.ask("health", now, () => http.serverHealth()) : undefined;
   return {
@@ -33,7 +33,7 @@ export async function readRaft(
   };
 }
 
-/** Servers without a leader may refuse a good token, so they are asked before the token is blamed. */
+/** Checks for a missing leader before blaming the token, because servers without one may refuse a valid token. */
 export async function explainRefusal(http: ConsulHttp, refusal: PoolProblem): Promise<PoolProblem> {
   const status = refusal.kind === "forbidden" ? await http.status() : undefined;
   return status?.leader === "" ? refusedWithoutLeader(http.url, refusal, status.peers) : refusal;

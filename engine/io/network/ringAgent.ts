@@ -11,7 +11,7 @@ import { HTTP_LIMITS, HttpClient, type AgentClient } from "./http.ts";
 import type { Tunnel } from "./tunnel.ts";
 
 export class RingAgent implements ApiAgent {
-  /** Either product may be at that address. */
+  /** An agent for a URL whose product is unknown: it tries the ring's page, then Alertmanager's. */
   static at({ url, tls, basicAuth }: Extract<ApiAccess, { kind: "ringPage" }>, tunnel?: Tunnel): RingAgent {
     const client = new HttpClient(new URL(url), tls, HTTP_LIMITS, tunnel);
     const login = basicAuth && { authorization: `Basic ${Buffer.from(basicAuth).toString("base64")}` };
@@ -24,7 +24,7 @@ export class RingAgent implements ApiAgent {
     private readonly client: AgentClient,
     private paths: readonly string[],
     private readonly headers: Readonly<Record<string, string>> = {},
-    /** Not in Kubernetes, where the pods show each member's address, and old addresses stay failed for hours. */
+    /** False in Kubernetes, where the pods show each member's address, and old addresses stay failed for hours. */
     private readonly readsMetrics = false,
   ) {}
 

@@ -27,8 +27,8 @@ export class SshTunnel implements Tunnel {
   ) {}
 
   /**
-   * A login that was lost is renewed, without questions. `ssh -W` doesn't say when its connection is open, so the
-   * stream may still fail.
+   * Logs in again without prompting if the login was lost. `ssh -W` doesn't report when its connection is open, so the
+   * returned stream may still fail.
    */
   async connect(to: Address, signal?: AbortSignal): Promise<Duplex> {
     const { via, login } = this;
@@ -73,7 +73,7 @@ class SshStream extends Duplex {
     this.ssh.stdout.resume();
   }
 
-  /** A failed write is left to the exit of `ssh`, which has the reason. */
+  /** Ignores write errors: the failure is reported, with its reason, when `ssh` exits. */
   override _write(bytes: Buffer, _encoding: string, done: () => void): void {
     this.ssh.stdin.write(bytes, () => done());
   }

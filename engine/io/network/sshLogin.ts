@@ -1,7 +1,7 @@
 /**
- * The ssh login that all connections to one host share. If the user has a ControlMaster running, it is that one, and
- * it is only used. If not, it is an `ssh -M` of ours. That never goes into the background, because `ControlPersist`
- * makes ssh discard what a jump host or a proxy command says. Source: OpenSSH's sshconnect.c.
+ * The ssh login that all connections to one host share. Reuses the user's ControlMaster if one is running, and never
+ * stops it. Otherwise starts its own `ssh -M`, which stays in the foreground because `ControlPersist` makes ssh discard
+ * the messages of a jump host or proxy command. Source: OpenSSH's sshconnect.c.
  */
 import { existsSync } from "node:fs";
 import path from "node:path";
@@ -28,8 +28,8 @@ const NO_QUESTIONS: Options = [
   ["-o", "ConnectTimeout=20"],
 ];
 /**
- * `BatchMode` doesn't reach the ssh of a jump host, which would send empty passwords. As its SSH_ASKPASS, this ends it
- * instead. It may go on after a question about a key, which the host never hears of.
+ * An SSH_ASKPASS script that kills ssh at a password prompt: the ssh for a jump host doesn't inherit `BatchMode`, and
+ * would send empty passwords. Prompts about keys are only declined, because the host never sees those answers.
  */
 const NO_PASSWORD = `#!/bin/sh
 case $SSH_ASKPASS_PROMPT$1 in none* | *passphrase* | *"continue connecting"*) exit 1 ;; esac
@@ -53,7 +53,7 @@ export class SshLogin {
     return [this.lent, this.own?.path].find((socket) => socket !== undefined && existsSync(socket));
   }
 
-  /** Logs in, and stays for as long as the login does. In a terminal, it can ask its questions. */
+  /** The `ssh -M` command, which logs in and runs until the login ends. In a terminal, it can prompt the user. */
   master(more: Options = []): Invocation {
     this.own ??= new PrivateSocket();
     return this.invocation(this.own.path, [["-M"], ["-N"], ...more]);
@@ -70,7 +70,7 @@ export class SshLogin {
     return checked.ok && checked.value.code === 0;
   }
 
-  /** Logs in unless that is done. With `mayAsk`, `ssh` asks for passwords on the terminal, and its messages are shown there. */
+  /** Logs in if needed. With `mayAsk`, `ssh` prompts for passwords and shows its messages on the terminal. */
   open(mayAsk: boolean): Promise<PoolProblem | undefined> {
     return (this.opening ??= this.logIn(mayAsk).finally(() => (this.opening = undefined)));
   }
@@ -109,7 +109,7 @@ export class SshLogin {
   }
 }
 
-/** The variables for ssh. A program that the user has named for passwords stays. */
+/** Environment variables that make ssh use `NO_PASSWORD`; none if the user has set their own SSH_ASKPASS. */
 function withoutPasswords(folder: string): Record<string, string> {
   if (process.env["SSH_ASKPASS"] !== undefined) return {};
   const program = path.join(folder, "no-password");

@@ -1,4 +1,4 @@
-/** Opens TCP connections through `ssh` or a SOCKS proxy. Only that differs: members keep their own addresses. */
+/** Opens TCP connections through `ssh` or a SOCKS proxy. Members are still dialed by their real addresses. */
 import { once } from "node:events";
 import { Agent, type AgentOptions, type ClientRequestArgs } from "node:http";
 import { Agent as TlsAgent } from "node:https";

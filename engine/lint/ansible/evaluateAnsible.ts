@@ -37,7 +37,7 @@ interface MachineAgent {
 }
 
 export interface AnsibleRun extends Evaluation {
-  /** All that the result takes from the files that weren't used. */
+  /** A cache key: everything that the result depends on, apart from the files in `used`. */
   readonly outline: readonly unknown[];
   readonly used: readonly Source[];
   readonly doubts: readonly Unread[];
@@ -54,14 +54,12 @@ const NOTHING: AnsibleRun = {
   leftovers: new Set(),
 };
 
-/**
- * Evaluates again only if a file that was used has changed, and reads again only what came out differently.
- */
+/** Re-evaluates only if a file that it used has changed, and re-parses only the rendered files that differ. */
 export class AnsibleEvaluator {
   private last = NOTHING;
   private factsCache = new Map<string, FileFacts>();
 
-  /** With the result of a `plain` evaluation, this one is wary: see `Project.isWary`. */
+  /** Pass the result of a first run as `plain` to get a wary evaluation: see `Project.isWary`. */
   evaluate(sources: readonly Source[], plain?: AnsibleRun): AnsibleRun {
     const relevant = plain?.agents.length === 0 ? [] : findRelevant(sources);
     if (relevant.length === 0) return NOTHING;
@@ -112,7 +110,7 @@ export class AnsibleEvaluator {
       hasUnknownFile ||= !isWhole;
       for (const { file, facts } of files)
         if (drafts.some((draft) => draft.files.includes(facts.source.path))) replaced.add(file, facts);
-      // Hosts that are guessed count once for each different set of files.
+      // Of the stand-in hosts that get the same files, keep only the first.
       if (machine.host.at === undefined) {
         for (const { facts } of files) if (!ids.has(facts)) ids.set(facts, ids.size);
         const key = [machine.sitePath, ...files.map(({ facts }) => ids.get(facts))].join();
@@ -136,7 +134,7 @@ export class AnsibleEvaluator {
   }
 }
 
-/** The templates are then read as they stand, with their joins unknown. */
+/** The result when the step budget runs out. Templates are then read unrendered, with their joins unknown. */
 function givenUp(used: readonly Source[]): Evaluation {
   const source = used.find((each) => classify(each).isAboutGossip);
   const what = t`Ansible wasn't evaluated, because it takes too many steps. Lint fewer inventories at a time`;
@@ -178,8 +176,8 @@ function isOfAgent({ fragments, launches }: FileFacts): boolean {
 }
 
 /**
- * The files that the host ends up with. If unknown conditions choose between an agent's files, all that those
- * files say is unknown.
+ * The files that the host ends up with. If unknown conditions choose between alternative configs of an agent, every
+ * setting in those configs becomes unknown.
  */
 function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => FileFacts): WrittenFile[] {
   const byDestination = new Map<string, WrittenFile[]>();
@@ -206,7 +204,7 @@ function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => File
     .sort((a, b) => (a.destination < b.destination ? -1 : 1));
 }
 
-/** Equal for files with the same text from the same places. */
+/** A cache key, made of the file's destination, its text, and the origin of each piece. */
 function keyOf({ destination, content, from }: WrittenFile): string {
   const place = (at: Location | undefined): string =>
     at ? `${at.path}:${at.span.start}:${at.span.end}` : "";
@@ -216,9 +214,7 @@ function keyOf({ destination, content, from }: WrittenFile): string {
   return [destination, place(from), places.join(), content.string].join("\n");
 }
 
-/**
- * Reads the file under its name on the host, which tells its language and the files that are read with it.
- */
+/** Parses the file under its path on the host, which determines its language and the files it is grouped with. */
 function readWritten({ destination, content, from }: WrittenFile): FileFacts {
   const hasKind = !["unnamed", undefined].includes(fileKind(destination));
   const path = (hasKind ? destination : `${destination}/${nameOf(from.path)}`).replace(/^\/|\.j2$/g, "");
@@ -242,7 +238,8 @@ function addressesOf({ addresses }: Machine): AgentAddress[] {
 }
 
 /**
- * The templates and variables that went into evaluated agents. Read as they stand, they would count twice.
+ * Tracks the templates and variables that went into evaluated agents, so that they aren't counted a second time in
+ * their unrendered form.
  */
 class Replaced {
   /** By path. Variables replace the settings of one product only. */

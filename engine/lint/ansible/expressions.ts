@@ -148,7 +148,7 @@ function call(callee: Expression, nodes: readonly Expression[], context: Context
   return /^(?:pop|setdefault)$/.test(method) ? undefined : null;
 }
 
-/** A joiner gives nothing when it is first called, and its separator from then on. */
+/** Calls `namespace`, `dict`, `joiner`, or a joiner object, which returns "" at first and its separator afterwards. */
 function callFunction(name: string, args: Value[], named: Dict, context: Context): Value | undefined {
   if (name === "namespace" || name === "dict") return args.length === 0 ? named : undefined;
   if (name === "joiner")

@@ -182,7 +182,7 @@ function splitText(text: Text, separator: string): Text[] {
   });
 }
 
-/** Only patterns that add text around a value, or have no special character: others could take any time. */
+/** `regex_replace` for patterns that are literal or only add text around the value. Others could run for too long. */
 function replaceByPattern(text: Text, pattern = "", replacement = ""): Text | undefined {
   if (/^(?:\^\(\.[*+]\)\$?|\(\.\+\)\$?)$/.test(pattern) && /^.+$/.test(text.string)) {
     const template = replacement.replaceAll("\\g<1>", "\\1");

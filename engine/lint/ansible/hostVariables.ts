@@ -33,7 +33,7 @@ export class HostVariables {
     readonly budget: Budget,
   ) {}
 
-  /** For hosts that no file lists: one for each group or host that has variables, or else one for `all`. */
+  /** Stand-ins for hosts that no file lists: one per group or host that has variables, or else one for `all`. */
   standIns(): Host[] {
     const names = this.variableNames().map(nameOf);
     const own = names.length === 0 || names.length > STAND_INS_MAX ? ["all"] : names;
@@ -54,7 +54,7 @@ export class HostVariables {
     return scope;
   }
 
-  /** The variables that no layer has. */
+  /** The value of a variable that no layer defines: one of Ansible's built-ins, or an unknown value. */
   provide(name: string, host: Host): Value {
     const isListed = host.at !== undefined;
     if (name === "hostvars") return new Lookup((key) => this.variablesOf(key));
@@ -138,7 +138,8 @@ export class HostVariables {
   }
 
   /**
-   * If the group may be another environment's, the variable that names it is the place to change its hosts.
+   * The value of `groups[group]`. If the group may belong to another environment, its hosts are located at the variable
+   * that names the group, because that is what the user would edit.
    */
   private hostsOf(group: Text | Unknown): Value {
     if (group instanceof Unknown || this.inventory.isDynamic) return UNKNOWN;

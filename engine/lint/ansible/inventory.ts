@@ -11,7 +11,7 @@ export interface InventoryEntry {
   readonly group: string;
   readonly host?: { readonly name: string; readonly at: Location };
   readonly child?: string;
-  /** The host's if there is one, else the group's. */
+  /** The variables of `host` if that is set, or else of the group. */
   readonly layer?: Layer;
 }
 
@@ -113,8 +113,8 @@ function readIni(source: Source): InventoryEntry[] | undefined {
 }
 
 /**
- * Reads `name=value` as a literal of Python, or else as a string. On a host's line, a shell's quotes come
- * first.
+ * Reads each `name=value` as a Python literal, or else as a string. On a host's line, shell quotes are stripped first,
+ * so a quoted value can still be a literal.
  */
 function iniLayer(source: Source, pairs: readonly (readonly [string, number])[], isOfHost = false): Layer {
   const variables = pairs.map(([pair, offset]): [string, Written] => {

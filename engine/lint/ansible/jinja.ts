@@ -1,6 +1,6 @@
 /**
- * Parses Jinja templates. `@huggingface/jinja` parses what is inside each tag. The tags are found here,
- * because its trees have no positions, and so that a tag that it rejects is the only one that stays unknown.
+ * Parses Jinja templates. `@huggingface/jinja` parses only the inside of each tag. We find the tags ourselves, because
+ * the library's trees have no positions, and so that one rejected tag doesn't make the whole template unknown.
  */
 import { parse, tokenize } from "@huggingface/jinja";
 import { memoizeByText } from "../../base/collections.ts";
@@ -53,9 +53,9 @@ export const parseExpression = memoizeByText(5_000, (text): Expression => {
     const escaped = text.replace(/\\(.)/g, (all, next: string) =>
       /[ntr'"\\]/.test(next) ? all : `\\${all}`,
     );
-    // It has no filters of collections either, such as `ansible.utils.ipwrap`.
+    // The library also rejects collection prefixes on filters, as in `ansible.utils.ipwrap`.
     const short = escaped.replace(/\|\s*ansible\.\w+\./g, "| ");
-    // Nor tests with arguments, so `is match(…)` becomes the filter `is_match(…)`.
+    // It can't parse tests with arguments, so `is match(…)` becomes the filter `is_match(…)`.
     const source = short.replace(/\bis\s+(not\s+)?(\w+)\s*\(/g, (_, not, name: string) =>
       not === undefined ? `| is_${name}(` : `| is_not_${name}(`,
     );
@@ -65,7 +65,7 @@ export const parseExpression = memoizeByText(5_000, (text): Expression => {
   }
 });
 
-/** With Ansible's `trim_blocks`. A template whose tags don't match up is one unknown value. */
+/** Parses with `trim_blocks` on, as Ansible does. A template with unbalanced tags becomes one unknown value. */
 export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
   const header = /^#jinja2:.*\n/.exec(text)?.[0] ?? "";
   const strips = stripsBlocks || /lstrip_blocks:\W*true/i.test(header);

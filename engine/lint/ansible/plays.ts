@@ -45,7 +45,7 @@ interface Choice {
 const NO_LAYER = layerOfValues([]);
 const NO_CHOICE: Choice = { extra: NO_LAYER, environment: undefined };
 
-/** Undefined if the steps ran out. `leftovers` are variables that any play may find set. */
+/** Undefined if the step budget ran out. `leftovers` names the variables that another play may have set. */
 export function findMachines(project: Project, leftovers: ReadonlySet<string>): Machine[] | undefined {
   const runner = new PlayRunner(project, layerOfValues([...leftovers].map((name) => [name, UNKNOWN])));
   const playbooks = project.sources.filter((source) => classify(source).isPlaybook);
@@ -62,7 +62,7 @@ class PlayRunner {
   private readonly machines = new Map<string, Machine>();
   private readonly variables = new Map<string, HostVariables>();
 
-  /** Facts outlast a play, so those of the playbook's earlier plays and skipped roles are unknown values. */
+  /** Facts set by the playbook's earlier plays and skipped roles, as unknown values. Facts outlast their play. */
   private readonly earlierFacts = memoize(({ node, source }: Written): Layer => {
     const names = [
       ...factsIn(source.text.slice(0, node.span.start)),
@@ -133,7 +133,7 @@ class PlayRunner {
     const machines = [...this.machines.values()].filter(({ files }) => files.length > 0);
     const counts = new Map<Host, number>();
     for (const { host } of machines) counts.set(host, (counts.get(host) ?? 0) + 1);
-    // A host that could be set up for several environments is known to be in none.
+    // If a host could be set up for several environments, none of them gets its addresses.
     for (const machine of machines) if (counts.get(machine.host) !== 1) machine.addresses = [];
     return machines;
   }
@@ -258,7 +258,8 @@ class PlayRunner {
 const PARAMETER = /^(?:\{\{ *playbook_dir *\}\}\/)?([^{]*)\{\{\s*(\w+)[^{}]*\}\}([^{]*)$/;
 
 /**
- * The values of the one variable in a string that make it one of `names`, as far as they name environments.
+ * For a string with one variable, finds the values that make it equal one of `names`. Keeps only values that name an
+ * environment.
  */
 function choicesFor({ node }: Written, names: readonly string[], folder: string): Choice[] | undefined {
   const [, start, variable = "", suffix = ""] =
@@ -278,8 +279,8 @@ function choicesFor({ node }: Written, names: readonly string[], folder: string)
 }
 
 /**
- * The hosts that the inventory lists; else the stand-ins of the groups that the pattern names, or all of
- * them.
+ * The listed hosts that match the pattern. If a dynamic inventory has none: the stand-ins of the groups that the
+ * pattern names, or else all stand-ins.
  */
 function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] {
   if (pattern === undefined) return [{ name: "all", at: undefined, groups: [], layers: [] }];
@@ -291,8 +292,8 @@ function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] 
 }
 
 /**
- * By the inventory's name, the group that the play chose, the host's groups if they agree, or the file that
- * lists it.
+ * The host's environment, from the first of these that names one: the inventory's path, the group that the play chose,
+ * the host's groups (if they agree), the file that lists the host.
  */
 function environmentOf({ groups, at }: Host, { path }: Inventory, chosen?: string): string | undefined {
   const [ofGroups, ...others] = new Set(groups.flatMap((group) => environmentWord(group) ?? []));
@@ -302,7 +303,7 @@ function environmentOf({ groups, at }: Host, { path }: Inventory, chosen?: strin
   return ofInventory ?? chosen ?? (others.length === 0 ? ofGroups : undefined) ?? ofFile;
 }
 
-/** Several inventories for one playbook are environments, whatever their names. */
+/** Builds `Machine.sitePath`. If a playbook has several inventories, each is an environment, whatever its name. */
 function sitePathOf(
   { path, folder }: Inventory,
   environment: string | undefined,

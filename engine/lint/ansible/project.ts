@@ -113,7 +113,7 @@ export function findRelevant(sources: readonly Source[]): string[] {
 }
 
 export class Project {
-  /** The files that were looked into. While they stay the same, so does the result. */
+  /** The files that the evaluation has read. Its result is valid until one of them changes. */
   readonly used = new Set<Source>();
   /** The places that weren't read, and made a value unknown. */
   readonly doubts = new Set<Unread>();
@@ -134,8 +134,8 @@ export class Project {
     readonly sources: readonly Source[],
     relevant: readonly string[],
     /**
-     * Whether all that may happen counts: variables from the command line, and what code outside the files does. A
-     * wary evaluation decides only about the all-clear, so that it costs no findings.
+     * Whether to assume that the command line, or code outside the files, may set variables. A wary evaluation only
+     * decides whether to give the all-clear, so its extra unknowns never hide a finding.
      */
     readonly isWary: boolean,
   ) {
@@ -201,7 +201,9 @@ export class Project {
     );
   }
 
-  /** Whether the file has no variables, or those of an inventory, a known group or host, or a role's defaults. */
+  /**
+   * Whether we know which hosts get the file's variables, if any: inventories, known groups or hosts, role defaults.
+   */
   hasKnownHosts(source: Source): boolean {
     const { path } = source;
     const [, above, , name = ""] = VARIABLES.exec(path) ?? [];
@@ -233,7 +235,7 @@ export class Project {
 
   private layersOf(paths: readonly string[] = []): Layer[] {
     const layers = paths.flatMap((path) => this.read(path) ?? []).map((source) => layerOf(rootOf(source)));
-    // `vault.yml` beside `vars.yml` rarely sets the same names, so findings in the latter stay.
+    // Rank unreadable files lowest: `vault.yml` rarely overrides `vars.yml`, and shouldn't hide its findings.
     return this.isWary ? layers : layers.sort((a, b) => Number(!a.unread) - Number(!b.unread));
   }
 
@@ -317,7 +319,7 @@ function areAlternatives(files: readonly InventoryFile[]): boolean {
   return new Set(groups).size < groups.length * 0.9;
 }
 
-/** The items whose folders share the most with `from`; of those, the ones that lead away from it least. */
+/** The items whose folders share the longest prefix with `from`. In a tie, `from` and its ancestors win. */
 function nearest<T>(items: readonly T[], from: string, folderOfItem: (item: T) => string): T[] {
   const own = from.split("/");
   const scores = items.map((item) => {

@@ -4,7 +4,7 @@ import type { Scope } from "./variables.ts";
 
 const PRODUCT = /(?:^|[./])(?:ansible[-_])?(?:role[-_])?(consul|nomad|mimir|loki|tempo)$/;
 
-/** A YAML file with the role's variables, in the form in which the readers know them. */
+/** Writes the role's variables as a YAML file that the config readers understand. */
 export function configOfPublishedRole(
   role: string,
   scope: Scope,

@@ -1,4 +1,4 @@
-/** Makes a rendered file readable as a source whose locations are where its values were written. */
+/** Wraps a rendered file in a `Source` whose locations point back to the template or the variables. */
 import { indexAt, Source, type Location } from "../model/source.ts";
 import type { Span } from "../parse/tree.ts";
 import { mainPiece, type Piece, type Text } from "./values.ts";
@@ -14,7 +14,7 @@ export function renderedSource(path: string, { pieces, string }: Text, from: Loc
   };
   const locate = ({ start, end }: Span): Location => {
     const [first, last] = [indexAt(starts, start), indexAt(starts, Math.max(start, end - 1))];
-    // A list or a whole entry stays in the template. Only a value is where its variable is.
+    // Locate a single value at its variable's definition, but a list or a whole entry in the template.
     const isString = string[start - 1] === '"' && !/["\n]/.test(string.slice(start, end));
     const isValue =
       first === last ||

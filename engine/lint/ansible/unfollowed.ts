@@ -1,6 +1,6 @@
 /**
- * The variables that the evaluator didn't follow. Every name that a file writes counts as one that may win, unless
- * it is known which hosts the file is for. So a source that is new to us takes the all-clear away by default.
+ * Finds the variables that the evaluator didn't follow. Any variable in any file may override the others, unless we
+ * know which hosts that file applies to. So an unfamiliar source of variables prevents the all-clear by default.
  */
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
@@ -40,7 +40,7 @@ export function unfollowedLayers(project: Project, followed: ReadonlySet<Source>
   });
 }
 
-/** All that `unfollowedLayers` takes from the text of a file. */
+/** A cache key: everything that `unfollowedLayers` reads from the file's text. */
 export const outlineOf = memoize((source: Source): string => {
   const { names, files, setsAny } = settingsOf(source);
   return [setsAny, isEncrypted(source), ...names.keys(), ...files].join();
@@ -73,7 +73,7 @@ function keysIn(text: string, key: RegExp, offset: number): [name: string, offse
   return [...text.matchAll(key)].map(({ 0: name, index }) => [name, offset + index]);
 }
 
-/** What the name of a file may be, whatever its template tags stand for. */
+/** A pattern for the file's name, with wildcards in place of its template tags. */
 function patternOf(written: string): RegExp {
   const name = nameOf(written.replace(/\{\{.*?\}\}/g, "*")).replace(/[^\w*-]/g, ".");
   // `dir:` and other arguments may come in place of the file.

@@ -53,11 +53,11 @@ export class Unknown {
     /** The variable, to show in place of the value. */
     readonly name = "unknown",
     /**
-     * `undefined`: no file defines it, so `default` applies. `optional`: the same, but the command line may, so
-     * it is open whether it is defined, and an empty default doesn't apply.
+     * `undefined`: no file defines the variable, so `default` applies. `optional`: no file does, but the command line
+     * may, so `is defined` is unknown, and so is the result of an empty `default`.
      */
     readonly absence?: "undefined" | "optional",
-    /** For a fact about a host: what its member `address` stands for. */
+    /** For a fact about a host: the value of its `.address` field. */
     readonly address?: Text,
   ) {}
 }
@@ -80,10 +80,7 @@ export function isInRole(path: string): boolean {
   return /(?:^|\/)roles\//.test(path);
 }
 
-/**
- * The piece that a user would change to change the whole: their own values before a role's, long before
- * short.
- */
+/** The piece that a user would most likely edit. Prefers the user's own values to a role's, then longer pieces. */
 export function mainPiece(pieces: readonly Piece[]): Piece | undefined {
   const rank = ({ origin, kind }: Piece): number =>
     origin === undefined ? 0 : 1 + (isInRole(origin.path) ? 0 : 2) + (kind === "frame" ? 0 : 1);

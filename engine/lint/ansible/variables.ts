@@ -101,7 +101,7 @@ export class Scope implements Variables {
   get(name: string): Value {
     const known = this.values.get(name);
     if (known !== undefined) return known;
-    // A variable that refers to itself finds this.
+    // Set this first, so that a variable that refers to itself is unknown and doesn't recurse.
     this.values.set(name, UNKNOWN);
     const found = this.find(name);
     const value = found === UNKNOWN ? new Unknown(name.replace(/\W/g, "_")) : found;

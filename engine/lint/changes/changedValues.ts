@@ -28,7 +28,7 @@ const NEIGHBOR = /^(?:consul|nomad|vault)$/i;
 /** Files that are for one host or one job, so that their names say nothing of environments. */
 const NOT_OF_ENVIRONMENT = /(?:^|\/)(?:host_vars|playbooks|tasks|handlers|bin|scripts)\//;
 
-/** Within one file, such a reference means one value. */
+/** A Terraform reference, which has the same value throughout a file. */
 const REFERENCE = /^(?:var|local|module|data)\.[\w.-]+$/;
 
 export class ChangedValues {
@@ -96,7 +96,7 @@ export class ChangedValues {
   }
 }
 
-/** Pairs each statement with the one that it was. New statements are left out. */
+/** Pairs each statement with its version in the base commit. New statements are left out. */
 function compare(source: Source, base: Source): Map<Statement, Edited> {
   const byKey = (each: Source) =>
     groupBy(statementsOf(each), ({ name, within, branch }) => [...within, branch, name].join("\n"));
@@ -127,7 +127,7 @@ function without(values: readonly StatedValue[], others: readonly StatedValue[])
   return values.filter(({ text }) => !texts.has(text));
 }
 
-/** Switches, numbers and a machine's own address are the same everywhere, and join nothing. */
+/** Whether the value could identify a cluster. Booleans, numbers and a machine's own address are alike everywhere. */
 function isTelling({ text }: StatedValue): boolean {
   return !/^(?:\W*|\d+|true|false|yes|no|null|none|localhost|127\.0\.0\.1|0\.0\.0\.0)(?::\d+)?$/i.test(text);
 }
@@ -140,7 +140,7 @@ function differed(one: Edited, other: Edited): boolean {
   );
 }
 
-/** Whether they are one variable of two environments. In one file, their names may differ if they go into one. */
+/** Whether both are the same variable in two environments. In one file, it is enough that both feed the same name. */
 function areCounterparts(one: Link, other: Link): boolean {
   if (withoutEnvironment(one.name) === withoutEnvironment(other.name)) return areTwoEnvironments(one, other);
   if (one.source !== other.source || one.next === undefined || other.next === undefined) return false;
@@ -152,8 +152,8 @@ function areTwoEnvironments(one: Placed, other: Placed): boolean {
   if (own !== undefined || theirs !== undefined) return own !== theirs;
   if (one.source === other.source && one.statement.branch !== other.statement.branch)
     return !MACHINE.test(testedValue(one.statement) + testedValue(other.statement));
-  // Environments of unknown names, such as `sites/live` and `sites/trial`, differ in one word of their place.
-  // In one file, `mesh` and `mesh-spare` do too.
+  // Recognize environments with unfamiliar names, such as `sites/live` and `sites/trial`, by a difference of one word
+  // in their paths and keys. Within one file, an extra word counts too, as in `mesh` and `mesh-spare`.
   const [here, there] = [wordsOfPlace(one), wordsOfPlace(other)];
   const words = [...here, ...there].filter((word) => here.has(word) !== there.has(word));
   const areValues = one.source === other.source || !NOT_OF_ENVIRONMENT.test(one.source.path);
@@ -173,7 +173,7 @@ function testedValue({ branch }: Statement): string {
   return branch.replace(/.*=(?!\W*(?:true|false|yes|no|\d)\W*$)/i, "");
 }
 
-/** The innermost name of an environment counts. */
+/** The statement's environment. If its name, condition, keys and path name several, the innermost wins. */
 const environmentOf = memoize(({ source: { path }, statement }: Placed) => {
   const words = [...statement.within, testedValue(statement), statement.name]
     .reverse()
@@ -200,7 +200,7 @@ const withoutEnvironment = memoizeByText(5_000, (name) =>
     .join("_"),
 );
 
-/** It shows no value, since any of them may be a secret. */
+/** The finding for a copied value. It quotes no values, since any of them may be a secret. */
 function findingOf(
   own: Edited,
   value: StatedValue,
@@ -229,7 +229,7 @@ function findingOf(
   };
 }
 
-/** A variable gave way to a literal: in a join that environments share, or with the name of an environment. */
+/** Reports a variable replaced by a literal, if environments share the join or the literal names another one. */
 function hardCodedJoin(own: Edited, chain: Link): LintFinding | undefined {
   const isComputed = (value: StatedValue): boolean => value.isComputed || isPlaceholderAddress(value.text);
   const removed = without(own.before, own.statement.values);
@@ -249,7 +249,7 @@ function hardCodedJoin(own: Edited, chain: Link): LintFinding | undefined {
   return { ...findingAt(own.source, JOIN_HARD_CODED, value.span, message), choices: restoring(own, value) };
 }
 
-/** No fix unless one value took the place of one other. A variable needs its quotes and brackets too. */
+/** A fix that restores the old value, if just one was replaced. A variable's quotes and brackets must be intact. */
 function restoring(own: Edited, { span, lead }: StatedValue): ResolvedFix[] {
   const [old, ...more] = without(own.before, own.statement.values);
   if (old === undefined || more.length > 0 || addedBy(own).length > 1) return [];

@@ -65,11 +65,11 @@ const INDEXED = /([\w-]+)(?:["']\])?\[(?![\d"'\]])|\blookup\((?:var|local)\.(\w+
 const CONDITION =
   /^\W*(?:if|elif|elsif|elseif|else|when|case)\b(?!\s*[:=])|^\s*["']?[\w|*-]+["']?\)|^\s*'[\w-]+'\s*:\s*\{/;
 const CONDITION_END = /^\W*(?:end|endif|fi|esac)\b/;
-/** Keys that only lead on to the value of the name above them. */
+/** Wrapper keys: their value belongs to the parent key. */
 const LEADING_ON = /^(?:default|value|hosts|children)$/;
 /** In these languages, a word without quotes is a name. */
 const CODE = endsIn([...COMPUTING_ENDINGS, ...PROGRAM_ENDINGS, "hcl"]);
-/** Deeper keys replace each other. Unclosed brackets would else nest a whole file. */
+/** Beyond this depth, each key replaces the previous one. Otherwise, unclosed brackets would nest the whole file. */
 const DEPTH_MAX = 40;
 /** The rest of a longer line is data, such as a certificate. */
 const LINE_CHARS_MAX = 1_000;
@@ -83,7 +83,7 @@ interface OpenKey {
   statement: Statement;
   /** How many of its brackets are open. */
   depth: number;
-  /** Whether its value has begun on its own line, and so ends there, or with its brackets. */
+  /** Whether the value starts on the key's line. If so, it ends with that line, or when its brackets close. */
   hasValue: boolean;
 }
 
@@ -244,7 +244,7 @@ class Reader {
   }
 }
 
-/** Keeps the length of the text, and the offset of each value. */
+/** Unescapes quotes, and pads with spaces so that the text's length and each value's offset stay the same. */
 function unescapeQuotes(text: string): string {
   return text.replace(/\\"([\w-]+)\\":/g, '  "$1":').replace(/\\"(.*?)\\"/g, ' "$1" ');
 }

@@ -63,7 +63,7 @@ export function filterFindings(
   return { all, fingerprints: prints, suppressed, known, stale, fresh: blameEdits(fresh, edited) };
 }
 
-/** An edit is reported once: not on the untouched line that it conflicts with, and not beside its own error. */
+/** Reports each edit once: drops the finding on a conflict's unedited side, and change warnings beside an error. */
 function blameEdits(findings: readonly LintFinding[], edited: readonly LintFinding[]): LintFinding[] {
   const byLine = groupBy(edited, lineOf);
   return findings.filter((finding) => {
@@ -75,7 +75,7 @@ function blameEdits(findings: readonly LintFinding[], edited: readonly LintFindi
   });
 }
 
-/** The finding that reports the same conflict at the place that this one names. */
+/** The finding that reports the same conflict from the other side, at this finding's first related location. */
 function otherSideOf(
   { rule, severity, related: [there] }: LintFinding,
   byLine: ReadonlyMap<string, readonly LintFinding[]>,
@@ -114,7 +114,7 @@ function withoutSecrets(finding: LintFinding, sourceOf: SourceOf): LintFinding {
   const locations = [finding, ...finding.related];
   const sources = new Set(locations.flatMap(({ path }) => sourceOf(path) ?? []));
   const hideAll = secretHider([...sources].flatMap(secretsOf), hiddenOnce);
-  // A path may begin like a secret. It stays whole, since the finding shows it anyway.
+  // Don't hide file paths, even if one begins like a secret: the finding shows them anyway.
   const hide = (text: string): string => {
     const path = [...sources].find((source) => text.includes(`${source.path}:`))?.path;
     return path === undefined ? hideAll(text) : text.split(`${path}:`).map(hide).join(`${path}:`);
@@ -227,7 +227,7 @@ export function mergeDuplicates(
   );
 }
 
-/** Where two places only need to differ, either can be changed, so one warning is enough. It names both. */
+/** Of two warnings that point at each other, drops the second unless it has a fix. Editing either place is enough. */
 function withoutOtherSides(findings: readonly LintFinding[]): LintFinding[] {
   const kept = new Map<string, LintFinding[]>();
   return findings.filter((finding) => {

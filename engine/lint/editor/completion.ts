@@ -140,7 +140,7 @@ function productOfNewFile(path: string, { keys, siblings }: Place): GossipProduc
   return names.flatMap((name) => products.filter((product) => name.startsWith(product)))[0];
 }
 
-/** An agent that joins nobody yet is alone in its lane. It belongs to the only other lane with that name. */
+/** The agent's lane. If it is still alone there, for lack of joins, the only other lane with the same name. */
 function intendedLane(fleet: Fleet, agent: Agent): ConfigLane | undefined {
   const own = fleet.laneOf(agent);
   const electsItself = known(agent.bootstrap) === true || known(agent.bootstrapExpect) === 1;
@@ -170,7 +170,7 @@ function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): Comp
         ({ poolType, scope }) => poolType !== "wan" && (scope === "" || scope === agent.nameScope),
       );
       if (address === undefined) return [];
-      // Without a port, an agent dials its own. A client of Nomad dials the RPC port.
+      // Omit the port if it is the default: the agent's own port, or the RPC port for a Nomad client.
       const port =
         keys[0] === "client" || server.ports.lan === agent.ports.lan ? undefined : server.ports.lan;
       const label = port === undefined ? address.host : formatAddress({ ip: address.host, port });

@@ -118,7 +118,7 @@ function conflictsByLane(
   return found;
 }
 
-/** Two lanes of one name are called by their environments. */
+/** The lane's name, qualified by its environment if `other` has the same name. */
 function nameBeside({ name, site }: ConfigLane, other: ConfigLane): string {
   if (name !== other.name) return name;
   return site === "" || site === other.site ? t`another ${name}` : t`${name} of ${site}`;

@@ -142,13 +142,13 @@ export interface RehearsalPage {
   readonly verdict: string;
 }
 
-/** What an editor asks the linter, which answers after the commands before. Undefined if it can't. */
+/** An editor's requests to the linter. Each is answered after all earlier commands; undefined means no answer. */
 export interface LintQuestions {
   /** Line and column both count from 0. */
   hover(path: string, line: number, column: number): Promise<SettingHover | undefined>;
-  /** Has its own text, because the linter may only be told of saved files. */
+  /** Takes the current text, because the linter may know only the saved file. */
   completions(path: string, text: string, offset: number): Promise<Completions | undefined>;
-  /** The fixes of these findings; without any, those that need no choice, to be applied together. */
+  /** The fixes for `findings`. If that is omitted, all fixes that need no choice, to be applied together. */
   fixes(path: string, findings?: readonly FindingKey[]): Promise<readonly FixedFinding[] | undefined>;
   /** A new baseline with all errors and warnings, or the current one plus the findings at one location. */
   baselineText(add?: FindingStart): Promise<string | undefined>;

@@ -9,8 +9,8 @@ import type { Report } from "../rule.ts";
 import { removeJoin } from "./edits.ts";
 
 /**
- * Removing the address comes first, then the `others`. None is safe, because only the author knows what was
- * meant. There are none if one of `theirs`, the agents of the pool that it leads to, reads the same list.
+ * Offers to remove the address, with `others` as alternatives. None is safe, because only the author knows what was
+ * meant. Offers nothing if an agent of the target pool (`theirs`) reads the same join list.
  */
 export function wrongJoinFixes(
   join: Join,

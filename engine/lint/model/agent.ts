@@ -68,7 +68,7 @@ export interface AgentSource {
   readonly home: Location;
   /** Whether the files show all that the agent reads. Only then is an absent setting really absent. */
   readonly isClosed: boolean;
-  /** Whether it only lacks config files, as a unit does. No variable or mount may add settings. */
+  /** Whether only further config files can add settings, as for a unit file, and no variable or mount can. */
   readonly isPart: boolean;
   /**
    * Where its short host names are valid: a Compose project, a Kubernetes namespace; `""` for the workspace.

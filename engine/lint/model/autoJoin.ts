@@ -16,9 +16,7 @@ export interface AutoJoin {
   readonly stray: readonly string[];
   /** Whether a template hides some of it. */
   readonly hasPlaceholder: boolean;
-  /**
-   * Provider and what selects instances: no credentials, no order. Equal selectors find the same machines.
-   */
+  /** The provider and its filters, sorted and without credentials. Equal selectors find the same machines. */
   readonly selector: string;
 }
 

@@ -190,7 +190,7 @@ export class Clusters {
     };
     members.forEach((agent, at) => {
       for (const { owners, seed } of this.contacts.of(agent)) {
-        // The seed's key connects the agent to an earlier one, which has its edges to these owners.
+        // Skip the owners if an earlier agent already has edges to them: the shared seed links the two agents.
         const earlier = seed === undefined ? undefined : firstJoiners.get(owners);
         const isBound = earlier !== undefined && !this.areSeparate(agent, earlier);
         if (earlier === undefined && owners.length > 1) firstJoiners.set(owners, agent);
@@ -372,10 +372,7 @@ function linkEdges(members: readonly Agent[], edges: readonly Edge[]): UnionFind
   return links;
 }
 
-/**
- * The cluster name in the agent's own files; undefined if there is none. Serf agents without a name share
- * one.
- */
+/** The cluster name in the agent's own files; undefined if there is none. All unnamed Serf agents get the same name. */
 function nameOf({ product, cluster, isDev }: Agent): string | undefined {
   if (isDev) return `${product} -dev`;
   if (cluster.kind !== "unknown") return `${product} ${cluster.name}`;

@@ -102,7 +102,7 @@ export function mountedFiles(dir: string, mounts: readonly Mount[], index: Confi
   const inside = dir.replace(/\/+$/, "");
   const found: Fragment[] = [];
   let isWhole = true;
-  // A folder that is mounted further up brings this path along, if the workspace has it.
+  // Narrows the mount of a parent folder down to `dir`, if the workspace has the corresponding path.
   const narrowed = (mount: Mount): Mount => {
     const from = mount.from + inside.slice(mount.to.length);
     const isBelow = inside.startsWith(`${mount.to}/`) && (index.byPath.has(from) || index.folders.has(from));

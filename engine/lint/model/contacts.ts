@@ -31,7 +31,7 @@ export class Ownership {
   private readonly machines = new Map<Join | string, readonly (readonly Agent[])[]>();
   /** Pairs of sites that use the same addresses for different machines, as `a|b`. */
   private readonly isolated = new Set<string>();
-  /** Addresses that were copied from another site, as `site|address`. They stay that other site's. */
+  /** Addresses that a site copied from another, as `site|address`. Only the original site owns them. */
   private readonly copied = new Set<string>();
 
   constructor(
@@ -158,7 +158,7 @@ export class Ownership {
     return !this.areIsolated(agent.site, joiner.site);
   }
 
-  /** An address in two sites is a copy in the one that has several others, all in networks of its own. */
+  /** Marks an IP as copied if it is in another site's subnet, while this site's other IPs have subnets of their own. */
   private noteCopies(hosts: ReadonlySet<string>): void {
     if (hosts.size === 0) return;
     const networks = new Map<string, Map<string, Set<string>>>();
@@ -180,8 +180,8 @@ export class Ownership {
   }
 
   /**
-   * A full name in two environments whose other machines differ is a copy. It belongs to the environment that it
-   * names, or else to production.
+   * Marks a full host name as copied if two environments share it, but not their other machines. Its owner is the
+   * environment that appears in the name, or else production.
    */
   private noteCopiedNames(hosts: ReadonlySet<string>): void {
     const isFullName = ({ host, isName, scope }: AgentAddress): boolean =>
@@ -308,7 +308,7 @@ export function seedKeys(agent: Agent): string[] {
   return seedsOf(agent).flatMap(({ seed }) => seed ?? []);
 }
 
-/** The same array if all agents are of the product, so that agents with one seed share it. */
+/** Filters by product. Returns the input array if all match, so that agents with the same seed still share it. */
 function ofProduct(agents: readonly Agent[], { product }: Agent): readonly Agent[] {
   const products = productsOf(agents);
   return products.size === 1 && products.has(product)

@@ -1,4 +1,4 @@
-/** Finds addresses that the join lists of two environments have, and works out which of them has the copy. */
+/** Finds addresses that are in the join lists of two environments, and works out which environment copied them. */
 import { subnetOf } from "../../base/address.ts";
 import type { Agent } from "./agent.ts";
 import type { Crossing } from "./clusters.ts";
@@ -13,7 +13,7 @@ interface Use {
   readonly host: string;
 }
 
-/** For seeds at which no file describes an agent: the join of each environment that isn't the seed's own. */
+/** The joins to a seed that belongs to another environment. Covers only seeds at which no file describes an agent. */
 export function copiedSeeds(fleet: Fleet): Crossing[] {
   const bySeed = new Map<string, Map<string, Use>>();
   for (const agent of fleet.index.sharing(seedKeys, areOfSeveralSites))
@@ -36,7 +36,7 @@ export function copiedSeeds(fleet: Fleet): Crossing[] {
   });
 }
 
-/** How well the seed fits the environment: by its name, by the other seeds, and else because production is copied. */
+/** Scores the environment's claim to the seed: by name, then by its other seeds. Prod, the usual source, wins ties. */
 function claimOf({ agent, join, host }: Use): number {
   const own = environmentWord(agent.site);
   const others = hostsOf(agent, join).filter((each) => each !== host);
@@ -48,7 +48,7 @@ function claimOf({ agent, join, host }: Use): number {
   );
 }
 
-/** Whether more than equal addresses suggests a copy. Separate networks may have equal join lists. */
+/** Whether anything besides the shared address suggests a copy. Separate networks may have identical join lists. */
 export function isLikelyCopy({ agent, join, other }: Crossing): boolean {
   const [own, theirs] = [agent, other].map((each) => hostsOf(each, join));
   const named = join.target.kind === "host" ? environmentWord(join.target.host) : undefined;

@@ -98,10 +98,7 @@ function unique<T>(items: readonly T[]): T[] {
   return [...new Set(items)];
 }
 
-/**
- * Which files form one agent: command lines first, then config directories, then single files. In the order
- * of paths.
- */
+/** Groups files into agents: by command line first, then by config directory, then one per file. Sorted by path. */
 export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const all = flattened(files, (file) => file.fragments);
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
@@ -142,7 +139,7 @@ function separateVariants(launches: readonly Launch[]): Launch[] {
   });
 }
 
-/** Adds the chart's own ring for each `helm` command whose files of values describe none, and set no label. */
+/** Adds the chart's default ring for each `helm` command whose values files configure neither a ring nor a label. */
 function installedDefaults(
   fragments: readonly Fragment[],
   drafts: readonly AgentDraft[],

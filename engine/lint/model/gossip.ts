@@ -23,7 +23,7 @@ export type GossipEncryption =
     };
 
 /**
- * The agent's encryption. If its key may be in a file that is missing: the only key of its `mates`, or else
+ * The agent's encryption. If its key may be in a missing file, assumes the key that its `mates` agree on, or else
  * `any`.
  */
 export function encryptionOf(agent: Agent, mates: readonly Agent[] = []): GossipEncryption {
@@ -64,7 +64,7 @@ export function haveDifferentKeys({ key: one }: Agent, { key: other }: Agent): b
   return one?.kind === "literal" && other?.kind === "literal" && one.identity !== other.identity;
 }
 
-/** Systems built on memberlist gossip unencrypted unless their config says otherwise. */
+/** Whether the agent may have a key that the files don't show. Memberlist systems have none unless configured. */
 function isKeyHidden({ key, hasKeyElsewhere, isClosed, product }: Agent): boolean {
   if (product === "memberlist") return key?.kind === "unknown";
   return key?.kind === "unknown" || hasKeyElsewhere || !isClosed;

@@ -35,7 +35,7 @@ export function areTwoSystems(one: Agent, other: Agent): boolean {
   return here.size > 0 && there.size > 0 && ![...here].some((namespace) => there.has(namespace));
 }
 
-/** Operators get `additionalPeers` to span Kubernetes clusters, so only an environment's name separates them. */
+/** Whether both use an operator's `additionalPeers` to span Kubernetes clusters within one environment. */
 function spanClusters(one: Agent, other: Agent): boolean {
   const hasPeers = ({ joins }: Agent): boolean => joins.some(({ written }) => written === "additionalPeers");
   return hasPeers(one) && hasPeers(other) && environmentWord(one.site) === environmentWord(other.site);

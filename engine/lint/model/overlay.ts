@@ -2,7 +2,7 @@
 import { folderOf } from "../fileNames.ts";
 import type { FileFacts, Fragment, Overlay } from "./facts.ts";
 
-/** The kustomizations that no other one includes, each with the resources and changes of all that it includes. */
+/** The top-level kustomizations, each merged with the resources and changes of those that it includes. */
 export function overlaysOf(files: readonly FileFacts[]): Overlay[] {
   const all = files.flatMap(({ overlay }) => overlay ?? []);
   const byFolder = new Map(all.map((overlay) => [folderOf(overlay.at.path), overlay]));

@@ -56,10 +56,7 @@ export function isPlaceholderAddress(text: string): boolean {
 
 const FILLED_IN = /"(?:[A-Z_]*(?:IP|ADDR|ADDRESS|NODE_?NAME|HOST_?NAME)|[a-z_]+_ip)(?::\d+)?"/;
 
-/**
- * Whether a script replaces words of the file, as `sed s/PRIVATE_IP/…/` does. Then a bare word is one of
- * them.
- */
+/** Whether a script replaces words in the file, as `sed s/PRIVATE_IP/…/` does. If so, bare words are placeholders. */
 export function isFilledInByScript(text: string): boolean {
   return FILLED_IN.test(text);
 }

@@ -57,7 +57,7 @@ export function sitesOf(agentPaths: readonly string[], paths: readonly string[])
   return agentPaths.map(siteAt);
 }
 
-/** Where no folder names an environment, namespaces may: `logs-prod` and `logs-dev` are two, but one alone isn't. */
+/** Fills in missing environments from namespaces, if those name at least two, such as `logs-prod` and `logs-dev`. */
 export function refineByNamespace(
   sites: readonly string[],
   agents: readonly { readonly namespace?: string | undefined }[],

@@ -12,7 +12,7 @@ export const VARIABLE = /(?<!\$)\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?::?-([^{}\
 export interface Part {
   readonly text: string;
   readonly span: Span;
-  /** The variable's value, if the text is one. What starts in it is located there. */
+  /** Set if the text is a variable's value. A span that starts in this part is located at that value. */
   readonly value?: Source;
 }
 
@@ -50,7 +50,7 @@ export class Source {
     this.text = saved.replaceAll(this.lineEnd, "\n").replaceAll("\r", " ");
   }
 
-  /** The first match in the text. It is searched once, since a file may have thousands of documents that each ask. */
+  /** The first match in the text. Cached, because each of a file's thousands of documents may ask for it. */
   find(pattern: RegExp): RegExpExecArray | null {
     this.found ??= new Map();
     if (!this.found.has(pattern.source)) this.found.set(pattern.source, pattern.exec(this.text));
@@ -86,7 +86,7 @@ export class Source {
     return this.derive([{ text: this.text.slice(start, end), span: { start, end } }]);
   }
 
-  /** The parts of a span, with a value in place of each match that has one. */
+  /** Splits a span into parts, replacing each match for which `valueOf` returns a value. */
   replaceIn(
     { start, end }: Span,
     pattern: RegExp,

@@ -18,7 +18,7 @@ export interface ShellWord {
   readonly span: { start: number; end: number };
 }
 
-/** A branch of `if` or `case`, or the body of a loop or function. The other branches lie between its two ends. */
+/** An `if` or `case` branch, or a loop or function body. Later branches lie between `end` and `block.end`. */
 export interface Branch {
   end: number;
   readonly block: { end: number };
@@ -177,7 +177,7 @@ class ShellParser {
     this.endCommand();
     for (const { command, terminator, isQuoted } of this.heredocs.splice(0)) {
       const end = this.findTerminator(terminator);
-      // Without its end, it may be a shift or Ruby's append.
+      // Without a terminator, `<<` may be a shift or Ruby's append operator.
       if (end === undefined) continue;
       const body = this.text.slice(this.at, end.start);
       command.heredoc = isQuoted ? [textAt(body, this.at)] : unescape(body, this.at, /\\[\\$`]/g);
