@@ -53,6 +53,8 @@ const PLACES = [
   "CONSUL_HTTP_TOKEN=SECRET consul members",
   "provider=aws tag_key=a secret_access_key=SECRET region=eu",
   "https://ops:SECRET@consul.example.net:8501/v1/agent/members",
+  "http://ops:p@SECRET@host/",
+  "s3://minio:ab/SECRET@host/bucket",
   "GET /v1/agent/members?token=SECRET&stale",
   "curl -H 'X-Consul-Token: SECRET' http://127.0.0.1:8500/v1/agent/self",
   "Authorization: Bearer SECRET",
