@@ -10,7 +10,7 @@ import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
-import { nextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
+import { nextStart, withNextStart, type NextStart } from "../../diagnose/verdict/nextStart.ts";
 import { parseLane, type Lane } from "../../diagnose/census/sides.ts";
 import { checksText, checkText, inWords } from "../../diagnose/verdict/checks.ts";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
@@ -125,10 +125,14 @@ function resultJson(
   start: NextStart | undefined,
   files: readonly StartFile[],
 ): unknown {
-  const json = diagnosisJson(diagnosis);
-  if (start === undefined) return json;
-  const verdict = diagnosis.read.lines === 0 ? start.verdict : toDiagnoseVerdict(diagnosis.verdict);
-  return { ...json, verdict, nextStart: { verdict: start.verdict, files } };
+  if (start === undefined) return diagnosisJson(diagnosis);
+  const ofTexts = diagnosis.read.lines === 0 ? "apart" : toDiagnoseVerdict(diagnosis.verdict);
+  const verdict = ofTexts === "apart" ? start.verdict : ofTexts;
+  return {
+    ...diagnosisJson({ ...diagnosis, verdict: withNextStart(diagnosis.verdict, start) }),
+    verdict,
+    nextStart: { verdict: start.verdict, files },
+  };
 }
 
 function lanesOf(texts: readonly string[]): Result<Lane[], string> {

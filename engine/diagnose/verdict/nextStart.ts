@@ -2,8 +2,10 @@
  * Reports the members that an agent will rejoin at startup, according to its data folder, and whether they
  * belong together.
  */
+import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
+import { outcomeOf, type Verdict } from "../../view/verdict.ts";
 import { isInLane, withOthers, type Lane } from "../census/sides.ts";
 
 export interface NextStart {
@@ -19,9 +21,23 @@ export function nextStart(
   present: ReadonlySet<string>,
 ): NextStart {
   const troubles = files.flatMap((file) => troubleOf(file, withOthers(lanes), present) ?? []);
-  const isCompared = lanes.length > 0 || present.size > 0;
+  const isCompared =
+    lanes.length > 0 ||
+    (present.size > 0 && files.every((file) => isListed(file, present) || hasOnlyOwnServers(file, present)));
   const verdict = troubles.length > 0 ? "problem" : isCompared ? "apart" : "unknown";
   return { verdict, lines: [...answer(verdict, troubles), "", ...files.flatMap(describe)] };
+}
+
+/** A pool that is well now gets no all-clear beside a data folder that may merge it. */
+export function withNextStart<Found>(now: Verdict<Found>, { verdict, lines }: NextStart): Verdict<Found> {
+  if (verdict === "apart" || now.established === undefined) return now;
+  const gap = { kind: "gap", sentence: lines[0] ?? "" } as const;
+  return {
+    ...now,
+    outcome: outcomeOf(now.reasons[0] ?? gap),
+    reasons: [...now.reasons, gap],
+    established: undefined,
+  };
 }
 
 interface Trouble {
@@ -34,14 +50,35 @@ function troubleOf(
   lanes: readonly Lane[],
   present: ReadonlySet<string>,
 ): Trouble | undefined {
-  const { path, pool, members } = file;
-  if (members.length === 0) return undefined;
-  // Datacenters and regions share a WAN pool on purpose, and members have different names there.
+  const { path, members } = file;
+  // Datacenters and regions share a WAN pool on purpose, so only the members of each must be in one lane.
+  const mixed = [...groupBy(members, ({ datacenter }) => datacenter).values()]
+    .map((group) => onePerLane(group, lanes))
+    .find(({ length }) => length > 1);
+  if (mixed !== undefined) return { path, sentence: t`it names both ${listed(mixed)}` };
+  const strangers = isListed(file, present) ? members.filter(({ name }) => !present.has(name)) : [];
+  if (strangers.length === 0) return undefined;
+  return {
+    path,
+    sentence: t`${namesOf(strangers)} ${strangers.length}{is|are} not alive in the member lists that you gave`,
+  };
+}
+
+/** Whether the lists can have this file's names. WAN names end in a datacenter, and peers.json has only IDs. */
+function isListed({ pool }: StartFile, present: ReadonlySet<string>): boolean {
+  if (pool === "Raft peers") return false;
   const isWide = pool === "WAN pool" || pool === "Nomad's pool";
-  const comparable = [...present].filter((name) => !isWide || name.includes("."));
-  const strangers =
-    comparable.length === 0 ? [] : members.filter(({ name }) => name !== "" && !present.has(name));
-  const met = lanes.flatMap((lane) => {
+  return [...present].some((name) => !isWide || name.includes("."));
+}
+
+/** Without a federation, the WAN pool has only the servers of the LAN list. */
+function hasOnlyOwnServers({ members }: StartFile, present: ReadonlySet<string>): boolean {
+  const datacenters = new Set(members.map(({ datacenter }) => datacenter));
+  return datacenters.size <= 1 && members.every(({ name }) => present.has(name.replace(/\.[^.]*$/, "")));
+}
+
+function onePerLane(members: readonly StartMember[], lanes: readonly Lane[]): string[] {
+  return lanes.flatMap((lane) => {
     const found = members.find((member) => isInLane(lane, member));
     return found === undefined
       ? []
@@ -51,12 +88,6 @@ function troubleOf(
             : t`${namesOf([found])} ${lane.name}`,
         ];
   });
-  if (met.length > 1 && !isWide) return { path, sentence: t`it names both ${listed(met)}` };
-  if (strangers.length === 0) return undefined;
-  return {
-    path,
-    sentence: t`${namesOf(strangers)} ${strangers.length}{is|are} not alive in the member lists that you gave`,
-  };
 }
 
 function answer(verdict: NextStart["verdict"], troubles: readonly Trouble[]): string[] {
@@ -72,7 +103,7 @@ function answer(verdict: NextStart["verdict"], troubles: readonly Trouble[]): st
     ];
   return [
     t`When this agent starts, it rejoins these members by itself, whatever its configuration says.`,
-    t`To find out whether they belong together, name the pools with --lane, or add the output of \`members\` of a running agent.`,
+    t`To find out whether they belong together, name the pools with --lane, or add the output of \`members\` of a running agent, for each of these pools.`,
   ];
 }
 

@@ -7,6 +7,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import * as v from "valibot";
 import { LINES_MAX } from "../../../../engine/diagnose/input/decode.ts";
 import { runDiagnose, type DiagnoseOptions } from "../../../../engine/cli/commands/diagnose.ts";
+import { runInProcess } from "../../../support/inProcess.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-diagnose-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -139,4 +140,19 @@ it("is certain once the sides are told, each in its own file", async () => {
   );
   expect(report.findings[0]).toMatchObject({ kind: "P", certainty: "certain", toBeCertain: "" });
   expect(report.read).toMatchObject({ lists: 2, logs: 0 });
+});
+
+it("gives no all-clear in JSON for a healthy list beside a snapshot with a stranger", async () => {
+  const list = path.join(folder, "healthy.txt");
+  const snapshot = path.join(folder, "stranger.snapshot");
+  writeFileSync(list, MIXED.replace(/b1.*\n/, ""));
+  writeFileSync(snapshot, "alive: b1 10.2.0.1:7946\n");
+  const json = async (...files: string[]): Promise<unknown> =>
+    JSON.parse((await runInProcess("diagnose", ...files, "--format=json")).stdout);
+  expect(await json(list)).toMatchObject({ verdict: "apart" });
+  expect(await json(list, snapshot)).toMatchObject({
+    verdict: "problem",
+    allClear: null,
+    assessment: { outcome: "unknown" },
+  });
 });

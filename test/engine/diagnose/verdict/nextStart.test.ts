@@ -61,3 +61,16 @@ it("a snapshot is known by its lines, whatever the file is called, and a member 
   expect(isSnapshot("alive: s1 10.1.0.1:8301\n")).toBe(true);
   expect(isSnapshot("Node  Address  Status\ns1  10.1.0.1:8301  alive\n")).toBe(false);
 });
+
+it("one region of Nomad must be in one lane", () => {
+  const file = read("server/serf/snapshot", "alive: a.global 10.1.0.1:4648\nalive: b.global 10.2.0.1:4648\n");
+  expect(nextStart([file], lanes, new Set()).verdict).toBe("problem");
+});
+
+it.each([
+  ["raft/peers.json", '[{"id":"a-1","address":"10.1.0.1:8300"}]', "unknown"],
+  ["serf/remote.snapshot", "alive: t1.west 10.2.0.1:8302\n", "unknown"],
+  ["serf/remote.snapshot", "alive: s1.east 10.1.0.1:8302\n", "apart"],
+])("beside a LAN list, %s with %j is %s", (path, text, verdict) => {
+  expect(nextStart([read(path, text)], [], new Set(["s1"])).verdict).toBe(verdict);
+});
