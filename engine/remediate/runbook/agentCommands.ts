@@ -19,7 +19,7 @@ import {
   startLine,
   stopLine,
 } from "./agentText.ts";
-import { sideKinds, type CaseMember, type RunbookCase } from "./case.ts";
+import { addressesOf, otherSide, sideKinds, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import { partitionsOf } from "./forceLeave.ts";
 import { downMembers, type Journal } from "./journal.ts";
@@ -158,6 +158,7 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
     ? "serf/remote.snapshot"
     : raftProductOf(poolKind).files.serfSnapshot;
   const kinds = sideKinds(runbookCase);
+  const unaddressed = runbookCase.members.filter(({ ip }) => ip === "");
   const fileOf = (kind: PoolKind): string =>
     hasRaft(kind) ? `${serverFolder(kind)}/${inFolder}"` : '"${SNAPSHOT:?}"';
   return {
@@ -165,8 +166,11 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
     where: t`On every host, also where the agent is stopped. Nothing is changed.`,
     files: [],
     lines: (["a", "b"] as const).flatMap((side) => {
-      const others = hostsOf(runbookCase, side === "a" ? "b" : "a").filter(({ ip }) => ip !== "");
-      const addresses = others.map((member) => formatAddress(member).replace(/[.[\]]/g, "\\$&"));
+      const others = runbookCase.members.filter((member) => member.side === otherSide(side));
+      const addresses = others
+        .flatMap(addressesOf)
+        .filter(({ ip }) => ip !== "")
+        .map((address) => formatAddress(address).replace(/[.[\]]/g, "\\$&"));
       return [
         ...onEach(hostsOf(runbookCase, side)),
         `file=${fileOf(kinds[side])}`,
@@ -176,6 +180,11 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
     }),
     notes: [
       t`If a line names a member, the agent joins it when it starts, whatever its configuration says. Stop that agent, delete the file, and start it again.`,
+      ...(unaddressed.length === 0
+        ? []
+        : [
+            t`These lines can't find ${hostNames(unaddressed)}, whose addresses are unknown. Search the files for those names.`,
+          ]),
       ...[...new Set(Object.values(kinds))].map((kind) =>
         hasRaft(kind)
           ? DATA_DIR_NOTE

@@ -25,12 +25,14 @@ const forceLeave: Step = leaveStep({
 /** If both sides share a Raft, the rules take the leader from one of them, so the runbook must not go on. */
 function checkAllReadAndSeparate(context: Context): Check {
   const check = checkAllRead(context);
-  const { case: runbookCase } = context.journal;
-  const state = raftState(context, runbookCase.openedAtMs - freshOf(context));
-  if (state === "merged")
-    return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
-  if (state === "apart" || !hasSharedRaft(runbookCase)) return check;
-  const stray = msg`Raft has a peer that is on neither side, and may be a server of the other one. Don't block anything yet. Run \`lanekeeper check-pool\` to find it.`;
+  const sinceMs = context.journal.case.openedAtMs - freshOf(context);
+  if (!isMerged(context, sinceMs)) return unlessStrayPeer(context, sinceMs, check);
+  return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+}
+
+function unlessStrayPeer(context: Context, sinceMs: number, check: Check): Check {
+  if (raftState(context, sinceMs) !== "strayPeer" || !hasSharedRaft(context.journal.case)) return check;
+  const stray = msg`Raft has a peer of no known side, which may be a server of the other one. Don't add or remove any rule yet. Run \`lanekeeper check-pool\` to find that peer.`;
   return { isDone: false, progress: msg`Raft has an unknown peer`, missing: [stray, ...check.missing] };
 }
 
@@ -71,11 +73,11 @@ const raftPeers = (runbookCase: RunbookCase): Step => ({
       return { isDone: true, progress: msg`there is no Raft here`, missing: [] };
     const unread = unreadRaft(context, context.journal.stepSinceMs);
     const merged = isMerged(context, context.journal.stepSinceMs);
-    return {
+    return unlessStrayPeer(context, context.journal.stepSinceMs, {
       isDone: unread.length === 0 && !merged,
       progress: merged ? msg`Raft is merged` : unread.length === 0 ? msg`own peers only` : msg`not read yet`,
       missing: [...unread, ...(merged ? [msg`Raft has servers of both sides.`] : [])],
-    };
+    });
   },
 });
 

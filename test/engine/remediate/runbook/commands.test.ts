@@ -211,6 +211,7 @@ describe("a federation", () => {
 describe("a snapshot", () => {
   it.each([
     ["names a member of the other side", "alive: b1 10.2.0.1:8301\n", "10.2.0.1:8301 b1\n"],
+    ["names a second agent on a host", "alive: b2 10.2.0.1:8311\n", "10.2.0.1:8311 b2\n"],
     [
       "has forgotten the other side",
       "alive: b1 10.2.0.1:8301\nnot-alive: b1\nalive: a1 10.1.0.1:8301\n",
@@ -220,6 +221,7 @@ describe("a snapshot", () => {
     const sides = [
       member({ id: 0, name: "a1", ip: "10.1.0.1", datacenter: "dc1" }),
       member({ id: 1, name: "b1", ip: "10.2.0.1", datacenter: "dc2" }),
+      member({ id: 2, name: "b2", ip: "10.2.0.1", port: 8311, datacenter: "dc2" }),
     ];
     const { lines } = made(journalOf("pools", roster(sides)), { kind: "readSnapshots" });
     const folder = mkdtempSync(path.join(tmpdir(), "lk-data-"));
