@@ -163,6 +163,7 @@ export class LintService implements LintQuestions {
       case "read":
         return this.setText(command.path, await this.textOnDisk(command.path), undefined);
       case "gone":
+        this.unreadable.delete(command.path);
         return this.setText(command.path, undefined, undefined);
       case "live":
         this.livePools = command.pools;
@@ -391,7 +392,10 @@ export class LintService implements LintQuestions {
     const stats = await stat(file).catch(() => undefined);
     // A large file without an ending is a program or a log.
     if (stats?.isFile() !== true || (stats.size > FILE_BYTES_MAX && dependsOnContent(name))) return undefined;
-    return await readFile(file).then(decodeConfig, () => undefined);
+    const text = await readFile(file).then(decodeConfig, () => undefined);
+    if (text === undefined) this.unreadable.add(name);
+    else this.unreadable.delete(name);
+    return text;
   }
 }
 

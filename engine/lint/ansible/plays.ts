@@ -283,7 +283,9 @@ function choicesFor({ node }: Written, names: readonly string[], folder: string)
  * pattern names, or else all stand-ins.
  */
 function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] {
-  if (pattern === undefined) return [{ name: "all", at: undefined, groups: [], layers: [] }];
+  // `~` begins a regular expression, which isn't evaluated.
+  if (pattern === undefined || pattern.startsWith("~"))
+    return [{ name: "all", at: undefined, groups: [], layers: [] }];
   const listed = matchHosts(pattern, variables.inventory);
   if (listed.length > 0 || !variables.inventory.isDynamic || pattern === "localhost") return listed;
   const all = variables.standIns();

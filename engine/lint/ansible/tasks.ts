@@ -201,7 +201,10 @@ export class TaskWalker {
       for (const each of this.iterations(task, keys, outer)) {
         if (!this.play.hostScope.budget.spend(10)) return;
         const around = this.enter(task, each, /^include(?:_tasks|_role)?$/.test(module));
-        if (around !== undefined) this.runModule(module, body, around);
+        if (around === undefined) continue;
+        this.runModule(module, body, around);
+        this.walkTasks(childOf(task, "rescue"), { ...around, condition: `${around.condition}\nrescue` });
+        this.walkTasks(childOf(task, "always"), around);
       }
     }
   }

@@ -110,7 +110,7 @@ function hitFact(
         message: t`${is} This is the LAN join list of ${noun} "${lane.name}".`,
       };
   }
-  return { at, severity: state === "alive" ? "hint" : "warning", message: `${is}.` };
+  return { at, severity: state === "alive" ? "hint" : "warning", message: is };
 }
 
 function keyFacts(
@@ -204,10 +204,8 @@ export function liveLane(lane: ConfigLane, pools: readonly LivePool[], nowMs: nu
   if (pool === undefined) return undefined;
   const alive = pool.members.filter(({ state }) => isActive(state));
   const differences = [...absent(lane, pool), ...foreignMembers(lane, alive), ...keys(lane, pool)];
-  const text =
-    differences.length === 0
-      ? t`matches ${pool.name}`
-      : t`differs from ${pool.name}: ${differences.join("; ")}`;
+  const match = pool.isWhole ? t`matches ${pool.name}` : t`matches the visible part of ${pool.name}`;
+  const text = differences.length === 0 ? match : t`differs from ${pool.name}: ${differences.join("; ")}`;
   return {
     laneId: lane.id,
     poolName: pool.name,

@@ -16,6 +16,7 @@ import {
   type Scalar,
   type YAMLMap,
 } from "yaml";
+import { groupBy } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import {
   Problems,
@@ -158,7 +159,9 @@ class DocumentReader {
     const merged = own.filter(({ keys }) => keys[0]?.text === "<<").flatMap(({ value }) => entriesOf(value));
     if (merged.length === 0) return own;
     const names = new Set(own.map(({ keys }) => keys[0]?.text));
-    return [...merged.filter(({ keys }) => !names.has(keys[0]?.text)), ...own];
+    // Of several merged mappings with the same key, the first one counts.
+    const inherited = [...groupBy(merged, ({ keys }) => keys[0]?.text)].filter(([name]) => !names.has(name));
+    return [...inherited.flatMap(([, entries]) => entries.slice(0, 1)), ...own];
   }
 
   private entry(pair: Pair<ParsedNode, ParsedNode | null>, depth: number): ConfigEntry[] {

@@ -1,6 +1,6 @@
 /** GM702: `rejoin_after_leave`, which makes an agent rejoin its previous cluster. */
 import { msg, t } from "../../base/message.ts";
-import { AGENT_KINDS, agentProductOf } from "../../base/products.ts";
+import { AGENT_KINDS, agentProductOf, raftProductOf } from "../../base/products.ts";
 import { removeEntry } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
@@ -29,6 +29,6 @@ export const rejoinAfterLeave: Rule = {
 
 function stateText({ product, settings }: Agent): string {
   if (product === "serf") return String(known(settings.scalar("snapshot_path")) ?? t`its snapshot`);
-  const directory = known(settings.scalar("data_dir"));
-  return directory === undefined ? t`its state directory` : `${String(directory)}/serf`;
+  const directory = known(settings.scalar("data_dir")) ?? "DATA_DIR";
+  return `${String(directory)}${raftProductOf(product).files.subfolder}/serf`;
 }

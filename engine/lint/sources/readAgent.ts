@@ -88,7 +88,9 @@ function readConsul(draft: AgentDraft, site: string): Agent {
     ],
     key: readGossipKey(settings.scalar("encrypt")),
     hasKeyElsewhere:
-      ["disable_keyring_file", "keyring_file", "encrypt_key"].some((key) => settings.has(key)) ||
+      (settings.has("disable_keyring_file") &&
+        String(known(settings.scalar("disable_keyring_file"))) !== "false") ||
+      ["keyring_file", "encrypt_key"].some((key) => settings.has(key)) ||
       hasKeyring(draft),
     ports: portsOf(settings),
     addresses: [...addressesOf(settings, draft), ...nameAddress(nodeName, draft.nameScope)],

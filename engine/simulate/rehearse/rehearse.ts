@@ -84,7 +84,8 @@ export function rehearse(session: FleetSession): Rehearsal {
   const { fleet } = session;
   const coverage = session.coverage();
   const { members, crossings: contacts, skipped, assumptions } = planRehearsal(fleet);
-  const groups = [...groupBy(contacts, likenessOf).values()].slice(0, CROSSINGS_MAX);
+  const allGroups = [...groupBy(contacts, likenessOf).values()];
+  const groups = allGroups.slice(0, CROSSINGS_MAX);
   const met = groups.flatMap((group) => group.slice(0, 1));
   const crossings = met.map((contact, index) => ({
     ...crossing(contact, members, fleet, met.length),
@@ -92,8 +93,15 @@ export function rehearse(session: FleetSession): Rehearsal {
       .slice(1)
       .map(({ from, at }) => ({ by: from.name, place: fleet.describe(at) })),
   }));
-  const left = contacts.length - groups.flat().length;
-  const placed = skipped.map(({ at, text, why }) => ({ place: fleet.describe(at), text, why }));
+  const beyondLimit = allGroups
+    .slice(CROSSINGS_MAX)
+    .flat()
+    .map(({ at, text }) => ({ at, text, why: t`only ${CROSSINGS_MAX} joins between pools are simulated` }));
+  const placed = [...skipped, ...beyondLimit].map(({ at, text, why }) => ({
+    place: fleet.describe(at),
+    text,
+    why,
+  }));
   return {
     pools: poolsOf(members),
     crossings,
@@ -109,8 +117,7 @@ export function rehearse(session: FleetSession): Rehearsal {
       })),
     ].map(({ at, what }) => ({ place: fleet.describe(at), why: what })),
     advice: renderAdvice(coverage, fleet, "rehearse"),
-    assumptions:
-      left === 0 ? assumptions : [...assumptions, t`${left} more contacts between pools were not simulated.`],
+    assumptions,
   };
 }
 

@@ -23,7 +23,7 @@ export function addCommand(program: Command): void {
         .default("stylish"),
     )
     .addOption(
-      new Option("--fail-on <severity>", "exit with 1 if there are findings of this severity or higher")
+      new Option("--fail-on <severity>", "exit with 1 if a printed finding has this severity or higher")
         .choices(["error", "warning"])
         .default("warning"),
     )

@@ -318,3 +318,21 @@ it("keeps its agents while a file that isn't Ansible's is edited", () => {
   session.update();
   expect(session.fleet).toBe(fleet);
 });
+
+it.each([
+  ["all", "always"],
+  ["all", "rescue"],
+  ["~s.*", "always"],
+])("reads a config that a play for %s writes under %s", (hosts, section) => {
+  const { fleet } = open({
+    "hosts.ini": "[servers]\ns1\n",
+    "site.yml": `- hosts: "${hosts}"
+  vars: { seed: 10.1.0.1 }
+  tasks:
+    - block: [{ debug: {} }]
+      ${section}: [{ template: { src: consul.hcl.j2, dest: /etc/consul.d/consul.hcl } }]
+`,
+    "templates/consul.hcl.j2": 'datacenter = "dc1"\nretry_join = ["{{ seed }}"]\n',
+  });
+  expect(fleet.agents.flatMap(({ joins }) => joins.map(({ text }) => text))).toEqual(["10.1.0.1"]);
+});

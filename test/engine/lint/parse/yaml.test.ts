@@ -62,3 +62,10 @@ it("endless nesting, and aliases of aliases, end", () => {
   );
   expect(parseYaml(["a0: &a0 x", ...levels].join("\n")).root.entries.length).toBeGreaterThan(5);
 });
+
+it("takes a key from the first merged mapping that has it", () => {
+  expect(plain(parseYaml("<<: [{ a: 1 }, { a: 2 }]").root)).toEqual([
+    ["a", 1],
+    ["<<", expect.anything()],
+  ]);
+});

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
 import { runRehearse } from "../../../../engine/cli/commands/rehearse.ts";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
-import { rehearsalMarkdown, rehearsalText } from "../../../../engine/simulate/rehearse/report.ts";
+import { rehearsalMarkdown, rehearsalText, verdict } from "../../../../engine/simulate/rehearse/report.ts";
 import { rehearseWithFixes } from "../../../../engine/simulate/rehearse/rehearse.ts";
 
 function rehearsed(files: Readonly<Record<string, string>>): ReturnType<typeof rehearseWithFixes> {
@@ -219,4 +219,16 @@ it("counts a unit as a member only if it does more than start the configs beside
   expect(poolsWith("")).toContain("pool of north: 1 member");
   expect(poolsWith("")).not.toContain("consul.service");
   expect(poolsWith("-retry-join 10.9.1.2")).toContain("pool of conf/consul.service");
+});
+
+it("gives no all-clear if there are more joins between pools than it simulates", () => {
+  const strangers = Array.from(
+    { length: 61 },
+    (_, at) => [`c${at}/a.json`, serf(`a${at}`, `c${at}`, `10.${at + 2}.0.1`, "10.1.0.1", KEY_B)] as const,
+  );
+  const { asIs } = rehearsed({
+    "web/a.json": serf("a", "web", "10.1.0.1", "10.1.0.1", KEY_A),
+    ...Object.fromEntries(strangers),
+  });
+  expect(verdict(asIs)).toMatch(/^Can't tell for 1 join/);
 });
