@@ -4,6 +4,7 @@ import * as vscode from "vscode";
 import type { CheckResult } from "../engine/view/checkResult.ts";
 import { t } from "../webview/l10n.ts";
 import { COMMANDS, HCL } from "./contributions.ts";
+import { showInformation } from "./showMessage.ts";
 import { loadTools } from "./tools.ts";
 
 interface MadeFile {
@@ -62,9 +63,7 @@ export async function saveFiles(
   for (let count = 2; await exists(folder); count += 1)
     folder = vscode.Uri.joinPath(parent, `${name}-${count}`);
   await writeInFolder(folder, files);
-  void vscode.window.showInformationMessage(
-    t`Saved ${files.map((file) => file.name).join(", ")} in ${folder.fsPath}.`,
-  );
+  void showInformation(t`Saved ${files.map((file) => file.name).join(", ")} in ${folder.fsPath}.`);
   return folder;
 }
 

@@ -2,6 +2,7 @@
 import * as vscode from "vscode";
 import { t } from "../webview/l10n.ts";
 import { ALL_COMMANDS } from "./contributions.ts";
+import { showError, showInformation } from "./showMessage.ts";
 
 export type Log = vscode.LogOutputChannel;
 
@@ -52,13 +53,13 @@ export function messageOf(cause: unknown): string {
 async function reportFailure(log: Log, id: string, cause: unknown): Promise<void> {
   if (cause instanceof NeedsFirst) {
     const { title, command, args } = cause;
-    if ((await vscode.window.showInformationMessage(cause.message, title)) === title)
+    if ((await showInformation(cause.message, title)) === title)
       await vscode.commands.executeCommand(command, ...args);
     return;
   }
   log.error(id, cause instanceof Error ? (cause.stack ?? cause.message) : String(cause));
   const show = t`Show Log`;
-  const chosen = await vscode.window.showErrorMessage(messageOf(cause), show);
+  const chosen = await showError(messageOf(cause), show);
   if (chosen === show) log.show();
 }
 

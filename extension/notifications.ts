@@ -19,9 +19,9 @@ import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, STATUS_CLICK, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
 import { isSameMerge, Outages, urgentMerges } from "./alarms.ts";
-import { withoutLinks } from "./quickInput.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
+import { showWarning, withoutLinks } from "./showMessage.ts";
 
 /** How long to wait before notifying, ms, so that the count includes all members of the other pool as they appear. */
 const SETTLE_MS = 2_000;
@@ -84,7 +84,7 @@ function announceOutage({ info }: PoolView, { place, finding }: Outage): void {
 
 async function warnBeforeMerge({ info }: PoolView, { sentence }: FindingRow, dashboards: Dashboards) {
   const show = t`Show`;
-  const chosen = await vscode.window.showWarningMessage(`${info.name}: ${textOf(sentence)}`, show);
+  const chosen = await showWarning(`${info.name}: ${textOf(sentence)}`, show);
   if (chosen === show) await dashboards.open(info.id, { page: "overview" });
 }
 
@@ -104,7 +104,7 @@ async function notify(
   const [line] = causes.of(view.info.id)?.lines ?? [];
   const cause = line === undefined ? "" : t`${line.path}:${line.line} joins the two.`;
   const text = [message, copyNotice(view), cause].filter((part) => part !== "").join(" ");
-  const chosen = await vscode.window.showWarningMessage(text, show, act, never);
+  const chosen = await showWarning(text, show, act, never);
   if (chosen === show) await dashboards.open(view.info.id, { page: "overview" });
   else if (chosen === act) {
     const poolId = view.info.id;

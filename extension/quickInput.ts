@@ -3,6 +3,7 @@
  * users look up answers in other windows, and a dashboard takes the focus when it loads.
  */
 import * as vscode from "vscode";
+import { showInformation } from "./showMessage.ts";
 
 export function pickOne<T extends vscode.QuickPickItem>(
   items: readonly T[],
@@ -179,7 +180,7 @@ export async function chooseOne<T>(
 
 /** Whether the user clicked the notification's one button. */
 export async function askInNotification(message: string, yes: string): Promise<boolean> {
-  return (await vscode.window.showInformationMessage(message, yes)) === yes;
+  return (await showInformation(message, yes)) === yes;
 }
 
 /** Whether the user agreed in a modal dialog. */
@@ -204,9 +205,4 @@ export function cancellable<T>(
       return undefined;
     }),
   );
-}
-
-/** Breaks link syntax: notifications render `[text](command:…)` as a link, and names come from the network. */
-export function withoutLinks(text: string): string {
-  return text.replaceAll("](", "] (");
 }

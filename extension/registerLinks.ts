@@ -13,6 +13,7 @@ import type { PoolSecrets } from "./pools/secrets.ts";
 import type { Sessions } from "./pools/sessions.ts";
 import { askInNotification } from "./quickInput.ts";
 import type { Services } from "./services.ts";
+import { showError } from "./showMessage.ts";
 
 export function registerLinks(
   { sessions, secrets, log }: Services,
@@ -27,7 +28,7 @@ export function registerLinks(
       } catch (cause) {
         const message = messageOf(cause);
         log.warn(message);
-        void vscode.window.showErrorMessage(message);
+        void showError(message);
       }
     },
   });

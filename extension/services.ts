@@ -9,6 +9,7 @@ import { Sessions } from "./pools/sessions.ts";
 import { recordingThreads } from "./recording/recording.ts";
 import { OpenRecordings, RunningRecordings } from "./recording/recordings.ts";
 import { readSettings } from "./settings.ts";
+import { showWarning } from "./showMessage.ts";
 import { StoredState } from "./storedState.ts";
 import { TestClusters } from "./testClusters/testClusters.ts";
 import { MergeCauses } from "./unmix/mergeCauses.ts";
@@ -23,7 +24,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const { extension, extensionUri, subscriptions } = context;
   const own = <T extends vscode.Disposable>(service: T): T => (subscriptions.push(service), service);
   const script = (name: string): string => vscode.Uri.joinPath(extensionUri, "dist", name).fsPath;
-  const warn = (message: string): void => void vscode.window.showWarningMessage(message);
+  const warn = (message: string): void => void showWarning(message);
   const workspaceState = new StoredState(context.workspaceState, warn);
   const log = own(vscode.window.createOutputChannel("Lanekeeper", { log: true }));
   const secrets = new PoolSecrets(context.secrets);

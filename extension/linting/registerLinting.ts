@@ -12,6 +12,7 @@ import { requireNetwork } from "../pools/sessions.ts";
 import { askText } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { lintingIsOff, readLintSettings } from "../settings.ts";
+import { showInformation, showWarning } from "../showMessage.ts";
 import {
   registerCodeLenses,
   registerCompletion,
@@ -134,7 +135,7 @@ async function checkJoin({ sessions, secrets, program }: Services, address: unkn
     runCommandLine(program, argumentsOf(pool, to, keys.length > 0), { keys }),
   );
 
-  await (code === 0 ? vscode.window.showInformationMessage(text) : vscode.window.showWarningMessage(text));
+  await (code === 0 ? showInformation(text) : showWarning(text));
 }
 
 function askAddress(pool: KnownPool): Thenable<string | undefined> {

@@ -2,13 +2,13 @@
  * *Observe Pool…* in Kubernetes: the user picks a context and a pool. Only this flow makes such a pool known, so no
  * setting can start `kubectl`.
  */
-import * as vscode from "vscode";
 import type { PoolProblem } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { poolId, type KnownPool } from "../pools/pool.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import { requireNetwork, type Sessions } from "../pools/sessions.ts";
 import { askText, cancellable, chooseOne, pickOne } from "../quickInput.ts";
+import { showWarning } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 
 export const KUBERNETES_ITEM = {
@@ -35,8 +35,7 @@ export async function observeInKubernetes(
     if (answer.ok) {
       if (token !== undefined) await secrets.storeToken(pool.id, token);
       await sessions.attach(pool);
-      for (const problem of answer.report.warnings)
-        void vscode.window.showWarningMessage(problemText(problem));
+      for (const problem of answer.report.warnings) void showWarning(problemText(problem));
       return pool.id;
     }
     if (answer.problem.kind !== "forbidden") throw new Error(problemText(answer.problem));

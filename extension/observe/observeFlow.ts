@@ -12,6 +12,7 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { inputStep, runSteps, typedPickStep, type StepFrame } from "../quickInput.ts";
+import { showWarning } from "../showMessage.ts";
 import { joinChoices } from "./joinFlow.ts";
 import { KUBERNETES_ITEM, observeInKubernetes } from "./kubeFlow.ts";
 import {
@@ -95,7 +96,7 @@ async function askAndAttach(services: StepServices, draft: ObserveDraft, first: 
   await sessions.attach(pool);
   // Without `isChosen`, the last step has already shown the warnings.
   for (const { message, advice } of draft.isChosen ? (draft.report?.warnings ?? []) : [])
-    void vscode.window.showWarningMessage(t`${message} ${advice}`);
+    void showWarning(t`${message} ${advice}`);
   return pool.id;
 }
 

@@ -16,6 +16,7 @@ import { COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
 import { noteItem } from "../quickInput.ts";
+import { showInformation } from "../showMessage.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { findMembers, type FoundMember } from "./memberSearch.ts";
 import { noPool } from "./poolPick.ts";
@@ -101,7 +102,7 @@ export function registerPing(sessions: Sessions): void {
 async function ask(session: PoolSession, probe: MemberProbe): Promise<void> {
   const location = { viewId: "lanekeeper.pools" };
   const answer = await vscode.window.withProgress({ location }, () => session.probe(probe));
-  void vscode.window.showInformationMessage(answerText(probe, answer, session.role === "followed"));
+  void showInformation(answerText(probe, answer, session.role === "followed"));
 }
 
 /** `isInCluster`: the pool is a test cluster. Nothing is sent to it from outside, so one of its members pings. */

@@ -6,6 +6,7 @@ import * as vscode from "vscode";
 import { formatVia, type PoolProblem, type Via } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { askInDialog } from "../quickInput.ts";
+import { showWarning } from "../showMessage.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import type { KnownPool } from "./pool.ts";
 
@@ -76,7 +77,7 @@ function nameOf({ via, api }: Route): string {
 
 function kubeLogin(context: string, { KubeLogin }: Tools): Login {
   const login = KubeLogin.of(context);
-  login.onPrompt = (text) => void vscode.window.showWarningMessage(t`kubectl (${context}): ${text.trim()}`);
+  login.onPrompt = (text) => void showWarning(t`kubectl (${context}): ${text.trim()}`);
   return {
     socket: () => login.socket,
     open: () => login.open().then((opened) => (opened.ok ? undefined : opened.error)),

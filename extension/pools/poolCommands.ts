@@ -7,6 +7,7 @@ import { onCommand } from "../log.ts";
 import { cidrsProblem, splitCidrs } from "../observe/observeDraft.ts";
 import { askText, showStatusMessage, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
+import { showInformation } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
@@ -142,6 +143,6 @@ export function registerGossipKeys(): void {
     const key = crypto.getRandomValues(new Uint8Array(KEY_BYTES));
     await vscode.env.clipboard.writeText(Buffer.from(key).toString("base64"));
     const message = t`New gossip key copied (fingerprint ${keyFingerprint(key)}). It isn't saved anywhere, so store it with this pool's secrets. To rotate the key of a running pool, install the new key, use it, then remove the old one.`;
-    void vscode.window.showInformationMessage(message);
+    void showInformation(message);
   });
 }

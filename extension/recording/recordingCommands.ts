@@ -12,6 +12,7 @@ import type { Sessions } from "../pools/sessions.ts";
 import { askInNotification, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
+import { showError, showInformation } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { nameAtMoment, type RecordingEnd, type SessionRecording, type StartThread } from "./recording.ts";
@@ -89,15 +90,13 @@ async function reportEnd(log: Log, { request, session }: SessionRecording, end: 
     const redacted = request.isRedacted ? t`redacted` : t`not redacted`;
     const text = t`${name} was recorded to ${request.path} (${sizeText(end.length)}, ${redacted}).`;
     log.info(text);
-    if ((await vscode.window.showInformationMessage(text, ...buttons)) === look)
-      await show(vscode.Uri.file(request.path));
+    if ((await showInformation(text, ...buttons)) === look) await show(vscode.Uri.file(request.path));
     return;
   }
   log.error(`Recording ${name}: ${end.problem}`);
   const advice = t`To continue, start a new recording in another folder or with another name.`;
   const text = t`The recording of ${name} has stopped. ${end.problem} ${advice}`;
-  if ((await vscode.window.showErrorMessage(text, ...buttons)) === look)
-    await show(vscode.Uri.file(request.path));
+  if ((await showError(text, ...buttons)) === look) await show(vscode.Uri.file(request.path));
 }
 
 async function saveRedacted(startThread: StartThread, from: vscode.Uri): Promise<void> {

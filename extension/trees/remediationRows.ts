@@ -86,7 +86,7 @@ function stateText({ folder, isolation }: RuleSetRecord, nowMs: number): string 
   if (isolation === undefined) return folder === "" ? t`draft` : t`exported`;
   const { blocked, pairs, isConfirmed, atMs } = isolation;
   return isConfirmed
-    ? t`${blocked} of ${pairs} blocked at ${momentText(atMs, nowMs)}`
+    ? t`${blocked} of ${pairs} pings blocked at ${momentText(atMs, nowMs)}`
     : t`doesn't count yet, ${blocked} of ${pairs} blocked`;
 }
 

@@ -21,6 +21,7 @@ import type { PoolSession } from "../pools/poolSession.ts";
 import { pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
+import { showWarning } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
 import { chooseSides, onClick, withAllAssigned } from "./sides.ts";
@@ -188,7 +189,7 @@ async function buildPolicyAsking(
   if (policy.ok) return policy.value;
   const { kind, message, advice, members } = policy.error;
   const ask = async (answer: string): Promise<boolean> =>
-    (await vscode.window.showWarningMessage(t`${message} ${advice}`, answer)) === answer;
+    (await showWarning(t`${message} ${advice}`, answer)) === answer;
   switch (kind) {
     case "sharedAddress": {
       if (!(await ask(t`Leave Out of Both Sides`))) return undefined;

@@ -17,9 +17,10 @@ import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
 import { relatedPools } from "../dashboard/federationFeed.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
-import { pickOne, showStatusMessage, withoutLinks } from "../quickInput.ts";
+import { pickOne, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { readSettings } from "../settings.ts";
+import { showInformation } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, type Click } from "./click.ts";
 import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
@@ -104,7 +105,7 @@ async function openScripts({ sessions }: Services, click: Click): Promise<void> 
 async function offerLine(services: Services, { view, id }: Place): Promise<void> {
   const leave = (await loadTools()).leaveOne(view, id);
   if (!leave.ok) {
-    const text = withoutLinks(leave.error.text);
+    const { text } = leave.error;
     throw leave.error.needsRunbook ? needsRunbook(text, view) : new Error(text);
   }
   const running = services.statuses.clusterOf(view.info.id)?.whole?.otherPlaces({ view, id }).find(isAlive);
@@ -117,7 +118,7 @@ async function offerLine(services: Services, { view, id }: Place): Promise<void>
   const apply = t`Apply to Test Cluster`;
   const copy = t`Copy Command`;
   const offers = cluster === undefined ? [copy] : [apply, copy];
-  const chosen = await vscode.window.showInformationMessage(withoutLinks(`${advice} ${line}`), ...offers);
+  const chosen = await showInformation(`${advice} ${line}`, ...offers);
   const nameOf = (member: number): string => memberRow(view, member).name;
   if (chosen === apply)
     await cluster?.forceLeave(

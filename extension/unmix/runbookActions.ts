@@ -6,6 +6,7 @@ import { t } from "../../webview/l10n.ts";
 import { openDocument, saveFiles } from "../documents.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { pickOne } from "../quickInput.ts";
+import { showWarning } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 import type { OpenRunbook, Runbooks } from "./runbooks.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
@@ -76,7 +77,7 @@ export class RunbookActions {
       return driver.paste({ text, name, agent: name, atMs: driver.nowMs });
     });
     if (!added.ok) throw new Error(added.error);
-    for (const warning of added.value) void vscode.window.showWarningMessage(warning.replaceAll("](", "] ("));
+    for (const warning of added.value) void showWarning(warning);
   }
 
   /** Opens the whole record as a document. */

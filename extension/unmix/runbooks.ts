@@ -22,6 +22,7 @@ import type { KnownPool } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
+import { showWarning } from "../showMessage.ts";
 import { newerText } from "../storedState.ts";
 import { loadTools, type Tools } from "../tools.ts";
 import { missingAccess } from "./missingAccess.ts";
@@ -126,7 +127,7 @@ export class Runbooks implements vscode.Disposable {
     return [...this.transients.values()].flatMap(({ readers }) => readers?.list() ?? []);
   }
 
-  /** Adds a runbook as the first one. Beyond `RUNBOOKS_MAX`, the oldest is dropped. */
+  /** Adds a runbook as the first one. */
   async open(poolId: string, runbookCase: RunbookCase): Promise<void> {
     const { openJournal, testClusterOf } = await loadTools();
     await this.resumed;
@@ -134,12 +135,22 @@ export class Runbooks implements vscode.Disposable {
     const testCluster = view && testClusterOf(view);
     const opened = openJournal(testCluster ? { ...runbookCase, isPractice: true } : runbookCase, Date.now());
     const journal = pool?.api?.kind === "consulHttp" ? withApi(opened, pool.api.url, pool.api) : opened;
-    for (const oldest of this.entries.slice(RUNBOOKS_MAX - 1)) await this.remove(oldest.journal.case.id);
+    await this.makeRoom();
     await this.store([
       { poolId, journal, ...(testCluster === undefined ? {} : { testCluster }) },
       ...this.entries,
     ]);
     await this.check();
+  }
+
+  /** Drops the oldest runbook that is finished or only for practice. Any other may have rules in force. */
+  private async makeRoom(): Promise<void> {
+    if (this.entries.length < RUNBOOKS_MAX) return;
+    const spare = [...this.checked]
+      .reverse()
+      .find(({ status, journal }) => status.current === undefined || journal.case.isPractice);
+    if (spare === undefined) throw new Error(t`${RUNBOOKS_MAX} runbooks are open. Remove one of them first.`);
+    await this.remove(spare.journal.case.id);
   }
 
   /** Lets `change` act on the runbook with the latest readings, and stores the result. */
@@ -202,8 +213,7 @@ export class Runbooks implements vscode.Disposable {
     this.unreadable = stored.filter((_, index) => resumed[index] === undefined);
     const newer = this.unreadable.filter((entry) => (entry?.journal?.version ?? 0) > tools.JOURNAL_VERSION);
     const names = newer.map(({ journal }) => journal.case?.pool ?? "");
-    if (newer.length > 0)
-      void vscode.window.showWarningMessage(newerText(t`runbooks of ${names.join(", ")}`));
+    if (newer.length > 0) void showWarning(newerText(t`runbooks of ${names.join(", ")}`));
     this.updateTimer();
     await this.check();
   }

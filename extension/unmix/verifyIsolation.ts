@@ -10,6 +10,7 @@ import { t } from "../../webview/l10n.ts";
 import { showResult } from "../documents.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import { askInNotification } from "../quickInput.ts";
+import { showInformation } from "../showMessage.ts";
 import { loadTools } from "../tools.ts";
 
 /** Roughly how long one probe takes under the guest's rate limit. */
@@ -86,6 +87,6 @@ async function askConsent(
   const confirmed = t`Rules Are Confirmed`;
   const anyway = t`Verify Anyway`;
   const timer = t`A “blocked” result doesn't count while a rollback timer is running, because the rules may still be undone.`;
-  const chosen = await vscode.window.showInformationMessage(`${question} ${timer}`, confirmed, anyway);
+  const chosen = await showInformation(`${question} ${timer}`, confirmed, anyway);
   return chosen === undefined ? undefined : chosen === confirmed;
 }

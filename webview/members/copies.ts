@@ -50,6 +50,6 @@ export function membersText(
 }
 
 /** Escapes text so that a spreadsheet keeps it in one cell and doesn't treat it as a formula. */
-function cellOfSheet(text: string): string {
+export function cellOfSheet(text: string): string {
   return /^[=+@-]./.test(text) ? `'${escapeControlChars(text)}` : escapeControlChars(text);
 }

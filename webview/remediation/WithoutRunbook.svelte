@@ -28,7 +28,7 @@
 <section class="card remedy" aria-labelledby="remedies-title">
   <h2 id="remedies-title">{t`Separate any two sides`}</h2>
   {#if !findings.some(isMerge)}
-    <p><Sentence text={view.census?.question?.sentence ?? t`No merged pools found.`} /></p>
+    <p><Sentence text={view.census?.question?.sentence ?? t`No merge found in ${view.info.name}.`} /></p>
   {/if}
   <p class="quiet">
     {t`A runbook gives the steps in a safe order, says how long to wait, and how to undo each step. It

@@ -6,6 +6,7 @@ import { stateAfter, type EventLog, type PoolEvent } from "../../engine/view/eve
 import type { MemberId, MemberState, PoolView } from "../../engine/view/view.ts";
 import { clockText, durationText } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../l10n.ts";
+import { cellOfSheet } from "../members/copies.ts";
 import { STATE_WORDS } from "../words.ts";
 import { eventWords } from "../../engine/view/eventWords.ts";
 
@@ -196,9 +197,9 @@ export function markSentence({ kind, text, fromMs, toMs }: Mark, nowMs: number):
 /** Tab-separated, for a spreadsheet or a ticket; times in UTC. */
 export function eventsText(events: readonly PoolEvent[]): string {
   const rows = events.map((event) =>
-    [new Date(event.atMs).toISOString(), event.member, eventWords(event), event.by, event.incarnation].join(
-      "\t",
-    ),
+    [new Date(event.atMs).toISOString(), event.member, eventWords(event), event.by, String(event.incarnation)]
+      .map(cellOfSheet)
+      .join("\t"),
   );
   return ["time\tmember\twhat\tby\tincarnation", ...rows].join("\n");
 }

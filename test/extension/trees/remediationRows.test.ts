@@ -72,8 +72,8 @@ const rowOf = (changed: Partial<RuleSetRecord>) => ruleSetRow(set(changed), 3);
 it.each([
   ["draft", {}, "rules"],
   ["exported", { folder: "/etc/rules" }, "rules"],
-  [`120 of 120 blocked at ${then}`, { isolation: { ...isolation, blocked: 120 } }, "rules"],
-  [`118 of 120 blocked at ${then}`, { isolation: { ...isolation, open: 2 } }, "problem"],
+  [`120 of 120 pings blocked at ${then}`, { isolation: { ...isolation, blocked: 120 } }, "rules"],
+  [`118 of 120 pings blocked at ${then}`, { isolation: { ...isolation, open: 2 } }, "problem"],
   ["doesn't count yet, 118 of 120 blocked", { isolation: { ...isolation, isConfirmed: false } }, "rules"],
 ])("is %s, and never has a green check", (standing, changed, icon) => {
   expect(rowOf(changed)).toMatchObject({

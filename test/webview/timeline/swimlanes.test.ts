@@ -155,3 +155,7 @@ it("copies events as a table", () => {
     "1970-01-01T00:01:05.000Z\tweb-1\tfailed\tsrv-1\t1",
   ]);
 });
+
+it("copies a member's name as text, never as a formula", () => {
+  expect(eventsText(events.map((event) => ({ ...event, member: "=1+1" })))).toContain("\t'=1+1\t");
+});
