@@ -26,9 +26,6 @@ const COMMANDS = {
   ...Object.fromEntries(PROJECTS.map((name) => [name, vitestCommand(name)])),
 };
 
-/** Real agents suspect each other if they wait for the processor. In a full run, the unit tests would keep both cores busy. */
-const LOW_PRIORITY = ["check", "components", ...(flags.full ? ["unit", "long"] : [])];
-
 const unknown = named.find((name) => !(name in COMMANDS));
 if (unknown !== undefined) {
   console.error(`There is no part "${unknown}". The parts are ${Object.keys(COMMANDS).join(", ")}.`);
@@ -45,12 +42,14 @@ const [isBuilt] = await Promise.all([
   run("vscode"),
 ]);
 if (isBuilt) {
-  // What computes runs beside what waits for agents.
+  // What computes runs beside what waits for agents. Only the scenes of a full run need both cores.
+  const scenes = ["netns", "interop"];
   await Promise.all([
     runInTurn("check", "components"),
     runInTurn("unit", "long"),
-    runInTurn("smoke", "netns", "interop"),
+    runInTurn("smoke", ...(flags.full ? [] : scenes)),
   ]);
+  if (flags.full) await runInTurn(...scenes);
   // The editor and the browser need both cores.
   await runInTurn("e2e", "package");
 }
@@ -62,7 +61,7 @@ function suite() {
 }
 
 async function run(name) {
-  return !chosen.has(name) || runPart(name, COMMANDS[name], { isLowPriority: LOW_PRIORITY.includes(name) });
+  return !chosen.has(name) || runPart(name, COMMANDS[name]);
 }
 
 async function runInTurn(...names) {

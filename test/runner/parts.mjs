@@ -8,6 +8,8 @@ import { constants, getPriority, setPriority } from "node:os";
 
 export const RESULTS = "out/results";
 const PROGRESS_EVERY_MS = 30_000;
+/** These wait for no timer, so the tests get the processor first. */
+const LOW_PRIORITY = ["check", "components"];
 
 const running = new Set();
 setInterval(() => say(`running ${[...running].map(progressOf).join(", ")}`), PROGRESS_EVERY_MS).unref();
@@ -25,13 +27,13 @@ export function forgetParts(names) {
 }
 
 /** Resolves to whether the command succeeded. */
-export async function runPart(name, command, { isLowPriority }) {
+export async function runPart(name, command) {
   const started = performance.now();
   const log = openSync(`${RESULTS}/${name}.log`, "a");
   const env = { ...process.env, npm_config_update_notifier: "false" };
   // On Windows npm is a script, which only a shell starts.
   const child = spawn(command, { stdio: ["ignore", log, log], env, shell: true });
-  if (isLowPriority)
+  if (LOW_PRIORITY.includes(name))
     setPriority(child.pid, Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
   running.add(name);
   const code = await new Promise((resolve) => child.on("close", resolve));
