@@ -21,7 +21,7 @@ export interface Facts {
     | "unread"
     | "oneSide" //    read on one side only, or not from every server
     | "strayPeer" //  each side has its own, but with a peer that may be the other side's
-    | "split" //      several, whose servers may be of one cluster
+    | "split" //      several Raft clusters, which may be parts of one
     | "merged"
     | undefined;
   /** Set if `diagnose/health` made the finding. A log can show the same kind, but doesn't say which member to start. */
@@ -30,17 +30,17 @@ export interface Facts {
   readonly scope?: "host" | "paths" | "network" | "datacenter";
   /** What is known of the servers that are missing. */
   readonly missing?:
-    | "peers" //     Raft was read, and counts on them
+    | "peers" //     Raft was read, and still lists them as peers
     | "removed" //   Raft was read, and a minority leads without them
     | "majority" //  not read: the quorum is lost, or the others were recovered
     | "neverSeen"
     | "stopped"
     | undefined;
-  /** Why the servers have no leader. */
+  /** Why the servers have no leader. `ownEntry`: Raft lacks a server's entry, or has a wrong ID or port in it. */
   readonly cause?: "neverElected" | "portBlocked" | "majorityGone" | "oldAddresses" | "ownEntry" | undefined;
   /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
   readonly isOfPods?: true;
-  /** Another explanation that the evidence leaves open. */
+  /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
   readonly mayBe?:
     | "cutOff"
     | "deadPeer"

@@ -128,12 +128,13 @@ export function readOnlyHandlers(handlers: Handlers): Handlers {
 function runbookHandlers(poolId: string, services: Services) {
   const { remediations } = services;
   const on = (runbook: string) => remediations.actionsOn(poolId, runbook);
+  const assertOwn = (runbook: string): void => void on(runbook);
   return {
     openJoinLine: ({ removes, ...line }) => remediations.causes.open(poolId, line, removes),
     whoChanged: (line) => remediations.causes.whoChanged(poolId, line),
     startRunbook: (selected) => run(UNMIX_COMMANDS.start, { poolId, ...selected }),
     grantAccess: ({ runbook, kind }) => {
-      on(runbook);
+      assertOwn(runbook);
       return grantAccess(services, runbook, kind);
     },
     addOutput: ({ runbook, agent, text }) => on(runbook).addOutput(runbook, agent, text),
@@ -143,7 +144,7 @@ function runbookHandlers(poolId: string, services: Services) {
     typeCommand: ({ runbook, line }) => on(runbook).typeLine(runbook, line),
     saveRunbookFiles: ({ runbook, commands }) => on(runbook).saveFiles(runbook, commands),
     rehearseRunbook: ({ runbook }) => {
-      on(runbook);
+      assertOwn(runbook);
       return run(UNMIX_COMMANDS.rehearse, { runbookId: runbook });
     },
     openRunbookFile: ({ runbook, commands, file }) => on(runbook).openFile(runbook, commands, file),

@@ -110,23 +110,31 @@ function divide(pool: JudgedPool, whole: WholeCluster): DividedPool {
  */
 function chooseGroups(pools: readonly DividedPool[]): Group[] {
   const [own, ...others] = pools;
-  const isLan = ({ view }: { view: PoolView }): boolean => view.info.poolType === "lan";
   const preferred = [
     ...(own?.groups ?? []).filter((group) => !hasLeft(group) && (isLan(group) || group.by !== "datacenter")),
     ...others.filter(isLan).flatMap(({ groups }) => groups.slice(0, 1)),
     ...pools.flatMap(({ groups }) => groups).sort((a, b) => Number(hasLeft(a)) - Number(hasLeft(b))),
   ];
-  const sources = new Map(preferred.reverse().map(({ datacenter, view }) => [datacenter, view]));
-  const wanFirst = [...pools].sort((a, b) => Number(isLan(a)) - Number(isLan(b)));
-  const byName = ({ groups }: DividedPool): Group[] => [...groups].sort((a, b) => compareNames(a.key, b.key));
-  const order = [own?.groups.slice(0, 1) ?? [], ...wanFirst.map(byName)].flat();
-  const places = new Map(
-    [...new Set(order.map(({ datacenter }) => datacenter))].map((name, at) => [name, at]),
-  );
+  const sources = new Map<string, PoolView>();
+  for (const { datacenter, view } of preferred) if (!sources.has(datacenter)) sources.set(datacenter, view);
+  const places = placesOfDatacenters(pools);
   return pools
     .flatMap(({ groups }) => groups)
     .filter(({ datacenter, view }) => sources.get(datacenter) === view)
     .sort((a, b) => (places.get(a.datacenter) ?? 0) - (places.get(b.datacenter) ?? 0));
+}
+
+/** The page's own datacenter comes first, then those of the WAN pool by name, then the rest. */
+function placesOfDatacenters(pools: readonly DividedPool[]): Map<string, number> {
+  const wanFirst = [...pools].sort((a, b) => Number(isLan(a)) - Number(isLan(b)));
+  const byName = ({ groups }: DividedPool): Group[] => [...groups].sort((a, b) => compareNames(a.key, b.key));
+  const order = [...(pools[0]?.groups.slice(0, 1) ?? []), ...wanFirst.flatMap(byName)];
+  const names = new Set(order.map(({ datacenter }) => datacenter));
+  return new Map([...names].map((name, at) => [name, at]));
+}
+
+function isLan({ view }: { readonly view: PoolView }): boolean {
+  return view.info.poolType === "lan";
 }
 
 export function countsText(card: Card): string {

@@ -66,7 +66,7 @@ page() {
   if has curl; then show curl -sSf "$1"; else show wget -q -O - "$1"; fi
 }
 
-# Names only: those of Raft tell how old a cluster is.
+# Lists file names only. The names of Raft's snapshots show how old a cluster is.
 snapshots_in() {
   if ! ls "$1" >/dev/null 2>&1; then not_read "snapshots in $1" 'permission denied'; fi
   for snapshot in "$1"/*snapshot "$1"/serf/*snapshot "$1"/raft/snapshots/* "$1"/server/serf/*snapshot "$1"/server/raft/snapshots/*; do
@@ -113,8 +113,8 @@ gather() {
   done
 }
 
-# Sed's script: addresses with passwords, what stands behind a secret's name, and what is a secret by its form. Many hex
-# digits are no gossip key, so marks break them while keys are looked for.
+# Masks passwords in URLs, the values of secret settings, and anything shaped like a key. <%> is put into long hex
+# strings for a moment, so that they aren't taken for gossip keys.
 secrets=$(
   cat <<'SED'
 s#(://[^ /@:"']*:)([^ /"']+|[A-Za-z0-9_/+=%-]+)@#\1•••@#g

@@ -19,11 +19,11 @@ export interface Failure {
   readonly to: string;
   /** The port there, 0 if the line doesn't have it. */
   readonly port: number;
-  /** What the line says was tried, whatever the port is for. `discovery`: Nomad asks Consul for servers. */
+  /** The operation that the line names, even if the port is for another. `discovery`: Nomad asks Consul for servers. */
   readonly purpose: "join" | "discovery" | PortRole | undefined;
-  /** The page of the ring that the line is about, unless that is the ingesters'. */
+  /** The status page of the ring that the line is about; undefined for the ingesters' ring. */
   readonly ringPage?: string | undefined;
-  /** Its first line, shortened to the error. */
+  /** The first log line with this failure, shortened to the error. */
   readonly first: TextLine;
   readonly count: number;
 }

@@ -12,8 +12,8 @@ export type MemberEvent = Extract<LogFact, { readonly name: string; readonly ip:
 export const BURST_MS = 2_000;
 /** For this long, an agent that starts may still be looking for its own pool, ms. */
 export const STARTING_MS = 15_000;
-const BURST_MAX = 200;
-const RECENT_JOINS = 10;
+const BURST_EVENTS_MAX = 200;
+const RECENT_JOINS_MAX = 10;
 
 export function factsOf<Kind extends LogFact["kind"]>({ facts }: AgentLog, ...kinds: Kind[]): FactOf<Kind>[] {
   return facts.filter((fact): fact is FactOf<Kind> => (kinds as string[]).includes(fact.kind));
@@ -39,6 +39,7 @@ export function ownName(log: AgentLog): string {
 /** The last event of the member that has this name, or was the last at this address. */
 export function lastEventOf(log: AgentLog, nameOrIp: string): MemberEvent | undefined {
   const events = lastEvents(log);
+  // An IP is resolved to a name first, because the member may have moved since.
   return events.get(events.get(nameOrIp)?.name ?? "");
 }
 
@@ -88,7 +89,7 @@ export function lastLabel(name: string): string {
 export function burstFrom(events: readonly MemberEvent[], index: number): MemberEvent[] {
   const endMs = (events[index]?.atMs ?? -Infinity) + BURST_MS;
   let end = index + 1;
-  while (end < index + BURST_MAX && (events[end]?.atMs ?? Infinity) <= endMs) end += 1;
+  while (end < index + BURST_EVENTS_MAX && (events[end]?.atMs ?? Infinity) <= endMs) end += 1;
   return events.slice(index, end);
 }
 
@@ -102,57 +103,75 @@ export interface MassJoin {
 }
 
 /**
- * The first burst of at least two new members from new networks. An agent that starts logs its own join, and
- * the first burst after that is its own pool.
+ * The first burst of at least two new members that are in new networks, have masked addresses, or were joined by
+ * hand. The first burst after an agent's start doesn't count: that is its own pool.
  */
 export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
   const subnetByName = new Map<string, string>();
   const subnetSizes = new Map<string, number>();
   const isKnownNetwork = ({ ip }: MemberEvent): boolean => (subnetSizes.get(subnetOf(ip)) ?? 0) > 0;
-  const events = memberEvents(log);
-  const joins = factsOf(log, "joinStarted");
-  // Line numbers don't give the order: an export may have all messages in one line.
-  const order = new Map(log.facts.map((fact, index) => [fact, index]));
-  const indexOf = (fact?: LogFact): number => (fact && order.get(fact)) ?? Infinity;
-  const [self] = events;
-  let isAlone = true;
-  let nextJoin = 0;
-  for (let index = 0; index < events.length;) {
-    const together = burstFrom(events, index);
-    // A join that this agent starts when it is already in a pool begins a new burst.
-    const firstOther = isAlone ? together.find(({ name }) => name !== self?.name) : together[0];
-    while (nextJoin < joins.length && indexOf(joins[nextJoin]) < indexOf(firstOther ?? together[0]))
-      nextJoin += 1;
-    const burst = together.filter(
-      (event) => firstOther === undefined || indexOf(event) < indexOf(joins[nextJoin]),
-    );
-    index += burst.length;
-    const joined = burst.filter(({ kind }) => kind === "memberJoined");
-    if (joined.some(({ name }) => name === self?.name)) isAlone = true;
-    const atMs = joined[0]?.atMs ?? 0;
-    const recentJoins = joins
-      .slice(Math.max(0, nextJoin - RECENT_JOINS), nextJoin)
-      .filter((join) => atMs - (join.atMs ?? -Infinity) <= BURST_MS);
-    const isJoinedByHand =
-      joined.some(isKnownNetwork) &&
-      atMs - (self?.atMs ?? Infinity) > STARTING_MS &&
-      joinThatReached(recentJoins, joined) !== undefined;
+  for (const { events, joined, wasAlone, followsOwnJoin } of burstsOf(log)) {
+    const isJoinedByHand = followsOwnJoin && joined.some(isKnownNetwork);
     const isFromOtherNetworks = !isJoinedByHand && joined.every(({ ip }) => parseIp(ip).ok);
     const isNew = (event: MemberEvent): boolean =>
       !subnetByName.has(event.name) && !(isFromOtherNetworks && isKnownNetwork(event));
-    if (!isAlone && subnetByName.size >= 2 && joined.length >= 2 && joined.every(isNew))
+    if (!wasAlone && subnetByName.size >= 2 && joined.length >= 2 && joined.every(isNew))
       return { newcomers: joined, before: subnetByName.size, isFromOtherNetworks };
-    for (const { name, ip } of burst) {
+    for (const { name, ip } of events) {
       const before = subnetByName.get(name);
       const subnet = subnetOf(ip);
       if (before !== undefined) subnetSizes.set(before, (subnetSizes.get(before) ?? 1) - 1);
       subnetSizes.set(subnet, (subnetSizes.get(subnet) ?? 0) + 1);
       subnetByName.set(name, subnet);
     }
-    if (joined.some(({ name }) => name !== self?.name)) isAlone = false;
   }
   return undefined;
 });
+
+/** Member events that an agent logged at about the same time. */
+interface Burst {
+  readonly events: readonly MemberEvent[];
+  readonly joined: readonly MemberEvent[];
+  /** The agent had met no other member since its start. */
+  readonly wasAlone: boolean;
+  /** The agent had just joined one of these members, long after its start. */
+  readonly followsOwnJoin: boolean;
+}
+
+function* burstsOf(log: AgentLog): Generator<Burst> {
+  const all = memberEvents(log);
+  const joins = factsOf(log, "joinStarted");
+  // Line numbers don't give the order: an export may have all messages in one line.
+  const order = new Map(log.facts.map((fact, index) => [fact, index]));
+  const indexOf = (fact?: LogFact): number => (fact && order.get(fact)) ?? Infinity;
+  const [self] = all;
+  const isOther = ({ name }: MemberEvent): boolean => name !== self?.name;
+  let isAlone = true;
+  let nextJoin = 0;
+  for (let index = 0; index < all.length;) {
+    const together = burstFrom(all, index);
+    // A join that this agent starts when it is already in a pool begins a new burst.
+    const firstOther = isAlone ? together.find(isOther) : together[0];
+    while (nextJoin < joins.length && indexOf(joins[nextJoin]) < indexOf(firstOther ?? together[0]))
+      nextJoin += 1;
+    const events = together.filter(
+      (event) => firstOther === undefined || indexOf(event) < indexOf(joins[nextJoin]),
+    );
+    index += events.length;
+
+    const joined = events.filter(({ kind }) => kind === "memberJoined");
+    // An agent logs its own join at each start.
+    if (!joined.every(isOther)) isAlone = true;
+    const atMs = joined[0]?.atMs ?? 0;
+    const recentJoins = joins
+      .slice(Math.max(0, nextJoin - RECENT_JOINS_MAX), nextJoin)
+      .filter((join) => join.atMs !== undefined && atMs - join.atMs <= BURST_MS);
+    const isLongAfterStart = self?.atMs !== undefined && atMs - self.atMs > STARTING_MS;
+    const followsOwnJoin = isLongAfterStart && joinThatReached(recentJoins, joined) !== undefined;
+    yield { events, joined, wasAlone: isAlone, followsOwnJoin };
+    if (joined.some(isOther)) isAlone = false;
+  }
+}
 
 /** The join with which this agent reached one of the newcomers. */
 export function joinThatReached(

@@ -46,7 +46,7 @@ export interface MessageSummary {
   readonly count: number;
   /** Messages with neither an entry nor a cause. */
   readonly unknown: number;
-  /** Some unknown messages are in no group. Warnings about the pool have a limit of their own. */
+  /** Whether unknown messages were dropped at the limit of groups. */
   readonly isCutOff: boolean;
 }
 
@@ -147,7 +147,7 @@ export class MessageCounter {
       text: hide(text),
       more: more.map(hide),
     });
-    // By itself, a node ID looks like a token. The message shows which it is.
+    // Alone, a node ID would be hidden as a token. So keep a value that wasn't hidden in the whole message.
     const hideName = (name = ""): string => detached(first.text.includes(name) ? name : hide(name));
     const hideNames = <Of extends CatalogEntry | Cause>({ of, names }: Match<Of>): Match<Of> => ({
       of,
@@ -155,7 +155,7 @@ export class MessageCounter {
     });
     const group: OpenGroup = {
       key: detached(key),
-      // A message that is only counted comes without its names.
+      // Entries that are only counted capture no names, so match again.
       match: match && hideNames(match.of.isOnlyCounted ? (findEntry(text) ?? match) : match),
       causes: causes.map(hideNames),
       first,
@@ -170,7 +170,7 @@ export class MessageCounter {
   }
 }
 
-/** Raft, RPC and yamux wait this long, so their last timeouts are logged after the cure. */
+/** Raft, RPC and yamux wait this long, so their last timeouts are logged after the problem is fixed. */
 const TIMEOUT_MS = 10_000;
 const TIMED_OUT = /dial tcp \S+ i\/o timeout|keepalive/;
 

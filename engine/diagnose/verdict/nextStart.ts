@@ -2,6 +2,7 @@
  * Reports the members that an agent will rejoin at startup, according to its data folder, and whether they
  * belong together.
  */
+import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
@@ -14,7 +15,7 @@ export interface NextStart {
   readonly lines: readonly string[];
 }
 
-/** `present`: members that lists of today show as alive, by name; empty if there is no list. */
+/** `present`: the names that the given member lists show as alive; empty if there is no list. */
 export function nextStart(
   files: readonly StartFile[],
   lanes: readonly Lane[],
@@ -22,13 +23,18 @@ export function nextStart(
 ): NextStart {
   const troubles = files.flatMap((file) => troubleOf(file, withOthers(lanes), present) ?? []);
   const isCompared =
-    lanes.length > 0 ||
-    (present.size > 0 && files.every((file) => isListed(file, present) || hasOnlyOwnServers(file, present)));
+    lanes.length + present.size > 0 &&
+    files.every(
+      (file) =>
+        canCompareWithLists(file, present) ||
+        hasOnlyOwnServers(file, present) ||
+        file.members.every((member) => withOthers(lanes).some((lane) => isInLane(lane, member))),
+    );
   const verdict = troubles.length > 0 ? "problem" : isCompared ? "apart" : "unknown";
   return { verdict, lines: [...answer(verdict, troubles), "", ...files.flatMap(describe)] };
 }
 
-/** A pool that is well now gets no all-clear beside a data folder that may merge it. */
+/** Withdraws the all-clear if the data folder may merge pools at the next start. */
 export function withNextStart<Found>(now: Verdict<Found>, { verdict, lines }: NextStart): Verdict<Found> {
   if (verdict === "apart" || now.established === undefined) return now;
   const gap = { kind: "gap", sentence: lines[0] ?? "" } as const;
@@ -56,7 +62,9 @@ function troubleOf(
     .map((group) => onePerLane(group, lanes))
     .find(({ length }) => length > 1);
   if (mixed !== undefined) return { path, sentence: t`it names both ${listed(mixed)}` };
-  const strangers = isListed(file, present) ? members.filter(({ name }) => !present.has(name)) : [];
+  const strangers = canCompareWithLists(file, present)
+    ? members.filter(({ name }) => !present.has(name))
+    : [];
   if (strangers.length === 0) return undefined;
   return {
     path,
@@ -65,10 +73,10 @@ function troubleOf(
 }
 
 /** Whether the lists can have this file's names. WAN names end in a datacenter, and peers.json has only IDs. */
-function isListed({ pool }: StartFile, present: ReadonlySet<string>): boolean {
+function canCompareWithLists({ pool }: StartFile, present: ReadonlySet<string>): boolean {
   if (pool === "Raft peers") return false;
-  const isWide = pool === "WAN pool" || pool === "Nomad's pool";
-  return [...present].some((name) => !isWide || name.includes("."));
+  const hasDottedNames = pool === "WAN pool" || pool === "Nomad's pool";
+  return [...present].some((name) => !hasDottedNames || name.includes("."));
 }
 
 /** Without a federation, the WAN pool has only the servers of the LAN list. */
@@ -127,7 +135,7 @@ function describe({ path, pool, members, afterLeave }: StartFile): string[] {
 function rows(members: readonly StartMember[]): string[] {
   const shown = members
     .slice(0, MEMBERS_MAX)
-    .map(({ name, ip, port }) => `    ${name}  ${ip}:${port}`.replace(/ {4,}/, "    "));
+    .map(({ name, ip, port }) => `    ${`${name}  ${formatAddress({ ip, port })}`.trimStart()}`);
   return members.length > MEMBERS_MAX
     ? [...shown, `    ${t`and ${members.length - MEMBERS_MAX} more`}`]
     : shown;

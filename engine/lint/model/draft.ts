@@ -223,30 +223,31 @@ function draftsOf(
   ];
   const inImage = [...launch.configDirs, ...paths].map((dir) => mountedFiles(dir, launch.mounts, index));
   const mounted = unique(inImage.flatMap(({ files }) => files));
-  const matches =
-    mounted.length > 0 || mapped.length > 0
-      ? []
-      : paths.map((path) => {
-          // A file of the same name elsewhere in the workspace isn't the one that is mounted there.
-          if (launch.mounts.some(({ from, to }) => to === path && from.startsWith("$"))) return [];
-          const copied = copiedFiles(path, launch.path, index);
-          return (copied.length > 0 ? [copied] : findConfigFiles(path, launch.path, index)).flatMap(
-            splitByMachine,
-          );
-        });
+  const isSupplied = mounted.length > 0 || mapped.length > 0;
+  const choicesByPath = isSupplied ? [] : paths.map((path) => choicesFor(path, launch, index));
   const foundAll =
-    inImage.every(({ isWhole }) => isWhole) &&
-    (mounted.length > 0 || mapped.length > 0 || matches.every((location) => location.length > 0));
-  const alternatives = matches.find((location) => location.length > 1) ?? matches[0] ?? [[]];
-  return (alternatives.length === 0 ? [[]] : alternatives).map((alternative) => {
+    inImage.every(({ isWhole }) => isWhole) && choicesByPath.every((choices) => choices.length > 0);
+  // The first path with several choices gives one agent for each. All other paths take their first choice.
+  const alternatives = choicesByPath.find((choices) => choices.length > 1) ?? [[]];
+  return alternatives.map((alternative) => {
     const files = unique([
-      ...matches.flatMap((location) => (location.includes(alternative) ? alternative : (location[0] ?? []))),
+      ...choicesByPath.flatMap((choices) =>
+        choices.includes(alternative) ? alternative : (choices[0] ?? []),
+      ),
       ...mounted,
       ...mapped,
     ]);
     for (const { id } of files) used.add(id);
     return launchedDraft(withHost(launch, files), files, foundAll);
   });
+}
+
+/** The sets of files that a config path may mean, one set for each machine. */
+function choicesFor(path: string, launch: Launch, index: ConfigIndex): (readonly Fragment[])[] {
+  // A file of the same name elsewhere in the workspace isn't the one that is mounted there.
+  if (launch.mounts.some(({ from, to }) => to === path && from.startsWith("$"))) return [];
+  const copied = copiedFiles(path, launch.path, index);
+  return (copied.length > 0 ? [copied] : findConfigFiles(path, launch.path, index)).flatMap(splitByMachine);
 }
 
 /** The entries of the pod's ConfigMap. Of several with its name, those nearest to the pod's own file count. */

@@ -187,7 +187,7 @@ interface GivenValues {
 function givenValues(source: Source, release: ObjectNode, withoutRing: ReadonlySet<string>): GivenValues {
   const helm = entryOf(release, "helm")?.value;
   const nodes = [release, helm].flatMap((holder) =>
-    ["values", "valuesObject"].flatMap((key) => entryOf(holder, key)?.value ?? []),
+    ["values", "valuesObject", "valuesInline"].flatMap((key) => entryOf(holder, key)?.value ?? []),
   );
   const objects = nodes.flatMap((node) => valuesIn(source, node));
   const sets = [...setsIn(release, "set"), ...setsIn(objectOf(helm), "parameters")];

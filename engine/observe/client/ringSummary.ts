@@ -64,8 +64,9 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     if (owners.length === 0 || !isFresh) continue;
     keys.add(key);
     running.set(id, owners);
-    const [owner = "", ...others] = owners.length === 1 ? owners : (atIp.get(ip)?.slice(0, 2) ?? []);
-    const member = others.length === 0 ? members.get(owner) : undefined;
+    // If several members may own the instance, its address has to decide.
+    const candidates = owners.length === 1 ? owners : (atIp.get(ip) ?? []);
+    const member = candidates.length === 1 ? members.get(candidates[0] ?? "") : undefined;
     if (member === undefined) continue;
     member.rings |= ringBit(key);
     if (registeredMs > 0) member.ageMs = Math.max(member.ageMs, heartbeatMs - registeredMs);

@@ -37,6 +37,7 @@ const TRIES_MAX = 3;
 
 /** Finds out whether a guest reaches the members themselves, or only the tunnel that it was given. */
 export class Reach {
+  /** `tunnel`: the seed is a tunnel, and the members' own addresses are still tried. `tunnelOnly`: those tries failed. */
   private state: "unknown" | "direct" | "tunnel" | "tunnelOnly" = "unknown";
   private readonly missed = new Set<string>();
 
@@ -61,6 +62,7 @@ export class Reach {
     return this.isTunnel ? [tunnelSeen(formatAddress(this.seed), this.state === "tunnelOnly")] : [];
   }
 
+  /** An address on trial gets only regular reads, and none after the tries have failed. */
   mayRead(address: string, isExtra: boolean): boolean {
     return !this.isOnTrial(address) || (this.state !== "tunnelOnly" && !isExtra);
   }

@@ -3,7 +3,7 @@
  * commands. Tokens and the new gossip key come from the host's environment, and are never printed. The script
  * stays English, like all commands. test/netns/shortCure.ts runs it on real agents.
  *
- * Invariant: the script knows the decision, and how far the runbook was. No argument overrides either.
+ * Invariant: the decision and the current step are written into the script. No argument overrides either.
  * Invariant: a task checks all that it needs before it changes anything, and a refusal says what to run instead.
  * Invariant: the printed commands and the files in `$work` also fit the scripts of earlier releases.
  */
@@ -26,7 +26,7 @@ import { saveTask } from "./tasks/save.ts";
 
 /**
  * When and where each task may run. The side letter is checked last, so that a user on the wrong host isn't told to
- * change the letter.
+ * change the letter. The host can be checked only from step 4 on, when it is decided which side leaves.
  */
 const GUARDS = {
   save: "on_server; before_reset",

@@ -89,7 +89,11 @@ function missingInLists(context: Context, isApart: boolean): Message[] {
   );
   const all = sizeOf(journal, "a") + sizeOf(journal, "b");
   const isShown = ofA.some((a) =>
-    ofB.some((b) => addressCount([...a, ...b]) >= (isApart ? addressCount(a) + addressCount(b) : all)),
+    ofB.some((b) => {
+      const together = addressCount([...a, ...b]);
+      const areDisjoint = together >= addressCount(a) + addressCount(b);
+      return isApart ? areDisjoint : together >= all;
+    }),
   );
   return isShown
     ? []

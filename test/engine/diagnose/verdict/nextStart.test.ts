@@ -74,3 +74,10 @@ it.each([
 ])("beside a LAN list, %s with %j is %s", (path, text, verdict) => {
   expect(nextStart([read(path, text)], [], new Set(["s1"])).verdict).toBe(verdict);
 });
+
+it("lanes that hold none of its members prove nothing", () => {
+  const others = ["10.8.0.0/16", "10.9.0.0/16"]
+    .map(parseLane)
+    .flatMap((each) => (each.ok ? [each.value] : []));
+  expect(nextStart([LOCAL], others, new Set()).verdict).toBe("unknown");
+});
