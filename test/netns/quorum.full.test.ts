@@ -133,7 +133,8 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     else expect((await run(cluster, "peers-json")).code).toBe(1);
     await expectKept(cluster, routes);
     await pause(PROMOTION_MS);
-    expect(await run(cluster, "observe", "--once", "--alarm-on", "trouble")).toMatchObject({ code: 0 });
+    const { code, stdout } = await run(cluster, "observe", "--once", "--alarm-on", "trouble");
+    expect(code, stdout).toBe(0);
   });
 
   it("corrects a peers.json that had addresses for IDs, but only if every server is given", async () => {
