@@ -166,7 +166,7 @@ export function verdictPart({ view, verdict }: WholeCluster): Block[] {
   const caution = hasReason(verdict, "question") ? view.census?.question?.caution : undefined;
   const details = [
     caution ?? "",
-    joinMessages(leaderSentences(view.servers)),
+    hasReason(verdict, "election") ? "" : joinMessages(leaderSentences(view.servers)),
     view.findings.length === 0 ? verdict.unchecked.sentence : "",
     sampleText(view),
     view.info.attach === "api"

@@ -133,7 +133,11 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     else expect((await run(cluster, "peers-json")).code).toBe(1);
     await expectKept(cluster, routes);
     await pause(PROMOTION_MS);
-    const { code, stdout } = await run(cluster, "observe", "--once", "--alarm-on", "trouble");
+    // Consul may lose its first leader after a move, and elect another. Until then, "can't tell" (5) is right.
+    const { code, stdout } = await eventually("a verdict", async () => {
+      const observed = await run(cluster, "observe", "--once", "--alarm-on", "trouble");
+      return observed.code !== 5 && observed;
+    });
     expect(code, stdout).toBe(0);
   });
 

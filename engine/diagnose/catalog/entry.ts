@@ -44,6 +44,7 @@ export type Ending =
   | "leave"
   | "bootstrap"
   | "election"
+  | "update"
   | "write"
   | "return"
   | "reconnection"

@@ -13,6 +13,7 @@ export type TurnKind =
   | "removed" //      the peer is out of Raft
   | "joined" //       this agent has found its cluster
   | "met" //          a member joined
+  | "updated" //      the peer has announced its tags anew, as after a quick restart
   | "departed" //     a member failed or left
   | "refuted"; //     this agent learned from the peer that it was thought to be down
 
@@ -45,6 +46,7 @@ const OF_WORDS: readonly (readonly [TurnKind, RegExp])[] = [
   ["replicating", /pipelining replication(?:: peer="?| to peer )\{\w+ (\S+) \[?([^\s\]]+)\]?:\d+\}/],
   ["removed", /removed peer,? (?:stopping replication: peer=)?([^\s,]+)/i],
   ["joined", /^(?:retry join completed|node registration complete|discovered following servers)/],
+  ["updated", /EventMemberUpdate: (\S+)/],
   ["refuted", /Refuting a (?:suspect|dead) message \(from: (.+)\)/],
 ];
 

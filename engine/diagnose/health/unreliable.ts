@@ -86,7 +86,8 @@ export function slowMember(tally: Tally): Found[] {
   // The kernel of a paused process still accepts connections. With packet loss, its own pings would fail too.
   const fromPeers = tally.subjects.flatMap((member) => {
     const stalled = tally.peerProbes(member, "tcp").filter(isLate);
-    const isRunning = tally.count("rise", member) + tally.count("returned", member) >= 2;
+    // One pause shows as both a refutation and a return.
+    const isRunning = Math.max(tally.count("rise", member), tally.count("returned", member)) >= 2;
     const missed = tally.peerProbes(member, "udp").length;
     if (stalled.length < 3 || 2 * stalled.length < missed) return [];
     if (!isRunning && (tally.count("failed", member) > 0 || sendersOf(stalled).length < 2)) return [];

@@ -132,6 +132,8 @@ export class History {
         return this.shows(seen, "served");
       case "return":
         return (peer !== "" && this.shows(seen, "met", peer)) || hasReturned(seen) || this.isListedAnew(seen);
+      case "update":
+        return event !== undefined && !isDown && this.shows(seen, "updated", event.name);
       case "reconnection":
         // An agent is its own accuser when it reads the accusation in another member's list.
         return nameOf(run) !== "" && !isDown && this.shows(seen, "refuted", nameOf(run));
@@ -207,6 +209,7 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   election: msg`a leader was elected`,
   write: msg`the agent reached a leader`,
   return: msg`the member came back or left`,
+  update: msg`that member ran again`,
   reconnection: msg`the agent reached its pool again`,
   replication: msg`the server caught up or was removed`,
   otherLeader: msg`another server took the lead`,

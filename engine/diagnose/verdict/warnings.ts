@@ -104,8 +104,15 @@ function endingsOf({ match, causes }: MessageGroup): Ending[] {
 /** The events that end a failed call. Connection errors only: a peer's return fixes no certificate, token or leader. */
 function callEndingsOf({ match, causes }: MessageGroup): readonly Ending[] {
   const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
-  if (match === undefined && causes.length > 0 && isOfConnection) return ["return"];
-  return match?.of.call !== undefined && isOfConnection ? CALL_ENDINGS[match.of.call] : [];
+  if (!isOfConnection) return [];
+  const ofRestart = causes.flatMap(({ of }) => endingsOfRestart(of.fails));
+  if (match === undefined) return causes.length > 0 ? ["return", ...ofRestart] : [];
+  return match.of.call === undefined ? [] : [...CALL_ENDINGS[match.of.call], ...ofRestart];
+}
+
+/** A peer that restarts within seconds refuses a call, but never fails or joins. */
+function endingsOfRestart(error: Failure["error"] | undefined): Ending[] {
+  return error === "refused" ? ["update"] : [];
 }
 
 /** The failures that the logs don't show to be over, the most frequent first. */
@@ -126,5 +133,5 @@ function endingsOfFailure(failure: Failure): readonly Ending[] {
   if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap", "quiet"];
   if (!OF_CONNECTION.includes(error)) return to === "" ? ["quiet"] : ["return", "quiet"];
   if (roleOf(failure) !== "rpc") return CALL_ENDINGS.gossip;
-  return error === "cut" ? CALL_ENDINGS.broken : CALL_ENDINGS.raft;
+  return error === "cut" ? CALL_ENDINGS.broken : [...CALL_ENDINGS.raft, ...endingsOfRestart(error)];
 }

@@ -69,6 +69,7 @@ export const PROBES = family("memberlist", [
     means:
       "The pool received outdated or wrong tags or versions for {member}, which is this agent. Usually they are left over from before a restart. They can also come from another agent with the same name and address.",
     todo: "Nothing, if it appears once after a restart. If it repeats, look for a second agent with this name.",
+    endedBy: ["join", "write"],
     source: "memberlist state.go, aliveNode",
   },
   {
