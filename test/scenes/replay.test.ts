@@ -6,10 +6,19 @@ import { findFailures } from "./rules.ts";
 
 const FOLDER = "test/fixtures/scenes";
 
-/** The failures that no reading of the text can mend, by capture. */
+/** The failures that no reading of the evidence can mend, by capture. */
 const KNOWN: Record<string, readonly string[]> = {
   // Alertmanager logs nothing when a peer is back.
   "alertmanager-restarted": ["falseAlarm log"],
+  // Autopilot still calls the server healthy. The answer says that the followers weren't checked.
+  "nomad-follower-blocked": ["notNamed api"],
+  // The WAN pool really has two servers at their old addresses, which the scene's truth doesn't look at.
+  "consul-moved-in-wan": [
+    "falseAlarm log",
+    "falseAlarm targetLog",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog",
+    "worseWithMore members+log",
+  ],
   // The logs end with the last warning, just as they do while UDP is still blocked.
   "consul-udp-reopened": [
     "falseAlarm targetLog",

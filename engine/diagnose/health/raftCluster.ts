@@ -124,7 +124,8 @@ function isFollowing(server: HealthMember, answers: readonly RaftAnswer[]): bool
   for (const { peers, health = [] } of answers) {
     const peer = peers.find((each) => isSameServer(each, server));
     const checked = health.find(({ address }) => address === peer?.address);
-    if (checked !== undefined) return checked.isHealthy;
+    // "Healthy" proves nothing: Autopilot may keep the last figures of a server that it can't reach.
+    if (checked?.isHealthy === false) return false;
   }
   return own === undefined ? undefined : true;
 }

@@ -215,3 +215,15 @@ it("doesn't count a quorum from the list beside an error that says there is no l
   expect(stdout).toMatch(/^[^:]*: There is no leader/);
   expect(stdout).not.toContain("one more failure");
 });
+
+it.each([
+  [true, "unheard"],
+  [false, "notFollowing"],
+] as const)("with Autopilot's word that it is healthy: %s, a server is %s", (isHealthy, part) => {
+  const { states } = ask("aaa", "1:1:123 2:1:123");
+  const raft = states.raft.map((answer) => ({
+    ...answer,
+    health: [{ address: "10.1.0.3:8300", isHealthy }],
+  }));
+  expect(serversIn({ ...states, raft })[0]?.raft?.[part]).toMatchObject([{ name: "s3" }]);
+});
