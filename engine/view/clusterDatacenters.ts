@@ -23,14 +23,24 @@ const idsByDatacenter = memoize((view: PoolView) => {
 
 /** The cluster's datacenters: first the one that it is observed from, then the others by name. */
 export function datacentersOf(whole: WholeCluster): Datacenter[] {
-  const own = ownDatacenter(whole.own);
   const lans = whole.pools.map(({ view }) => view).filter(({ info }) => info.poolType === "lan");
-  return [...idsByDatacenter(whole.view)]
-    .sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b))
-    .map(([name, rows]) => {
-      const view = lans.find((lan) => ownDatacenter(lan) === name) ?? whole.placeOf(rows[0] ?? 0).view;
-      return { name, rows, view, ids: idsByDatacenter(view).get(name) ?? [], states: whole.statesIn(view) };
-    });
+  return ownFirst(whole, idsByDatacenter(whole.view)).map(([name, rows]) => {
+    const view = lans.find((lan) => ownDatacenter(lan) === name) ?? whole.placeOf(rows[0] ?? 0).view;
+    return { name, rows, view, ids: idsByDatacenter(view).get(name) ?? [], states: whole.statesIn(view) };
+  });
+}
+
+/** Some rows of the cluster's list, grouped and ordered as in `datacentersOf`. */
+export function rowsByDatacenter(whole: WholeCluster, rows: readonly MemberId[]): [string, MemberId[]][] {
+  return ownFirst(
+    whole,
+    groupBy(rows, (row) => shownDatacenter(whole.view, row)),
+  );
+}
+
+function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [string, MemberId[]][] {
+  const own = ownDatacenter(whole.own);
+  return [...rows].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));
 }
 
 /** The part of the cluster's verdict that is about this datacenter. */

@@ -4,7 +4,7 @@ import { hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
 import { isMerge, isOutage } from "./findingKinds.ts";
 import { isInPool } from "./memberStates.ts";
-import { poolVerdict, seenIn, type PoolVerdict } from "./poolVerdict.ts";
+import { isLeaderRead, poolVerdict, seenIn, type PoolVerdict } from "./poolVerdict.ts";
 import { uncheckedBy, type Unchecked } from "./unchecked.ts";
 import { aboutMembers, compareReasons, outcomeOf, type Ranked, type Reason } from "./verdict.ts";
 import {
@@ -90,7 +90,7 @@ function uncheckedIn({ pools, view }: JoinedPools): Unchecked {
   const lans = pools.map((pool) => pool.view).filter(({ info }) => info.poolType === "lan");
   const seen = { ...seenIn(view), poolTypes: pools.map((pool) => pool.view.info.poolType) };
   if (lans.length === 0 || !hasWanPool(seen.kind)) return uncheckedBy(seen);
-  const withLeader = lans.filter((lan) => seenIn(lan).isLeaderRead).map(ownDatacenter);
+  const withLeader = lans.filter(isLeaderRead).map(ownDatacenter);
   const read = lans.map(ownDatacenter);
   const { parts, sentence } = uncheckedBy({
     ...seen,

@@ -9,6 +9,7 @@ import {
   addressOf,
   memberDatacenter,
   memberName,
+  stateCode,
   stateOf,
   tagRecord,
   type MemberId,
@@ -99,8 +100,10 @@ export function headCount(group: MemberGroup, noun: "member" | "client"): string
     left: t`left`,
     unknown: t`unknown`,
   };
+  const alive = stateCode("alive");
+  const notAlive = ids.filter((id) => states[id] !== alive);
   const others = Object.entries(words).flatMap(([state, word]) => {
-    const count = ids.filter((id) => stateOf(states[id]) === state).length;
+    const count = notAlive.filter((id) => stateOf(states[id]) === state).length;
     return count === 0 ? [] : `${wholeText(count)} ${word}`;
   });
   const all = wholeText(ids.length);

@@ -72,20 +72,30 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
 }
 
 export function seenIn(view: PoolView): Seen {
-  const { info, columns, raft = [], servers } = view;
-  const alive = idsWith(view, columns.state, stateCode("alive"));
+  const { info, columns, servers } = view;
+  const alive = stateCode("alive");
+  const states = columns.state.subarray(0, view.count);
+  const isRing = isRingView(view);
   // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
-  const tags = tagRecord(view, alive[0] ?? 0);
+  const tags = tagRecord(view, Math.max(0, states.indexOf(alive)));
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
   return {
-    kind: isRingView(view) ? "ring" : (product ?? info.kind),
+    kind: isRing ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
-    isLeaderRead: servers?.some(({ leader }) => leader !== undefined) ?? raft.length > 0,
+    isLeaderRead: isLeaderRead(view),
     servers: servers ?? [],
-    isAnonymous: alive.some((id) => systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0),
-    hasProbes: alive.every((id) => !Number.isNaN(columns.rttMs[id])),
+    isAnonymous:
+      isRing &&
+      states.some(
+        (state, id) => state === alive && systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0,
+      ),
+    hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
     hasLogs: false,
   };
+}
+
+export function isLeaderRead({ servers, raft = [] }: PoolView): boolean {
+  return servers?.some(({ leader }) => leader !== undefined) ?? raft.length > 0;
 }
 
 function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {

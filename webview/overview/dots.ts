@@ -72,6 +72,7 @@ export function warningsOf(
     ...named,
   ]);
   const warnings = new Map<MemberId, string>();
+  if (byRow.size === 0) return warnings;
   for (const id of ids) {
     const warning = byRow.get(whole.rowOf({ view, id }) ?? -1);
     if (warning !== undefined) warnings.set(id, warning);
@@ -107,9 +108,9 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
 
 /** The members that have no dot with a name, servers first. */
 export function crowdOf({ ids, servers }: Group, dots: readonly Dot[]): MemberId[] {
-  const crowd = new Set([...servers, ...ids]);
-  for (const { id } of dots) crowd.delete(id);
-  return [...crowd];
+  const named = new Set(dots.map(({ id }) => id));
+  const placed = new Set([...named, ...servers]);
+  return servers.filter((id) => !named.has(id)).concat(ids.filter((id) => !placed.has(id)));
 }
 
 function leaderOf(view: PoolView, id: MemberId, state: MemberState): Dot["leader"] {

@@ -1,6 +1,6 @@
 /** The cluster's verdict in the picture's words: what is wrong and where, the worst first. */
 import type { CheckResult } from "../../engine/view/checkResult.ts";
-import { datacentersOf } from "../../engine/view/clusterDatacenters.ts";
+import { rowsByDatacenter } from "../../engine/view/clusterDatacenters.ts";
 import type { ClusterReason } from "../../engine/view/clusterVerdict.ts";
 import {
   clockText,
@@ -10,7 +10,7 @@ import {
   type Message,
 } from "../../engine/view/formatting.ts";
 import { findingsOf, outcomeOf } from "../../engine/view/verdict.ts";
-import { countStates, memberName, stateOf } from "../../engine/view/view.ts";
+import { countStates, idsWith, memberName, stateCode, stateOf } from "../../engine/view/view.ts";
 import { t, textOf } from "../l10n.ts";
 import { shortName } from "./dots.ts";
 import type { Link, LinkKind } from "./links.ts";
@@ -89,10 +89,12 @@ function aboutMembers(reason: ClusterReason, { whole, cards }: Picture): Headlin
   const kind = verdict.outcome === "trouble" ? "degraded" : KINDS[outcomeOf(reason)];
   if (reason.kind !== "failed" && reason.kind !== "suspect")
     return open.size === 0 ? [] : [{ kind, text: textOf(reason.sentence) }];
-  return datacentersOf(whole).flatMap(({ name, rows }, _, all) => {
+  const inState = idsWith(view, view.columns.state, stateCode(reason.kind));
+  const isOneDatacenter = new Set(cards.map(({ datacenter }) => datacenter)).size === 1;
+  return rowsByDatacenter(whole, inState).flatMap(([name, rows]) => {
     const places = rows.filter((row) => open.has(memberName(view, row))).map((row) => whole.placeOf(row));
     const names = places.map((place) => shortName(place.view, place.id));
-    const isPlaced = all.length === 1 || names.every((each) => each.includes(name));
+    const isPlaced = isOneDatacenter || names.every((each) => each.includes(name));
     const who = isPlaced ? listed(names) : t`${listed(names)} in ${name}`;
     const text =
       reason.kind === "failed"
