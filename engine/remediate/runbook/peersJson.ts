@@ -82,7 +82,7 @@ export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery,
     raft.answers.some(({ member, peers }) => member === name && peers.length === 0),
   );
   const recovery = { survivors: running.filter((server) => !empty.includes(server)), empty, raft };
-  const refusal = wrongCause(kind, servers) ?? wrongSurvivors(kind, recovery);
+  const refusal = wrongCause(kind, servers) ?? wrongSurvivors(kind, servers, recovery);
   return refusal === undefined ? ok(recovery) : fail(refusal);
 }
 
@@ -106,7 +106,11 @@ function wrongCause(kind: RaftKind, servers: Servers): Message | undefined {
   ]);
 }
 
-function wrongSurvivors(kind: RaftKind, { survivors, raft }: Recovery): Message | undefined {
+function wrongSurvivors(
+  kind: RaftKind,
+  servers: Servers,
+  { survivors, raft }: Recovery,
+): Message | undefined {
   const { membersWithTags } = raftProductOf(kind).commands;
   const unknown = survivors.filter((server) => server.ip === "" || !isNodeId(idIn(raft, server)));
   if (unknown.length > 0)
@@ -116,7 +120,8 @@ function wrongSurvivors(kind: RaftKind, { survivors, raft }: Recovery): Message 
     raft.answers.some(({ peers }) => peers.length > 0 && !peers.some(({ address }) => addresses.has(address)))
   )
     return msg`These servers belong to several Raft clusters, and one file would overwrite the data of all but one. Run \`lanekeeper check-pool\`.`;
-  const known = [...raft.moved, ...raft.mismatched];
+  // After a lost quorum, a server with another ID at a peer's address may be a replacement without the data.
+  const known = whyNoLeader(servers) === "ownEntry" ? raft.mismatched : raft.moved;
   const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
   return strangers.length === 0
     ? undefined

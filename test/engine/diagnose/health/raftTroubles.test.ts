@@ -182,6 +182,18 @@ describe.each<[string, (peer: RaftPeer) => Partial<RaftPeer>]>([
   });
 });
 
+it("prints no peers.json after a lost quorum if the survivor only has a peer's address", () => {
+  const { states } = ask("aff", "1::123");
+  const raft = states.raft.map((answer) => ({
+    ...answer,
+    peers: answer.peers.map((peer) =>
+      peer.node === "s1" ? { ...peer, id: peer.id.replace("0", "f") } : peer,
+    ),
+  }));
+  const [plan] = serversIn({ ...states, raft }).map((servers) => planRecovery("consul", servers));
+  expect(plan?.ok === false && textOf(plan.error)).toMatch(/^Raft doesn't know s1/);
+});
+
 it("allows for a leader of Consul that pasted peers have at its old address", () => {
   const members = membersOf("aaa");
   const raft = raftOf(members);
