@@ -6,7 +6,7 @@ import { findFailures } from "./rules.ts";
 
 const FOLDER = "test/fixtures/scenes";
 
-/** The failures that no reading of the evidence can mend, by capture. */
+/** The failures that remain, by capture. */
 const KNOWN: Record<string, readonly string[]> = {
   // Alertmanager logs nothing when a peer is back.
   "alertmanager-restarted": ["falseAlarm log"],

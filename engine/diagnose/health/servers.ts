@@ -50,7 +50,7 @@ export function summaryOf({ cluster, size, running, tolerance, raft }: Servers):
   };
 }
 
-/** Undefined if there is or may be a leader. Unless a server has answered, only a lost majority can be detected. */
+/** Undefined unless a leader is missing. Without an answer of a server, only a lost majority can be detected. */
 export function whyNoLeader({ raft, tolerance, running, down, states }: Servers): Facts["cause"] {
   if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
   const misfit = raft.answers[0]?.misfit;

@@ -87,10 +87,10 @@ export function slowMember(tally: Tally): Found[] {
   const fromPeers = tally.subjects.flatMap((member) => {
     const stalled = tally.peerProbes(member, "tcp").filter(isLate);
     // One pause shows as both a refutation and a return.
-    const isRunning = Math.max(tally.count("rise", member), tally.count("returned", member)) >= 2;
+    const hasRecurred = Math.max(tally.count("rise", member), tally.count("returned", member)) >= 2;
     const missed = tally.peerProbes(member, "udp").length;
     if (stalled.length < 3 || 2 * stalled.length < missed) return [];
-    if (!isRunning && (tally.count("failed", member) > 0 || sendersOf(stalled).length < 2)) return [];
+    if (!hasRecurred && (tally.count("failed", member) > 0 || sendersOf(stalled).length < 2)) return [];
     const evidence = msg`It accepted ${stalled.length} connections from ${tally.names(sendersOf(stalled))},
       but didn't answer in time.`;
     return [slow(member, evidence)];

@@ -6,6 +6,7 @@ import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { outcomeOf, type Verdict } from "../../view/verdict.ts";
 import { isInLane, withOthers, type Lane } from "../census/sides.ts";
 
@@ -82,7 +83,10 @@ function canCompareWithLists({ pool }: StartFile, present: ReadonlySet<string>):
 /** Without a federation, the WAN pool has only the servers of the LAN list. */
 function hasOnlyOwnServers({ members }: StartFile, present: ReadonlySet<string>): boolean {
   const datacenters = new Set(members.map(({ datacenter }) => datacenter));
-  return datacenters.size <= 1 && members.every(({ name }) => present.has(name.replace(/\.[^.]*$/, "")));
+  return (
+    datacenters.size <= 1 &&
+    members.every(({ name, datacenter }) => present.has(nodeOfWanName(name, datacenter) ?? name))
+  );
 }
 
 function onePerLane(members: readonly StartMember[], lanes: readonly Lane[]): string[] {
@@ -135,7 +139,8 @@ function describe({ path, pool, members, afterLeave }: StartFile): string[] {
 function rows(members: readonly StartMember[]): string[] {
   const shown = members
     .slice(0, MEMBERS_MAX)
-    .map(({ name, ip, port }) => `    ${`${name}  ${formatAddress({ ip, port })}`.trimStart()}`);
+    .map(({ name, ip, port }) => `${name}  ${formatAddress({ ip, port })}`)
+    .map((row) => `    ${row.trimStart()}`);
   return members.length > MEMBERS_MAX
     ? [...shown, `    ${t`and ${members.length - MEMBERS_MAX} more`}`]
     : shown;

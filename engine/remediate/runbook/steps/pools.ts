@@ -32,7 +32,7 @@ function checkAllReadAndSeparate(context: Context): Check {
 
 function unlessStrayPeer(context: Context, sinceMs: number, check: Check): Check {
   if (raftState(context, sinceMs) !== "strayPeer" || !hasSharedRaft(context.journal.case)) return check;
-  const stray = msg`Raft has a peer of no known side, which may be a server of the other one. Don't add or remove any rule yet. Run \`lanekeeper check-pool\` to find that peer.`;
+  const stray = msg`Raft has an unknown peer, which may be a server of the other side. Don't add or remove any rule yet. Run \`lanekeeper check-pool\` to find that peer.`;
   return { isDone: false, progress: msg`Raft has an unknown peer`, missing: [stray, ...check.missing] };
 }
 
