@@ -117,7 +117,7 @@ gather() {
 # strings for a moment, so that they aren't taken for gossip keys.
 secrets=$(
   cat <<'SED'
-s#(://[^ /@:"']*:)([^ /"']+|[A-Za-z0-9_/+=%-]+)@#\1•••@#g
+s#(://[^ /@:"']*:)([^ /"']+|[A-Za-z0-9_/+=%@-]+)@#\1•••@#g
 s#([ "'](-u|--user)[ =]["']?[a-z0-9_.@-]+:)[^ "']+#\1•••#gI
 s#(([a-z0-9_.-]*(token|secret|passw|passphrase|passcode|_pass|pwd|credential|authorization|cookie|(api|access|private|auth|account|gossip|master|shared|signing|recovery|unseal|encryption)[ _-]?key|(rpc|http|basic)[_-]?auth)[a-z0-9_.-]*|encrypt|auth)\\?["']? *(=>|[=:]) *)(\\"[^"\\]*\\"|"([^"\\]|\\.)*"|'[^']*'|\[[^]]*\]|((Bearer|Basic|Digest|Token) +)?[^] "',;&)}]+)#\1•••#gI
 s#([ "']--?([a-z0-9_.-]*(token|secret|passw|credential|[_-]key|auth)|encrypt)["',]* +["']?)[^ "',]+#\1•••#gI

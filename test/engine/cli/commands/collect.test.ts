@@ -55,6 +55,7 @@ const PLACES = [
   "https://ops:SECRET@consul.example.net:8501/v1/agent/members",
   "http://ops:p@SECRET@host/",
   "s3://minio:ab/SECRET@host/bucket",
+  "s3://minio:ab/c@SECRET@host/bucket",
   "GET /v1/agent/members?token=SECRET&stale",
   "curl -H 'X-Consul-Token: SECRET' http://127.0.0.1:8500/v1/agent/self",
   "Authorization: Bearer SECRET",
