@@ -135,13 +135,21 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
 /** A failed server may cost the quorum, and a log alone doesn't show how many voters there are. */
 function* failedServers(given: Case): Generator<Gap> {
   const logs = given.evidence.logs.filter(({ product }) => hasRaft(product));
-  const failed = new Set(failedAtEnd(logs));
-  const servers = logs.flatMap((log) => serversAmong(log, memberEvents(log)));
-  if (servers.some(({ name }) => failed.has(name)))
+  const clients = new Set(logs.flatMap(knownClients));
+  if (failedAtEnd(logs).some((name) => !clients.has(name)))
     yield {
       what: msg`The log doesn't show whether enough servers are left for a quorum.`,
       ask: askFor(mainProgram(given)).members,
     };
+}
+
+/** Consul logs "adding server" after each server's join. A log without any such line may have been filtered. */
+function knownClients(log: AgentLog): string[] {
+  const servers = new Set(factsOf(log, "serverSeen").map(({ name }) => name));
+  if (servers.size === 0) return [];
+  return memberEvents(log)
+    .filter(({ kind, name }) => kind === "memberJoined" && !servers.has(name))
+    .map(({ name }) => name);
 }
 
 /** Agents don't log that a suspect has answered, so only a failure or a quiet time settles repeated suspicions. */

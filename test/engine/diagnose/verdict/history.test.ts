@@ -83,6 +83,12 @@ it.each([
   expect(toDiagnoseVerdict(diagnosisOf(log.join("\n")).verdict)).toBe(verdict);
 });
 
+it("a failed server isn't taken for a client in a log that was filtered to Serf's lines", () => {
+  const lines = captured("consul-recovered/prod-client-1.log").split("\n");
+  const untilOutage = lines.slice(0, 42).filter((line) => /serf: .*prod-server-2/.test(line));
+  expect(toDiagnoseVerdict(diagnosisOf(untilOutage.join("\n")).verdict)).toBe("unknown");
+});
+
 it("a failed call to another datacenter's server is over when that server returns", () => {
   const log = [
     "2026-01-05T10:00:00.000Z [ERROR] agent.server.memberlist.wan: memberlist: Push/Pull with s1.dc2 failed: dial tcp 10.2.0.1:8302: connect: connection refused",

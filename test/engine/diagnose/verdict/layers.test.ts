@@ -347,7 +347,10 @@ it("gives no all-clear for an excerpt that ends with a failed member, unless a l
   const event = (minute: number, kind: string): string =>
     at(minute, `${SERF} EventMember${kind}: n2 10.1.0.2`);
   const excerpt = { name: "a.log.1", text: `${event(1, "Join")}\n${event(2, "Failed")}` };
-  expect(diagnose([excerpt]).verdict.reasons).toMatchObject([{ kind: "failed", names: ["n2"] }]);
+  expect(diagnose([excerpt]).verdict.reasons).toMatchObject([
+    { kind: "failed", names: ["n2"] },
+    { kind: "gap" },
+  ]);
   expect(diagnose([excerpt, { name: "a.log", text: event(3, "Join") }]).verdict.outcome).toBe("well");
 });
 
