@@ -38,9 +38,13 @@ export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): 
 
 /** Takes, for each configuration, the groups of its peers and of the server that has it. */
 export function stateOfRafts(rafts: readonly (readonly Group[])[]): "merged" | "strayPeer" | "apart" {
-  if (rafts.some((groups) => groups.includes("a") && groups.includes("b"))) return "merged";
+  if (rafts.some(hasBothSides)) return "merged";
   const hasStrayPeer = rafts.some((groups) => groups.includes(undefined) || new Set(groups).size > 1);
   return hasStrayPeer ? "strayPeer" : "apart";
+}
+
+function hasBothSides(groups: readonly Group[]): boolean {
+  return groups.includes("a") && groups.includes("b");
 }
 
 function groupsIn(raft: RaftConfiguration, sides: Sides): Group[] {
@@ -71,9 +75,10 @@ export function areTwoRafts(state: RaftState): boolean {
 
 /** A configuration with servers of both sides. It outranks a user's word that Raft is apart. */
 export function sharedRaft(sides: Sides, raft: readonly RaftConfiguration[] = []): SidedRaft | undefined {
-  return withSides(sides, raft)
-    .map((each) => withOwner(each, sides))
-    .find(({ a, b }) => a.length > 0 && b.length > 0);
+  const shared = withSides(sides, raft).find((each) =>
+    hasBothSides([groupOfOwner(each, sides), ...each.peers.map((peer) => sideOf(peer, sides))]),
+  );
+  return shared && withOwner(shared, sides);
 }
 
 /** A server that lists only the other side's peers has their Raft, although it is no peer itself. */
