@@ -130,7 +130,8 @@ export class Operator {
       const staying = hosts.find((each) => member(each) === name);
       if (staying === undefined || drops === DROPS_MAX) return outcome;
       console.log(`${host} had to wait for its turn: ${drop}`);
-      await this.runOn(staying, drop, files);
+      const dropped = await this.runOn(staying, drop, files);
+      if (dropped.code !== 0) return dropped;
     }
   }
 
