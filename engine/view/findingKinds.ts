@@ -204,6 +204,7 @@ export const KINDS = {
     step: "compareLabels",
   },
   raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
+  mixedPeerIds: { title: msg`Mixed Raft protocols`, severity: "information", step: "compareRaftProtocols" },
   differentData: { title: msg`Servers with different data`, severity: "trouble", step: "saveEachServer" },
   sharedNodeId: { title: msg`One node ID, two agents`, severity: "trouble", step: "renewNodeId" },
   foreignEndpoint: {
@@ -227,7 +228,7 @@ export const KINDS = {
   quorumLost: {
     ...HEALTH,
     title: msg`Quorum lost`,
-    supersedes: [{ kinds: ["noLeader", "raftStranger"] }],
+    supersedes: [{ kinds: ["noLeader", "raftStranger", "mixedPeerIds"] }],
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
@@ -235,7 +236,7 @@ export const KINDS = {
     ...HEALTH,
     ...LAYER,
     title: msg`No leader`,
-    supersedes: [{ kinds: ["raftStranger"] }],
+    supersedes: [{ kinds: ["raftStranger", "mixedPeerIds"] }],
     when: [
       { cause: "neverElected", step: "holdFirstElection" },
       { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },

@@ -1,8 +1,8 @@
-/** What Raft's peers show: servers of two pools in one configuration, or peers that aren't members. */
+/** What Raft's peers show: servers of two pools in one configuration, peers that aren't members, or mixed IDs. */
 import { listed, msg } from "../../base/message.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
-import { isPeer } from "../evidence/raft.ts";
+import { isNodeId, isPeer, peerName } from "../evidence/raft.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { isInLane, peerPlace } from "../census/sides.ts";
 import { byCluster, type Pools } from "../verdict/pools.ts";
@@ -77,5 +77,23 @@ export const strayRaftPeer: Detector = {
         members: [server],
       };
     }
+  },
+};
+
+/** Raft protocol 2 uses a server's address as its ID, and protocol 3 its node ID. */
+export const mixedPeerIds: Detector = {
+  *inRaft({ from, peers, hasOnlyAddresses = false }) {
+    if (hasOnlyAddresses) return;
+    const byAddress = peers.filter(({ id, address }) => id === address);
+    if (byAddress.length === 0 || !peers.some(({ id }) => isNodeId(id))) return;
+    const ids = byAddress.map(({ id }) => id).sort();
+    yield {
+      id: `raft/mixed-ids/${ids.join("/")}`,
+      kind: "mixedPeerIds",
+      certainty: "possible",
+      sentence: msg`Raft knows ${listed(byAddress.map(peerName))} by address, and the other servers by node ID. That is normal only during an upgrade from Raft protocol 2.`,
+      evidence: [msg`${from}: the peers' IDs include ${listed(ids)}`],
+      checks: ["raftEach"],
+    };
   },
 };

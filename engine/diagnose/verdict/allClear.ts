@@ -7,7 +7,6 @@ import {
   idleInstances,
   incompleteLists,
   missingList,
-  mixedPeerIds,
   serversOutsideWan,
   unexplainedDifferences,
   unreadLines,
@@ -28,7 +27,6 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   // The lists agree with each other, with Raft, the lanes and the pods.
   unexplainedDifferences,
   unexplainedServers,
-  mixedPeerIds,
   serversOutsideWan,
   emptyLanes,
   unusedPods,

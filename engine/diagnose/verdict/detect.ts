@@ -16,7 +16,7 @@ import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
 import { otherProduct } from "../detectors/otherProduct.ts";
 import { poolClock } from "../detectors/poolClock.ts";
 import { raftInLogs } from "../detectors/raftInLogs.ts";
-import { sharedRaft, strayRaftPeer } from "../detectors/raftPeers.ts";
+import { mixedPeerIds, sharedRaft, strayRaftPeer } from "../detectors/raftPeers.ts";
 import { refusedJoins } from "../detectors/refusedJoins.ts";
 import { reusedAddress, stuckPods, twoReleases } from "../detectors/releases.ts";
 import { ringInstances } from "../detectors/ringInstances.ts";
@@ -65,6 +65,7 @@ const DETECTORS: readonly Detector[] = [
   failedConnections,
   sickMembers,
   strayRaftPeer,
+  mixedPeerIds,
   refusedJoins,
   deadNameReturns,
   failedWork,

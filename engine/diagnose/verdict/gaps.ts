@@ -7,7 +7,7 @@ import { environmentOf } from "../census/names.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { isOutOfRing } from "../evidence/pods.ts";
-import { distinctRafts, ipOf, isNodeId, peerName } from "../evidence/raft.ts";
+import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
@@ -257,18 +257,5 @@ export function* serversOutsideWan({ pools }: Case): Generator<Gap> {
       };
       return;
     }
-  }
-}
-
-/** Raft protocol 2 uses a server's address as its ID, and protocol 3 its node ID. */
-export function* mixedPeerIds(given: Case): Generator<Gap> {
-  for (const { from, peers } of distinctRafts(given.evidence.raft)) {
-    const byAddress = peers.filter(({ id, address }) => id === address).map(peerName);
-    if (byAddress.length > 0 && peers.some(({ id }) => isNodeId(id)))
-      yield {
-        what: msg`${from}: Raft knows ${listed(byAddress)} by address, and the other servers by node ID. That is normal only during an upgrade from Raft protocol 2.`,
-        todo: msg`Check that \`raft_protocol\` is the same on every server.`,
-        ask: askFor(mainProgram(given)).raft,
-      };
   }
 }

@@ -96,6 +96,7 @@ export const FIRST = {
       : msg`Check that the two releases have different labels (${setting("ring", "label")}). If they do, the pools can't merge. If not, keep observing this pool, and plan to give each release its own label. Don't set \`cluster_label\` in one step: without \`cluster_label_verification_disabled: true\` on all members first, the ring splits.`,
   askRaftPeer: (situation) =>
     msg`Don't apply firewall rules. Find out whose server that was, and start it if it should run. Remove it only if it is gone for good and the other voters are a majority. To remove it, run this on the leader: ${removePeer(situation)}.`,
+  compareRaftProtocols: msg`Check whether \`raft_protocol\` is the same on every server.`,
   saveEachServer: ({ program }) =>
     msg`Restart no server: some writes are left only in its memory. ${copyFirst(program)} Then save each server's own data: \`${saveSnapshot(program)}\`, and \`${raftProductOf(program).raft.exportData}\` into a file. Then choose the data to keep.`,
   renewNodeId: ({ program }) =>

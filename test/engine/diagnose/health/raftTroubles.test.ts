@@ -194,6 +194,16 @@ it("prints no peers.json after a lost quorum if the survivor only has a peer's a
   expect(plan?.ok === false && textOf(plan.error)).toMatch(/^Raft doesn't know s1/);
 });
 
+it("gives no all-clear if the API lists one peer by address and the others by node ID", () => {
+  const members = membersOf("aaa");
+  const peers = raftOf(members).peers.map((peer, at) => (at === 2 ? { ...peer, id: peer.address } : peer));
+  const reports = members.map(({ name, ip }) => ({ reporter: `${ip}:8500`, self: name, raft: peers }));
+  const raft = configurationsOf({ raftAnswers: new RaftAnswers().update(0, reports, () => members) });
+  const { findings, verdict } = examine(evidence([members], { raft }));
+  expect(findings).toMatchObject([{ kind: "mixedPeerIds", step: "compareRaftProtocols" }]);
+  expect(verdict([], "well").outcome).toBe("unknown");
+});
+
 it("allows for a leader of Consul that pasted peers have at its old address", () => {
   const members = membersOf("aaa");
   const raft = raftOf(members);
