@@ -9,7 +9,15 @@ export function checkTasks({ program, files, raft }: RaftProduct): string {
   );
   return `begin_report() { echo "== $1 report $runbook/$number $name"; }
 
-show() { echo "\\$ $*"; "$@"; }
+# Prints a command and its output. Nomad prints all members, and then fails if any region has no leader.
+show() {
+  echo "\\$ $*"
+  if { errors=$("$@" 2>&1 >&3); } 3>&1; then return; fi
+  case $errors in
+    *"Error determining leaders"*) ;;
+    *) say "$errors"; return 1 ;;
+  esac
+}
 
 # check: reports the members and peers of this server, also without a leader.
 check() {

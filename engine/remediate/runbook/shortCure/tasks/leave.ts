@@ -36,7 +36,7 @@ drop() {
 
 drop_failed() {
   rows=$(${memberLists(program)
-    .map((list) => `${list} 2>&1`)
+    .map((list) => `show ${list} 2>&1`)
     .join(" && ")}) || fail "$rows"
   # Names in the WAN pool end in the datacenter.
   { members; echo; echo "$rows"; } | awk -v side="$leaves" '!NF { listed = 1 }

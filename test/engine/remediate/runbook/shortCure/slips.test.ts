@@ -250,6 +250,22 @@ describe.skipIf(process.platform !== "linux").each([
     );
   });
 
+  it.runIf(product === "nomad")("finishes while another region has no leader", () => {
+    before("copy");
+    const MEMBERS_ERROR = `Error determining leaders: 1 error occurred:
+\t* Region "west": Unexpected response code: 500 (No cluster leader)`;
+    expect(hosts.follow((command) => hosts.run(command, { MEMBERS_ERROR }))).toContain(
+      "a* has 3 of 3 servers.",
+    );
+    expect(hosts.state()).toMatchObject({ restores: "data of b", lost: "" });
+  });
+
+  it.each(["save", "drop", "check"])("%s fails at any other error of the member list", (task) => {
+    const moment = before(task);
+    const said = slip(moment, moment.host, moment.line, { MEMBERS_ERROR: "unexpected EOF" });
+    expect(said).toMatch(/^exit 1(?!.*== end)/);
+  });
+
   it("lets no server leave that the quorum needs", () => {
     const moment = before("leave");
     hosts.run(moment);

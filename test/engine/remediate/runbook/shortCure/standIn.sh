@@ -63,7 +63,7 @@ case $* in
   *list-peers*)
     is_new "$me" || [ "$last" = -stale ] || [ "$token" = token-a ] || die "Unexpected response code: 403 (ACL not found)"
     list_peers "$last" ;;
-  *members*) list_members "$last" ;;
+  *members*) list_members "$last"; [ -z "${MEMBERS_ERROR:-}" ] || die "$MEMBERS_ERROR" ;;
   leave) unlist "$me"; : >udp; : >left ;;
   *remove-peer*) unlist "$me" ;;
   *force-leave*) : >"../$last/left"; if leader >/dev/null; then unlist "$last"; fi ;;
