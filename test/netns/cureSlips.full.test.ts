@@ -8,7 +8,7 @@ import { labObstacle } from "./lab.ts";
 import { MergedClusters, type Scene } from "./mergedClusters.ts";
 import { NomadTasks } from "./nomadTasks.ts";
 import { Operator } from "./operator.ts";
-import { CureUser, expectApart, PATIENCE, STEPS_MAX, WORDS_MAX, wordsIn } from "./shortCure.ts";
+import { CureUser, expectApart, PATIENCE, STEPS_MAX, untilAllVote, WORDS_MAX, wordsIn } from "./shortCure.ts";
 
 const AGED = {
   servers: { a: 3, b: 3 },
@@ -47,6 +47,8 @@ class TiredUser extends CureUser {
   async loseLeader(): Promise<void> {
     const { clusters, operator } = this;
     expect(this.text).toMatch(/without `leave` can cost \S+ its quorum/);
+    // Autopilot promotes a new peer only after some time. Until then, stopping it costs no vote.
+    await untilAllVote(clusters);
     await Promise.all([...LEAVING, "b9"].map((host) => clusters.systemctl(host, "stop")));
     expect(await this.on("b1", this.line("leave").replace("leave", "reset"))).toMatch(
       /^exit 1.*before step 6/,

@@ -120,12 +120,16 @@ export class MergedClusters {
     const { wins, servers } = this.scene;
     const host = `${wins}1`;
     const target = this.lab.ip(`${otherSite(wins)}1`);
-    const join = this.isNomad ? `agent/join?address=${target}` : `agent/join/${target}`;
+    const join = this.isNomad ? "agent/join?address=" : "agent/join/";
     // Each leader would add the other side's servers, and chance would pick the one that takes over.
     const loserCalls = ["FORWARD", "-s", `${target}/24`, "-d", `${this.lab.ip(host)}/24`, "-p", "tcp"];
     const rule = [...loserCalls, "--dport", this.isNomad ? "4647" : "8300", "-j", "REJECT"];
     await this.lab.exec("rt", "iptables", ["-A", ...rule]);
-    await eventually("the join", async () => (await this.api(wins, host, join, "-XPUT")).code === 0);
+    // The first join merges the pools. Without the others, a server may hear of it only minutes later, by push/pull.
+    for (const server of [...this.servers(otherSite(wins)), ...this.servers(wins).slice(1)]) {
+      const resource = join + this.lab.ip(server);
+      await eventually("a join", async () => (await this.api(wins, host, resource, "-XPUT")).code === 0);
+    }
     await eventually(
       () => `one Raft: ${this.lab.log(host).slice(-3_000)}`,
       async () => (await this.peers(wins, host)).length === servers.a + servers.b,
@@ -138,9 +142,10 @@ export class MergedClusters {
   /** Waits until each server of the side that lost has either the other side's data, or a write from after the merge. */
   async settle(): Promise<void> {
     const { wins } = this.scene;
-    await eventually("a write", () => this.put(wins, `${wins}1`, `${wins}/merged/1.`));
     for (const host of this.servers(otherSite(wins)))
       await eventually(`${host} to follow`, async () => {
+        // A server skips the entries up to the last index that it applied before the merge, so one write may not do.
+        await this.put(wins, `${wins}1`, `${wins}/merged/1.`);
         const answers = await Promise.all(SITES.map((site) => this.keys(site, host)));
         return answers.flat().includes(`${wins}/merged/1.`);
       });

@@ -254,7 +254,8 @@ export const YOUNG = { ...AGED, keys: { a: 60, b: 30 }, aged: [], hasAcls: false
 
 export async function untilAllVote(clusters: MergedClusters): Promise<void> {
   await clusters.settle();
-  await eventually("all voters", async () =>
-    (await clusters.peers("a", "a1")).every(({ isVoter }) => isVoter),
-  );
+  await eventually("all voters", async () => {
+    const peers = await clusters.peers("a", "a1");
+    return peers.length > 0 && peers.every(({ isVoter }) => isVoter);
+  });
 }
