@@ -8,6 +8,13 @@ export default class ProgressReporter {
     this.total = files.length;
   }
 
+  /** Vitest prints the errors only when the project ends, which can be half an hour later. */
+  onTestCaseResult(test) {
+    const { state, errors } = test.result();
+    if (state !== "failed") return;
+    for (const { stack, message } of errors) console.log(`${test.fullName}\n${stack ?? message}`);
+  }
+
   onTestModuleEnd(file) {
     this.ended += 1;
     if (!file.ok()) this.failed += 1;
