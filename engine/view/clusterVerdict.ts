@@ -92,16 +92,17 @@ function uncheckedIn({ pools, view }: JoinedPools): Unchecked {
   if (lans.length === 0 || !hasWanPool(seen.kind)) return uncheckedBy(seen);
   const withLeader = lans.filter(isLeaderRead).map(ownDatacenter);
   const readDatacenters = lans.map(ownDatacenter);
-  const { parts, sentence } = uncheckedBy({
-    ...seen,
-    servers: lans.flatMap(({ servers = [] }) => servers),
-    isLeaderRead: readDatacenters.every((name) => withLeader.includes(name)),
-  });
   const unread = new Set<string>();
   for (const { view: wan } of pools.filter((pool) => !lans.includes(pool.view)))
     for (let id = 0; id < wan.count; id += 1)
       if (isInPool(stateOf(wan.columns.state[id]))) unread.add(memberDatacenter(wan, id));
   for (const name of [...readDatacenters, ""]) unread.delete(name);
+  const { parts, sentence } = uncheckedBy({
+    ...seen,
+    servers: lans.flatMap(({ servers = [] }) => servers),
+    isLeaderRead: withLeader.length > 0,
+    unreadClusters: [...readDatacenters, ...unread].filter((name) => !withLeader.includes(name)).sort(),
+  });
   if (unread.size === 0) return { parts, sentence };
   return {
     parts: [...parts, "clients"],

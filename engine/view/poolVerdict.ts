@@ -6,6 +6,7 @@ import { ALERTMANAGER, isRingView, systemOf } from "./ring.ts";
 import type { Seen } from "./unchecked.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
 import { roleOf } from "./role.ts";
+import { unreadClusters } from "./servers.ts";
 import { SETTLED_MS } from "./timings.ts";
 import {
   idsWith,
@@ -82,6 +83,7 @@ export function seenIn(view: PoolView): Seen {
     kind: isRing ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
     isLeaderRead: isLeaderRead(view),
+    unreadClusters: unreadClusters(servers),
     servers: servers ?? [],
     isAnonymous:
       isRing &&

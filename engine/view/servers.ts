@@ -53,6 +53,11 @@ export interface ServerSummary {
   readonly areFollowersRead: boolean;
 }
 
+/** The clusters whose servers haven't said who leads. */
+export function unreadClusters(servers: readonly ServerSummary[] = []): string[] {
+  return servers.filter(({ leader }) => leader === undefined).map(({ cluster }) => cluster);
+}
+
 /** One sentence for each cluster whose servers have said who leads. */
 export function leaderSentences(servers: readonly ServerSummary[] = []): Message[] {
   return servers.flatMap(({ cluster, leader, mayHaveLeader }) => {

@@ -16,7 +16,10 @@ export interface Seen {
   readonly kind: PoolKind;
   /** The pools of which it has a member list. */
   readonly poolTypes: readonly PoolType[];
+  /** Whether the servers of any datacenter or region have said who leads. */
   readonly isLeaderRead: boolean;
+  /** The datacenters or regions whose servers haven't. Each has a Raft of its own. */
+  readonly unreadClusters: readonly string[];
   /** Empty unless the source talks to the members. */
   readonly servers: readonly ServerSummary[];
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
@@ -28,8 +31,14 @@ export interface Seen {
 /** The words for each part, or false if it was checked or the product has none. JSON has the keys. */
 const PARTS = {
   members: ({ poolTypes }) => poolTypes.length === 0 && msg`who is in the pool`,
-  raft: ({ kind, isLeaderRead }) =>
-    hasRaft(kind) && !isLeaderRead && msg`Raft's leader (\`${term(raftProductOf(kind).raft.listPeers)}\`)`,
+  raft: ({ kind, isLeaderRead, unreadClusters }) => {
+    if (!hasRaft(kind)) return false;
+    const command = term(raftProductOf(kind).raft.listPeers);
+    if (!isLeaderRead) return msg`Raft's leader (\`${command}\`)`;
+    return (
+      unreadClusters.length > 0 && msg`Raft's leader in ${listed(unreadClusters)} (\`${command}\` there)`
+    );
+  },
   followers: ({ kind, isLeaderRead, servers }) =>
     hasRaft(kind) &&
     isLeaderRead &&

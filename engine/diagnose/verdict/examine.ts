@@ -2,12 +2,13 @@
 import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
 import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
-import type { ServerSummary } from "../../view/servers.ts";
+import { unreadClusters, type ServerSummary } from "../../view/servers.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
+import { clusterName, isServer } from "../evidence/member.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
-import { leaderOf } from "../evidence/raft.ts";
+import { isPeer, leaderOf } from "../evidence/raft.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
@@ -58,6 +59,7 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
         isLeaderRead: [...evidence.raft.map(leaderOf), ...servers.map(({ leader }) => leader)].some(
           (leader) => leader !== undefined,
         ),
+        unreadClusters: servers.length > 0 ? unreadClusters(servers) : unreadInText(all),
         servers,
         isAnonymous: mainProgram(all) === "alertmanager" && lanes.length + evidence.pods.length === 0,
         hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
@@ -65,6 +67,14 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
       },
     });
   return { all, findings, servers, verdict };
+}
+
+/** The clusters in pasted member lists that no pasted Raft answer is about. */
+function unreadInText({ pools, evidence }: Pools): string[] {
+  const answers = evidence.raft.filter((answer) => leaderOf(answer) !== undefined);
+  const servers = pools.flatMap(({ present }) => present.filter(isServer));
+  const read = servers.filter((server) => answers.some((answer) => isPeer(server, answer))).map(clusterName);
+  return [...new Set(servers.map(clusterName))].filter((name) => name !== "" && !read.includes(name));
 }
 
 function countedAsFailed(all: Pools): Reason<never>[] {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { textOf } from "../../../engine/base/message.ts";
 import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
 import { countStates, memberName, memberRow } from "../../../engine/view/view.ts";
 import type { WholeCluster } from "../../../engine/view/wholeCluster.ts";
@@ -138,6 +139,17 @@ it("says at once that another datacenter has no leader, before a failed client",
   ];
   const { verdict } = wholeOf(EAST, { ...poolOf("lan", { west: "west-s1 west-c1:failed" }), servers });
   expect(verdict.reasons.map(({ kind }) => kind)).toEqual(["election", "failed"]);
+});
+
+it("doesn't take its own leader for that of another datacenter", () => {
+  const servers = [
+    { cluster: "east", size: 2, running: 2, leader: "east-s1", mayFail: 0, areFollowersRead: true },
+  ];
+  const { unchecked } = wholeOf(
+    { ...EAST, servers },
+    poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" }),
+  ).verdict;
+  expect(textOf(unchecked.sentence)).toContain("Raft's leader in west (");
 });
 
 it("asks no longer whether groups are one pool, once another pool shows their merge", () => {
