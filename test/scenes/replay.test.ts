@@ -10,6 +10,20 @@ const FOLDER = "test/fixtures/scenes";
 const KNOWN: Record<string, readonly string[]> = {
   // Alertmanager logs nothing when a peer is back.
   "alertmanager-restarted": ["falseAlarm log"],
+  // The logs as above. Also, a pasted list of five may be two clusters, so `diagnose` asks whether it is one.
+  "alertmanager-five": [
+    "falseAlarm log",
+    "falseAlarm targetLog",
+    "notNamed members",
+    "notNamed members+log",
+    "notNamed members+log+targetLog",
+  ],
+  // The log ends with vote requests that were delayed, and arrived after the server had begun to follow again.
+  "nomad-late-vote": [
+    "falseAlarm log",
+    "worseWithMore members+detailed+peers+log+targetLog",
+    "worseWithMore members+log",
+  ],
   // Autopilot still calls the server healthy. The answer says that the followers weren't checked.
   "nomad-follower-blocked": ["notNamed api"],
   // The WAN pool really has two servers at their old addresses, which the scene's truth doesn't look at.

@@ -51,7 +51,7 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
         yield {
           what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
           ask:
-            isCounted || evidence.raft.length > 0
+            isCounted || evidence.raft.length > 0 || pool.program === "alertmanager"
               ? askWithLanes([ONE_POOL], texts)
               : askFor(pool.program).raft,
         };
