@@ -1,6 +1,6 @@
 /** `lanekeeper check-pool` against six real Serf agents, with troubles that observing alone doesn't show. */
 import { afterAll, describe, expect, it } from "vitest";
-import { skip } from "../support/agents/agents.ts";
+import { eventually, skip } from "../support/agents/agents.ts";
 import { labObstacle, SerfLab } from "./lab.ts";
 import { lanekeeper } from "./verify.ts";
 
@@ -93,8 +93,12 @@ describe.skipIf(isSkipped).concurrent("check-pool with real agents", { timeout: 
     const others = HOSTS.filter((host) => host !== "a3");
     await pool.lab.stop("a3");
     await pool.everywhere(others, "a3 to fail", (host) => pool.alive(host, others));
-    await pool.serf("a1", "keys", `-install=${NEW_KEY}`);
-    await pool.serf("a1", "keys", `-use=${NEW_KEY}`);
+    // Each is a query by gossip, which may miss a member.
+    for (const flag of ["-install", "-use"])
+      await eventually(
+        `keys ${flag}`,
+        async () => (await pool.serf("a1", "keys", `${flag}=${NEW_KEY}`)).code === 0,
+      );
     pool.startAgent("a3", [`-encrypt=${OLD_KEY}`]);
     await pool.everywhere(["a3"], "a3 to run", (host) => pool.alive(host, ["a3"]));
     const keyFile = pool.lab.write("rt", "keys.txt", `${NEW_KEY}\n${OLD_KEY}\n`);

@@ -3,7 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { assignBlame } from "./blame.ts";
 import type { Found } from "./cause.ts";
-import type { Tally } from "./tally.ts";
+import { isUnanswered, type Tally } from "./tally.ts";
 
 export function missingKey(tally: Tally): Found[] {
   const found = (member: string, evidence: Message): Found => ({
@@ -36,14 +36,22 @@ export function missingKey(tally: Tally): Found[] {
   const [most = [], ...others] = [...groupBy(tally.all("primaryKey"), ({ key }) => key).values()]
     .map((uses) => [...new Set(uses.map(({ member }) => member))])
     .sort((a, b) => b.length - a.length);
-  // During a rotation, members use different keys without any harm.
-  const isCutOff = (member: string): boolean =>
-    tally.all("list").some(({ reporter, failed }) => most.includes(reporter) && failed.includes(member));
   return others
     .filter((users) => users.length < most.length)
     .flat()
-    .filter((member) => !most.includes(member) && isCutOff(member))
-    .map((member) =>
-      found(member, msg`It answers with another key than ${tally.names(most)}, and is listed as failed.`),
-    );
+    .filter((member) => !most.includes(member))
+    .flatMap((member) => {
+      const evidence = harmOfOtherKey(tally, member, most);
+      return evidence === undefined ? [] : [found(member, evidence)];
+    });
+}
+
+/** Undefined if the member still gets along with `most`, as members with different keys do during a rotation. */
+function harmOfOtherKey(tally: Tally, member: string, most: readonly string[]): Message | undefined {
+  if (tally.all("list").some(({ reporter, failed }) => most.includes(reporter) && failed.includes(member)))
+    return msg`It answers with another key than ${tally.names(most)}, and is listed as failed.`;
+  const pings = tally.all("probe").filter(({ from, to }) => most.includes(from) && to === member);
+  return pings.length >= 3 && pings.every(isUnanswered)
+    ? msg`It answers with another key than ${tally.names(most)}, and answers none of their pings.`
+    : undefined;
 }

@@ -237,6 +237,18 @@ it("finds the member that missed a key rotation, whichever keys it is given", ()
   }
 });
 
+it("blames the key, and not UDP, before that member is listed as failed", () => {
+  const [old, current] = [new Secret(new Uint8Array(16).fill(1)), new Secret(new Uint8Array(16).fill(2))];
+  const causesWith = (keysOfThird: Secret[]): string[] => {
+    const scene = new Scene(6, { isEncrypted: true });
+    for (const { name } of scene.cluster.agents)
+      scene.setKeys(name, name === n(3) ? keysOfThird : [current, old]);
+    return causes(scene.check([n(1)], secured(current, old)));
+  };
+  expect(causesWith([old])).toEqual([`missingKey ${n(3)}`]);
+  expect(causesWith([old, current]), "in the middle of a rotation").toEqual([]);
+});
+
 it("finds the one member that encrypts in a pool that doesn't", () => {
   expect(causes(new Scene().after({ kind: "wrongKey", targets }).check())).toEqual([`missingKey ${n(3)}`]);
 });
