@@ -89,7 +89,8 @@ describe.skipIf(isSkipped).concurrent("observe, arriving after a trouble began",
     serf.startAgent(SICK, ["-advertise=10.77.1.99:7946", `-join=${serf.address("a1")}`]);
     await pause(20_000);
     const wanted = `unreachableAddress:${SICK}`;
-    expect(await observe(serf.lab, [serf.address("a1")], wanted, 75_000)).toEqual([wanted]);
+    // Its first lasting sign of life is a refutation at its second push/pull, up to 90 s after its start.
+    expect(await observe(serf.lab, [serf.address("a1")], wanted, 120_000)).toEqual([wanted]);
   });
 
   it("finds nothing in a healthy pool, and two pools that look like one", async ({
