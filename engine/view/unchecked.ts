@@ -18,7 +18,7 @@ export interface Seen {
   readonly poolTypes: readonly PoolType[];
   /** Whether the servers of any datacenter or region have said who leads. */
   readonly isLeaderRead: boolean;
-  /** The datacenters or regions whose servers haven't. Each has a Raft of its own. */
+  /** The datacenters or regions whose leader wasn't read. Each has a Raft of its own. */
   readonly unreadClusters: readonly string[];
   /** Empty unless the source talks to the members. */
   readonly servers: readonly ServerSummary[];

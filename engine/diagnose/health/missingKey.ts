@@ -41,13 +41,13 @@ export function missingKey(tally: Tally): Found[] {
     .flat()
     .filter((member) => !most.includes(member))
     .flatMap((member) => {
-      const evidence = harmOfOtherKey(tally, member, most);
+      const evidence = cutOffEvidence(tally, member, most);
       return evidence === undefined ? [] : [found(member, evidence)];
     });
 }
 
-/** Undefined if the member still gets along with `most`, as members with different keys do during a rotation. */
-function harmOfOtherKey(tally: Tally, member: string, most: readonly string[]): Message | undefined {
+/** What shows that `most` can't reach the member. Another key alone proves nothing: it is normal during a rotation. */
+function cutOffEvidence(tally: Tally, member: string, most: readonly string[]): Message | undefined {
   if (tally.all("list").some(({ reporter, failed }) => most.includes(reporter) && failed.includes(member)))
     return msg`It answers with another key than ${tally.names(most)}, and is listed as failed.`;
   const pings = tally.all("probe").filter(({ from, to }) => most.includes(from) && to === member);

@@ -237,7 +237,7 @@ it("finds the member that missed a key rotation, whichever keys it is given", ()
   }
 });
 
-it("blames the key, and not UDP, before that member is listed as failed", () => {
+it("blames a missing key, and not UDP, even before the member is listed as failed", () => {
   const [old, current] = [new Secret(new Uint8Array(16).fill(1)), new Secret(new Uint8Array(16).fill(2))];
   const causesWith = (keysOfThird: Secret[]): string[] => {
     const scene = new Scene(6, { isEncrypted: true });
