@@ -4,7 +4,7 @@ import { hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
 import { isMerge, isOutage } from "./findingKinds.ts";
 import { isInPool } from "./memberStates.ts";
-import { isLeaderRead, poolVerdict, seenIn, type PoolVerdict } from "./poolVerdict.ts";
+import { poolVerdict, seenIn, leadershipIn, type PoolVerdict } from "./poolVerdict.ts";
 import { uncheckedBy, type Unchecked } from "./unchecked.ts";
 import { aboutMembers, compareReasons, outcomeOf, type Ranked, type Reason } from "./verdict.ts";
 import {
@@ -90,24 +90,28 @@ function uncheckedIn({ pools, view }: JoinedPools): Unchecked {
   const lans = pools.map((pool) => pool.view).filter(({ info }) => info.poolType === "lan");
   const seen = { ...seenIn(view), poolTypes: pools.map((pool) => pool.view.info.poolType) };
   if (lans.length === 0 || !hasWanPool(seen.kind)) return uncheckedBy(seen);
-  const withLeader = lans.filter(isLeaderRead).map(ownDatacenter);
-  const readDatacenters = lans.map(ownDatacenter);
-  const unread = new Set<string>();
-  for (const { view: wan } of pools.filter((pool) => !lans.includes(pool.view)))
-    for (let id = 0; id < wan.count; id += 1)
-      if (isInPool(stateOf(wan.columns.state[id]))) unread.add(memberDatacenter(wan, id));
-  for (const name of [...readDatacenters, ""]) unread.delete(name);
-  const { parts, sentence } = uncheckedBy({
-    ...seen,
-    servers: lans.flatMap(({ servers = [] }) => servers),
-    isLeaderRead: withLeader.length > 0,
-    unreadClusters: [...readDatacenters, ...unread].filter((name) => !withLeader.includes(name)).sort(),
-  });
-  if (unread.size === 0) return { parts, sentence };
+  const local = lans.map(ownDatacenter);
+  const remote = datacentersInWan(pools).filter((name) => !local.includes(name));
+  const named = [...local, ...remote].map((cluster) => ({
+    cluster,
+    leader: undefined,
+    areFollowersRead: false,
+  }));
+  const { parts, sentence } = uncheckedBy({ ...seen, servers: [...lans.flatMap(leadershipIn), ...named] });
+  if (remote.length === 0) return { parts, sentence };
   return {
     parts: [...parts, "clients"],
-    sentence: joinMessages([msg`Of ${listed([...unread].sort())}, only the servers are seen.`, sentence]),
+    sentence: joinMessages([msg`Of ${listed(remote)}, only the servers are seen.`, sentence]),
   };
+}
+
+function datacentersInWan(pools: readonly JudgedPool[]): string[] {
+  const names = new Set<string>();
+  for (const { view } of pools.filter((pool) => pool.view.info.poolType !== "lan"))
+    for (let id = 0; id < view.count; id += 1)
+      if (isInPool(stateOf(view.columns.state[id]))) names.add(memberDatacenter(view, id));
+  names.delete("");
+  return [...names].sort();
 }
 
 type Shown = Ranked & Pick<ClusterReason, "isOutage">;

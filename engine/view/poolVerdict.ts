@@ -1,12 +1,13 @@
 /** Derives the verdict on a live or recorded pool from its view. */
 import { listed, msg } from "../base/message.ts";
 import { productOfRole } from "../base/products.ts";
+import { ownDatacenter } from "./datacenters.ts";
 import { isGone } from "./memberStates.ts";
 import { ALERTMANAGER, isRingView, systemOf } from "./ring.ts";
 import type { Seen } from "./unchecked.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
 import { roleOf } from "./role.ts";
-import { unreadClusters } from "./servers.ts";
+import type { Leadership } from "./servers.ts";
 import { SETTLED_MS } from "./timings.ts";
 import {
   idsWith,
@@ -72,7 +73,7 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
 }
 
 export function seenIn(view: PoolView): Seen {
-  const { info, columns, servers } = view;
+  const { info, columns } = view;
   const alive = stateCode("alive");
   const states = columns.state.subarray(0, view.count);
   const isRing = isRingView(view);
@@ -82,9 +83,7 @@ export function seenIn(view: PoolView): Seen {
   return {
     kind: isRing ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
-    isLeaderRead: isLeaderRead(view),
-    unreadClusters: unreadClusters(servers),
-    servers: servers ?? [],
+    servers: leadershipIn(view),
     isAnonymous:
       isRing &&
       states.some(
@@ -95,8 +94,14 @@ export function seenIn(view: PoolView): Seen {
   };
 }
 
-export function isLeaderRead({ servers, raft = [] }: PoolView): boolean {
-  return servers?.some(({ leader }) => leader !== undefined) ?? raft.length > 0;
+export function leadershipIn(view: PoolView): readonly Leadership[] {
+  if (view.servers !== undefined) return view.servers;
+  // A recording has only the peers that each reporter listed.
+  return (view.raft ?? []).map(({ peers }) => ({
+    cluster: ownDatacenter(view),
+    leader: peers.find(({ leader }) => leader)?.node,
+    areFollowersRead: false,
+  }));
 }
 
 function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {

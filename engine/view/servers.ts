@@ -53,13 +53,16 @@ export interface ServerSummary {
   readonly areFollowersRead: boolean;
 }
 
-/** The clusters whose servers haven't said who leads. */
-export function unreadClusters(servers: readonly ServerSummary[] = []): string[] {
-  return servers.filter(({ leader }) => leader === undefined).map(({ cluster }) => cluster);
+/** The part of a summary that a verdict needs. */
+export type Leadership = Pick<ServerSummary, "cluster" | "leader" | "mayHaveLeader" | "areFollowersRead">;
+
+/** Whether the servers have said who leads, even if nobody does. */
+export function isLeaderRead({ leader }: Leadership): boolean {
+  return leader !== undefined;
 }
 
 /** One sentence for each cluster whose servers have said who leads. */
-export function leaderSentences(servers: readonly ServerSummary[] = []): Message[] {
+export function leaderSentences(servers: readonly Leadership[] = []): Message[] {
   return servers.flatMap(({ cluster, leader, mayHaveLeader }) => {
     if (leader === undefined) return [];
     return leader === "" ? noLeaderSentence(cluster, mayHaveLeader) : msg`${leader} leads ${cluster}.`;

@@ -9,40 +9,37 @@ import {
   type PoolKind,
   type PoolType,
 } from "../base/products.ts";
-import type { ServerSummary } from "./servers.ts";
+import { isLeaderRead, type Leadership } from "./servers.ts";
 
 /** What a source has looked at. */
 export interface Seen {
   readonly kind: PoolKind;
   /** The pools of which it has a member list. */
   readonly poolTypes: readonly PoolType[];
-  /** Whether the servers of any datacenter or region have said who leads. */
-  readonly isLeaderRead: boolean;
-  /** The datacenters or regions whose leader wasn't read. Each has a Raft of its own. */
-  readonly unreadClusters: readonly string[];
-  /** Empty unless the source talks to the members. */
-  readonly servers: readonly ServerSummary[];
+  /** Each datacenter or region has a Raft of its own. One may have several entries, from several member lists. */
+  readonly servers: readonly Leadership[];
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
   readonly hasProbes: boolean;
   readonly hasLogs: boolean;
 }
 
+function unreadLeaders({ kind, servers }: Seen): Message | false {
+  if (!hasRaft(kind)) return false;
+  const command = term(raftProductOf(kind).raft.listPeers);
+  const read = servers.filter(isLeaderRead).map(({ cluster }) => cluster);
+  if (read.length === 0) return msg`Raft's leader (\`${command}\`)`;
+  const clusters = new Set(servers.map(({ cluster }) => cluster));
+  const unread = [...clusters].filter((name) => name !== "" && !read.includes(name)).sort();
+  return unread.length > 0 && msg`Raft's leader in ${listed(unread)} (\`${command}\` there)`;
+}
+
 /** The words for each part, or false if it was checked or the product has none. JSON has the keys. */
 const PARTS = {
   members: ({ poolTypes }) => poolTypes.length === 0 && msg`who is in the pool`,
-  raft: ({ kind, isLeaderRead, unreadClusters }) => {
-    if (!hasRaft(kind)) return false;
-    const command = term(raftProductOf(kind).raft.listPeers);
-    if (!isLeaderRead) return msg`Raft's leader (\`${command}\`)`;
-    return (
-      unreadClusters.length > 0 && msg`Raft's leader in ${listed(unreadClusters)} (\`${command}\` there)`
-    );
-  },
-  followers: ({ kind, isLeaderRead, servers }) =>
-    hasRaft(kind) &&
-    isLeaderRead &&
-    (servers.length === 0 || servers.some(({ areFollowersRead }) => !areFollowersRead)) &&
+  raft: unreadLeaders,
+  followers: ({ servers }) =>
+    servers.some((each) => isLeaderRead(each) && !each.areFollowersRead) &&
     msg`whether every server follows the leader`,
   clients: ({ kind, poolTypes }) =>
     PRODUCTS[kind].onlyServersGossip

@@ -46,7 +46,7 @@ export function summaryOf({ cluster, size, running, tolerance, raft }: Servers):
     leader: raft?.leader,
     mayHaveLeader: raft?.mayHaveLeader === true,
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
-    areFollowersRead: raft?.unheard.length === 0,
+    areFollowersRead: running.length > 0 && raft?.unheard.length === 0,
   };
 }
 

@@ -2,13 +2,12 @@
 import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
 import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
-import { unreadClusters, type ServerSummary } from "../../view/servers.ts";
+import type { ServerSummary } from "../../view/servers.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
-import { clusterName, isServer } from "../evidence/member.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
-import { isPeer, leaderOf } from "../evidence/raft.ts";
+import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
@@ -19,7 +18,6 @@ export interface Examination {
   readonly all: Pools;
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
-  /** Empty for pasted text. */
   readonly servers: readonly ServerSummary[];
   /**
    * `gaps`: what the source failed to read, and no finding explains. `shown`: what it has proved otherwise.
@@ -37,10 +35,7 @@ export interface Examination {
 export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examination {
   const all = poolsOf(evidence, lanes);
   const findings = detect(all);
-  const servers = evidence.signals
-    .flatMap(allServers)
-    .filter(({ size }) => size > 0)
-    .map(summaryOf);
+  const servers = serverSummaries(all);
   const verdict: Examination["verdict"] = (gaps, shown, reasons = []) =>
     judge({
       findings,
@@ -56,10 +51,6 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
       seen: {
         kind: poolKindOf(mainProgram(all)),
         poolTypes: all.pools.map(({ poolType }) => poolType),
-        isLeaderRead: [...evidence.raft.map(leaderOf), ...servers.map(({ leader }) => leader)].some(
-          (leader) => leader !== undefined,
-        ),
-        unreadClusters: servers.length > 0 ? unreadClusters(servers) : unreadInText(all),
         servers,
         isAnonymous: mainProgram(all) === "alertmanager" && lanes.length + evidence.pods.length === 0,
         hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
@@ -69,12 +60,14 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
   return { all, findings, servers, verdict };
 }
 
-/** The clusters in pasted member lists that no pasted Raft answer is about. */
-function unreadInText({ pools, evidence }: Pools): string[] {
-  const answers = evidence.raft.filter((answer) => leaderOf(answer) !== undefined);
-  const servers = pools.flatMap(({ present }) => present.filter(isServer));
-  const read = servers.filter((server) => answers.some((answer) => isPeer(server, answer))).map(clusterName);
-  return [...new Set(servers.map(clusterName))].filter((name) => name !== "" && !read.includes(name));
+/** From the signals that a source gathered, or else from pasted lists and peers. */
+function serverSummaries(all: Pools): ServerSummary[] {
+  const { evidence, pools } = all;
+  const servers =
+    evidence.signals.length > 0
+      ? evidence.signals.flatMap(allServers)
+      : allServers({ kind: poolKindOf(mainProgram(all)), signals: statesOf(pools, evidence) });
+  return servers.filter(({ size, raft }) => size > 0 || raft !== undefined).map(summaryOf);
 }
 
 function countedAsFailed(all: Pools): Reason<never>[] {

@@ -13,7 +13,7 @@ import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io
 import { attachPool } from "../../../io/network/attach.ts";
 import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
 import type { ViewDelta } from "../../../view/delta.ts";
-import { leaderSentences } from "../../../view/servers.ts";
+import { isLeaderRead, leaderSentences } from "../../../view/servers.ts";
 import { alarmReceiver, sendTestAlarm, type WebhookOptions } from "./alarmReceiver.ts";
 import { attachWithRetry, joinPool } from "./attaching.ts";
 import { attachFederation, leaderText, wrongFederation, type Federation } from "./federation.ts";
@@ -31,7 +31,7 @@ import type { PoolSource } from "../../../observe/client/poolSource.ts";
 import { WatchedSource } from "../../../observe/recording/updateSink.ts";
 import { isMerge } from "../../../view/findingKinds.ts";
 import { PoolMirror } from "../../../view/poolMirror.ts";
-import { seenIn } from "../../../view/poolVerdict.ts";
+import { leadershipIn } from "../../../view/poolVerdict.ts";
 import { WholeCluster } from "../../../view/wholeCluster.ts";
 import { toCheckVerdict } from "../../../view/publicNames.ts";
 import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
@@ -337,7 +337,7 @@ function printFirst(whole: WholeCluster, options: ObserveOptions, watch: Watch):
     ...findingParts(view.findings),
   ];
   print(`${toTerminal(document, terminalOf(streams().stdout))}${planCommand(own, watch)}`.trimEnd());
-  if (!seenIn(own).isLeaderRead) leader.forEach(print);
+  if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
   if (options.once !== true || watch.comparison !== undefined) return;
   const line = verdictLine(verdict.outcome);
   const next =
