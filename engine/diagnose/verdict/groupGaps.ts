@@ -1,5 +1,6 @@
 /** What only the user can say: whether groups of members belong together. */
 import { either, msg } from "../../base/message.ts";
+import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
@@ -41,6 +42,7 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
     if (question !== undefined) continue;
     const servers =
       pool.program === "alertmanager" && !isCounted ? pool.present : pool.present.filter(isServer);
+    const canRaftTell = hasRaft(poolKindOf(pool.program)) && !isCounted && evidence.raft.length === 0;
     const clusters = grouped(servers, ({ agent }) => agent.region || agent.datacenter || "-");
     for (const members of clusters.values())
       if (
@@ -50,10 +52,7 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
       )
         yield {
           what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
-          ask:
-            isCounted || evidence.raft.length > 0 || pool.program === "alertmanager"
-              ? askWithLanes([ONE_POOL], texts)
-              : askFor(pool.program).raft,
+          ask: canRaftTell ? askFor(pool.program).raft : askWithLanes([ONE_POOL], texts),
         };
   }
   for (const pool of pools)
