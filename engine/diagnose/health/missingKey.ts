@@ -12,7 +12,8 @@ export function missingKey(tally: Tally): Found[] {
     members: [member],
     sentence: msg`${tally.described([member])} doesn't have the same gossip keys as the rest of the pool.`,
     evidence: [evidence],
-    toBeCertain: msg`Compare the keys that are installed on it with those of another member.`,
+    toBeCertain: msg`Compare the keys that are installed on it with those of another member. If they
+      match, check that UDP reaches it.`,
   });
   const { culprits } = assignBlame(tally.all("undecryptable"), tally.members.size);
   if (culprits.length > 0) {
