@@ -48,15 +48,23 @@ const ENVIRONMENTS = [
   ["demo"],
   ["lab"],
 ];
+const USUAL_SPELLING = new Map(
+  ENVIRONMENTS.flatMap((spellings) => spellings.map((each) => [each, spellings[0]])),
+);
 
 /** `prod` of `production-consul-1`; "" if the name has no word for an environment, or several. */
 export function environmentOf(name: string): string {
-  const found = splitWords(name).flatMap((word) => {
-    if (/^env\d+$/.test(word)) return word;
-    const [, letters = ""] = /^([a-z]+)\d*$/.exec(word) ?? [];
-    return ENVIRONMENTS.find((spellings) => spellings.includes(letters))?.[0] ?? [];
-  });
-  return new Set(found).size === 1 ? (found[0] ?? "") : "";
+  if (name === "") return "";
+  const [first = "", ...others] = splitWords(name)
+    .map(environmentOfWord)
+    .filter((environment) => environment !== "");
+  return others.every((other) => other === first) ? first : "";
+}
+
+function environmentOfWord(word: string): string {
+  if (/^env\d+$/.test(word)) return word;
+  const letters = /^([a-z]+)\d*$/.exec(word)?.[1] ?? "";
+  return USUAL_SPELLING.get(letters) ?? "";
 }
 
 /** Words that tell zones or generations of one cluster apart. */

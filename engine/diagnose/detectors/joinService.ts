@@ -9,6 +9,7 @@ import { mainProgram } from "../verdict/pools.ts";
 export const joinService: Detector = {
   *inAll(all) {
     const { evidence, pools } = all;
+    if (evidence.pods.length === 0) return;
     const program = mainProgram(all);
     const present = pools.flatMap((pool) => pool.present);
     const pods = evidence.pods.flatMap((list) => list.pods);

@@ -12,7 +12,7 @@ import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 export const poolClock: Detector = {
   *inPool(pool, all) {
     // A ring has no such clock.
-    if (pool.ring !== undefined) return;
+    if (pool.ring !== undefined || pool.present.every(({ origin }) => origin === undefined)) return;
     // When LAN and WAN pool merge, a datacenter's own members come from another pool too.
     const present = pool.present.filter(
       (member) => !hasWanPool(pool.product) || isWanSelf(member) === (pool.poolType === "wan"),

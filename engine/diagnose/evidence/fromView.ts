@@ -120,9 +120,9 @@ function beganAs(members: readonly Member[]): string {
   let began = Infinity;
   for (const { firstSeenMs } of members) began = Math.min(began, firstSeenMs ?? Infinity);
   const first = members.filter(({ firstSeenMs, known }) => firstSeenMs === began && known !== "nothing");
-  const datacenters = new Set(first.map(({ agent, beganIn = agent.datacenter }) => beganIn));
+  const datacenters = first.map(({ agent, beganIn = agent.datacenter }) => beganIn);
   const [only = ""] = datacenters;
-  return datacenters.size === 1 && first.length >= BEGINNERS_MIN ? only : "";
+  return datacenters.every((each) => each === only) && first.length >= BEGINNERS_MIN ? only : "";
 }
 
 /** For each pair of reporters: since when the first has been present but unlisted by the second, ms since 1970. */

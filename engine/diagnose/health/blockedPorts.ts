@@ -30,7 +30,7 @@ function answersOnly(all: readonly Probe[], open: Transport, blocked: Transport,
 }
 
 function answeringOnly(tally: Tally, open: Transport, blocked: Transport, misses: number): string[] {
-  return tally.subjects.filter((member) => answersOnly(tally.ownProbes(member), open, blocked, misses));
+  return tally.probed.filter((member) => answersOnly(tally.ownProbes(member), open, blocked, misses));
 }
 
 /** The members that answer over TCP, if none answers over UDP. Proving that member by member would take too long. */
@@ -222,7 +222,7 @@ export function tcpBlocked(tally: Tally): Found[] {
   );
   // In a TCP-only product, pings use TCP too.
   if (PRODUCTS[tally.pool.kind].isTcpOnly) return fromHere;
-  const fromPeers = tally.subjects.flatMap((member) => {
+  const fromPeers = tally.probed.flatMap((member) => {
     const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
     const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
     if (peers.length < 2 || isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
@@ -253,7 +253,7 @@ export function largePacketsDropped(tally: Tally): Found[] {
 const UNNOTICED_MISSES = 12;
 
 export function unreachableFromHere(tally: Tally): Found[] {
-  const members = tally.subjects.filter((member) => {
+  const members = tally.probed.filter((member) => {
     const probes = tally.ownProbes(member);
     if (probes.length < 3 || !probes.every(isUnanswered)) return false;
     const fromPeers = tally.peerProbes(member);

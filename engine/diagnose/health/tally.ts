@@ -20,12 +20,18 @@ export interface Complaint {
   readonly to: string;
 }
 
-const membersByName = memoize(({ members }: PoolSignals) => new Map(members.map((one) => [one.name, one])));
+const membersByName = memoize(({ members }: PoolSignals) => {
+  const byName = new Map<string, HealthMember>();
+  for (const member of members) byName.set(member.name, member);
+  return byName;
+});
 
 export class Tally {
   readonly members: ReadonlyMap<string, HealthMember>;
   /** The members that any signal is about. */
   readonly subjects: readonly string[];
+  /** The members that anybody has probed. */
+  readonly probed: readonly string[];
   private readonly byKind: ReadonlyMap<Signal["kind"], Signal[]>;
   private readonly bySubject: ReadonlyMap<string, Signal[]>;
 
@@ -41,6 +47,7 @@ export class Tally {
     this.byKind = groupBy(signals, ({ kind }) => kind);
     this.bySubject = groupBy(signals, subjectOf);
     this.subjects = [...this.bySubject.keys()].filter((name) => name !== "");
+    this.probed = this.subjects.filter((name) => this.about(name).some(({ kind }) => kind === "probe"));
   }
 
   all<Kind extends Signal["kind"]>(kind: Kind): readonly SignalOf<Kind>[] {
@@ -68,7 +75,7 @@ export class Tally {
 
   /** How many members other than these have answered this machine. */
   othersAnswering(members: readonly string[], over: Probe["over"]): number {
-    return this.subjects.filter(
+    return this.probed.filter(
       (other) => !members.includes(other) && this.ownProbes(other, over).some(isAnswered),
     ).length;
   }

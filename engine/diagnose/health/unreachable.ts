@@ -1,7 +1,7 @@
 /** Members that are running but can't be reached at the address that they advertise. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
-import { isInPool } from "../../view/memberStates.ts";
+import { isDown, isInPool } from "../../view/memberStates.ts";
 import { clusterName } from "../evidence/member.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import type { HealthMember, Signal } from "../evidence/signals.ts";
@@ -17,7 +17,10 @@ const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
 ];
 
 export function unreachableAddress(tally: Tally): Found[] {
-  const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, pattern));
+  const troubled = tally.pool.members.filter(
+    ({ name, state }) => isDown(state) || tally.about(name).length > 0,
+  );
+  const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, troubled, pattern));
   const lost = new Set(lostDatacenters(tally).flatMap(({ servers }) => servers.map(({ name }) => name)));
   const others = tally.subjects.filter(
     (name) => !local.includes(name) && !lost.has(name) && isRunningUnreached(tally, name),
@@ -35,9 +38,9 @@ function hostLocalNetwork(tally: Tally, member: string): Message {
 }
 
 /** Unreachable members in a host-local network. None if half the healthy members use it too, as on a single host. */
-function unreachedIn(tally: Tally, network: RegExp): string[] {
+function unreachedIn(tally: Tally, troubled: readonly HealthMember[], network: RegExp): string[] {
   const { members } = tally.pool;
-  const unreached = members
+  const unreached = troubled
     .filter(
       ({ name, ip }) => network.test(ip) && !tally.explained.has(name) && !tally.about(name).some(isContact),
     )

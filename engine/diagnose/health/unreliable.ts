@@ -54,7 +54,7 @@ export function highLatency(tally: Tally): Found[] {
       : undefined;
   };
   const slownessOfPool = slowness(ownPings(tally));
-  const members = tally.subjects.filter((member) => slowness(tally.ownProbes(member, "udp")) !== undefined);
+  const members = tally.probed.filter((member) => slowness(tally.ownProbes(member, "udp")) !== undefined);
   if (slownessOfPool !== undefined && !tally.subjects.some((member) => tally.isDoubted(member)))
     return [
       thisMachine(
@@ -86,7 +86,7 @@ export function slowMember(tally: Tally): Found[] {
   });
   const recurring = standingOut(tally, isLate);
   const allLate = ownPings(tally).filter(isLate).length;
-  const fromHere = tally.subjects.flatMap((member) => {
+  const fromHere = tally.probed.flatMap((member) => {
     const pings = tally.ownProbes(member, "udp");
     const late = pings.filter(isLate).length;
     // If the pool keeps suspecting the member, fewer late answers suffice.
@@ -96,7 +96,7 @@ export function slowMember(tally: Tally): Found[] {
     return [{ ...slow(member, evidence), ...certaintyFromHere(tally, member) }];
   });
   // The kernel of a paused process still accepts connections. With packet loss, its own pings would fail too.
-  const fromPeers = tally.subjects.flatMap((member) => {
+  const fromPeers = tally.probed.flatMap((member) => {
     const stalled = tally.peerProbes(member, "tcp").filter(isLate);
     // One pause shows as both a refutation and a return.
     const hasRecurred = Math.max(tally.count("rise", member), tally.count("returned", member)) >= 2;

@@ -1,5 +1,5 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { flattened, groupBy, memoize } from "../../base/collections.ts";
 import {
   familyOf,
   hasRaft,
@@ -41,7 +41,7 @@ export interface Pools {
 
 export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
   const pools = evidence.lists.map((list) => withReleases(toPool(list), evidence));
-  const members = pools.flatMap((pool) => pool.members);
+  const members = flattened(pools, (pool) => pool.members);
   return { evidence, lanes: withOthers(lanes.map((lane) => laneAmong(lane, members))), pools };
 }
 
@@ -221,9 +221,9 @@ function poolTypeOf({ poolType }: MemberList, present: readonly Member[]): PoolT
 }
 
 function productOf(members: readonly Member[]): Product {
-  const products = new Set(members.map(({ agent }) => agent.product));
-  if (products.has("consul")) return "consul";
-  return products.has("nomad") ? "nomad" : "serf";
+  const has = (product: Product): boolean => members.some(({ agent }) => agent.product === product);
+  if (has("consul")) return "consul";
+  return has("nomad") ? "nomad" : "serf";
 }
 
 export function byDatacenter(members: readonly Member[]): ReadonlyMap<string, Member[]> {

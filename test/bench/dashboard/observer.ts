@@ -8,7 +8,7 @@ import { decodePushPullColumns } from "../../../engine/protocol/wire/pushPullCol
 import type { NodeState, PushPull } from "../../../engine/protocol/wire/messages.ts";
 import { Packr } from "msgpackr";
 import { report } from "../rows.ts";
-import { median } from "../statistics.ts";
+import { mean, median } from "../statistics.ts";
 
 const MEMBERS = 10_000;
 const ROUNDS = 15;
@@ -49,7 +49,8 @@ function gossipRow(parseMs: number): void {
   const messages = Array.from({ length: WARM_ROUNDS + ROUNDS }, (_, i) => pushPull(some(i, 100), i + 2));
   globalThis.gc?.();
   const times = messages.map((message) => cpuMs(() => fold(message)));
-  const ms = median(times.slice(WARM_ROUNDS));
+  // Only every second read is examined, so a median would jump between two values.
+  const ms = mean(times.slice(WARM_ROUNDS));
   report({
     what: "read 10,000 members by gossip, 100 changed",
     measured: `${ms.toFixed(2)} ms`,
