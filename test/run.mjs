@@ -46,12 +46,15 @@ if (isBuilt) {
   const scenes = ["netns", "interop"];
   await Promise.all([
     runInTurn("check", "components"),
-    runInTurn("unit", "long"),
+    runInTurn("unit", ...(flags.full ? [] : ["long"])),
     runInTurn("smoke", ...(flags.full ? [] : scenes)),
   ]);
   if (flags.full) await runInTurn(...scenes);
   // The editor and the browser need both cores.
-  await runInTurn("e2e", "package");
+  await run("e2e");
+  // These are seeded and rarely fail, so a full run shows the results of the real agents first.
+  if (flags.full) await run("long");
+  await run("package");
 }
 process.exitCode = printSummary([...chosen]);
 
