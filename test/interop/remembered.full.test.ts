@@ -10,6 +10,7 @@ import { KNOWN_POOL } from "../extension/samplePool.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { expectMerge, MeetingLab } from "./meetings.ts";
+import { everySees } from "./watching.ts";
 
 const lab = new MeetingLab();
 afterAll(() => lab.stop());
@@ -36,6 +37,7 @@ it.skipIf(skip("interop", findAgent("serf") !== undefined, "serf is not installe
     await expectMerge(watch, others);
     const memory = memoryOf(watch.view, host, RANGES);
     const late = await lab.serf("late", "1.21", own[1]);
+    await everySees([...own, ...others, late], 7);
     await own[0]?.stop();
 
     const view = await again(memory);
