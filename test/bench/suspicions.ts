@@ -1,9 +1,10 @@
-/** How many suspicions a guest shows in large pools, how late, and at what cost, in simulated time. */
+/** How many suspicions a guest shows, how late, and at what cost, in simulated time. */
 import { Killings, killInNewPools } from "../simulation/killings.ts";
 import { report } from "./rows.ts";
 import { median } from "./statistics.ts";
 
 const RUNS = [
+  { size: 12, kills: 500 },
   { size: 100, kills: 100 },
   { size: 1_000, kills: 10 },
 ].filter(({ size }) => process.argv.length === 2 || process.argv.includes(String(size)));
@@ -15,7 +16,7 @@ for (const { size, kills } of RUNS) {
   const { pool, guest } = new Killings(size, 1);
   pool.run(10_000);
   const { bytes } = guest.reads;
-  // A whole number of turns, at both sizes.
+  // A whole number of turns, at every size.
   pool.run(50_000);
   const bytesAtRest = (guest.reads.bytes - bytes) / 50;
   const killings = killInNewPools(size, kills);

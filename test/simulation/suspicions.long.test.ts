@@ -70,3 +70,17 @@ it("takes a third of the pool that freezes for no silent pool, and blames no oth
   expect([...about].sort()).toEqual(frozen.map(({ node }) => node.name).sort());
   expect(healthIds(guest).filter((id) => /:m[0-7]$/.test(id))).toEqual([]);
 });
+
+it("shows both suspicions when two of five members crash before its first ping", () => {
+  for (let seed = 1; seed <= 100; seed += 1) {
+    const { pool, guest } = new Killings(5, seed);
+    pool.run(50);
+    const suspected: string[] = [];
+    guest.onEvent = ({ kind, member }) => {
+      if (kind === "memberSuspected") suspected.push(member);
+    };
+    for (const { node } of pool.members.slice(3)) pool.world.remove(node);
+    pool.run(30_000);
+    expect(suspected.sort(), `seed ${seed}`).toEqual(["m3", "m4"]);
+  }
+});

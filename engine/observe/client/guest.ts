@@ -451,6 +451,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     if (ping === undefined) return;
     this.pings.delete(answered.seqNo);
     if (this.reach.answered(ping.target.endpoint.text)) this.poolProblems.notify(out);
+    // The first ack shows that UDP works, so the members that missed earlier pings may be down.
+    if (!this.hasReceivedPong && this.silentPings > 0) this.reads.hint(now);
     this.udpPasses(out);
     this.reads.pinged(now, ping.target.endpoint, true);
     const coordinate = decodeCoordinate(answered.payload);

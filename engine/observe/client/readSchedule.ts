@@ -23,6 +23,7 @@ class Asked {
   turnAt: Instant = -Infinity;
   /** When it was last read, in turn or not. */
   readAt: Instant = -Infinity;
+  pongAt: Instant = -Infinity;
   hasAnswered = false;
   /** Failed turns in a row, and missed pings in a row. */
   failures = 0;
@@ -93,14 +94,20 @@ export class ReadSchedule {
     if (now < this.deadline) return undefined;
     const isExtra = now < this.nextTurnAt;
     const free = [...this.asked.values()].filter((one) => !one.isGivenUp && isFree(one.endpoint, isExtra));
-    const healthy = free.filter((one) => one.isHealthy);
-    const chosen = isExtra ? least(healthy, (one) => one.readAt) : this.takeTurn(now, free);
+    const chosen = isExtra ? this.chooseExtra(free) : this.takeTurn(now, free);
     if (isExtra || chosen !== undefined) this.lastReadAt = now;
     this.needsStandIn = !isExtra && chosen?.isHealthy === false;
     if (chosen === undefined) return undefined;
     chosen.readAt = now;
     if (isExtra) this.allowance.spend(now, this.listBytes);
     return { endpoint: chosen.endpoint, isExtra, expectedBytes: this.listBytes };
+  }
+
+  /** Several members may be down, so one that has answered a ping since the last read comes first. */
+  private chooseExtra(free: readonly Asked[]): Asked | undefined {
+    const healthy = free.filter((one) => one.isHealthy);
+    const justHeard = healthy.filter((one) => one.pongAt > this.lastReadAt);
+    return least(justHeard.length > 0 ? justHeard : healthy, (one) => one.readAt);
   }
 
   /** Newcomers come first, then the member whose turn is longest ago. */
@@ -188,8 +195,10 @@ export class ReadSchedule {
   pinged(now: Instant, { text }: Endpoint, isAnswered: boolean): void {
     const one = this.asked.get(text);
     if (one === undefined) return;
-    if (isAnswered) this.lastResponder = one;
-    else if (one.missedPings === 0 && one.isPresent) this.hint(now);
+    if (isAnswered) {
+      this.lastResponder = one;
+      one.pongAt = now;
+    } else if (one.missedPings === 0 && one.isPresent) this.hint(now);
     one.missedPings = isAnswered ? 0 : one.missedPings + 1;
   }
 
