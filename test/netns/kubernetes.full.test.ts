@@ -36,7 +36,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
 
   function untilListed(host: string, port: number, path: string, addresses: number): Promise<boolean> {
     return eventually(
-      () => `${addresses} members on ${host}:\n${kube.lab.log(host).slice(-1_000)}`,
+      () => `${addresses} addresses in ${path} on ${host}:\n${kube.lab.log(host).slice(-1_000)}`,
       async () => {
         await pause(500);
         const url = `http://${kube.lab.ip(host)}:${port}${path}`;
@@ -82,7 +82,9 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
       ringPage([`loki-write-0 ${kube.lab.ip("a7")}`]),
     ]);
     await untilListed("a1", 8500, "/v1/agent/members", 3);
-    await untilListed("a4", 9093, "/api/v2/status", 3);
+    for (const host of ["a4", "a5", "a6"]) await untilListed(host, 9093, "/api/v2/status", 3);
+    for (const server of ["a1", "a2", "b1", "b2", "b5"])
+      await untilListed(server, 8500, "/v1/status/leader?stale", 1);
   });
 
   afterAll(async () => {
@@ -97,7 +99,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
       "prod/loki",
       "prod/prod-consul",
     ]);
-    expect(stdout.match(/No problem found/g)).toHaveLength(3);
+    expect(stdout.match(/No problem found/g), stdout).toHaveLength(3);
     expect(stdout).toMatch(/node-1 +10\.77\.1\.13:8301 +alive/);
     expect(code).toBe(0);
   });

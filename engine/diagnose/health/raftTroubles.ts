@@ -90,7 +90,7 @@ export function notFollowing(tally: Tally): Found[] {
       .map(({ name }) => name);
     if (!raft?.leader || names.length === 0) return [];
     const behind = msg`${names.length}{Server|Servers} ${tally.described(names)} ${names.length}{gossips, but doesn't|gossip, but don't} follow the leader, ${raft.leader}.`;
-    return {
+    const found: Found = {
       kind: "notFollowing",
       certainty: "likely",
       members: names,
@@ -104,6 +104,10 @@ export function notFollowing(tally: Tally): Found[] {
       toBeCertain: msg`Look again in a minute: a server that has just started needs time to catch up.`,
       port: rpcPort(tally, servers),
     };
+    if (!names.includes(raft.leader)) return found;
+    // Servers are asked at different moments, so an election can fall between two answers.
+    const sentence = msg`The answers disagree on whether ${raft.leader} leads. An election may be under way.`;
+    return { ...found, certainty: "possible", sentence };
   });
 }
 

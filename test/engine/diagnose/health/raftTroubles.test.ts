@@ -249,3 +249,9 @@ it.each([
   }));
   expect(serversIn({ ...states, raft })[0]?.raft?.[part]).toMatchObject([{ name: "s3" }]);
 });
+
+it("can't tell if the leader was asked just before its election, and the others after it", () => {
+  const { findings, verdict } = ask("aaa", "1::123 2:1:123 3:1:123");
+  expect(findings).toMatchObject([{ kind: "notFollowing", certainty: "possible" }]);
+  expect(verdict([], "").outcome).toBe("unknown");
+});
