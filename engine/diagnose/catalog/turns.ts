@@ -1,4 +1,5 @@
 /** The lines that may end a trouble, and which other agent a line is about. */
+import { ipOf } from "../evidence/raft.ts";
 import type { BareFact } from "./entry.ts";
 
 export type TurnKind =
@@ -52,7 +53,11 @@ const OF_WORDS: readonly (readonly [TurnKind, RegExp])[] = [
 
 export function turnsOf(text: string, facts: readonly BareFact[]): Turn[] {
   const turns = facts.flatMap((fact) => OF_FACTS[fact.kind] ?? []).map((kind) => ({ kind, peer: "" }));
-  for (const fact of facts) if (fact.kind === "memberJoined") turns.push({ kind: "met", peer: fact.ip });
+  for (const fact of facts) {
+    if (fact.kind === "memberJoined") turns.push({ kind: "met", peer: fact.ip });
+    // Autopilot promotes only a server that has kept up with the leader.
+    if (fact.kind === "raftPeerPromoted") turns.push({ kind: "replicating", peer: ipOf(fact.address) });
+  }
   for (const [kind, words] of OF_WORDS) {
     const peers = words.exec(text)?.slice(1);
     if (peers !== undefined) turns.push(...["", ...peers].map((peer) => ({ kind, peer })));
