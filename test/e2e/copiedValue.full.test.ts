@@ -34,11 +34,7 @@ it.skipIf(skip("vscode", canBoot(), "chromium is not installed"))(
       .row(/goes into 'seed_tag'/)
       .first()
       .waitFor();
-    const fix = page.locator(".action-widget .monaco-list-row", { hasText: "Restore the committed value" });
-    await workbench.until(fix, async () => {
-      await page.keyboard.press("Escape");
-      await page.keyboard.press("Control+.");
-    });
+    await workbench.showFix("Restore the committed value");
     await workbench.screenshot("lint-copied-value-dark");
     await page.keyboard.press("Enter");
     await page.locator(".view-line", { hasText: "shop-staging" }).waitFor();

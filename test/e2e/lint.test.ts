@@ -63,12 +63,7 @@ async function goTo(line: number, column: number): Promise<void> {
 async function chooseFix(text: string): Promise<void> {
   const { page } = workbench;
   const rows = page.locator(".action-widget .monaco-list-row");
-  // While the editor still looks for fixes at the cursor's previous place, it says "No code actions available".
-  await workbench.until(rows.filter({ hasText: text }), async () => {
-    // In a menu that opened late, the same keys would apply its first fix.
-    await page.keyboard.press("Escape");
-    await page.keyboard.press("Control+.");
-  });
+  await workbench.showFix(text);
   const titles = (await rows.allTextContents()).filter((title) => title !== "Quick Fix");
   for (let steps = titles.findIndex((title) => title.includes(text)); steps > 0; steps--) {
     await page.keyboard.press("ArrowDown");
@@ -178,9 +173,8 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
     const { page } = workbench;
     await workbench.openFile("dc2/server.hcl");
     await goTo(7, 34);
-    await page.keyboard.press("Control+.");
+    await workbench.showFix("Join 10.1.0.10 over the WAN pool instead");
     const fixes = page.locator(".action-widget .monaco-list-row.action");
-    await fixes.filter({ hasText: "Join 10.1.0.10 over the WAN pool instead" }).waitFor();
     expect(await fixes.first().textContent()).toContain("Remove this address");
     await workbench.screenshot("lint-fixes-dark");
     await page.keyboard.press("Enter");

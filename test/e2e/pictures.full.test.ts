@@ -55,8 +55,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await page.locator(".codelens-decoration", { hasText: "could merge with east" }).waitFor();
     await page.locator(".tab", { hasText: "west.hcl" }).click();
     await page.locator(".view-line span span", { hasText: "127.71.1.10" }).first().click();
-    await page.keyboard.press("Control+.");
-    await page.locator(".action-widget .monaco-list-row", { hasText: "over the WAN pool" }).waitFor();
+    await workbench.showFix("over the WAN pool");
     // The rest of the window comes later than the editor.
     await workbench.row("not observed").first().waitFor();
     await page.locator('[id="status.problems"]', { hasText: "1" }).waitFor();

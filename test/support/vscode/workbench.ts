@@ -235,6 +235,18 @@ export class Workbench {
     }
   }
 
+  /**
+   * Opens the quick fixes at the cursor, and waits for the one with that text. While the editor still looks for fixes
+   * at the cursor's previous place, it says "No code actions available".
+   */
+  async showFix(text: string): Promise<void> {
+    await this.until(this.page.locator(".action-widget .monaco-list-row", { hasText: text }), async () => {
+      // In a menu that opened late, the same keys would apply its first fix.
+      await this.page.keyboard.press("Escape");
+      await this.page.keyboard.press("Control+.");
+    });
+  }
+
   get quickInput(): Locator {
     return this.page.locator(".quick-input-widget:visible");
   }
