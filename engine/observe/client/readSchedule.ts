@@ -23,7 +23,7 @@ class Asked {
   turnAt: Instant = -Infinity;
   /** When it was last read, in turn or not. */
   readAt: Instant = -Infinity;
-  pongAt: Instant = -Infinity;
+  answeredPingAt: Instant = -Infinity;
   hasAnswered = false;
   /** Failed turns in a row, and missed pings in a row. */
   failures = 0;
@@ -106,7 +106,7 @@ export class ReadSchedule {
   /** Several members may be down, so one that has answered a ping since the last read comes first. */
   private chooseExtra(free: readonly Asked[]): Asked | undefined {
     const healthy = free.filter((one) => one.isHealthy);
-    const justHeard = healthy.filter((one) => one.pongAt > this.lastReadAt);
+    const justHeard = healthy.filter((one) => one.answeredPingAt > this.lastReadAt);
     return least(justHeard.length > 0 ? justHeard : healthy, (one) => one.readAt);
   }
 
@@ -197,7 +197,7 @@ export class ReadSchedule {
     if (one === undefined) return;
     if (isAnswered) {
       this.lastResponder = one;
-      one.pongAt = now;
+      one.answeredPingAt = now;
     } else if (one.missedPings === 0 && one.isPresent) this.hint(now);
     one.missedPings = isAnswered ? 0 : one.missedPings + 1;
   }
