@@ -49,6 +49,7 @@ export type Ending =
   | "return"
   | "reconnection"
   | "replication"
+  | "promotion"
   | "otherLeader"
   | "quiet";
 

@@ -11,6 +11,7 @@ export type TurnKind =
   | "peerless" // it is in no Raft configuration
   | "bootstrapped" // the expected servers have met, or had met before
   | "replicating" //  the peer takes this leader's log
+  | "promoted" //     Autopilot has made the peer a voter
   | "removed" //      the peer is out of Raft
   | "joined" //       this agent has found its cluster
   | "met" //          a member joined
@@ -55,8 +56,7 @@ export function turnsOf(text: string, facts: readonly BareFact[]): Turn[] {
   const turns = facts.flatMap((fact) => OF_FACTS[fact.kind] ?? []).map((kind) => ({ kind, peer: "" }));
   for (const fact of facts) {
     if (fact.kind === "memberJoined") turns.push({ kind: "met", peer: fact.ip });
-    // Autopilot promotes only a server that has kept up with the leader.
-    if (fact.kind === "raftPeerPromoted") turns.push({ kind: "replicating", peer: ipOf(fact.address) });
+    if (fact.kind === "raftPeerPromoted") turns.push({ kind: "promoted", peer: ipOf(fact.address) });
   }
   for (const [kind, words] of OF_WORDS) {
     const peers = words.exec(text)?.slice(1);

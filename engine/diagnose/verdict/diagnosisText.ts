@@ -151,7 +151,7 @@ function pastTrouble({ warnings }: Diagnosis): Message {
   if (past?.end === undefined || past.count < REPEATED_MIN) return "";
   const { from, line, text } = past.first;
   const words = text.replace(/:? [\w-]+=.*/, "");
-  return msg`${from} had "${words}" ${past.count} times from line ${line} on. That ended when ${past.end}.`;
+  return msg`"${words}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
 }
 
 function details(diagnosis: Diagnosis): Block[] {

@@ -66,11 +66,14 @@ export class History {
     ];
   }
 
-  /** What ended the messages or failures with this key in these texts; undefined while they are open. */
+  /**
+   * What ended the messages or failures with this key; undefined while they are open in any of the texts.
+   * The ending is from the first text that has them, because that is the text that gets quoted.
+   */
   endOf(key: string, endings: readonly Ending[], texts = this.texts): Message | undefined {
     if (texts.some(({ messages }) => messages.count > 0 && messages.runs.length === 0)) return undefined;
     let end: Message | undefined;
-    for (const run of texts.flatMap(runsOf))
+    for (const run of [...texts].reverse().flatMap(runsOf))
       for (const [peer, moment] of run.latest.get(key) ?? []) {
         if (key === "raft-log-rejected" && isStranger(run, peer)) return undefined;
         const ending = endings.find((each) => this.hasEnded(each, { ...moment, run, peer }));
@@ -140,6 +143,8 @@ export class History {
         return nameOf(run) !== "" && !isDown && this.shows(seen, "refuted", nameOf(run));
       case "replication":
         return isReplicating() || wasRemoved(seen);
+      case "promotion":
+        return this.shows(seen, "promoted", peer);
       case "otherLeader":
         return !isDown && !this.shows(seen, "won") && this.hasEnded("election", seen);
       case "quiet":
@@ -213,6 +218,7 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   update: msg`that member ran again`,
   reconnection: msg`the agent reached its pool again`,
   replication: msg`the server caught up or was removed`,
+  promotion: msg`that server became a voter`,
   otherLeader: msg`another server took the lead`,
   quiet: msg`the log went on for 5 minutes without it`,
 };

@@ -77,7 +77,7 @@ export const RAFT = family("Raft", [
     example: "rejecting vote request since node is not in configuration: from=10.2.0.3:8300",
     weight: "act",
     call: "raft",
-    endedBy: ["election"],
+    endedBy: ["election", "promotion"],
     means: "Another server asks for a vote and doesn't get it: {why}.",
     todo: "Check that server. If it isn't in the configuration, it belongs to another cluster, or was removed and still runs. If it asks while there is a leader, it can't reach that leader. Check the RPC port between the two.",
     source: "raft raft.go, requestVote",

@@ -54,6 +54,15 @@ describe("a trouble stays open", () => {
     expect(outcomeOf(`${blocked}\n${time} [INFO]  agent: Synced node info`)).toBe("trouble");
   });
 
+  it("if Autopilot promotes a server that the leader has just failed to reach", () => {
+    const log = captured("nomad-promoted-again/prod-server-1.log");
+    const failure =
+      '    2026-12-31T00:20:48.000Z [ERROR] nomad.raft: failed to heartbeat to: peer=10.77.1.12:4647 backoff time=10ms error="dial tcp 10.77.1.12:4647: i/o timeout"';
+    const promotion = /^.*00:20:48.*Promoting server/m;
+    expect(outcomeOf(log)).toBe("well");
+    expect(outcomeOf(log.replace(promotion, (line) => `${failure}\n${line}`))).toBe("trouble");
+  });
+
   it("if the newest line comes first", () => {
     expect(outcomeOf(blocked.split("\n").slice(12).reverse().join("\n"))).toBe("trouble");
   });
@@ -113,6 +122,13 @@ describe("a quorum that was lost and recovered", () => {
     expect(text).toContain("That ended when");
     expect(text).not.toMatch(/cp -a|peers\.json/);
   });
+});
+
+it("tells how a trouble ended in the log that it names", () => {
+  const leader = captured("nomad-promoted-again/prod-server-1.log");
+  const formerLeader = captured("nomad-promoted-again/prod-server-2.log");
+  expect(diagnosisText(diagnosisOf(leader, formerLeader))).toMatch(/Earlier .*0\.log.*the server caught up/);
+  expect(diagnosisText(diagnosisOf(formerLeader, leader))).not.toMatch(/Earlier .*the server caught up/);
 });
 
 it("isn't certain of blocked UDP from logs, which don't show its end", () => {
