@@ -5,6 +5,7 @@
 import { t, type Message } from "../../base/message.ts";
 import type { Evidence, MemberList } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isPresent, isServer, type Member } from "../../diagnose/evidence/member.ts";
+import { leaderOf } from "../../diagnose/evidence/raft.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import type { ReportedList } from "../firewall/roster.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
@@ -229,19 +230,24 @@ function observeAgents(
     atMs: nowMs,
     lists,
     raft: parts.flatMap(({ evidence, reporter }) =>
-      evidence.raft
-        .filter(({ coverage }) => coverage.unread.length === 0)
-        .map(({ peers }) => ({
-          server: agentOf(reporter),
-          atMs: nowMs,
-          peers: raftMembers(runbookCase, peers),
-        })),
+      pastedPeers(evidence, runbookCase).map((peers) => ({ server: agentOf(reporter), atMs: nowMs, peers })),
     ),
     unknownMembers: [...new Set(unknownMembers)],
     returns: parts.flatMap(({ evidence }) =>
       evidence.returns.map(({ name, by }) => t`${name} came back by ${by}`),
     ),
   };
+}
+
+/** The peers of each complete configuration. To separate a shared Raft, it must also say who leads. */
+function pastedPeers({ raft }: Evidence, runbookCase: RunbookCase): RaftMember[][] {
+  return raft.flatMap((configuration) => {
+    if (configuration.coverage.unread.length > 0) return [];
+    const leader = leaderOf(configuration);
+    if (leader === undefined && runbookCase.kind === "raft") return [];
+    const peers = configuration.peers.map((peer) => ({ ...peer, leader: peer.address === leader }));
+    return [raftMembers(runbookCase, peers)];
+  });
 }
 
 /** When LAN and WAN pools have merged, a table has the servers under both names, so its pool type is unclear. */
