@@ -82,7 +82,8 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
         expect(saved).toContain(`of-${side}`);
       }
       if (id === "stalled") expect(existsSync(snapshotOf("a"))).toBe(false);
-      const leader = drive.journal.survivor === "a" ? "a1" : "b1";
+      // The other side may still take Raft over.
+      const survivor = (): string => (drive.journal.survivor === "a" ? "a1" : "b1");
       if (id === "stalled")
         expect(drive.ran.slice(1).join()).toMatch(/^survivor: guardRpc,survivor: resetServer \d+$/);
       for (const step of ["waitFailed", "leaveServers", "cutRpc", "recover"] as const) {
@@ -90,11 +91,11 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
         // At a person's pace, site A has a leader while the RPC port is still open.
         if (id === "stalled" && step === "cutRpc")
           await eventually("a leader of site A", () => raft.put("a1", "probe", "x"));
-        expect([step, await raft.put(leader, "step", step)]).toEqual([step, true]);
+        expect([step, await raft.put(survivor(), "step", step)]).toEqual([step, true]);
       }
       // The other side has no leader by now, or one of its own if its servers never took the merged peers.
       await raft.put(`${loser()}1`, "of-the-isolated", "x");
-      expect(await raft.get(leader, "of-the-isolated")).toBe("");
+      expect(await raft.get(survivor(), "of-the-isolated")).toBe("");
       for (const host of id === "stalled" ? site("b") : []) expect(await raft.get(host, lastKey)).toBe("");
     }, 300_000);
 
@@ -132,13 +133,15 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
 
     it(`is two Rafts, each with its own leader, peers and keys, and two WAN pools (${id})`, async () => {
       await drive.run(until);
-      const other = loser();
+      const { survivor = "", wasTakenOver = false } = drive.journal;
       // The others depend on which log each server has.
       expect(drive.ran.filter((each) => !/forceLeave|recoverPeers|guardRpc|resetServer/.test(each))).toEqual([
         "backup: saveSnapshots",
         "isolate: cut gossip",
+        ...(wasTakenOver ? ["isolate: cut gossip"] : []),
         "cutRpc: cut gossipAndRpc",
-        `restore: restoreSnapshot ${other}`,
+        `restore: restoreSnapshot ${loser()}`,
+        ...(wasTakenOver ? [`restore: restoreSnapshot ${survivor}`] : []),
         "rollingRestart: forgetWan",
         "lift: lift",
       ]);

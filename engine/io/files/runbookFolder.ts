@@ -251,6 +251,7 @@ const journal = v.object({
   presentSinceMs: v.optional(whole),
   liftedAtMs: v.optional(whole),
   survivor: v.optional(side),
+  wasTakenOver: v.optional(v.boolean()),
   raftIds: v.record(v.string(), v.string()),
   runningNames: v.optional(v.array(v.string())),
   isolation: v.optional(

@@ -229,7 +229,7 @@ function whatCounts(runbookCase: RunbookCase): string {
 function correctedKind(context: Context): "raft" | "pools" | undefined {
   const { journal } = context;
   const { case: runbookCase, verified, stepSinceMs } = journal;
-  if (verified.isolate !== undefined) return undefined;
+  if (verified.isolate !== undefined || journal.survivor !== undefined) return undefined;
   if (runbookCase.kind === "pools") return isMerged(context, 0) ? "raft" : undefined;
   if (runbookCase.kind !== "raft" || verified.survivor !== undefined) return undefined;
   const isApart = isShortCure(runbookCase)

@@ -179,6 +179,8 @@ export interface Journal {
   readonly liftedAtMs?: number | undefined;
   /** Kind `raft`: the side that keeps its Raft. */
   readonly survivor?: SideKey | undefined;
+  /** Kind `raft`: the other side took Raft over, so each side may have the other's entries. */
+  readonly wasTakenOver?: boolean | undefined;
   /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
   /** The short cure: the newest report of each server, for the open step. */

@@ -145,6 +145,6 @@ export function isMerged(context: Context, sinceMs: number): boolean {
   return raftState(context, sinceMs) === "merged";
 }
 
-function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {
+export function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {
   return id !== undefined && journal.case.members[id]?.side === side;
 }

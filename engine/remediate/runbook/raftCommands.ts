@@ -171,7 +171,9 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
       t`If you have a backup of ${own} from before the merge, give that to \`restore\` instead of ${file}. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
       t`${file} was saved after the merge, so it may hold data that ${other} wrote, secrets included. Check the data afterwards, and delete what isn't of ${own}.`,
       saveLateNote(journal, on),
-      t`${other} keeps everything that either side wrote while they were merged, and may hold older data of ${own} too. Check its data as well.`,
+      journal.wasTakenOver === true
+        ? t`${other} needs a restore too, with its own file.`
+        : t`${other} keeps everything that either side wrote while they were merged, and may hold older data of ${own} too. Check its data as well.`,
     ],
   };
 }

@@ -15,7 +15,7 @@ import { lastChangeMs, addToLog, withOffer, type Journal, type Statement, type S
 import type { IsolationRow, Observation } from "./observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
-import { actionKey, type Action, type Check, type Context, type Step } from "./step.ts";
+import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "./step.ts";
 import { waitText } from "./windows.ts";
 
 export interface StepProgress {
@@ -48,9 +48,9 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
   const problem = relapse({ journal: next, seen, nowMs });
   if (problem !== undefined) {
     const alarm = textOf(problem.reason);
-    if (problem.backTo !== undefined) return reopenStep(next, problem.backTo, alarm, nowMs);
-    if (!isProblemSeenAgain({ journal: next, seen, nowMs }))
+    if (!isProven(problem, { journal: next, seen, nowMs }))
       return { ...next, doubt: { sinceMs: next.doubt?.sinceMs ?? nowMs, reason: alarm } };
+    if (problem.backTo !== undefined) return reopenStep(next, problem.backTo, alarm, nowMs);
     return next.alarm === alarm ? next : addToLog({ ...next, alarm, doubt: undefined }, nowMs, alarm);
   }
   if (next.doubt !== undefined) next = { ...next, doubt: undefined };
@@ -70,6 +70,10 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
 
 /** An election, or a member that refutes its failure, takes less than this. */
 const SECOND_READING_MS = 10_000;
+
+function isProven({ backTo, mayPass = false }: Relapse, context: Context): boolean {
+  return (backTo !== undefined && !mayPass) || isProblemSeenAgain(context);
+}
 
 /** Whether the problem is also in readings that were taken well after the first one that showed it. */
 function isProblemSeenAgain({ journal, seen, nowMs }: Context): boolean {
@@ -170,7 +174,7 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
   const current = currentStep(journal);
   const context: Context = { journal, seen, nowMs };
   const problem = relapse(context);
-  const isCertain = problem !== undefined && (problem.backTo !== undefined || isProblemSeenAgain(context));
+  const isCertain = problem !== undefined && isProven(problem, context);
   const alarm = isCertain ? textOf(problem.reason) : journal.alarm;
   const doubt = alarm === "" ? (problem?.reason ?? journal.doubt?.reason) : undefined;
   const progress = steps.map((step): StepProgress => {

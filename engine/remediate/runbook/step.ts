@@ -100,6 +100,8 @@ export interface Relapse {
    */
   readonly backTo: StepId | undefined;
   readonly reason: Message;
+  /** An election can look the same, so `backTo` waits for a second reading. */
+  readonly mayPass?: boolean;
   /** Actions that fix the problem, besides undoing the rules. */
   readonly mend?: readonly Action[];
 }

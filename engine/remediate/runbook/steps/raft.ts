@@ -11,7 +11,7 @@ import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
 import { takesPart } from "../../../view/memberStates.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
 import { otherSideSightings } from "../checks.ts";
-import { hasStatement, type Journal } from "../journal.ts";
+import { hasStatement, offeredAt, type Journal } from "../journal.ts";
 import {
   agreedLeader,
   otherSidePeers,
@@ -37,7 +37,7 @@ import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";
 import { evidence, freeze, freshOf, lanes } from "./prepare.ts";
 import { hasRuleScripts, readRaftText } from "./productText.ts";
-import { survivor } from "./survivor.ts";
+import { leadChangedSides, survivor } from "./survivor.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leave.ts";
 
@@ -201,20 +201,27 @@ const restore = (runbookCase: RunbookCase): Step => ({
   id: "restore",
   title: msg`Restore its data`,
   why: msg`Its servers accepted Raft entries of the other side. The two logs were spliced without an error, so its data may be incomplete, or differ from server to server.`,
-  instruction: msg`Restore the recovered side from a backup from before the merge. If you have none, use the snapshot that this runbook saved.`,
+  instruction: ({ wasTakenOver }) =>
+    wasTakenOver === true
+      ? msg`Restore each side from its backup from before the merge, because each has followed the other's leader. If you have none, use the snapshots that this runbook saved.`
+      : msg`Restore the recovered side from a backup from before the merge. If you have none, use the snapshot that this runbook saved.`,
   outage: (journal) =>
-    msg`${recoveredName(journal)} loses everything that it wrote after the file was saved, and its sessions and locks may end.`,
+    msg`${journal.wasTakenOver === true ? msg`Each side` : recoveredName(journal)} loses everything that it wrote after the file was saved, and its sessions and locks may end.`,
   doneWhen: msg`the servers of each side print one checksum, and have that side's own data. They may also have data that the other side wrote, unless they were restored from a backup.`,
   otherwise: msg`If its own data is missing, the file was saved too late or on the wrong server. Restore an older backup.`,
   goBack: msg`The commands first save what they replace. To get that back, run \`${undoRestoreCommand(runbookCase)}\` on the same server.`,
-  actions: ({ journal: { survivor: side } }) =>
-    side === undefined ? [] : [{ kind: "restoreSnapshot", on: otherSide(side) }],
+  actions: ({ journal }) => sidesToRestore(journal).map((on) => ({ kind: "restoreSnapshot", on })),
   check: ({ journal }) =>
     confirmationCheck(
       hasStatement(journal, "restore"),
       msg`Confirm that each side has its own data, with one checksum on all its servers.`,
     ),
 });
+
+function sidesToRestore({ survivor: side, wasTakenOver }: Journal): SideKey[] {
+  if (side === undefined) return [];
+  return wasTakenOver === true ? [otherSide(side), side] : [otherSide(side)];
+}
 
 const leaveOther: Step = leaveStep({
   id: "leaveOther",
@@ -268,20 +275,25 @@ function freshSince({ journal, nowMs }: Context): number {
 }
 
 /**
- * Problems on the side that keeps its Raft: it lost the quorum, or servers of the other side are its peers
+ * Problems on the side that keeps its Raft: it lost the lead or the quorum, or servers of the other side are its peers
  * again.
  */
 function raftRelapse(context: Context): Relapse | undefined {
   const { survivor: side, verified } = context.journal;
-  if (side === undefined) return undefined;
-  const sinceMs = Math.max(verified.survivor ?? 0, context.nowMs - freshOf(context));
+  if (side === undefined || verified.survivor === undefined) return undefined;
+  const sinceMs = Math.max(verified.survivor, context.nowMs - freshOf(context));
+  const isRpcOpen = offeredAt(context.journal, actionKey(BLOCK_GOSSIP_AND_RPC)) === undefined;
+  const changed = isRpcOpen ? leadChangedSides(context, side, sinceMs) : undefined;
+  if (changed !== undefined) return changed;
   const read = raftSince(context, sinceMs);
   const ownReadings = serversOf(context, side).flatMap(({ id }) => read.get(id) ?? []);
   const hasLeader = ownReadings.some(({ peers }) => peers.some(({ leader }) => leader));
   if (ownReadings.length > 0 && !hasLeader)
     return {
       backTo: undefined,
-      reason: msg`There is no leader on the side that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
+      reason: isRpcOpen
+        ? msg`There is no leader on the side that keeps Raft. Start any server that is down, and read Raft on every server of both sides. Change nothing else until then.`
+        : msg`There is no leader on the side that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
     };
   if (verified.leaveServers === undefined) return undefined;
   const isMergedAgain = [...raftSince(context, verified.leaveServers)].some(

@@ -1,15 +1,16 @@
 /**
  * The step that finds the side that keeps a merged Raft. If the other side's log is the longer one and has
- * stalled, the step also protects the leader's side from it.
+ * stalled, the step also protects the leader's side from it. Until the RPC port is blocked, the lead can change sides.
  */
 import { msg } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
+import { copyFirst } from "../../../diagnose/verdict/steps.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";
-import { agreedLeader, isLeaderless, raftSince, serversOf, stalledServers } from "../raftChecks.ts";
-import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
+import { agreedLeader, isLeaderless, isOn, raftSince, serversOf, stalledServers } from "../raftChecks.ts";
+import { confirmationCheck, type Check, type Context, type Relapse, type Step } from "../step.ts";
 import { readRaftText } from "./productText.ts";
 
 const QUORUM_LOST: Check = {
@@ -55,9 +56,32 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
   },
   record: (context) => {
     const found = leadingSide(context);
-    return found === undefined ? {} : { survivor: found.side };
+    if (found === undefined) return {};
+    const wasTakenOver = context.journal.survivor === otherSide(found.side);
+    return { survivor: found.side, ...(wasTakenOver && { wasTakenOver }) };
   },
 });
+
+/** The problem that the only leader is on the other side, although `side` was to keep Raft. */
+export function leadChangedSides(context: Context, side: SideKey, sinceMs: number): Relapse | undefined {
+  const leader = agreedLeader(context, sinceMs);
+  if (leader?.side !== otherSide(side) || !areAllServersRead(context, sinceMs)) return undefined;
+  const { names, poolKind } = context.journal.case;
+  const own = names[side];
+  const other = names[leader.side];
+  const peers = raftSince(context, sinceMs).get(leader.id)?.peers ?? [];
+  const canLeadAgain = peers.some(({ id, voter }) => voter && isOn(context, id, side));
+  if (canLeadAgain)
+    return {
+      backTo: undefined,
+      reason: msg`${memberNames([leader])} of ${other} leads now, but ${own} is to keep Raft. Check that the snapshot of ${other} is on disk. Then restart that server, to start an election.`,
+    };
+  return {
+    backTo: "survivor",
+    mayPass: true,
+    reason: msg`${other} has taken Raft over, and ${own} has no vote in it. Both sides will need a restore. ${copyFirst(poolKind)}`,
+  };
+}
 
 interface LeadingSide {
   readonly side: SideKey;
@@ -69,7 +93,10 @@ interface LeadingSide {
 
 function leadingSide(context: Context): LeadingSide | undefined {
   const { journal } = context;
-  const leader = agreedLeader(context, journal.stepSinceMs);
+  // If this step is open again and both sides have a leader, the side that was chosen before keeps Raft.
+  const leader =
+    agreedLeader(context, journal.stepSinceMs) ??
+    agreedLeader(context, journal.stepSinceMs, journal.survivor);
   if (leader === undefined || leader.side === "apart" || !areAllServersRead(context)) return undefined;
   const stalledOn = (side: SideKey): CaseMember[] =>
     stalledServers(context, leader, side, journal.stepSinceMs);
@@ -85,7 +112,7 @@ function awaitsGuard(journal: Journal): boolean {
   return (offeredAt(journal, "guardRpc") ?? -1) >= journal.stepSinceMs && !hasStatement(journal, "survivor");
 }
 
-function areAllServersRead(context: Context): boolean {
-  const read = raftSince(context, context.journal.stepSinceMs);
+function areAllServersRead(context: Context, sinceMs = context.journal.stepSinceMs): boolean {
+  const read = raftSince(context, sinceMs);
   return serversOf(context).every(({ id }) => read.has(id));
 }

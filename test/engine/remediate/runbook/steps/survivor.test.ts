@@ -1,11 +1,17 @@
 /** Two sides of three servers, of which b1 leads. test/netns/consulRaftRunbook has real ones. */
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { clusterSides } from "../../../../../engine/diagnose/census/sides.ts";
 import { openCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../../../../engine/remediate/runbook/commands.ts";
-import { openJournal, withOffer } from "../../../../../engine/remediate/runbook/journal.ts";
+import { openJournal, withOffer, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../../../../engine/remediate/runbook/observation.ts";
-import { recordStatement, usefulStatements } from "../../../../../engine/remediate/runbook/runbook.ts";
+import {
+  currentStep,
+  observe,
+  recordStatement,
+  runbookStatus,
+  usefulStatements,
+} from "../../../../../engine/remediate/runbook/runbook.ts";
 import type { Context } from "../../../../../engine/remediate/runbook/step.ts";
 import { survivor } from "../../../../../engine/remediate/runbook/steps/survivor.ts";
 import { worded } from "../../../../support/worded.ts";
@@ -93,4 +99,56 @@ it("resets no server while another doesn't answer", () => {
   const context = having({ ...STALLED, b3: OLD }, confirmed);
   const raft = context.seen.raft.filter(({ server }) => server !== 4);
   expect(step.actions?.({ ...context, seen: { ...context.seen, raft } })).toEqual([]);
+});
+
+describe("if side A was to keep Raft", () => {
+  const verified = { backup: NOW, freeze: NOW, evidence: NOW, lanes: NOW, survivor: NOW, isolate: NOW };
+  const isolated: Journal = { ...journal, verified, survivor: "a" };
+  const ONLY_B = { b1: "B1 B2 B3", b2: "B1 B2 B3", b3: "B1 B2 B3" };
+  const TAKEN_OVER = having({ ...ONLY_B, a1: "A1 A2 A3", a2: "A1 A2 A3", a3: "A1 A2 A3" }).seen.raft;
+  const TWO_LEADERS = TAKEN_OVER.map((reading) => ({
+    ...reading,
+    peers: reading.peers.map((peer) => ({ ...peer, leader: peer.raftId.endsWith("1") })),
+  }));
+
+  /** The journal after these readings, which are 15 s apart. */
+  function after(start: Journal, ...readings: Context["seen"]["raft"][]): Journal {
+    return readings.reduce((now, raft, index) => {
+      const atMs = NOW + (index + 1) * 15_000;
+      return observe(now, { ...NOTHING_SEEN, raft: raft.map((each) => ({ ...each, atMs })) }, atMs);
+    }, start);
+  }
+
+  function restoresOf(now: Journal): unknown {
+    const { steps } = runbookStatus(now, NOTHING_SEEN, NOW);
+    return steps.find((each) => each.step.id === "restore")?.step.actions?.(having({}, now));
+  }
+
+  it("asks for an election while side A still votes", () => {
+    const { raft } = having({}).seen;
+    expect(after(isolated, raft, raft).alarm).toMatch(/^b1 of b leads now.*restart that server/);
+  });
+
+  it("goes on with side B once that has taken over, and restores both", () => {
+    const now = after(isolated, TAKEN_OVER, TAKEN_OVER, TAKEN_OVER);
+    expect([now.survivor, currentStep(now)?.id]).toEqual(["b", "isolate"]);
+    expect(restoresOf(now)).toMatchObject([{ on: "a" }, { on: "b" }]);
+  });
+
+  it("takes no election for a takeover", () => {
+    expect(after(isolated, TAKEN_OVER, TWO_LEADERS)).toMatchObject({ verified, doubt: undefined });
+    const afterSlowElection = after(isolated, TAKEN_OVER, TAKEN_OVER, TWO_LEADERS);
+    expect(currentStep(afterSlowElection)?.id).toBe("isolate");
+    expect(restoresOf(afterSlowElection)).toMatchObject([{ on: "b" }]);
+  });
+
+  it("changes no side while a server doesn't answer", () => {
+    const now = after(isolated, TAKEN_OVER.slice(1), TAKEN_OVER.slice(1));
+    expect(now.alarm).toContain("Start any server that is down");
+  });
+
+  it("says to open the RPC port once that may be blocked", () => {
+    const now = after(withOffer(isolated, "cut gossipAndRpc", NOW), TAKEN_OVER, TAKEN_OVER);
+    expect(now.alarm).toContain("Open the RPC port again");
+  });
 });
