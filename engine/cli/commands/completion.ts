@@ -21,7 +21,7 @@ export function addCommand(program: Command): void {
 }
 
 function printCompletion(program: Command, shell: string): number {
-  const write = SHELLS[shell];
+  const write = SHELLS.get(shell);
   if (write === undefined)
     return exitWith(2, `there is no completion for ${shell}; choose bash, zsh or fish`);
   process.stdout.write(verbatim(write(completions(program))));
@@ -39,11 +39,11 @@ export function completions(command: Command, above = ""): Completion[] {
   ];
 }
 
-const SHELLS: Readonly<Record<string, ((all: readonly Completion[]) => string) | undefined>> = {
-  bash,
-  zsh: (all) => `#compdef lanekeeper\nautoload -U +X bashcompinit && bashcompinit\n${bash(all)}`,
-  fish,
-};
+const SHELLS = new Map(Object.entries({ bash, zsh, fish }));
+
+function zsh(all: readonly Completion[]): string {
+  return `#compdef lanekeeper\nautoload -U +X bashcompinit && bashcompinit\n${bash(all)}`;
+}
 
 /** Finds the command by the beginning of the line. Where no word fits, the shell offers files. zsh runs it too. */
 function bash(all: readonly Completion[]): string {

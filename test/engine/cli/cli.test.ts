@@ -32,7 +32,8 @@ it("prints its version, and completes the words of each command", async () => {
   expect(ask("unm")).toBe("unmix");
   expect(ask("unmix", "pl")).toBe("plan");
   expect(ask("lint", ".", "--forma")).toBe("--format");
-  expect(await run("completion", "csh")).toMatchObject({ status: 2, stdout: "" });
+  for (const shell of ["csh", "toString"])
+    expect(await run("completion", shell)).toMatchObject({ status: 2, stdout: "" });
 });
 
 it("ends with 2 at wrong words, and says in one line what is wrong with which", async () => {
