@@ -64,6 +64,7 @@ export function tagsOf({ agent }: Member): string[] {
 
 export function networkOf(ip: string, [ipv4, ipv6]: (typeof PREFIXES)[number]): string {
   if (ip.includes(":")) return `${networkBase(ip, ipv6)}/${ipv6}`;
+  // Finds the dot after the prefix without splitting, because this runs for every member.
   let end = 0;
   for (let bits = 0; bits < ipv4; bits += 8) end = ip.indexOf(".", end + 1);
   return end < 0 ? "" : `${ip.slice(0, end)}${".0".repeat(4 - ipv4 / 8)}/${ipv4}`;
@@ -104,7 +105,10 @@ function byName(members: readonly Member[]): GroupKey[] {
   const common = stems[0]?.filter((word) => stems.every((stem) => stem.includes(word))) ?? [];
   const own = new Map(members.map((one, at) => [one, stems[at]?.filter((word) => !common.includes(word))]));
   // Members without a word of their own are a group too: `consul-1` beside `staging-consul-1`.
-  const words = (start: number, end?: number) => (member: Member) =>
-    `-${String(own.get(member)?.slice(start, end))}`;
-  return [words(0, 1), words(-1), words(0)].map((keyOf) => ({ trait: "name", keyOf }));
+  // The dash keeps their key from being empty.
+  const keyBy = (pick: (words: string[]) => string | undefined): GroupKey => ({
+    trait: "name",
+    keyOf: (member) => `-${pick(own.get(member) ?? []) ?? ""}`,
+  });
+  return [keyBy((words) => words[0]), keyBy((words) => words.at(-1)), keyBy((words) => words.join())];
 }

@@ -33,28 +33,39 @@ const OF_TLS: readonly FailureError[] = ["expired", "wrongName", "untrusted", "n
 
 /** Undefined if the line's error has nothing to do with a pool, like that of a health check. */
 function attemptIn(line: string, error: FailureError, { logger, level, text }: LogLine): Attempt | undefined {
-  const [purpose] = [line, `${logger} ${text}`].flatMap(
-    (words) => PURPOSES.find(([, pattern]) => pattern.test(words))?.[0] ?? [],
-  );
+  const purpose = purposeIn(line) ?? purposeIn(`${logger} ${text}`);
   const attempt = { error, from: "", to: "", port: 0, purpose };
   if (error === "tooFewInstances" || error === "emptyRing") return { ...attempt, ringPage: ringPageIn(text) };
   const isTls = OF_TLS.includes(error);
   if (!isTls && error !== "noName" && !OF_CONNECTION.includes(error)) return attempt;
-  const [, from = "", fromPort, ...dialed] = SOCKET.exec(line) ?? [];
-  const [to = "", port = "0"] = dialed.length > 0 ? dialed : (TARGET.exec(line)?.slice(1) ?? []);
+  const { from, fromPort, to, port } = endpointsIn(line);
   const name = LOOKUP.exec(line)?.[1] ?? "";
-  if (name !== "" || error === "noName" || Number(port) === DNS_PORT)
-    return purpose && { ...attempt, error: error === "noName" ? error : "noResolver", to: name };
+  if (name !== "" || error === "noName" || port === DNS_PORT) {
+    if (purpose === undefined) return undefined;
+    return { ...attempt, error: error === "noName" ? error : "noResolver", to: name };
+  }
   const peer = to || (isTls ? SENDER.exec(line)?.[1] : "") || "";
-  const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port: Number(port) };
+  const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port };
   const role = roleOf(found);
   if (role === undefined) return undefined;
   if (isTls) return found;
-  const isIncoming = roleOfPort(Number(fromPort)) !== undefined && roleOfPort(found.port) === undefined;
+  const isIncoming = roleOfPort(fromPort) !== undefined && roleOfPort(port) === undefined;
   // Nomad keeps looking for a Consul that many hosts don't have.
   const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
   if (to === "" || isIncoming || isOptional) return undefined;
   return error === "noAnswer" && /\bread tcp\b/.test(line) ? { ...found, wasConnected: true } : found;
+}
+
+function purposeIn(text: string): Attempt["purpose"] {
+  return PURPOSES.find(([, pattern]) => pattern.test(text))?.[0];
+}
+
+/** The two ends of the failed call. A host that the line doesn't name is "", and such a port is 0. */
+function endpointsIn(line: string): { from: string; fromPort: number; to: string; port: number } {
+  const socket = SOCKET.exec(line);
+  const [from = "", fromPort = "0"] = socket?.slice(1, 3) ?? [];
+  const [to = "", port = "0"] = socket?.slice(3) ?? TARGET.exec(line)?.slice(1) ?? [];
+  return { from, fromPort: Number(fromPort), to, port: Number(port) };
 }
 
 function unbracketed(host: string): string {
@@ -92,7 +103,7 @@ export class FailureCounter {
     const ofEntry = match?.of.fails?.(match.names);
     if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return;
     const { text, more } = splitMessage(message.text);
-    const count = (attempt: Attempt, line: string, words: RegExp): void => {
+    const record = (attempt: Attempt, line: string, words: RegExp): void => {
       const key = JSON.stringify(attempt);
       const known = this.failures.get(key);
       if (known !== undefined) {
@@ -107,12 +118,12 @@ export class FailureCounter {
       if (this.failures.has(key)) this.runs.note(key, attempt.to, place);
     };
     if (ofEntry !== undefined)
-      count({ from: "", to: "", port: 0, purpose: undefined, ...ofEntry }, text, /$/);
+      record({ from: "", to: "", port: 0, purpose: undefined, ...ofEntry }, text, /$/);
     // The error of a join has one line for each address.
     for (const line of [text, ...more].flatMap((each) => each.split("\\n"))) {
       const cause = failing.find(({ words }) => words.test(line));
       const attempt = cause && attemptIn(line, cause.error, message);
-      if (cause !== undefined && attempt !== undefined) count(attempt, line, cause.words);
+      if (cause !== undefined && attempt !== undefined) record(attempt, line, cause.words);
     }
   }
 

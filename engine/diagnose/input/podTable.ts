@@ -16,6 +16,7 @@ const ROW = new RegExp(
   String.raw`^\s*${POD}\s+${STATE}\s+${RESTARTS_AND_AGE}(?:(?:\s+${LABELS})?\s*$|\s+${WIDE_COLUMNS})`,
 );
 const LINE_CHARS_MAX = 4_000;
+/** `Unknown` also ends ContainerStatusUnknown. */
 const FINISHED = /^(?:Completed|Succeeded|Failed|Error|Evicted|OOMKilled|Shutdown|Terminated|OutOf)|Unknown$/;
 const STUCK = /^Pending$|BackOff$|^ErrImage|^CreateContainer/;
 /** Words in the names of the charts' pods that don't gossip. */
@@ -33,9 +34,13 @@ export function readPodTable(lines: readonly string[], at: number): Block | unde
     return line.includes("/") ? ROW.exec(line)?.groups : undefined;
   };
   const pods: Pod[] = [];
-  const start = HEADER.test(first) || columns !== undefined ? at + 1 : at;
-  for (let row = rowAt(start); row !== undefined; row = rowAt(start + pods.length)) pods.push(toPod(row));
-  return pods.length === 0 ? undefined : { kind: "pods", pods, next: start + pods.length };
+  const hasHeader = HEADER.test(first) || columns !== undefined;
+  let next = hasHeader ? at + 1 : at;
+  for (let row = rowAt(next); row !== undefined; row = rowAt(next)) {
+    pods.push(toPod(row));
+    next += 1;
+  }
+  return pods.length === 0 ? undefined : { kind: "pods", pods, next };
 }
 
 /** The user names these columns. Only the phases in the rows show that it isn't a table of members. */

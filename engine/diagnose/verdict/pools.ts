@@ -107,6 +107,7 @@ export function unlistedFailures(all: Pools): MemberCount | undefined {
   return all.evidence.counts.find(({ poolType, failed = 0 }) => poolType === "lan" && failed > 0);
 }
 
+/** Whether the program keeps pools apart by a cluster label: Loki, Mimir, Tempo, and also Alertmanager. */
 export function isRing({ program }: Pick<Pool, "program">): boolean {
   return PRODUCTS[program].settings.label !== undefined;
 }
@@ -208,16 +209,18 @@ export function mayHide({ product, members }: Pick<Pool, "product" | "members">)
 
 /** A WAN pool has no clients, and a LAN pool never has only WAN names. Otherwise the command decides. */
 function poolTypeOf({ poolType }: MemberList, present: readonly Member[]): PoolType {
-  const wanSelves = present.filter(isWanSelf).length;
-  const others = present.filter(({ agent }) => agent.product === "consul").length - wanSelves;
-  if (present.some(({ agent }) => agent.product === "nomad") && others + wanSelves === 0) return "wan";
-  if (wanSelves > 0 && others === 0) return "wan";
+  const wanNameCount = present.filter(isWanSelf).length;
+  const consulCount = present.filter(({ agent }) => agent.product === "consul").length;
+  const lanNameCount = consulCount - wanNameCount;
+  if (consulCount === 0 && present.some(({ agent }) => agent.product === "nomad")) return "wan";
+  if (wanNameCount > 0 && lanNameCount === 0) return "wan";
   // Consul before 0.5.1 lists no datacenters, so its WAN names can't be recognized.
   const hasDatacenters = present.some(({ agent }) => agent.datacenter !== "");
-  if (wanSelves === 0) return poolType === "wan" && (others === 0 || !hasDatacenters) ? "wan" : "lan";
+  if (wanNameCount === 0)
+    return poolType === "wan" && (lanNameCount === 0 || !hasDatacenters) ? "wan" : "lan";
   if (poolType !== undefined) return poolType;
   const hasClient = present.some(isClient);
-  return !hasClient && wanSelves >= others ? "wan" : "lan";
+  return !hasClient && wanNameCount >= lanNameCount ? "wan" : "lan";
 }
 
 function productOf(members: readonly Member[]): Product {
@@ -248,14 +251,17 @@ export function grouped<Item>(
 
 /**
  * The datacenter that owns the pool: the one that it began with, else that of the agent whose list this is,
- * else that of most members.
+ * else that of most members. Members of a Serf cluster don't outvote Consul's.
  */
 export function ownDatacenter(pool: Pool, groups: ReadonlyMap<string, readonly Member[]>): string {
   if (groups.has(pool.beganAs)) return pool.beganAs;
   const reporter = pool.members.find(({ name }) => name === pool.reporter)?.agent.datacenter ?? "";
   if (groups.has(reporter)) return reporter;
-  const consul = hasSerfCluster(pool) && pool.members.find(({ agent }) => agent.product === "consul");
-  return consul ? consul.agent.datacenter : (largestFirst(groups)[0]?.[0] ?? "");
+  if (hasSerfCluster(pool)) {
+    const consul = pool.members.find(({ agent }) => agent.product === "consul");
+    if (consul !== undefined) return consul.agent.datacenter;
+  }
+  return largestFirst(groups)[0]?.[0] ?? "";
 }
 
 /** Groups of one size are sorted by name. */

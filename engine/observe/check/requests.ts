@@ -124,7 +124,9 @@ export class Requests {
   }
 
   private sendNext(now: Instant, out: Outbox<unknown>): void {
-    const [[address, queue] = ["", []]] = this.waiting;
+    const [next] = this.waiting;
+    if (next === undefined) return;
+    const [address, queue] = next;
     const [request, ...rest] = queue;
     if (request === undefined || now < this.nextSendAt || !this.paces.take(address, now)) return;
     this.waiting.delete(address);

@@ -27,7 +27,7 @@ const NOTHING = { kind: "pushPull", join: false, nodes: [], userState: EMPTY_BYT
 export class PushPulls implements Sleeper {
   private next: Instant = NEVER;
   /** True until the first interval begins, which happens at `next`. */
-  private isBefore = true;
+  private isInInitialDelay = true;
 
   constructor(
     private readonly name: string,
@@ -41,7 +41,7 @@ export class PushPulls implements Sleeper {
 
   /** While sending is blocked, a push/pull that is due waits. */
   get deadline(): Instant {
-    return !this.isBefore && this.uplink.isBlocked ? NEVER : this.next;
+    return !this.isInInitialDelay && this.uplink.isBlocked ? NEVER : this.next;
   }
 
   /**
@@ -55,9 +55,9 @@ export class PushPulls implements Sleeper {
   }
 
   due(now: Instant, out: Out): void {
-    if (this.isBefore) {
-      this.isBefore = false;
-      return this.rest(now);
+    if (this.isInInitialDelay) {
+      this.isInInitialDelay = false;
+      return this.scheduleNext(now);
     }
     this.next = NEVER;
     const { table } = this;
@@ -66,26 +66,26 @@ export class PushPulls implements Sleeper {
       this.random,
       (member) => table.isAlive(member) && table.name(member) !== this.name,
     );
-    if (id === undefined) return this.rest(now);
+    if (id === undefined) return this.scheduleNext(now);
     const { address } = table.identity(id);
-    this.with(now, address, false, out, (later) => this.rest(later));
+    this.exchangeWith(now, address, false, out, (later) => this.scheduleNext(later));
   }
 
   /** Exchanges states with each address in turn and reports how many succeeded. */
-  join(now: Instant, join: number, addresses: readonly Address[], looksFirst: boolean, out: Out): void {
+  join(now: Instant, joinId: number, addresses: readonly Address[], looksFirst: boolean, out: Out): void {
     const left = [...addresses];
     const failures: ExchangeFailure[] = [];
     let reached = 0;
     const next = (at: Instant, to: Out): void => {
       const peer = left.shift();
-      if (peer === undefined) return to.event({ kind: "joinFinished", join, reached, failures });
+      if (peer === undefined) return to.event({ kind: "joinFinished", join: joinId, reached, failures });
       const done: Done = (later, reason, into) => {
         if (reason === undefined) reached += 1;
         else failures.push({ peer, reason });
         next(later, into);
       };
       if (looksFirst) this.look(at, peer, to, done);
-      else this.with(at, peer, true, to, done);
+      else this.exchangeWith(at, peer, true, to, done);
     };
     next(now, out);
   }
@@ -94,12 +94,12 @@ export class PushPulls implements Sleeper {
   private look(now: Instant, peer: Address, out: Out, done: Done): void {
     this.ask(now, peer, undefined, out, (at, answer, to) => {
       const refusal = answer.ok ? this.exchange.refusalOf(true, answer.value.nodes) : answer.error;
-      if (refusal === undefined) this.with(at, peer, true, to, done);
+      if (refusal === undefined) this.exchangeWith(at, peer, true, to, done);
       else done(at, refusal, to);
     });
   }
 
-  private with(now: Instant, peer: Address, join: boolean, out: Out, done: Done): void {
+  private exchangeWith(now: Instant, peer: Address, join: boolean, out: Out, done: Done): void {
     this.ask(now, peer, { join }, out, (at, answer, to) => {
       // The other side repeats our join flag, but we rely on our own.
       const reason = answer.ok ? this.exchange.merge(at, { ...answer.value, join }, to) : answer.error;
@@ -136,7 +136,7 @@ export class PushPulls implements Sleeper {
     this.streams.dial(now, peer, this.config.tcpTimeoutMs, conversation, out);
   }
 
-  private rest(from: Instant): void {
+  private scheduleNext(from: Instant): void {
     this.next = from + pushPullScaleMs(this.config.pushPullIntervalMs, this.table.size);
   }
 }

@@ -103,7 +103,7 @@ function decodeUser(bytes: Uint8Array): Result<User, WireError> {
 const STREAM_VALUE_BYTES_MAX = 65_536;
 /** Longest compressed content that we wait for. */
 const STREAM_COMPRESSED_BYTES_MAX = 20 * 1_048_576;
-/** The first byte of such a map in msgpack. */
+/** In msgpack, the first byte of a compress struct. */
 const MAP_OF_TWO_FIELDS = 0x82;
 
 /** Whether the message is complete, and if so its length in bytes. */
@@ -172,13 +172,16 @@ export class StreamExtent {
  */
 function announcedBuffer(reader: MsgpackReader, bytes: Uint8Array): number {
   const start = reader.position;
-  const isUsual = bytes[start] === MAP_OF_TWO_FIELDS && matches(bytes, start + 1, COMPRESS.encodedKeys[0]);
-  const bufferKeyAt = start + 1 + (COMPRESS.encodedKeys[0]?.length ?? 0) + 1;
-  if (!isUsual || !matches(bytes, bufferKeyAt, COMPRESS.encodedKeys[1])) {
+  const [algorithmKey, bufferKey] = COMPRESS.encodedKeys;
+  const algorithmKeyAt = start + 1;
+  const algorithmAt = algorithmKeyAt + (algorithmKey?.length ?? 0);
+  const bufferKeyAt = algorithmAt + 1;
+  const isUsual = bytes[start] === MAP_OF_TWO_FIELDS && matches(bytes, algorithmKeyAt, algorithmKey);
+  if (!isUsual || !matches(bytes, bufferKeyAt, bufferKey)) {
     reader.skip();
     return 0;
   }
-  reader.position = bufferKeyAt + (COMPRESS.encodedKeys[1]?.length ?? 0);
+  reader.position = bufferKeyAt + (bufferKey?.length ?? 0);
   const length = reader.announcedRawLength();
   if (length > STREAM_COMPRESSED_BYTES_MAX) {
     reader.fail("tooLarge", reader.position, `${length} compressed bytes are announced`);

@@ -69,11 +69,11 @@ function gossipSettings(agent: Agent, poolType: PoolType): Partial<SwimConfig> {
 
 /** Consul has a block for each pool; systems built on memberlist have the settings beside their join list. */
 function gossipKeys({ product, settings }: Agent, poolType: PoolType): string[] {
+  if (product !== "consul" && product !== "memberlist") return [];
   const prefix = product === "consul" ? `gossip_${poolType}.` : "";
-  const isRead = product === "consul" || product === "memberlist";
   return [...DURATIONS.keys(), ...COUNTS.keys()]
     .map((name) => prefix + name)
-    .filter((key) => isRead && settings.has(key));
+    .filter((key) => settings.has(key));
 }
 
 /** What the agent's files say about the speed of gossip, as written: `profile`, `gossip_lan.gossip_interval`. */
@@ -83,20 +83,20 @@ export function writtenGossipSettings(agent: Agent): string[] {
 }
 
 const NONCE_BYTES = 12;
-const MARK_BYTES = 16;
+const TAG_BYTES = 16;
 
 /** A stand-in for the cipher, so that no real key is used: it opens only what an equal key sealed. */
-const MARKS: Aead = {
+const FAKE_CIPHER: Aead = {
   seal(key, plain) {
-    const sealed = new Uint8Array(NONCE_BYTES + plain.length + MARK_BYTES);
+    const sealed = new Uint8Array(NONCE_BYTES + plain.length + TAG_BYTES);
     sealed.set(plain, NONCE_BYTES);
-    sealed.set(markOf(key), NONCE_BYTES + plain.length);
+    sealed.set(authTagOf(key), NONCE_BYTES + plain.length);
     return sealed;
   },
   open(key, sealed) {
-    const end = sealed.length - MARK_BYTES;
+    const end = sealed.length - TAG_BYTES;
     if (end < NONCE_BYTES) return undefined;
-    const own = markOf(key);
+    const own = authTagOf(key);
     const other = sealed.subarray(end);
     return own.every((byte, i) => byte === other[i]) ? sealed.slice(NONCE_BYTES, end) : undefined;
   },
@@ -105,20 +105,20 @@ const MARKS: Aead = {
 /** The keyring of a member; undefined if it gossips unencrypted. */
 export function keyringOf(seal: GossipEncryption): Keyring | undefined {
   return seal.kind === "key"
-    ? new Keyring(MARKS, [new Secret(sha256(bytesFromText(seal.identity)))])
+    ? new Keyring(FAKE_CIPHER, [new Secret(sha256(bytesFromText(seal.identity)))])
     : undefined;
 }
 
 /** Replaces each unknown key with a known one, from the same pool if possible, so that it doesn't block a join. */
 export function withKnownSeals(members: readonly SimulatedMember[]): readonly SimulatedMember[] {
-  const known = members.filter(({ seal }) => seal.kind !== "any");
+  const withKnownKey = members.filter(({ seal }) => seal.kind !== "any");
   return members.map((member) => {
     if (member.seal.kind !== "any") return member;
-    const like = known.find(({ pool }) => pool === member.pool) ?? known[0];
+    const like = withKnownKey.find(({ pool }) => pool === member.pool) ?? withKnownKey[0];
     return { ...member, seal: like?.seal ?? { kind: "none" } };
   });
 }
 
-function markOf(key: Secret): Uint8Array {
-  return key.reveal().subarray(0, MARK_BYTES);
+function authTagOf(key: Secret): Uint8Array {
+  return key.reveal().subarray(0, TAG_BYTES);
 }
