@@ -100,8 +100,9 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
     }, 300_000);
 
     it(`can go back from the second rules to the first (${id})`, async () => {
+      // If a log has stalled, iptables rules guard the leader's side too. Those are in another family, and stay.
       const rules = async (): Promise<string> =>
-        (await raft.lab.exec("a1", "nft", ["list", "ruleset"])).stdout;
+        (await raft.lab.exec("a1", "nft", ["list", "ruleset", "inet"])).stdout;
       expect(await rules()).toContain("8300");
       await runAsAdvised(driven, "a1", drive.wayBack("cutRpc"), "apply");
       expect(await rules()).not.toContain("8300");
