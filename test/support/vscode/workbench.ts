@@ -206,14 +206,21 @@ export class Workbench {
     const exact = new RegExp(`^${title.replace(/[.*+?^${}()|[\]\\]/g, "\\$&")}$`);
     const row = this.quickInput.locator(".monaco-list-row");
     const wanted = row.filter({ has: this.page.locator(".label-name", { hasText: exact }) }).first();
+    await this.retry(async (timeout) => {
+      await this.page.keyboard.press("F1");
+      await this.quickInput.locator("input.input").first().fill(`>${title}`, { timeout });
+      await wanted.waitFor({ timeout });
+      // Longer: a click that times out may have been made, and the command would run twice.
+      await wanted.click({ timeout: 10 * timeout });
+    });
+  }
+
+  /** Repeats a failed attempt with twice the time. A quick pick closes whenever a view takes the focus. */
+  private async retry(attempt: (timeout: number) => Promise<void>): Promise<void> {
     const end = Date.now() + PATIENCE_MS;
     for (let timeout = FIRST_TRY_MS; ; timeout *= 2) {
-      await this.page.keyboard.press("F1");
       try {
-        await this.quickInput.locator("input.input").first().fill(`>${title}`, { timeout });
-        await wanted.waitFor({ timeout });
-        // Longer: a click that times out may have been made, and the command would run twice.
-        return await wanted.click({ timeout: 10 * timeout });
+        return await attempt(timeout);
       } catch (error) {
         if (Date.now() > end) throw error;
         await this.page.keyboard.press("Escape");
@@ -271,12 +278,15 @@ export class Workbench {
   async openFile(name: string): Promise<void> {
     const parts = name.split("/");
     await this.blur();
-    await this.page.keyboard.press("Control+P");
-    await this.quickInput.locator("input.input").first().fill(name);
+    const input = this.quickInput.locator("input.input").first();
     // Until the search is done, the list shows recent files.
     const found = this.quickInput.locator(".monaco-list-row.focused", { hasText: parts.at(-1) ?? "" });
-    await found.filter({ hasText: parts[0] ?? "" }).waitFor();
-    await this.answer();
+    await this.retry(async (timeout) => {
+      await this.page.keyboard.press("Control+P");
+      await input.fill(name, { timeout });
+      await found.filter({ hasText: parts[0] ?? "" }).waitFor({ timeout });
+      await input.press("Enter", { timeout });
+    });
     for (const part of parts)
       await this.page.locator(".editor-group-container.active .title", { hasText: part }).waitFor();
   }
