@@ -1,5 +1,5 @@
 /** Interprets a typed address, lists the kinds of pool, and finds seeds in the workspace. No VS Code here. */
-import { CONSUL, gossipPortOf, NOMAD, PRODUCTS, SERF } from "../../engine/base/products.ts";
+import { CONSUL, gossipPortOf, NOMAD, PRODUCTS, raftProductOf, SERF } from "../../engine/base/products.ts";
 import {
   coveringRanges,
   formatAddress,
@@ -163,18 +163,21 @@ export function ownRanges(host: string): string[] {
   return parseCidr(host).ok ? coveringRanges([host]) : [];
 }
 
+/** An address without a port gets the default port of `pool`. */
 export function readSource(
   kind: SourceKind,
   text: string,
+  pool: Pick<PoolChoice, "kind" | "poolType"> = POOL_CHOICES[0],
 ): { readonly ok: true; readonly value: PoolAddress } | { readonly ok: false; readonly error: string } {
   if (kind === "consulHttp") {
-    const url = parseApiUrl(text);
+    const url = parseApiUrl(text, false, raftProductOf(pool.kind).api.ports);
     return url.ok ? { ok: true, value: { kind, ...url.value } } : url;
   }
-  const location = parseHostPort(text, kind === "serfRpc" ? SERF.rpcPort : CONSUL.gossipPort);
+  const defaultPort = kind === "serfRpc" ? SERF.rpcPort : gossipPortOf(pool.kind, pool.poolType);
+  const location = parseHostPort(text, defaultPort);
   if (!location.ok) return location;
   // If another default changes the port, the text has none.
-  const withOtherDefault = kind === "gossip" ? parseHostPort(text, SERF.gossipPort) : location;
+  const withOtherDefault = kind === "gossip" ? parseHostPort(text, defaultPort + 1) : location;
   const isPortOpen = withOtherDefault.ok && withOtherDefault.value.port !== location.value.port;
   return { ok: true, value: { kind, ...location.value, ...(isPortOpen ? { isPortOpen } : {}) } };
 }

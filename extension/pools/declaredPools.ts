@@ -8,6 +8,7 @@ import { t } from "../../webview/l10n.ts";
 import { poolId, type KnownApi, type KnownPool } from "./pool.ts";
 import { readSource, type PoolAddress } from "../observe/sources.ts";
 
+const POOLS_MAX = 100;
 const POOL_TYPES = ["lan", "wan"] as const satisfies readonly PoolType[];
 /** The environments that a pool can be declared to be in. */
 export const ENVIRONMENTS = ["production", "staging", "development"] as const;
@@ -48,12 +49,14 @@ export function declaredPools(setting: unknown): DeclaredPools {
     return { pools: [], problems: [t`The setting lanekeeper.pools has to be a list of pools.`] };
   const pools: KnownPool[] = [];
   const problems: string[] = [];
-  setting.slice(0, 100).forEach((entry: unknown, index) => {
+  setting.slice(0, POOLS_MAX).forEach((entry: unknown, index) => {
     const read = v.safeParse(declaredPool(), entry);
     const pool = read.success ? poolOf(read.output) : problemOf(read.issues[0]);
     if (typeof pool === "string") problems.push(t`lanekeeper.pools, entry ${index + 1}: ${pool}.`);
     else pools.push(pool);
   });
+  if (setting.length > POOLS_MAX)
+    problems.push(t`lanekeeper.pools has ${setting.length} entries. Only the first ${POOLS_MAX} are read.`);
   return { pools, problems };
 }
 
@@ -61,7 +64,8 @@ function poolOf(entry: v.InferOutput<ReturnType<typeof declaredPool>>): KnownPoo
   const { name, kind, plane: poolType, seed, apiAddress, label, cidrs, environment } = entry;
   if ((seed === undefined) === (apiAddress === undefined)) return t`set either "seed" or "apiAddress"`;
   const apiKind = kind === "serf" ? "serfRpc" : "consulHttp";
-  const source = readSource(apiAddress === undefined ? "gossip" : apiKind, apiAddress ?? seed ?? "");
+  const sourceKind = apiAddress === undefined ? "gossip" : apiKind;
+  const source = readSource(sourceKind, apiAddress ?? seed ?? "", { kind, poolType });
   if (!source.ok) return source.error;
   const { host, port } = source.value;
   const api = apiOf(source.value);

@@ -43,6 +43,26 @@ it.each([
   expect(read.problems).toEqual([expect.stringMatching(problem)]);
 });
 
+it.each([
+  [{ kind: "consul", seed: "a" }, 8301],
+  [{ kind: "consul", plane: "wan", seed: "a" }, 8302],
+  [{ kind: "nomad", seed: "a" }, 4648],
+  [{ kind: "ring", seed: "a" }, 7946],
+  [{ kind: "serf", seed: "a" }, 7946],
+  [{ kind: "consul", apiAddress: "https://a" }, 8501],
+  [{ kind: "nomad", apiAddress: "http://a" }, 4646],
+  [{ kind: "serf", apiAddress: "a" }, 7373],
+])("gives %j its product's default port", (entry, port) => {
+  expect(declaredPools([{ name: "x", ...entry }]).pools).toMatchObject([{ host: "a", port }]);
+});
+
+it("says when the list is too long to be read whole", () => {
+  const entries = Array.from({ length: 101 }, (_, i) => ({ name: "x", kind: "serf", seed: `host-${i}` }));
+  const { pools, problems } = declaredPools(entries);
+  expect(pools).toHaveLength(100);
+  expect(problems).toEqual(["lanekeeper.pools has 101 entries. Only the first 100 are read."]);
+});
+
 it("never throws, whatever a settings file contains", () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
