@@ -228,11 +228,12 @@ export function wholenessUnknown(url: string, count: number): PoolProblem {
  */
 export function raftUnknown(
   url: string,
-  { kind, message, advice }: PoolProblem,
+  { message, advice }: PoolProblem,
   leader: string | undefined,
   product: RaftKind,
 ): PoolProblem {
-  const isRefused = kind === "forbidden";
+  // A proxy's refusal and an unknown token have their own advice.
+  const isRefused = advice === GIVE_TOKEN;
   const why = isRefused
     ? msg`${url} doesn't show them to this token (403).`
     : msg`${url} doesn't show them. ${message}`;

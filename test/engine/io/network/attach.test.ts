@@ -64,6 +64,17 @@ it("finds out by itself that an HTTP API is Nomad's, and shows its pool as one o
   ]);
 });
 
+it("advises a login, not a token, if a proxy hides Raft's peers", async () => {
+  const attached = await attachTo(({ url = "" }, response) => {
+    const answer = ANSWERS[url];
+    response.writeHead(answer === undefined ? 401 : 200).end(JSON.stringify(answer));
+  }, {});
+  if (!attached.ok) throw new Error(textOf(attached.error.message));
+  expect(worded(attached.value.snapshot().problems)).toMatchObject([
+    { message: expect.stringContaining("(401)"), advice: expect.stringContaining("NOMAD_HTTP_AUTH") },
+  ]);
+});
+
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const logins = { consul: { token: bytes("for-consul") }, nomad: { token: bytes("for-nomad") } };
 const tokensAt = async (
