@@ -4,6 +4,7 @@
  * lists.
  */
 import type { Command } from "commander";
+import { SED_SCRIPT } from "../../base/hideSecretsSed.ts";
 import { generatedFile } from "../../io/files/generatedFiles.ts";
 import { writeFiles } from "../../io/files/writeFiles.ts";
 import { exitWith } from "../terminal.ts";
@@ -113,36 +114,18 @@ gather() {
   done
 }
 
-# Masks passwords in URLs, the values of secret settings, and anything shaped like a key. <%> is put into long hex
-# strings for a moment, so that they aren't taken for gossip keys.
-secrets=$(
+secret_rules() {
   cat <<'SED'
-s#(://[^ /@:"']*:)([^ /"']+|[A-Za-z0-9_/+=%@-]+)@#\1•••@#g
-s#://[A-Za-z0-9_-]{20,}@#://•••@#g
-s#([a-z0-9_]:)[^ "']+(@(tcp|unix)\()#\1•••\2#gI
-s#(hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot|/module/httptrap/|/v1/acl/(info|clone|destroy)/)[^ "'\\]+#\1•••#gI
-s#([?&](key|sig|[a-z0-9_-]*signature)=|(token|secret|password)%3D)[^ "'&\\]+#\1•••#gI
-s#([ "'](-u|--user)[ =]["']?[a-z0-9_.@-]+:)[^ "']+#\1•••#gI
-s#(([a-z0-9_.-]*(token|secret|passw|passphrase|passcode|_pass|pwd|secret id|(consul|nomad|vault)_license|credential|authorization|cookie|(api|access|private|auth|account|gossip|master|shared|signing|serf|routing|service|license|recovery|unseal|encryption)[ _-]?key|(rpc|http|basic)[_-]?auth)[a-z0-9_.-]*|encrypt|auth|[^a-z](pass|pw))\\?["']? *(=>|[=:]) *)(\\"[^"\\]*\\"|"([^"\\]|\\.)*"|'[^']*'|\[[^]]*\]|((Bearer|Basic|Digest|Token) +)?[^] "',;&)}]+)#\1•••#gI
-s#([ "']--?([a-z0-9_.-]*(token|secret|passw|credential|[_-]key|auth)|encrypt)["',]* +["']?)[^ "',]+#\1•••#gI
-s#((token|secret|agent|default|dns|master|recovery|replication|management|registration)[^a-z0-9]{1,5})[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}#\1•••#gI
-s#(bearer +)[a-z0-9_.~+/=-]{20,}#\1•••#gI
-s#(^|[^A-Za-z0-9_.])s\.[A-Za-z0-9]{24}([^A-Za-z0-9_]|$)#\1•••\2#g
-s#[0-9a-f]{16}#&<%>#g
-:key
-s#(^|[^A-Za-z0-9+/])([A-Za-z0-9+/]{43}=|[A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32})([^A-Za-z0-9+/=]|$)#\1•••\3#g
-t key
-s#<%>##g
-s#(eyJ[A-Za-z0-9_-]{10,}\.[A-Za-z0-9_-]+\.|hv[sb]\.|gh[pousr]_|github_pat_|glpat-|xox[abprs]-|AKIA|ASIA|0[12]MV4UU43BK5)[A-Za-z0-9_-]{16,}#•••#g
-s#-----BEGIN [A-Z ]*PRIVATE KEY.*#•••#
-s#^[A-Za-z0-9+/]{60,}=*$#•••#
+${SED_SCRIPT}
 SED
-)
+}
+
+hide_secrets() { LC_ALL=C sed -E "$(secret_rules)"; }
 
 main() {
   if [ "$1" = - ]; then
     shift
-    gather "$@" | LC_ALL=C sed -E "$secrets"
+    gather "$@" | hide_secrets
     return
   fi
   folder=$(pwd)
@@ -158,7 +141,7 @@ main() {
   # The file is new and its owner's alone, also in a folder where others can write.
   umask 077
   set -C
-  if ! gather "$@" | LC_ALL=C sed -E "$secrets" >"$file"; then
+  if ! gather "$@" | hide_secrets >"$file"; then
     echo "$file is incomplete. Run this in a folder with free space." >&2
     return 1
   fi

@@ -2,80 +2,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hideSecrets, hideSecretsOf, isSecretName } from "../../../engine/base/hideSecrets.ts";
 import { itInLongRun } from "../../support/longRun.ts";
+import { SECRET_PLACES } from "../../support/secretPlaces.ts";
 
 const KEY = "nT2mB8Qe0yHq5o1rKX3uJA==";
 const TOKEN = "6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d";
-
-/** `SECRET` stands where a secret does. */
-const PLACES = [
-  'encrypt = "SECRET"',
-  "encrypt = SECRET",
-  'encrypt = "SECRET',
-  '  "encrypt": "SECRET",',
-  "consul agent -encrypt SECRET -node a",
-  "consul agent -encrypt=SECRET -node a",
-  'args: ["-encrypt", "SECRET"]',
-  'password "SECRET"',
-  "CONSUL_HTTP_TOKEN=SECRET consul members",
-  'retry_join = ["provider=aws tag_key=a secret_access_key=SECRET region=eu"]',
-  "https://ops:SECRET@consul.example.net:8501/v1/agent/members",
-  "GET /v1/agent/members?token=SECRET&stale",
-  "curl -H 'X-Consul-Token: SECRET' http://127.0.0.1:8500/v1/agent/self",
-  "Authorization: Bearer SECRET",
-  'acl { tokens { initial_management = "SECRET" } }',
-  'tokens {\n  agent = "SECRET"\n}',
-  "serf agent -rpc-auth=SECRET",
-  'header { "X-Vault-Token" = ["SECRET"] }',
-  "- name: CONSUL_HTTP_TOKEN\n  value: SECRET",
-  '- {name: API_KEY, value: "SECRET"}',
-  "password: |\n  SECRET",
-  "SMTP_PASS=SECRET",
-  'consul { auth = "ops:SECRET" }',
-  'variable "db_password" {\n  default = "SECRET"',
-  "Recovery Key: SECRET",
-  "curl -H 'Authorization: Token SECRET' http://127.0.0.1",
-  "curl -u ops:SECRET http://127.0.0.1:8500",
-  "password = $SECRET",
-  "secret_access_key = /SECRET/9Zk+a",
-  "tokens:\n  - a-first-one\n  - SECRET",
-  "postgres://ops:p@SECRET@db:5432/orders",
-  "ops:SECRET@tcp(db:3306)/orders",
-  "https://files.example.net/a?sv=2020&sig=SECRET",
-  "https://files.example.net/a?X-Amz-Signature=SECRET&X-Amz-Expires=60",
-  "redirect=/v1/kv/a%3Ftoken%3DSECRET%26dc%3Ddc1",
-  'Post "https://api.telegram.org/bot1234:SECRET/sendMessage"',
-  "GET /v1/acl/info/SECRET",
-  "consul acl set-agent-token -http-addr=127.0.0.1:8500 agent SECRET",
-  "vault login SECRET",
-  "ENV NOMAD_TOKEN SECRET",
-  "setx CONSUL_HTTP_TOKEN SECRET",
-  "Cookie: theme=dark; session=SECRET",
-  "Secret ID    = SECRET",
-  'os.Setenv("CONSUL_HTTP_TOKEN", "SECRET")',
-  'environ["CONSUL_HTTP_TOKEN"] = "SECRET"',
-  "<password>SECRET</password>",
-  "&quot;token&quot;: &quot;SECRET&quot;",
-  String.raw`{\\\"token\\\":\\\"SECRET\\\"}`,
-  "password: ab;SECRET",
-  "routing_key: SECRET",
-  "password    SECRET",
-  "secret_key\tSECRET",
-  "CONSUL_LICENSE=SECRET",
-  "token = <<EOT\nfirst-line\nSECRET\nEOT",
-  'tokens {\n  agent = "${AGENT}"\n  default = "SECRET"\n}',
-  "consul members -token \\\n  SECRET",
-  'CONSUL_HTTP_TOKEN="${CONSUL_HTTP_TOKEN:-SECRET}"',
-  'circonus_submission_url = "https://trap.example/module/httptrap/37abfd9e/SECRET"',
-  '~ acl_token = "the-old-one" -> "SECRET"',
-  "acl_token: 'the-old-one' => 'SECRET'",
-  "acl_token: 'SECRET' => 'the-new-one'",
-  'acl_token:     "" => "SECRET" (forces new resource)',
-  "acl_token=the-old-one -> SECRET",
-  'msg="reload: acl_token: \\"the-old-one\\" => \\"SECRET\\""',
-  "Notice: acl_token changed 'the-old-one' to 'SECRET'",
-  "Notice: acl_token changed from 'SECRET' to 'the-new-one'",
-  "body=%7B%22token%22%3A%22SECRET%22%7D",
-];
 
 describe("a secret is hidden", () => {
   const words = fc.stringMatching(/^[A-Za-z][A-Za-z0-9_.~+-]{7,30}$/);
@@ -83,7 +13,7 @@ describe("a secret is hidden", () => {
 
   it("wherever configs, command lines and logs have one, whatever its form", () => {
     fc.assert(
-      fc.property(fc.constantFrom(...PLACES), secrets, (place, secret) => {
+      fc.property(fc.constantFrom(...SECRET_PLACES), secrets, (place, secret) => {
         const shown = hideSecrets(place.replace("SECRET", () => secret));
         expect(shown).not.toContain(secret);
         expect(shown).toContain("•••");
@@ -93,7 +23,7 @@ describe("a secret is hidden", () => {
   });
 
   it("in each of these places", () => {
-    const shown = PLACES.map((place) => hideSecrets(place.replace("SECRET", "ZqMadeUp7x")));
+    const shown = SECRET_PLACES.map((place) => hideSecrets(place.replace("SECRET", "ZqMadeUp7x")));
     expect(shown.filter((text) => text.includes("ZqMadeUp7x"))).toEqual([]);
   });
 
@@ -170,21 +100,6 @@ it.each([
   "ip-10-1-0-10.eu-west-1.compute.internal  10.1.0.10:8301  alive",
 ])("what is no secret stays: %s", (text) => {
   expect(hideSecrets(text)).toBe(text);
-});
-
-it.each([
-  "mysql -uroot -pSECRET",
-  "redis-cli -h cache -a SECRET ping",
-  "openssl enc -aes256 -k SECRET -in snap",
-  "kubectl create secret generic gossip --from-literal=key=SECRET",
-  "htpasswd -b users ops SECRET",
-  "echo SECRET | docker login -u ops --password-stdin",
-  "CREATE USER ops IDENTIFIED BY 'SECRET';",
-  "machine consul.example login ops password SECRET",
-  "ops:$6$SECRET$abcdefgh:19000:0:99999:7:::",
-  "Server=db;Password=first;SECRET;Encrypt=true",
-])("a journal's line hides its password: %s", (line) => {
-  expect(hideSecrets(line.replace("SECRET", "tr0ub4dor"))).not.toContain("tr0ub4dor");
 });
 
 it("a setting is secret by its name", () => {

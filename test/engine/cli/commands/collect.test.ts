@@ -6,6 +6,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { COLLECT_SCRIPT } from "../../../../engine/cli/commands/collect.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { SECRET_PLACES } from "../../../support/secretPlaces.ts";
 import { ShellFolder } from "../../../support/shell.ts";
 
 const PROGRAMS = ["consul", "nomad", "serf", "journalctl", "systemctl", "curl", "wget"];
@@ -43,41 +44,8 @@ oak-1  10.1.0.4:8301   alive   dc=oak,id=6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d,ro
 elm-1  10.2.0.4:8301   alive   dc=elm,id=7c1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d,role=consul,expect=1`;
 
 const SECRETS = ["nT2mB8Qe0yHq5o1rKX3uJA==", "6b1d3c52-90aa-4f0e-8f5c-2b7a9e114c3d", "correct-horse"];
-/** `SECRET` stands where a secret does. */
-const PLACES = [
-  'encrypt = "SECRET"',
-  '  "encrypt": "SECRET",',
-  "consul agent -encrypt SECRET -node a",
-  "consul agent -encrypt=SECRET -node a",
-  'args: ["-encrypt", "SECRET"]',
-  "CONSUL_HTTP_TOKEN=SECRET consul members",
-  "provider=aws tag_key=a secret_access_key=SECRET region=eu",
-  "https://ops:SECRET@consul.example.net:8501/v1/agent/members",
-  "http://ops:p@SECRET@host/",
-  "s3://minio:ab/SECRET@host/bucket",
-  "s3://minio:ab/c@SECRET@host/bucket",
-  "GET /v1/agent/members?token=SECRET&stale",
-  "curl -H 'X-Consul-Token: SECRET' http://127.0.0.1:8500/v1/agent/self",
-  "Authorization: Bearer SECRET",
-  "serf agent -rpc-auth=SECRET",
-  "SMTP_PASS=SECRET",
-  "Recovery Key: SECRET",
-  "curl -u ops:SECRET http://127.0.0.1:8500",
-  'Post "https://hooks.slack.com/services/T01/B02/SECRET": EOF',
-  "https://discord.com/api/webhooks/12/SECRET",
-  "https://example.webhook.office.com/webhookb2/SECRET",
-  "https://api.telegram.org/bot12:SECRET/sendMessage",
-  "https://trap.example.net/module/httptrap/12/SECRET",
-  "Request GET /v1/acl/info/SECRET (1ms)",
-  "https://example.net/chunk?sv=1&sig=SECRET",
-  "https://example.net/chunk?X-Amz-Signature=SECRET",
-  "/login?next=%2Fui%3Ftoken%3DSECRET",
-  "ops:SECRET@tcp(db:3306)/app",
-  "routing_key=SECRET",
-  "db pass=SECRET",
-  "Secret ID = SECRET",
-  "rejected bearer abcdefghSECRET",
-];
+/** The script reads logs, and sees one line at a time. */
+const PLACES = SECRET_PLACES.filter((place) => !place.includes("\n"));
 
 describe("the script of `lanekeeper collect`", () => {
   it.each(SHELLS)(
@@ -137,6 +105,19 @@ describe("the script of `lanekeeper collect`", () => {
     const tail = "aB3".repeat(8);
     standIn("serf", `echo 'renew s.${tail} https://${tail}@example.net 02MV4UU43BK5${tail}'`);
     expect(collect(["-"]).out).toContain("renew ••• https://•••@example.net •••");
+  });
+
+  it("hides a gossip key that is escaped", () => {
+    const key = "nT2mB8Qe/yHq5o1r+X3uJA==";
+    const escaped = [
+      encodeURIComponent(key),
+      encodeURIComponent(encodeURIComponent(key)),
+      key.replace("/", "\\/"),
+      key.replace("+", "\\u002B").replaceAll("=", "\\u003d"),
+      key.replace("+", "&#43;").replace("/", "&#x2F;"),
+    ];
+    writeFileSync(path.join(folder, "a.log"), escaped.map((text) => `install ${text} failed\n`).join(""));
+    expect(collect(["-", "a.log"]).out).toMatch(/(install •••=? failed\n){5}/);
   });
 
   it("goes on after a command that hangs", () => {
