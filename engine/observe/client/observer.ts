@@ -28,6 +28,7 @@ import {
   PartitionSide,
   isStaying,
   mayBeUnaware,
+  predatesReturn,
   SPREAD_MS,
   supersedes,
 } from "./stateRules.ts";
@@ -107,11 +108,7 @@ export class Observer {
         this.handleRow(nowMs, reporter, id, state, incarnation);
       answer.set(id, state, incarnation);
     }
-    for (const { id, state } of this.onlyRemembered(nowMs, answer, serf)) {
-      const incarnation = this.viewBuilder.incarnation(id);
-      this.handleRow(nowMs, reporter, id, state, incarnation);
-      answer.set(id, state, incarnation);
-    }
+    if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, serf);
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf)) this.findings.touch();
     if (rings !== undefined) this.findings.handleRings(nowMs, rings);
     if (serf !== undefined) this.raft.handleUserState(rows.userState);
@@ -421,17 +418,17 @@ export class Observer {
     this.change(nowMs, id, "alive", message.incarnation, by, "");
   }
 
-  /** Members that failed or left, which Serf still remembers although memberlist's table has dropped them. */
-  private *onlyRemembered(
-    nowMs: number,
-    answer: ListedStates,
-    serf: SerfState | undefined,
-  ): Generator<{ id: MemberId; state: MemberState }> {
-    for (const name of serf?.known.keys() ?? []) {
+  /** Adds to `answer` the failed and left members that Serf still remembers although memberlist has dropped them. */
+  private handleRemembered(nowMs: number, reporter: string, answer: ListedStates, serf: SerfState): void {
+    for (const name of serf.known.keys()) {
       const known = this.viewBuilder.table.find(name);
       if ((known !== undefined && answer.names(known)) || !this.limit.takesIn(name)) continue;
-      const state = serf?.left.has(name) === true ? "left" : "failed";
-      yield { id: this.viewBuilder.table.idOf(name, nowMs), state };
+      const id = this.viewBuilder.table.idOf(name, nowMs);
+      const state = serf.left.has(name) ? "left" : "failed";
+      const incarnation = this.viewBuilder.incarnation(id);
+      if (!predatesReturn(this.viewBuilder.state(id), this.viewBuilder.heldMs(id, nowMs)))
+        this.handleRow(nowMs, reporter, id, state, incarnation);
+      answer.set(id, state, incarnation);
     }
   }
 

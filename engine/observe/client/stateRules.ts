@@ -4,7 +4,7 @@
  */
 import { msg } from "../../base/message.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import { isGone } from "../../view/memberStates.ts";
+import { isActive, isGone } from "../../view/memberStates.ts";
 import type { MemberId, MemberState } from "../../view/view.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { Reporters } from "./reporters.ts";
@@ -57,6 +57,14 @@ const DEAD_KEPT_MS = 30_000;
  */
 export function mayBeUnaware(listedBefore: MemberState, held: MemberState, heldMs: number): boolean {
   return (held === "failed" || held === "left") && heldMs < DEAD_KEPT_MS && !isGone(listedBefore);
+}
+
+/**
+ * Whether a list that has only a member's name speaks of an earlier failure or leave. Such an entry has no incarnation to
+ * compare, but it is at least `DEAD_KEPT_MS` old.
+ */
+export function predatesReturn(held: MemberState, heldMs: number): boolean {
+  return isActive(held) && heldMs < DEAD_KEPT_MS;
 }
 
 const EVENT_OF_STATE: Readonly<Record<MemberState, PoolEvent["kind"]>> = {

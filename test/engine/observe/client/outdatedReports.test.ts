@@ -5,7 +5,10 @@ import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { memberRow, type MemberState, type PoolInfo } from "../../../../engine/view/view.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
-import { decodePushPullColumns } from "../../../../engine/protocol/wire/pushPullColumns.ts";
+import {
+  decodePushPullColumns,
+  type PushPullColumns,
+} from "../../../../engine/protocol/wire/pushPullColumns.ts";
 import { worded } from "../../../support/worded.ts";
 
 const INFO: PoolInfo = {
@@ -26,11 +29,15 @@ function member(name: string, ip: string, state: PushPullNode["state"] = "alive"
 }
 
 function answer(observer: Observer, atMs: number, from: string, ...nodes: PushPullNode[]): void {
+  observer.handleState(atMs, from, rowsOf(nodes), undefined);
+}
+
+function rowsOf(nodes: PushPullNode[]): PushPullColumns {
   const rows = decodePushPullColumns(
     encodePushPull({ kind: "pushPull", join: false, nodes, userState: new Uint8Array(0) }),
   );
   if (!rows.ok) throw new Error(rows.error.message);
-  observer.handleState(atMs, from, rows.value, undefined);
+  return rows.value;
 }
 
 /** The state of the first member that we heard of. */
@@ -47,6 +54,18 @@ it("a member that refutes a force-leave is alive again once it could have left",
   expect(stateOfFirst(observer)).toBe("leaving");
   answer(observer, 20_000, A, web);
   expect(stateOfFirst(observer)).toBe("alive");
+});
+
+it("a list that has missed a member's return doesn't make it fail again, until that could be a new failure", () => {
+  const observer = new Observer(INFO);
+  const stays = member("stays", "10.1.0.8");
+  const serf = { time: 1, known: new Map([["web", 1]]), left: new Set<string>() };
+  answer(observer, 1_000, A, member("web", "10.1.0.9", "dead"), stays);
+  answer(observer, 60_000, A, { ...member("web", "10.1.0.9"), incarnation: 2 }, stays);
+  observer.handleState(70_000, B, rowsOf([stays]), serf);
+  expect(stateOfFirst(observer)).toBe("alive");
+  observer.handleState(90_000, B, rowsOf([stays]), serf);
+  expect(stateOfFirst(observer)).toBe("failed");
 });
 
 it("a name is claimed twice only while the members that say so answer", () => {
