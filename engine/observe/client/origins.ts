@@ -307,6 +307,8 @@ export class Origins {
       if (!isAtMerge(newcomer.seenMs) && this.isBrought(newcomer, arrivals, nowMs)) return "brought";
       if (isWhileMerged(newcomer.seenMs)) return "either";
       if (id === inviter) return "inviter";
+      // A member is listed a moment before its join time arrives.
+      if (newcomer.state === "silent" && nowMs - newcomer.silence.sinceMs < CALM_MS) return "unheard";
       return hasJoined(newcomer, "here") ? "here" : "unknown";
     };
     let isChanged = false;
