@@ -45,7 +45,7 @@ async function observe(
   console.log(
     `${wanted || "healthy"}: ${found().join(" ")} after ${Math.round((Date.now() - startedMs) / 1_000)} s`,
   );
-  if (wanted !== "" && !found().includes(wanted)) console.log(lab.log("observe").slice(-3_000));
+  if (wanted !== "" && found().join() !== wanted) console.log(lab.log("observe").slice(-8_000));
   return found();
 }
 

@@ -12,7 +12,8 @@ export default class ProgressReporter {
   onTestCaseResult(test) {
     const { state, errors } = test.result();
     if (state !== "failed") return;
-    for (const { stack, message } of errors) console.log(`${test.fullName}\n${stack ?? message}`);
+    for (const { stack, message, diff = "" } of errors)
+      console.log(`${test.fullName}\n${stack ?? message}\n${diff}`);
   }
 
   onTestModuleEnd(file) {
