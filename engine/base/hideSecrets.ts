@@ -144,7 +144,7 @@ const CONTEXTS: readonly RegExp[] = [
   [String.raw`:(?=\$(?:[1256y]|2[aby]|apr1)\$)`, String.raw`[^\s:]{8,400}`],
   [String.raw`;(?:password|pwd)=`, String.raw`(?:(?!;[\w ]{1,40}=)[^\s"']){1,400}`],
   // In headers and printed records.
-  [String.raw`\bcookie: ?`, String.raw`[^\n"']{1,4000}`],
+  [String.raw`\bcookie:[ \t]{0,20}`, String.raw`(?![ \t]|\[?\\?["'])[^\n"']{1,4000}`],
   [String.raw`\bbearer +`, String.raw`[\w.~+/=-]{20,4000}`],
   [String.raw`\bsecret id {0,40}[=:] {0,40}`, String.raw`\S{1,400}`],
   // In tables of keys and values, as Vault prints them. A member's row has more columns.

@@ -21,7 +21,7 @@ s#(hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot|/mod
 s#([?&](key|sig|[a-z0-9_-]*signature)=|(token|secret|password)%3D)[^ "'&\\]+#\1•••#gI
 s#([ "'](-u|--user)[ =]["']?[a-z0-9_.@-]+:)[^ "']+#\1•••#gI
 # After a secret's name.
-s#(cookie: ?)[^"']+#\1•••#gI
+s#(cookie: *)[^[ "'\\][^"']*#\1•••#gI
 s#((${NAME}|encrypt|auth|[^a-z](pass|pw))\\?["']? *(=>|[=:]) *)${VALUE}#\1•••#gI
 s#([ "']--?([a-z0-9_.-]*(token|secret|passw|credential|[_-]key|auth)|encrypt)["',]* +["']?)[^ "',]+#\1•••#gI
 s#((token|secret|agent|default|dns|master|recovery|replication|management|registration)[^a-z0-9]{1,5})[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}#\1•••#gI
