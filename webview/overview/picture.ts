@@ -80,7 +80,7 @@ export function pictureOf(whole: WholeCluster): Picture {
     .flatMap((each) => each.links)
     .filter(({ key }, index, others) => others.findIndex((other) => other.key === key) === index)
     .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key))
-    .filter((link, _, others) => !isAnswered(link, others));
+    .filter((link, _, others) => !isRedundant(link, others));
   return {
     whole,
     pools: divided,
@@ -92,10 +92,14 @@ export function pictureOf(whole: WholeCluster): Picture {
   };
 }
 
-/** Whether a "question" link is redundant: the WAN pool may ask about sides that their LAN pool found merged. */
-function isAnswered({ kind, from, to }: Link, links: readonly Link[]): boolean {
-  const merges = links.filter((link) => link.kind === "merge");
-  return kind === "question" && merges.some((link) => link.from.key === from.key && link.to.key === to.key);
+/** A merge replaces a question about the same sides, and the WAN pool's copy of a merge within one datacenter. */
+function isRedundant({ kind, from, to }: Link, links: readonly Link[]): boolean {
+  const merges = links.filter(
+    (link) => link.kind === "merge" && link.from.key === from.key && link.to.key === to.key,
+  );
+  if (kind === "question") return merges.length > 0;
+  const isWanMerge = kind === "merge" && !isLan(to);
+  return isWanMerge && from.datacenter === to.datacenter && merges.some((link) => isLan(link.to));
 }
 
 function divide(pool: JudgedPool, whole: WholeCluster): DividedPool {

@@ -262,6 +262,13 @@ describe("a merge", () => {
     expect(picture.links.map(({ kind }) => kind)).toEqual(["merge"]);
   });
 
+  it("is drawn once if its WAN pool has merged too", () => {
+    const lan = withFinding(asked, "raft", /-s1/);
+    const { picture } = read(lan, withFinding({ ...asked, info: WAN.info }, "raft", /-s1/));
+    expect(picture.pools.flatMap(({ links }) => links.map(({ kind }) => kind))).toEqual(["merge", "merge"]);
+    expect(picture.links.map(({ to }) => to.view.info.poolType)).toEqual(["lan"]);
+  });
+
   it("leaves a member that joined later on neither side", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1 a-2 a-3 a-4" }), "dc1", "dc1", /3/);
     view.columns.origin[3] = ORIGINS.indexOf("either");
