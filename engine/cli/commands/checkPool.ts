@@ -9,8 +9,10 @@ import { joinMessages, t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { PoolAccess } from "../../io/network/attachRequest.ts";
 import type { CheckReport, FirstLook } from "../../observe/check/report.ts";
+import { hasTwoSides } from "../../view/findingKinds.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { asOnePool } from "../../view/poolStatus.ts";
+import { fromPublicKind } from "../../view/publicNames.ts";
 import {
   apiOptions,
   askServersOption,
@@ -26,6 +28,7 @@ import {
 } from "../options.ts";
 import { exitWith, problemText, terminalOf, untilStopped, warn, streams, verdictLine } from "../terminal.ts";
 import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
+import { PoolWords } from "../input/accessArguments.ts";
 import { withDefaultPool } from "../input/poolArguments.ts";
 
 interface CheckPoolOptions extends PoolAccess {
@@ -71,7 +74,6 @@ export async function runCheckPool(
   options: CheckPoolOptions,
   stopped: Promise<void>,
 ): Promise<number> {
-  const { checkReportText } = await import("../../observe/check/reportText.ts");
   const report = await (hasApi(options) || addresses.some((address) => apiOf(address) !== undefined)
     ? byApi(addresses, options)
     : byGossip(addresses, options, stopped));
@@ -79,9 +81,19 @@ export async function runCheckPool(
   streams().stdout.write(
     options.output === "json"
       ? `${jsonText({ version: 1, ...report.value })}\n`
-      : `${hideSecrets(checkReportText(report.value, terminalOf(streams().stdout)))}\n${verdictLine(report.value.assessment.outcome)}\n`,
+      : await reportText(report.value, new PoolWords(addresses[0], options)),
   );
   return EXIT_CODES[report.value.verdict];
+}
+
+async function reportText(report: CheckReport, words: PoolWords): Promise<string> {
+  const { checkReportText } = await import("../../observe/check/reportText.ts");
+  const { outcome } = report.assessment;
+  const hasRunbook = report.findings.some(({ kind }) => hasTwoSides({ kind: fromPublicKind(kind) }));
+  const next = t`After the first step, run \`lanekeeper observe ${words.observing()} --once\` to see how to separate the pools.`;
+  const scope = outcome === "merged" && hasRunbook ? [...report.scope, next] : report.scope;
+  const text = checkReportText({ ...report, scope }, terminalOf(streams().stdout));
+  return `${hideSecrets(text)}\n${verdictLine(outcome)}\n`;
 }
 
 async function byGossip(
@@ -123,7 +135,6 @@ async function byApi(
   const { attachRequest } = await import("../../io/network/attachRequest.ts");
   const { attachPool } = await import("../../io/network/attach.ts");
   const { apiReport } = await import("../../observe/check/apiReport.ts");
-  const { PoolWords } = await import("../input/accessArguments.ts");
   if (others.length > 0) return fail(t`give one URL, or only gossip addresses`);
   const request = await attachRequest(address, options);
   if (!request.ok) return request;

@@ -86,6 +86,20 @@ export class PoolWords {
     );
   }
 
+  /** For `observe`, which takes the address as an argument. */
+  observing(): string {
+    const { place, access } = this;
+    if (place === undefined) return joined(wordsOf(API, access), this.poolType);
+    return joined(
+      quoteIfNeeded(place),
+      wordsOf(GOSSIP, access),
+      this.poolType,
+      access.ring === true ? "--ring" : "",
+      access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "",
+      access.askServers === false ? "--no-ask-servers" : "",
+    );
+  }
+
   howToPing(view: PoolView): string {
     const key = this.place === undefined ? t`If gossip is encrypted, add --key-file.` : "";
     // A tunnel carries no UDP.

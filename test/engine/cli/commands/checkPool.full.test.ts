@@ -1,12 +1,12 @@
 /** The built `lanekeeper check-pool` against test clusters on loopback: what it prints, and its exit codes. */
 import { execFile } from "node:child_process";
-import { afterAll, expect, it } from "vitest";
+import { afterAll, assert, expect, it } from "vitest";
 import { OUTPUT_SCHEMA } from "../../../../engine/cli/commands/schema.ts";
 import {
   startLocalCluster,
   type LocalCluster,
 } from "../../../../engine/simulate/testCluster/localCluster.ts";
-import type { Fault } from "../../../../engine/view/cluster.ts";
+import type { ClusterSpec, Fault } from "../../../../engine/view/cluster.ts";
 import { eventually } from "../../../support/agents/agents.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { misfits } from "../../../support/misfits.ts";
@@ -16,21 +16,29 @@ const clusters: LocalCluster[] = [];
 afterAll(() => clusters.forEach((cluster) => cluster.end()));
 let started = 0;
 
-/** Starts five members in a range of their own. Returns the address of the first, and the range. */
-async function startPool(fault?: Fault): Promise<[address: string, range: string]> {
+/** Starts a cluster in a range of its own. `address` is that of its first member. */
+async function startCluster(spec: Partial<ClusterSpec>) {
   started += 1;
-  const addressRange = `${LOOPBACK}.${16 * started}.0/20`;
-  const datacenters = [{ name: "dc1", servers: 0, clients: 5 }];
-  const local = await startLocalCluster(specOf({ runs: "sockets", addressRange, datacenters }), {});
+  const range = `${LOOPBACK}.${16 * started}.0/20`;
+  const local = await startLocalCluster(specOf({ runs: "sockets", addressRange: range, ...spec }), {});
   if (!local.ok) throw new Error(local.error);
   clusters.push(local.value);
-  if (fault !== undefined) local.value.cluster.inject({ fault });
-  return [local.value.cluster.agents[0]?.status.address ?? "", addressRange];
+  const { cluster } = local.value;
+  return { cluster, address: cluster.agents[0]?.status.address ?? "", range };
 }
 
-function checkPool(...words: string[]): Promise<{ code: number | null; out: string; err: string }> {
+async function startPool(fault?: Fault): Promise<[address: string, range: string]> {
+  const datacenters = [{ name: "dc1", servers: 0, clients: 5 }];
+  const { cluster, address, range } = await startCluster({ datacenters });
+  if (fault !== undefined) cluster.inject({ fault });
+  return [address, range];
+}
+
+const checkPool = (...words: string[]) => lanekeeper("check-pool", ...words);
+
+function lanekeeper(...words: string[]): Promise<{ code: number | null; out: string; err: string }> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, ["dist/lanekeeper.mjs", "check-pool", ...words], (_, out, err) =>
+    const child = execFile(process.execPath, ["dist/lanekeeper.mjs", ...words], (_, out, err) =>
       resolve({ code: child.exitCode, out, err }),
     );
   });
@@ -63,6 +71,29 @@ it.concurrent("without --cidr, asks only the given member, names the range, and 
   expect(out).toMatch(/^Can't tell[^]*Checked 1 of 5 members/);
   expect(out).toContain(address.replace(/\d+:\d+$/, "0/24"));
   expect(code).toBe(2);
+});
+
+function reportOfMerge(address: string, range: string): Promise<string> {
+  return eventually("a merge", async () => {
+    const { out } = await checkPool(address, "--cidr", range);
+    return out.includes("Verdict: merged") && out;
+  });
+}
+
+it.concurrent("leads from a merge to its runbook", async () => {
+  const datacenters = ["dc1", "dc2"].map((name) => ({ name, servers: 0, clients: 3 }));
+  const { cluster, address, range } = await startCluster({ product: "serf", datacenters });
+  const first = cluster.agents[0];
+  const last = cluster.agents.at(-1);
+  assert(first !== undefined && last !== undefined);
+  cluster.joinThrough(first, last);
+  const [, printed = ""] = /`lanekeeper (observe [^`]+)`/.exec(await reportOfMerge(address, range)) ?? [];
+  expect((await lanekeeper(...printed.split(" "))).out).toContain("lanekeeper unmix plan --from");
+});
+
+it.concurrent("promises no runbook for a single stray agent", async () => {
+  const [address, range] = await startPool({ kind: "rogueJoin", targets: ["dc1"] });
+  expect(await reportOfMerge(address, range)).not.toContain("lanekeeper observe");
 });
 
 const targets = ["dc1-client-3"];

@@ -29,3 +29,13 @@ it("asks the same API again, without the login in its address, and a gossip port
   expect(words.reading(viewOf())).toBe("--http https://c:8501 --token-file t");
   expect(words.gossip(viewOf())).toBe("--from HOST:PORT");
 });
+
+it("observes a pool the way it was checked, without a login", () => {
+  const ring = { ...access, ring: true, cidr: ["10.1.0.0/24"], askServers: false };
+  expect(new PoolWords("loki:7946", ring).observing()).toBe(
+    "loki:7946 --key-file 'my key.txt' --ring --cidr 10.1.0.0/24 --no-ask-servers",
+  );
+  expect(new PoolWords("https://ops:hush@c:8501", { poolType: "wan", cidr: [] }).observing()).toBe(
+    "--http https://c:8501 --plane wan",
+  );
+});
