@@ -186,7 +186,7 @@ export class MessageCounter {
 
 /** Raft, RPC and yamux wait this long, so their last timeouts are logged after the problem is fixed. */
 const TIMEOUT_MS = 10_000;
-const TIMED_OUT = /dial tcp \S+ i\/o timeout|keepalive/;
+const TIMED_OUT = /(?:dial|read) tcp \S+ i\/o timeout|keepalive/;
 
 function placeOf({ time, text }: LogLine, { match }: Meaning, line: number, run: number): Place {
   const { call = "gossip", isOnlyCounted } = match?.of ?? {};
