@@ -2,12 +2,12 @@
  * Two clusters of one name, as they are in production: with data, tokens, a gossip key and a writer each. One
  * wrong join merges them. Hosts `a1`… and `b1`… are servers, `a9` and `b9` clients, and `a8` a client that may be down.
  */
-import { randomBytes, randomUUID } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { eventually, findAgent } from "../support/agents/agents.ts";
-import { makeCertificates } from "../support/agents/certificates.ts";
+import { Security, startSecured } from "../support/agents/secured.ts";
 import type { Driven } from "./drive.ts";
 import { Lab, type Outcome } from "./lab.ts";
 import { Units } from "./units.ts";
@@ -25,8 +25,10 @@ export interface Scene {
   /** The side whose leader has the higher term, and so takes over. */
   readonly wins: Site;
   readonly hasAcls?: boolean;
-  /** The API has TLS, on a port of its own. */
-  readonly hasTls?: boolean;
+  /** Mutual TLS, HTTPS only, and for Consul Connect and `auto_encrypt`. With a CA each, only the pools merge. */
+  readonly tls?: "oneCa" | "caEach";
+  /** With `tls`, another port than the usual one. */
+  readonly apiPort?: number;
   readonly isPlaintext?: boolean;
   /** A supervisor restarts every agent that ends by itself, like systemd's Restart=always. */
   readonly isSupervised?: boolean;
@@ -39,7 +41,6 @@ export interface Scene {
 /** With this many keys, Consul ages by itself. Smaller clusters are told to take a snapshot, and keep a short log. */
 export const AGED_BY_DEFAULT = 16_500;
 const NOBODY = 65_534;
-const TLS_PORT = 18_501;
 
 export const siteOf = (host: string): Site => (host.startsWith("a") ? "a" : "b");
 export const otherSite = (site: Site): Site => (site === "a" ? "b" : "a");
@@ -47,9 +48,11 @@ export const otherSite = (site: Site): Site => (site === "a" ? "b" : "a");
 export class MergedClusters {
   readonly lab: Lab;
   readonly hosts: readonly string[];
-  readonly tokens = { a: randomUUID(), b: randomUUID() };
+  readonly security: Readonly<Record<Site, Security>>;
+  /** The management tokens. */
+  readonly tokens: Readonly<Record<Site, string>>;
   readonly gossipKey = randomBytes(32).toString("base64");
-  /** What the user has exported on each host, besides DATA_DIR and CONFIG_DIR. */
+  /** What the user has exported on each host, besides DATA_DIR, CONFIG_DIR, and the variables for TLS. */
   readonly exported = new Map<string, Record<string, string>>();
   /** Settings that the user has changed. */
   readonly bootstrapExpect: Record<Site, number>;
@@ -62,6 +65,8 @@ export class MergedClusters {
   ) {
     this.lab = new Lab(prefix);
     this.isNomad = scene.product === "nomad";
+    this.security = { a: this.securityOf("a"), b: this.securityOf("b") };
+    this.tokens = { a: this.security.a.managementToken, b: this.security.b.managementToken };
     this.bootstrapExpect = { ...scene.servers };
     this.hosts = [...SITES.flatMap((site) => [...this.servers(site), `${site}9`]), ...(scene.more ?? [])];
     this.units = new Units(this.lab, { start: (host) => this.start(host) }, scene.isSupervised);
@@ -71,14 +76,29 @@ export class MergedClusters {
     return Array.from({ length: this.scene.servers[site] }, (_, index) => `${site}${index + 1}`);
   }
 
+  /** The variables with which the laptop, `rt`, reads a server of a scene with `tls`: its side's files and reading token. */
+  laptopVariables(host: string): Record<string, string> {
+    return this.security[siteOf(host)].variables(this.lab.ip(host));
+  }
+
+  /** The same as flags: `--http https://… --ca-file …`. */
+  laptopFlags(host: string): string {
+    const security = this.security[siteOf(host)];
+    const token = this.lab.write("rt", `token-${siteOf(host)}.txt`, security.readingToken);
+    return [
+      `--http ${security.url(this.lab.ip(host))}`,
+      `--ca-file ${security.file("ca.pem")} --tls-server-name ${security.serverName}`,
+      `--client-cert-file ${security.file("client.pem")} --client-key-file ${security.file("client.key")}`,
+      ...(security.has("acls") ? [`--token-file ${token}`] : []),
+    ].join(" ");
+  }
+
   /** The command with which the user begins. */
   get observeCommand(): string {
-    const { hasTls = false, isPlaintext = false } = this.scene;
+    const { tls, wins, isPlaintext = false } = this.scene;
+    if (tls !== undefined) return `lanekeeper observe ${this.laptopFlags(`${wins}1`)} --once`;
+
     const ip = this.lab.ip("a1");
-    if (hasTls) {
-      const token = this.lab.write("rt", "token.txt", this.tokens[this.scene.wins]);
-      return `lanekeeper observe --http https://${ip}:${TLS_PORT} --ca-file ${this.lab.folder}/ca.pem --tls-server-name server.dc1.consul --token-file ${token} --once`;
-    }
     this.lab.write("rt", "key.txt", this.gossipKey);
     return `lanekeeper observe ${ip}:${this.isNomad ? 4648 : 8301}${isPlaintext ? "" : " --key-file key.txt"} --once`;
   }
@@ -93,6 +113,8 @@ export class MergedClusters {
         PATH: this.units.pathOf(host, `${path.dirname(this.binary)}:${process.env["PATH"] ?? ""}`),
         DATA_DIR: this.folder(host, "data"),
         CONFIG_DIR: this.folder(host, "config"),
+        ...(this.scene.tls &&
+          this.security[siteOf(host)].localVariables(this.isClient(host) ? "client" : "server")),
         ...this.exported.get(host),
       }),
     };
@@ -102,9 +124,10 @@ export class MergedClusters {
   async startApart(): Promise<void> {
     await this.lab.build(this.hosts);
     await this.units.listen(this.hosts);
-    if (this.scene.hasTls === true) makeCertificates(this.lab.folder);
-    await Promise.all(this.hosts.map((host) => this.units.perform(host, "start")));
+    await Promise.all(SITES.map((site) => this.startSide(site)));
     await Promise.all(SITES.map((site) => this.fill(site)));
+    if (this.scene.tls === "caEach") return;
+
     const { wins } = this.scene;
     while ((await this.term(wins)) <= (await this.term(otherSite(wins)))) {
       const leader = await eventually("a leader", () => this.leader(wins));
@@ -114,22 +137,44 @@ export class MergedClusters {
     }
   }
 
-  /** Starts the writers, makes the wrong join, and waits until one Raft has the servers of both sides. */
+  /** Starts the writers, makes the wrong join, and waits until the Rafts have merged as far as TLS lets them. */
   async merge(): Promise<void> {
     for (const site of SITES) this.startWriter(site);
+    await (this.scene.tls === "caEach" ? this.mergePools() : this.mergeRafts());
+  }
+
+  /** Each leader lists the other side's servers as non-voters, and never reaches them. */
+  private async mergePools(): Promise<void> {
+    await this.join();
+    for (const site of SITES)
+      await eventually(`foreign non-voters on side ${site}`, async () => {
+        const peers = await this.peers(site, (await this.leader(site)) ?? `${site}1`);
+        const waiting = peers.filter(({ isVoter }) => !isVoter).map(({ host }) => host);
+        return waiting.sort().join() === this.servers(otherSite(site)).join();
+      });
+  }
+
+  /** The first join merges the pools. Without the others, a server may hear of it only minutes later, by push/pull. */
+  private async join(): Promise<void> {
+    const { wins } = this.scene;
+    for (const server of [...this.servers(otherSite(wins)), ...this.servers(wins).slice(1)]) {
+      const resource = `agent/join${this.isNomad ? "?address=" : "/"}${this.lab.ip(server)}`;
+      await eventually(
+        "a join",
+        async () => (await this.api(wins, `${wins}1`, resource, "-XPUT")).code === 0,
+      );
+    }
+  }
+
+  private async mergeRafts(): Promise<void> {
     const { wins, servers } = this.scene;
     const host = `${wins}1`;
     const target = this.lab.ip(`${otherSite(wins)}1`);
-    const join = this.isNomad ? "agent/join?address=" : "agent/join/";
     // Each leader would add the other side's servers, and chance would pick the one that takes over.
     const loserCalls = ["FORWARD", "-s", `${target}/24`, "-d", `${this.lab.ip(host)}/24`, "-p", "tcp"];
     const rule = [...loserCalls, "--dport", this.isNomad ? "4647" : "8300", "-j", "REJECT"];
     await this.lab.exec("rt", "iptables", ["-A", ...rule]);
-    // The first join merges the pools. Without the others, a server may hear of it only minutes later, by push/pull.
-    for (const server of [...this.servers(otherSite(wins)), ...this.servers(wins).slice(1)]) {
-      const resource = join + this.lab.ip(server);
-      await eventually("a join", async () => (await this.api(wins, host, resource, "-XPUT")).code === 0);
-    }
+    await this.join();
     await eventually(
       () => `one Raft: ${this.lab.log(host).slice(-3_000)}`,
       async () => (await this.peers(wins, host)).length === servers.a + servers.b,
@@ -141,7 +186,8 @@ export class MergedClusters {
 
   /** Waits until each server of the side that lost has either the other side's data, or a write from after the merge. */
   async settle(): Promise<void> {
-    const { wins } = this.scene;
+    const { tls, wins } = this.scene;
+    if (tls === "caEach") return;
     for (const host of this.servers(otherSite(wins)))
       await eventually(`${host} to follow`, async () => {
         // A server skips the entries up to the last index that it applied before the merge, so one write may not do.
@@ -258,8 +304,7 @@ export class MergedClusters {
   }
 
   private get url(): string {
-    if (this.scene.hasTls === true) return `https://127.0.0.1:${TLS_PORT}/v1`;
-    return `http://127.0.0.1:${this.isNomad ? 4646 : 8500}/v1`;
+    return `${this.security.a.url("127.0.0.1")}/v1`;
   }
 
   private folder(host: string, name: string): string {
@@ -271,8 +316,7 @@ export class MergedClusters {
   }
 
   private curlWords(site: Site): string[] {
-    const header = `X-${this.isNomad ? "Nomad" : "Consul"}-Token: ${this.tokens[site]}`;
-    return ["-skf", "--max-time", "60", ...(this.scene.hasAcls === true ? ["-H", header] : [])];
+    return ["-sf", "--max-time", "60", ...this.security[site].curlWords()];
   }
 
   /** The words of curl that write `key`, whose value names the side. */
@@ -288,15 +332,31 @@ export class MergedClusters {
     );
   }
 
+  private securityOf(site: Site): Security {
+    const { product, tls, apiPort, hasAcls = false, isPlaintext = false } = this.scene;
+    const lacks = { key: isPlaintext, tls: tls === undefined, acls: !hasAcls };
+    return new Security({
+      product,
+      folder: path.join(this.lab.folder, tls === "caEach" ? `tls-${site}` : "tls"),
+      datacenters: this.isNomad ? ["global"] : ["dc1", "dc2"],
+      without: (["key", "tls", "acls"] as const).filter((protection) => lacks[protection]),
+      gossipKey: this.gossipKey,
+      ...(apiPort !== undefined && { apiPort }),
+    });
+  }
+
+  private async startSide(site: Site): Promise<void> {
+    const hosts = this.hosts.filter((host) => siteOf(host) === site);
+    await startSecured(this.security[site], {
+      servers: hosts.filter((host) => !this.isClient(host)),
+      clients: hosts.filter((host) => this.isClient(host)),
+      start: (host) => this.units.perform(host, "start"),
+      api: { ip: "127.0.0.1", namespace: this.lab.namespace(`${site}1`) },
+    });
+  }
+
   private async fill(site: Site): Promise<void> {
     const host = `${site}1`;
-    if (this.isNomad && this.scene.hasAcls === true) {
-      const secret = JSON.stringify({ BootstrapSecret: this.tokens[site] });
-      await eventually(
-        "ACLs",
-        async () => (await this.api(site, host, "acl/bootstrap", "-d", secret)).code === 0,
-      );
-    }
     await eventually(
       () => `a write: ${this.lab.log(host).slice(-900)}`,
       () => this.put(site, host, "app/db_url"),
@@ -320,16 +380,19 @@ export class MergedClusters {
   private async start(host: string): Promise<void> {
     const config = this.folder(host, "config");
     mkdirSync(config, { recursive: true });
-    this.lab.write(
-      host,
-      "config/agent.json",
-      JSON.stringify(this.isNomad ? this.nomad(host) : this.consul(host)),
-    );
+    const security = this.security[siteOf(host)];
+    // Like `consul acl bootstrap` long ago: the token is in the data only, once the cluster has started.
+    const hasInitialToken = !existsSync(path.join(config, "zz-gossip-key.hcl"));
+    const settings = security.protect(this.isNomad ? this.nomad(host) : this.consul(host), {
+      hasInitialToken,
+    });
+    this.lab.write(host, "config/agent.json", JSON.stringify(settings));
+
     const words = ["agent", `-config${this.isNomad ? "" : "-dir"}=${config}`];
     if (this.runsTasks(host)) this.startUnprivileged(host, words);
     else this.lab.start(host, host, this.binary, words);
     // Any answer will do: without a leader, no token works.
-    const ask = ["-sk", "--max-time", "2", `${this.url}/agent/none`];
+    const ask = ["-s", "--max-time", "2", ...security.curlWords(), `${this.url}/agent/none`];
     await eventually(
       () => `${host} to answer: ${this.lab.log(host).slice(-900)}`,
       async () => (await this.lab.exec(host, "curl", ask)).code === 0,
@@ -364,15 +427,10 @@ export class MergedClusters {
       : {};
   }
 
-  private consul(host: string): object {
+  private consul(host: string): Record<string, unknown> {
     const site = siteOf(host);
-    const { hasAcls = false, hasTls = false, isPlaintext = false } = this.scene;
     const isOfDc2 = host.length > 2;
-    const file = (name: string): string => path.join(this.lab.folder, name);
     const joins = this.servers(site).map((server) => this.lab.ip(server));
-    // Like `consul acl bootstrap` long ago: the token is in the data only, once the cluster has started.
-    const isFirstStart = !existsSync(this.folder(host, "config/zz-gossip-key.hcl"));
-    const tokens = { agent: this.tokens[site], ...(isFirstStart && { master: this.tokens[site] }) };
     return {
       datacenter: isOfDc2 ? "dc2" : "dc1",
       node_name: host,
@@ -380,11 +438,9 @@ export class MergedClusters {
       bind_addr: this.lab.ip(host),
       disable_update_check: true,
       disable_host_node_id: true,
-      ports: { dns: -1, grpc: -1, ...(hasTls && { http: -1, https: TLS_PORT }) },
+      ports: { dns: -1, grpc: -1 },
       ...(isOfDc2 ? { retry_join_wan: joins } : { retry_join: joins, retry_interval: "1s" }),
-      ...(!isPlaintext && { encrypt: this.gossipKey }),
-      ...(hasAcls && { primary_datacenter: "dc1", acl: { enabled: true, default_policy: "deny", tokens } }),
-      ...(hasTls && { client_addr: "0.0.0.0", cert_file: file("server.pem"), key_file: file("server.key") }),
+      ...(this.scene.tls && { client_addr: "0.0.0.0" }),
       ...(!this.isClient(host) && {
         server: true,
         bootstrap_expect: isOfDc2 ? 1 : this.bootstrapExpect[site],
@@ -393,25 +449,23 @@ export class MergedClusters {
     };
   }
 
-  private nomad(host: string): object {
+  private nomad(host: string): Record<string, unknown> {
     const site = siteOf(host);
     const joins = this.servers(site).map((server) => this.lab.ip(server));
     const server = {
       enabled: true,
       bootstrap_expect: this.bootstrapExpect[site],
       server_join: { retry_join: joins, retry_interval: "1s" },
-      ...(this.scene.isPlaintext !== true && { encrypt: this.gossipKey }),
       ...this.raftSettings(),
     };
     return {
       name: host,
       data_dir: this.folder(host, "data"),
       bind_addr: this.lab.ip(host),
-      addresses: { http: "127.0.0.1" },
+      addresses: { http: this.scene.tls ? "0.0.0.0" : "127.0.0.1" },
       advertise: { http: this.lab.ip(host) },
       disable_update_check: true,
       consul: { server_auto_join: false, client_auto_join: false, auto_advertise: false },
-      acl: { enabled: this.scene.hasAcls === true },
       ...(!this.isClient(host) && { server }),
       ...(this.runsTasks(host) && {
         client: { enabled: true, servers: joins, cpu_total_compute: 4_000, options: NO_FINGERPRINTS },

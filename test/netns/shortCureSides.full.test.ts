@@ -7,7 +7,8 @@ describeShortCure({
   ...AGED,
   title: "supervised agents with TLS, whose leader is on the side that leaves",
   prefix: "lkc6",
-  hasTls: true,
+  tls: "oneCa",
+  apiPort: 18_501,
   isSupervised: true,
   afterMerge: async (clusters) => {
     await untilAllVote(clusters);

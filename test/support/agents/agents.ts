@@ -2,7 +2,7 @@
  * Real agents for tests: which are installed, started on loopback addresses of their own, stopped by process id.
  * Every log line is kept, so that a test can say what an agent thought of us.
  */
-import { execFile, spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { execFile, execFileSync, spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -28,6 +28,17 @@ export function findAgent(program: AgentProgram): string | undefined {
   return (named === undefined ? PLACES[program] : [named])
     .map((place) => path.resolve(place))
     .find((place) => existsSync(place));
+}
+
+let consulVersion: number[] | undefined;
+
+/** Whether the Consul that the tests run is of this release or a later one. */
+export function isConsulFrom(major: number, minor: number): boolean {
+  consulVersion ??= execFileSync(findAgent("consul") ?? "consul", ["version"], { encoding: "utf8" })
+    .match(/\d+/g)
+    ?.map(Number);
+  const [ownMajor = 0, ownMinor = 0] = consulVersion ?? [];
+  return ownMajor === major ? ownMinor >= minor : ownMajor > major;
 }
 
 const REAL_THINGS = {

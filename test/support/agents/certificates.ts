@@ -4,10 +4,14 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 
 /**
- * Writes a CA, and certificates of it for `server.dc1.consul` and for us, into a folder. They are good for two days, except
+ * Writes a CA, and certificates of it for a server's `names` and for us, into a folder. They are good for two days, except
  * `expired.pem`. With `isIntermediate`, the CA is itself signed by a root, which is in no other file.
  */
-export function makeCertificates(folder: string, isIntermediate = false): void {
+export function makeCertificates(
+  folder: string,
+  isIntermediate = false,
+  names = ["DNS:server.dc1.consul"],
+): void {
   const openssl = (...words: string[]): void =>
     void execFileSync("openssl", words, { cwd: folder, stdio: "pipe" });
   const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"];
@@ -28,7 +32,7 @@ export function makeCertificates(folder: string, isIntermediate = false): void {
     );
   if (isIntermediate) authority("root", "/CN=test root");
   authority("ca", "/CN=test CA", ...(isIntermediate ? ["-CA", "root.pem", "-CAkey", "root.key"] : []));
-  writeFileSync(path.join(folder, "server.ext"), "subjectAltName=DNS:server.dc1.consul\n");
+  writeFileSync(path.join(folder, "server.ext"), `subjectAltName=${names.join()}\n`);
   for (const name of ["server", "client", "expired"]) {
     openssl("req", ...key, "-subj", `/CN=${name}`, "-keyout", `${name}.key`, "-out", `${name}.csr`);
     const extensions = name === "server" ? ["-extfile", "server.ext"] : [];
