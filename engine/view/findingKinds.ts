@@ -35,6 +35,7 @@ const UNREACHABLE = {
 const RAFT_AT_RISK = [
   { program: "nomad", step: "saveNomadRaft" },
   { raft: "merged", step: "saveRaft" },
+  { raft: "undecided", step: "saveRaft" },
   { raft: "split", step: "saveRaft" },
 ] as const;
 

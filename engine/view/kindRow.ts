@@ -21,6 +21,7 @@ export interface Facts {
     | "unread"
     | "oneSide" //    read on one side only, or not from every server
     | "strayPeer" //  each side has its own, but with a peer that may be the other side's
+    | "undecided" //  it lists the other side's servers, but doesn't show that they take part
     | "split" //      several Raft clusters, which may be parts of one
     | "merged"
     | undefined;

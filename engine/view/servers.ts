@@ -11,6 +11,8 @@ export interface RaftPeer {
   readonly address: string;
   readonly voter: boolean;
   readonly leader: boolean;
+  /** A non-voter whose index is shown, and above 0: the other servers reach it. */
+  readonly hasEntries?: true;
 }
 
 /** What one agent says about Raft. Pasted text has only the peers, and sometimes the leader. */

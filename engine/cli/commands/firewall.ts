@@ -85,7 +85,7 @@ export function addCommand(program: Command): void {
     )
     .option(
       "--raft-is-apart",
-      "confirm that you ran `raft list-peers` on every server and saw no server of the other side",
+      "confirm that `raft list-peers -stale` on every server shows no server of the other side; or, with every server's list in --from, the same leaders and voters two minutes later",
       false,
     )
     .option(
@@ -172,6 +172,9 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
 function howToAnswer({ kind, members }: PolicyRefusal): string {
   if (kind === "raftUnread")
     return " If none has, give the lists of both sides with the members (--from members.txt peers-a.txt peers-b.txt), or add --raft-is-apart. With a gossip address and --cidr, Lanekeeper asks the servers itself.";
+  if (kind === "raftListsBoth")
+    return " Give all those lists with the members: --from members.txt peers-*.txt.";
+  if (kind === "raftReadOnce") return " If so, add --raft-is-apart.";
   if (members.length === 0) return "";
   return kind === "noAddress"
     ? " To leave a member out, use --assign NAME=apart."

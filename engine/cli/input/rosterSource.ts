@@ -107,7 +107,8 @@ export async function readRoster(options: RosterOptions): Promise<Result<RosterS
 
 async function readFiles(files: readonly string[]): Promise<Result<Evidence, string>> {
   const parts: Evidence[] = [];
-  for (const file of files) {
+  // A file that is named twice must not pass for the lists of two servers.
+  for (const file of new Set(files)) {
     if (file !== "-" && (await stat(file)).isDirectory())
       return fail(
         `${file} is a folder. Give HOST:PORT of a running member, or a file with the output of \`consul members\` or \`serf members\``,

@@ -1,13 +1,19 @@
-/** May two sides be cut apart? Findings, firewall rules and runbooks all take Raft's answer from here. */
+/** Places Raft's peers on two sides of a member list, so that raftState.ts can tell whether those may be cut apart. */
 import { hasLeft } from "../../view/memberStates.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
-import { isSameServer, peerName } from "../evidence/raft.ts";
+import { isSameServer, leaderOf, peerName } from "../evidence/raft.ts";
+import {
+  isListedTogether,
+  isShared,
+  soleSide,
+  stateOfRafts,
+  type Group,
+  type PlacedRaft,
+  type RaftState,
+} from "./raftState.ts";
 import { isInLane, peerPlace, type Lane, type SideKey } from "./sides.ts";
-
-/** Only `apart` shows that a cut leaves each Raft its quorum. `Facts` of view/findingKinds.ts explains the others. */
-export type RaftState = "unread" | "oneSide" | "strayPeer" | "apart" | "merged";
 
 interface Sides extends Readonly<Record<SideKey, readonly Member[]>> {
   /** All other members. If given, a configuration that matches no member counts too: its addresses may be old. */
@@ -19,13 +25,12 @@ interface Sides extends Readonly<Record<SideKey, readonly Member[]>> {
 /** A configuration, with the names of its servers on each side. */
 export type SidedRaft = RaftConfiguration & Readonly<Record<SideKey, readonly string[]>>;
 
-/** Where a server is: on a side, among the other members, or unknown. */
-type Group = SideKey | "apart" | undefined;
-
 const KEYS = ["a", "b"] as const;
 
 export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): RaftState {
-  if (sharedRaft(sides, raft) !== undefined) return "merged";
+  const state = stateOfRafts(raft.map((each) => onSides(each, sides)));
+  if (isListedTogether(state)) return state;
+
   const read = withSides(sides, raft).filter(({ a, b }) => a.length + b.length > 0);
   if (read.length === 0) return "unread";
   const isUnread = (key: SideKey): boolean =>
@@ -33,24 +38,45 @@ export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): 
   // An unread row may be a peer of the other side.
   if (KEYS.some(isUnread) || raft.some(({ coverage }) => coverage.unread.length > 0)) return "oneSide";
   if (silentServers(sides, raft).length > 0) return "oneSide";
-  return stateOfRafts((sides.apart === undefined ? read : raft).map((each) => groupsIn(each, sides)));
+
+  // Only a listed member proves whose a peer is. A name or an address in a lane doesn't.
+  const groupOf = (peer: RaftPeer): Group => groupWith(sides, (member) => isSameServer(peer, member));
+  const counted = sides.apart === undefined ? read : raft;
+  return stateOfRafts(counted.map((each) => placeRaft(each, groupOf, groupOfOwner(each, sides))));
 }
 
-/** Takes, for each configuration, the groups of its peers and of the server that has it. */
-export function stateOfRafts(rafts: readonly (readonly Group[])[]): "merged" | "strayPeer" | "apart" {
-  if (rafts.some(hasBothSides)) return "merged";
-  const hasStrayPeer = rafts.some((groups) => groups.includes(undefined) || new Set(groups).size > 1);
-  return hasStrayPeer ? "strayPeer" : "apart";
+/** Whether there is a list for every server, and each shows a Raft that one side has to itself. */
+export function hasOwnLeaders(sides: Sides, raft: readonly RaftConfiguration[]): boolean {
+  const soleSides = raft.map((each) =>
+    each.coverage.unread.length === 0 ? soleSide(onSides(each, sides)) : undefined,
+  );
+  if (soleSides.includes(undefined) || silentServers(sides, raft).length > 0) return false;
+
+  // A pasted list doesn't say whose it is. But a server that follows the other side leaves its own side one short.
+  return KEYS.every((key) => {
+    const servers = new Set(sides[key].filter(mayBePeer).map(({ name }) => name));
+    const lists = raft.filter((_, at) => soleSides[at] === key);
+    return lists.length >= servers.size && new Set(lists.map(leaderOf)).size === 1;
+  });
 }
 
-function hasBothSides(groups: readonly Group[]): boolean {
-  return groups.includes("a") && groups.includes("b");
+export function placeRaft(
+  raft: RaftConfiguration,
+  groupOf: (peer: RaftPeer) => Group,
+  owner?: Group,
+): PlacedRaft {
+  const leader = leaderOf(raft);
+  const peers = raft.peers.map((peer) => ({
+    ...peer,
+    group: groupOf(peer),
+    leader: peer.address === leader,
+    voter: raft.hasOnlyAddresses === true || peer.id === "" ? undefined : peer.voter,
+  }));
+  return { owner, peers };
 }
 
-function groupsIn(raft: RaftConfiguration, sides: Sides): Group[] {
-  const ofPeers = raft.peers.map((peer) => groupWith(sides, (member) => isSameServer(peer, member)));
-  const own = groupOfOwner(raft, sides);
-  return own === undefined ? ofPeers : [own, ...ofPeers];
+function onSides(raft: RaftConfiguration, sides: Sides): PlacedRaft {
+  return placeRaft(raft, (peer) => sideOf(peer, sides), groupOfOwner(raft, sides));
 }
 
 function groupOfOwner(raft: RaftConfiguration, sides: Sides): Group {
@@ -65,19 +91,17 @@ function groupWith(sides: Sides, fits: (member: Member) => boolean): Group {
 /** The servers of a live pool that gave no Raft answer. Any of them may be a peer of the other side. */
 export function silentServers({ a, b }: Sides, raft: readonly RaftConfiguration[]): Member[] {
   if (raft.every(({ member }) => member === undefined)) return [];
-  const servers = [...a, ...b].filter((member) => isServer(member) && !hasLeft(member.state));
+  const servers = [...a, ...b].filter(mayBePeer);
   return servers.filter(({ name }) => !raft.some(({ member }) => member === name));
 }
 
-export function areTwoRafts(state: RaftState): boolean {
-  return state === "apart" || state === "strayPeer";
+function mayBePeer(member: Member): boolean {
+  return isServer(member) && !hasLeft(member.state);
 }
 
-/** A configuration with servers of both sides. It outranks a user's word that Raft is apart. */
+/** A Raft in which both sides take part. It outranks a user's word that Raft is apart. */
 export function sharedRaft(sides: Sides, raft: readonly RaftConfiguration[] = []): SidedRaft | undefined {
-  const shared = withSides(sides, raft).find((each) =>
-    hasBothSides([groupOfOwner(each, sides), ...each.peers.map((peer) => sideOf(peer, sides))]),
-  );
+  const shared = withSides(sides, raft).find((each) => isShared(onSides(each, sides)));
   return shared && withOwner(shared, sides);
 }
 

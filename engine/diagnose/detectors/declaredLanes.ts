@@ -2,7 +2,8 @@
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
 import type { PoolType } from "../../view/view.ts";
-import { areTwoRafts, stateBetween } from "../census/raftBetween.ts";
+import { stateBetween } from "../census/raftBetween.ts";
+import { areTwoRafts, isListedTogether } from "../census/raftState.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
@@ -44,9 +45,9 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
   const raft = stateBetween({ a, b, lanes: { a: own.lane, b: other.lane } }, all.evidence.raft);
   const mayShare = mayShareRaft({ ...pool, kind: pool.product }, { a: own.members, b: other.members });
   const isFederation = pool.poolType === "wan" && !mayShare;
-  const kindByRaft = raft === "merged" || (mayShare && !areTwoRafts(raft)) ? "raft" : "pools";
+  const kindByRaft = isListedTogether(raft) || (mayShare && !areTwoRafts(raft)) ? "raft" : "pools";
   const kind = isFederation ? "federation" : kindByRaft;
-  const isRaftUnread = kind === "raft" && raft !== "merged";
+  const isRaftUnread = kind === "raft" && !isListedTogether(raft);
   // Where tags are truncated, only the port shows that the members are Consul agents.
   const mayBeConsul =
     pool.product === "consul" || pool.members.some(({ port }) => port === CONSUL.gossipPort);

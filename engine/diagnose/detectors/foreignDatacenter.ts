@@ -2,6 +2,7 @@
 import { listed, msg } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
 import { stateBetween } from "../census/raftBetween.ts";
+import { isListedTogether } from "../census/raftState.ts";
 import { isPresent, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
@@ -21,7 +22,7 @@ export const foreignDatacenter: Detector = {
       const isIntended = pool.product === "serf" && (isBeingRenamed(both) || areInOneLane(lanes, both));
       const state = stateBetween({ a: ownMembers, b: members }, raft);
       // A Raft with servers of both is a merge of another kind.
-      if (datacenter === own || isIntended || state === "merged") continue;
+      if (datacenter === own || isIntended || isListedTogether(state)) continue;
       const isRaftSafe = !hasRaft(pool.product) || hasSerfCluster(pool) || state === "apart";
       yield inList(pool, own, datacenter, members, isRaftSafe);
     }

@@ -1,6 +1,7 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
 import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
 import { stateBetween } from "../census/raftBetween.ts";
+import { isListedTogether } from "../census/raftState.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
@@ -73,7 +74,7 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
   const [refusal] = refusals;
   if (refusal === undefined && !areTwoViews(larger, smaller)) return;
   // Servers that share a Raft see each other.
-  if (stateBetween({ a: shared, b: missing }, evidence.raft) === "merged") return;
+  if (isListedTogether(stateBetween({ a: shared, b: missing }, evidence.raft))) return;
   const isRefused = refusals.length >= REFUSALS_MIN && !smaller.isLoose;
   const lacksReporter = missing.some(({ name }) => name === larger.reporter);
   const likelihood = lacksReporter || refusal !== undefined ? "likely" : "possible";

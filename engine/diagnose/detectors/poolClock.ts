@@ -1,7 +1,8 @@
 /** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
 import { joinMessages, msg } from "../../base/message.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
-import { areTwoRafts, stateBetween } from "../census/raftBetween.ts";
+import { stateBetween } from "../census/raftBetween.ts";
+import { areTwoRafts } from "../census/raftState.ts";
 import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";

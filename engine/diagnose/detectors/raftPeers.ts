@@ -1,8 +1,11 @@
 /** What Raft's peers show: servers of two pools in one configuration, peers that aren't members, or mixed IDs. */
 import { listed, msg } from "../../base/message.ts";
+import type { RaftPeer } from "../../view/servers.ts";
+import { placeRaft } from "../census/raftBetween.ts";
+import { isShared, type Group } from "../census/raftState.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
-import { isNodeId, isPeer, peerName } from "../evidence/raft.ts";
+import { isNodeId, isPeer, isSameServer, peerName } from "../evidence/raft.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { isInLane, peerPlace } from "../census/sides.ts";
 import { byCluster, type Pools } from "../verdict/pools.ts";
@@ -11,6 +14,7 @@ import { byCluster, type Pools } from "../verdict/pools.ts";
 interface Side {
   readonly name: string;
   readonly servers: readonly string[];
+  readonly peers: readonly RaftPeer[];
   readonly members: readonly Member[];
 }
 
@@ -20,15 +24,24 @@ export const sharedRaft: Detector = {
     const sides = byLane.length > 1 ? byLane : sidesByTags(raft, all);
     const [own, ...others] = sides.sort((a, b) => b.servers.length - a.servers.length);
     if (own === undefined) return;
-    for (const { name, servers, members } of others)
+
+    for (const { name, servers, members, peers } of others) {
+      const groupOf = (peer: RaftPeer): Group => {
+        if (own.peers.includes(peer)) return "a";
+        return peers.includes(peer) ? "b" : undefined;
+      };
+      const isMerged = isShared(placeRaft(raft, groupOf));
       yield {
         ...merge("raft", own.name, name),
-        certainty: "certain",
-        sentence: msg`One Raft cluster has servers of ${own.name} and of ${name}.`,
+        certainty: isMerged ? "certain" : "likely",
+        sentence: isMerged
+          ? msg`One Raft cluster has servers of ${own.name} and of ${name}.`
+          : msg`Raft lists servers of ${own.name} and of ${name}, but whether they share it is not yet known.`,
         evidence: [msg`${raft.from}: ${listed(own.servers)} of ${own.name}, ${listed(servers)} of ${name}`],
-        raft: "merged",
+        raft: isMerged ? "merged" : "undecided",
         members,
       };
+    }
   },
 };
 
@@ -37,10 +50,11 @@ function sidesByLane(raft: RaftConfiguration, { lanes, pools }: Pools): Side[] {
     const members = pools.flatMap((pool) =>
       pool.members.filter((member) => isInLane(lane, member) && isPeer(member, raft)),
     );
-    const servers = raft.peers
-      .filter((peer) => isInLane(lane, peerPlace(peer)) || members.some(({ name }) => name === peer.node))
-      .map(({ node, address }) => node || address);
-    return servers.length === 0 ? [] : [{ name: lane.name, servers, members }];
+    const peers = raft.peers.filter(
+      (peer) => isInLane(lane, peerPlace(peer)) || members.some(({ name }) => name === peer.node),
+    );
+    const servers = peers.map(({ node, address }) => node || address);
+    return servers.length === 0 ? [] : [{ name: lane.name, servers, peers, members }];
   });
 }
 
@@ -50,7 +64,12 @@ function sidesByTags(raft: RaftConfiguration, { pools }: Pools): Side[] {
     const peers = pool.members.filter((member) => member.agent.role !== "client" && isPeer(member, raft));
     const sides = byCluster(pool, peers);
     if (sides.size > 1)
-      return [...sides].map(([name, own]) => ({ name, servers: own.map((one) => one.name), members: own }));
+      return [...sides].map(([name, own]) => ({
+        name,
+        servers: own.map((one) => one.name),
+        peers: raft.peers.filter((peer) => own.some((server) => isSameServer(peer, server))),
+        members: own,
+      }));
   }
   return [];
 }

@@ -7,7 +7,8 @@ import { joinMessages, listed, msg, type Message, type Sentence } from "../../ba
 import { PRODUCTS } from "../../base/products.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
-import { areTwoRafts, stateBetween, type RaftState } from "../census/raftBetween.ts";
+import { stateBetween } from "../census/raftBetween.ts";
+import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
 import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
@@ -195,7 +196,9 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
   if (sets.length < 2 || !sets.every(isSet)) return undefined;
   const [own = [], ...others] = sets.map(([, set]) => set.filter(isPresent));
   return {
-    certainty: stateBetween({ a: own, b: others.flat() }, evidence.raft) === "merged" ? "certain" : "likely",
+    certainty: isListedTogether(stateBetween({ a: own, b: others.flat() }, evidence.raft))
+      ? "certain"
+      : "likely",
     evidence: msg`${listed(sets.map(([word, set]) => msg`${set.length}{one server|# servers} of ${word}`))}, by name: each may be a whole set`,
     foreign: others.flat(),
   };
@@ -231,6 +234,7 @@ const RAFT_STATES: Readonly<Record<RaftState, Sentence>> = {
   oneSide: msg`One side's Raft names only its own servers, but Raft was not read on all the others.`,
   strayPeer: msg`Their Raft clusters look separate, but one has a peer whose side is unknown.`,
   apart: msg`Their Raft clusters are separate, as of these lists.`,
+  undecided: msg`Raft lists servers of both, but whether they share it is not yet known.`,
   merged: msg`One Raft configuration names servers of both.`,
 };
 

@@ -207,6 +207,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
     address,
     voter: isVoter(),
     leader: isTrue("leader") || [fields.get("status"), fields.get("state")].includes("leader"),
+    ...(!isVoter() && Number(textOf(fields, "lastindex", "commitindex")) > 0 && { hasEntries: true }),
   };
 }
 

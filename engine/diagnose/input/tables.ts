@@ -165,7 +165,8 @@ const SERVERS: Table<Member> = {
   },
 };
 
-const PEER = row("name id:word host role:word voter:flag", String.raw`\b`);
+/** Newer versions of Consul add the commit index, after the Raft protocol. */
+const PEER = row("name id:word host role:word voter:flag", String.raw`\b(?:\s+\S+\s+(?<index>\d+))?`);
 
 const PEERS: Table<RaftPeer> = {
   header: /^\s{0,12}Node\s+ID\s+Address\s+State\b/,
@@ -174,9 +175,10 @@ const PEERS: Table<RaftPeer> = {
   rowOf: (line, head) => {
     const cells: Cells | undefined = head && PEER.exec(line)?.groups;
     if (cells === undefined) return undefined;
-    const { name: node = "", id = "", host: address = "", role, voter } = cells;
+    const { name: node = "", id = "", host: address = "", role, voter, index } = cells;
     if (!parseHostPort(address, 0).ok) return undefined;
-    return { form: "raft", value: { node, id, address, voter: voter === "true", leader: role === "leader" } };
+    const peer = { node, id, address, voter: voter === "true", leader: role === "leader" };
+    return { form: "raft", value: !peer.voter && Number(index) > 0 ? { ...peer, hasEntries: true } : peer };
   },
 };
 

@@ -137,6 +137,7 @@ const member = v.object({
 const runbookCase = v.object({
   // The id becomes part of file names.
   id: v.pipe(v.string(), v.regex(/^[a-z0-9_]{1,40}$/)),
+  hasForeignPeers: v.exactOptional(v.boolean()),
   edition: v.exactOptional(v.picklist([2, 3])),
   firewallReason: v.exactOptional(v.string()),
   kind: v.picklist(Object.values(KIND_LETTERS)),
@@ -184,7 +185,13 @@ const access = v.object({
 } satisfies Record<keyof Access, unknown>);
 
 const reading = { agent: whole, atMs: whole, source: v.string() };
-const peer = v.object({ id: v.optional(whole), raftId: v.string(), voter: v.boolean(), leader: v.boolean() });
+const peer = v.object({
+  id: v.optional(whole),
+  raftId: v.string(),
+  voter: v.boolean(),
+  leader: v.boolean(),
+  hasEntries: v.exactOptional(v.literal(true)),
+});
 
 const readings = v.object({
   lists: v.array(
@@ -252,6 +259,7 @@ const journal = v.object({
   liftedAtMs: v.optional(whole),
   survivor: v.optional(side),
   wasTakenOver: v.optional(v.boolean()),
+  ownLeaders: v.optional(v.array(v.object({ server: whole, leader: whole, atMs: whole }))),
   raftIds: v.record(v.string(), v.string()),
   runningNames: v.optional(v.array(v.string())),
   isolation: v.optional(

@@ -7,7 +7,7 @@ import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
 import { hasSharedRaft, isLabelRunbook } from "../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../remediate/runbook/checks.ts";
 import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
-import { observeView } from "../../remediate/runbook/observation.ts";
+import { areAddressesEnough, observeView } from "../../remediate/runbook/observation.ts";
 import type { SourceReading } from "../../remediate/runbook/readings.ts";
 import { actionKey } from "../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
@@ -88,7 +88,8 @@ async function attach(journal: Journal, request: AttachRequest): Promise<Result<
   const paced = {
     ...request,
     intervalMs: 1_000,
-    asksServers: request.asksServers === true && journal.case.kind === "pools" && hasSharedRaft(journal.case),
+    asksServers:
+      request.asksServers === true && areAddressesEnough(journal.case) && hasSharedRaft(journal.case),
   };
   let attached = await attachPool({ ...paced, label: first });
   for (const label of others) {

@@ -175,7 +175,14 @@ const lists = {
         vantage: text,
         readAtMs: time,
         peers: v.array(
-          v.object({ id: text, node: text, address: text, voter: v.boolean(), leader: v.boolean() }),
+          v.object({
+            id: text,
+            node: text,
+            address: text,
+            voter: v.boolean(),
+            leader: v.boolean(),
+            hasEntries: v.exactOptional(v.literal(true)),
+          }),
         ),
       }),
     ),

@@ -51,6 +51,8 @@ export interface ConsulRaftPeer {
   readonly address: string;
   readonly voter: boolean;
   readonly leader: boolean;
+  /** A non-voter whose index is shown, and above 0: the other servers reach it. */
+  readonly hasEntries?: true;
 }
 
 /** `/v1/agent/members`; undefined for `null`, which clients answer about the WAN. */
@@ -149,7 +151,9 @@ export function readRaft(text: string): Result<readonly ConsulRaftPeer[], string
     const node = asText(field(server, "Node")) ?? "";
     const voter = field(server, "Voter") === true;
     const leader = field(server, "Leader") === true;
-    peers.push({ id, node, address, voter, leader });
+    const index = field(server, "LastIndex");
+    const hasEntries = !voter && typeof index === "number" && index > 0;
+    peers.push({ id, node, address, voter, leader, ...(hasEntries && { hasEntries }) });
   }
   return ok(peers);
 }

@@ -8,20 +8,22 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { coverAddresses, EXACT, familyOf } from "./cidrs.ts";
 import type { Roster } from "./roster.ts";
 import { fingerprint, lineText, slug } from "./plainText.ts";
-import { GOSSIP_ONLY, portGroups } from "./ports.ts";
-import { refusalOf, type PolicyRefusal } from "./refusal.ts";
-import { splitMembers, type SideKey, type SidesRule } from "../../diagnose/census/sides.ts";
+import { GOSSIP_ONLY, portGroups, type PortChoice } from "./ports.ts";
+import { isRaftUndecided, refusalOf, type PolicyRefusal } from "./refusal.ts";
+import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
 import type { Policy, PolicyOptions, Side, Statement } from "./policy.ts";
 import { warningsOf } from "./warnings.ts";
 
 export function buildPolicy(
   roster: Roster,
   rule: SidesRule,
-  options: PolicyOptions,
+  chosen: PolicyOptions,
 ): Result<Policy, PolicyRefusal> {
   const split = splitMembers(roster.members, rule);
-  const refusal = refusalOf(roster, split, rule, options);
+  const refusal = refusalOf(roster, split, rule, chosen);
   if (refusal !== undefined) return fail(refusal);
+
+  const options = { ...chosen, ports: neededPorts(roster, split, rule, chosen) };
   const known = [
     ...roster.members.map(({ ip }) => ip),
     ...(roster.bystanders ?? []),
@@ -71,6 +73,15 @@ export const CAREFUL: PolicyOptions = {
   confirmWithinSeconds: 60,
   written: "",
 };
+
+/** The chosen ports, and those without which the sides would stay connected. */
+function neededPorts(roster: Roster, split: Split, rule: SidesRule, { ports }: PolicyOptions): PortChoice {
+  return {
+    ...ports,
+    // A leader keeps calling every server that it lists.
+    serverRpc: ports.serverRpc || isRaftUndecided(roster, split, rule),
+  };
+}
 
 function statementsOn(here: Side, there: Side): Omit<Statement, "number">[] {
   return here.ports.flatMap(({ purpose, traffic }) =>

@@ -17,7 +17,7 @@ export interface PolicyOptions {
   readonly observerIps: readonly string[];
   /**
    * Allows rules without a Raft reading: either the user has checked on every server that the sides don't share Raft,
-   * or a runbook checks this before it offers the rules.
+   * or a runbook checks this before it offers the rules. If Raft lists both sides, it stands for the second reading.
    */
   readonly isRaftChecked: boolean;
   /** Seconds until an applied set undoes itself unless confirmed; 0 is never. */

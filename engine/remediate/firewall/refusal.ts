@@ -3,6 +3,7 @@
  */
 import { joinMessages, msg, series, type Message } from "../../base/message.ts";
 import {
+  hasOwnLeaders,
   sharedRaft,
   silentServers,
   stateBetween,
@@ -35,6 +36,8 @@ export interface PolicyRefusal {
     | "emptySide"
     | "oneCluster"
     | "raftUnread"
+    | "raftListsBoth"
+    | "raftReadOnce"
     | "raftHoldsBoth";
   readonly message: Message;
   readonly advice: Message;
@@ -62,6 +65,7 @@ export function refusalOf(
     // Rules may isolate any single member.
     (split.a.length > 1 && split.b.length > 1 ? oneCluster(roster, split) : undefined) ??
     raftHoldsBoth(roster, split, rule) ??
+    raftUndecided(roster, split, rule, options.isRaftChecked) ??
     (options.isRaftChecked ? undefined : raftUnread(roster, split))
   );
 }
@@ -249,6 +253,39 @@ function raftHoldsBoth(roster: Roster, split: Split, rule: SidesRule): PolicyRef
     kind: "raftHoldsBoth",
     message: msg`${sharedRaftText(shared, rule)} Firewall rules could cost both sides their quorum.`,
     advice: msg`${stepForMergedRaft(roster.kind)} Then follow ${CLI.runbook}, which normally needs no firewall.`,
+    members: [],
+  };
+}
+
+export function isRaftUndecided({ raft = [] }: Roster, split: Split, lanes: SidesRule): boolean {
+  return stateBetween({ ...split, lanes }, raft) === "undecided";
+}
+
+export const RAFT_UNDECIDED = msg`Whether the sides share Raft is not yet known: it lists servers of both, without showing that both vote.`;
+
+/** The user's word stands for the second reading, and never for the first. */
+function raftUndecided(
+  roster: Roster,
+  split: Split,
+  rule: SidesRule,
+  isReadAgain: boolean,
+): PolicyRefusal | undefined {
+  if (!isRaftUndecided(roster, split, rule)) return undefined;
+  const { kind, raft = [] } = roster;
+
+  if (!hasOwnLeaders({ ...split, lanes: rule }, raft))
+    return {
+      kind: "raftListsBoth",
+      message: msg`${RAFT_UNDECIDED} Rules need a list from every server, each with its own side's leader.`,
+      advice: msg`${copyFirst(kind)} Then follow ${CLI.runbook}, which finds that out, or run \`${listPeers(kind)}\` on every server.`,
+      members: [],
+    };
+
+  if (isReadAgain) return undefined;
+  return {
+    kind: "raftReadOnce",
+    message: msg`Whether the sides share Raft is not yet known. Each has its own leader and voters, but a merge can look like that at first.`,
+    advice: msg`${copyFirst(kind)} Two minutes after these lists, run \`${listPeers(kind)}\` on every server again. Raft is separate if the leaders and voters are the same, and no server of the other side has a commit index above 0.`,
     members: [],
   };
 }

@@ -99,6 +99,11 @@ function questionOf({ kind, message, advice, members }: PolicyRefusal, { a, b }:
     return { text, answers: [{ label: t`Leave Out of Both Sides`, placed: place(members, "apart") }] };
   if (kind === "raftUnread")
     return { text, answers: [{ label: t`I Checked Every Server: Raft Is Separate`, raftIsApart: true }] };
+  if (kind === "raftReadOnce")
+    return {
+      text,
+      answers: [{ label: t`I Checked Again After Two Minutes: Raft Is Separate`, raftIsApart: true }],
+    };
   if (kind !== "unassigned" && kind !== "contested") return { text, answers: [] };
   const [group = []] = groupBy(members, (member) => `${clusterName(member)}\n${member.clue ?? ""}`).values();
   return {

@@ -2,7 +2,8 @@
 import type { Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
-import { sharedRaft } from "../../diagnose/census/raftBetween.ts";
+import { sharedRaft, stateBetween } from "../../diagnose/census/raftBetween.ts";
+import { isListedTogether } from "../../diagnose/census/raftState.ts";
 import type { FirewallFormatId } from "../firewall/format.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
@@ -10,9 +11,11 @@ import { mayShareRaft, sharedCluster } from "../../diagnose/evidence/raft.ts";
 import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
   isFederation,
+  isRaftUndecided,
   lanWanMerge,
   namesText,
   oneCluster,
+  RAFT_UNDECIDED,
   sharedRaftText,
   unreadRows,
 } from "../firewall/refusal.ts";
@@ -37,6 +40,8 @@ export interface RunbookCase {
   readonly edition?: 2 | 3;
   /** Why a shared Raft is separated with a firewall, and not by the short cure. */
   readonly firewallReason?: string;
+  /** Two readings have shown a Raft on each side, although it lists the other side's servers. */
+  readonly hasForeignPeers?: boolean;
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
@@ -81,12 +86,15 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   const isLanWanMerged = lanWanMerge(roster) !== undefined;
   const refused = kindRefusal(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
-  const isShared =
-    sharedRaft({ ...split, lanes: rule }, roster.raft) !== undefined && options.kind !== "lan-wan";
+  const raft = stateBetween({ ...split, lanes: rule }, roster.raft ?? []);
+  const isShared = isListedTogether(raft) && options.kind !== "lan-wan";
   const provenKind = isLanWanMerged ? "lan-wan" : "raft";
   const detected =
     isLanWanMerged || isShared
-      ? ({ kind: provenKind, certainty: "certain" } as const)
+      ? ({
+          kind: provenKind,
+          certainty: isLanWanMerged || raft === "merged" ? "certain" : "possible",
+        } as const)
       : chooseKind(roster, split, options);
   const unread = unreadRows(roster);
   if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);
@@ -146,9 +154,13 @@ function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
  * Why a runbook of this kind is refused: its rules would split a Raft cluster that has servers of both sides.
  */
 export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "raft"): string | undefined {
-  const shared = sharedRaft({ ...splitMembers(roster.members, rule), lanes: rule }, roster.raft);
-  if (shared === undefined || kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined)
-    return undefined;
+  if (kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined) return undefined;
+  const split = splitMembers(roster.members, rule);
+  if (isRaftUndecided(roster, split, rule))
+    return t`${RAFT_UNDECIDED} Use \`--kind=raft\`: it copies Raft, and reads every server twice. If Raft is separate, it goes on as the runbook for pools.`;
+
+  const shared = sharedRaft({ ...split, lanes: rule }, roster.raft);
+  if (shared === undefined) return undefined;
   return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
 }
 

@@ -42,6 +42,7 @@ export function correctClockSetback(journal: Journal, nowMs: number): Journal {
     resumedAtMs: back(journal.resumedAtMs),
     oldFiles: {},
     readings: undefined,
+    ownLeaders: undefined,
     doubt: journal.doubt && { ...journal.doubt, sinceMs: back(journal.doubt.sinceMs) },
   };
   const text = t`The computer's clock was set back, by ${waitText(aheadMs)} or more. Only what is read from now on counts.`;

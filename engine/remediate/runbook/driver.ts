@@ -13,7 +13,7 @@ import type { RoundResult } from "./isolation.ts";
 import { hasRollbackTimer, rowsOf } from "./isolationReport.ts";
 import { addToLog, hasStatement, type Journal, type StepId } from "./journal.ts";
 import { combineObservations, NOTHING_SEEN, observeEvidence, type Observation } from "./observation.ts";
-import { isMerged, ownPeersOnly } from "./raftChecks.ts";
+import { isMerged } from "./raftChecks.ts";
 import { forgetSources, recallReadings, rememberReadings, type SourceReading } from "./readings.ts";
 import {
   currentStep,
@@ -27,10 +27,10 @@ import {
   type RunbookStatus,
 } from "./runbook.ts";
 import { kindTitle } from "./runbookText.ts";
-import { areRaftsApart } from "./shortCure/decision.ts";
 import { readReports } from "./shortCure/report.ts";
-import { savedReports, withReports } from "./shortCure/steps.ts";
+import { withReports } from "./shortCure/steps.ts";
 import { actionKey, type Action, type Context } from "./step.ts";
+import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 
 /** A runbook at one moment, with all that a screen shows of it. */
 export interface RunbookState extends Context {
@@ -119,8 +119,10 @@ export class RunbookDriver implements Context {
 
   /** Closes the steps that are done, goes back where a reading disproves one, and corrects the kind of merge. */
   advance(): void {
-    const kind = correctedKind(this);
-    if (kind !== undefined) this.continueAs(withKind(this.current.case, kind));
+    this.current = noteOwnLeaders(this);
+    const corrected = correctedCase(this);
+    if (corrected !== undefined) this.continueAs(corrected);
+
     const step = currentStep(this.current);
     // Time alone closes no step, but a confirmation or a report may.
     if (this.fresh.some(hasReadings)) this.current = observe(this.current, this.seen, this.nowMs);
@@ -209,7 +211,14 @@ export class RunbookDriver implements Context {
   private continueAs(runbookCase: RunbookCase): void {
     const { freeze } = this.current.verified;
     const verified = freeze === undefined ? {} : { freeze };
-    const journal = { ...this.current, case: runbookCase, verified, reports: [], stepSinceMs: this.nowMs };
+    const journal = {
+      ...this.current,
+      case: runbookCase,
+      verified,
+      reports: [],
+      ownLeaders: undefined,
+      stepSinceMs: this.nowMs,
+    };
     const text = t`This is now the runbook for ${kindTitle(runbookCase)}.`;
     this.current = addToLog(journal, this.nowMs, text, { reopenedFor: text });
   }
@@ -226,14 +235,13 @@ function whatCounts(runbookCase: RunbookCase): string {
 }
 
 /** Gossip doesn't show Raft, so a runbook may start as the wrong kind. Undefined if it is right, or too late. */
-function correctedKind(context: Context): "raft" | "pools" | undefined {
-  const { journal } = context;
-  const { case: runbookCase, verified, stepSinceMs } = journal;
-  if (verified.isolate !== undefined || journal.survivor !== undefined) return undefined;
-  if (runbookCase.kind === "pools") return isMerged(context, 0) ? "raft" : undefined;
-  if (runbookCase.kind !== "raft" || verified.survivor !== undefined) return undefined;
-  const isApart = isShortCure(runbookCase)
-    ? areRaftsApart(journal, savedReports(journal) ?? [])
-    : (["a", "b"] as const).every((side) => ownPeersOnly(context, side, stepSinceMs).isDone);
-  return isApart ? "pools" : undefined;
+function correctedCase(context: Context): RunbookCase | undefined {
+  const { case: runbookCase, verified } = context.journal;
+  if (runbookCase.kind === "pools" && verified.isolate === undefined && isMerged(context, 0))
+    return withKind({ ...runbookCase, hasForeignPeers: false }, "raft");
+
+  if (hasOwnPeersOnly(context)) return withKind(runbookCase, "pools");
+  if (secondReading(context)?.isDone === true)
+    return withKind({ ...runbookCase, hasForeignPeers: true }, "pools");
+  return undefined;
 }

@@ -135,6 +135,14 @@ export interface StoredRaft extends StoredReading {
   readonly peers: readonly RaftMember[];
 }
 
+/** The first reading in which a server had this leader, and only voters of its own side. */
+export interface OwnLeader {
+  readonly server: number;
+  readonly leader: number;
+  /** In the short cure, by the server's clock. */
+  readonly atMs: number;
+}
+
 /** What the short cure has decided from the servers' reports. */
 export interface Decision {
   readonly stays: SideKey;
@@ -181,6 +189,8 @@ export interface Journal {
   readonly survivor?: SideKey | undefined;
   /** Kind `raft`: the other side took Raft over, so each side may have the other's entries. */
   readonly wasTakenOver?: boolean | undefined;
+  /** Kind `raft`: what a second reading must confirm, to show that each side has its own Raft. */
+  readonly ownLeaders?: readonly OwnLeader[] | undefined;
   /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
   /** The short cure: the newest report of each server, for the open step. */

@@ -49,6 +49,8 @@ export interface RaftMember {
   readonly raftId: string;
   readonly voter: boolean;
   readonly leader: boolean;
+  /** A non-voter whose index is shown, and above 0: the other servers reach it. */
+  readonly hasEntries?: true;
 }
 
 /** One pair of a verification, as the journal keeps it. */
@@ -158,9 +160,8 @@ export function observeView(
 
 /**
  * The Raft readings in a view. For a guest, APIs are read separately, so only the last poll of the RPC ports counts.
- * That poll shows whether the sides share Raft, but not who votes, which separating a shared Raft requires.
  */
-function raftIn(view: PoolView, { kind }: RunbookCase, reporters: readonly Reporter[]) {
+function raftIn(view: PoolView, runbookCase: RunbookCase, reporters: readonly Reporter[]) {
   const { info, raft = [], raftAnswers = [], atMs } = view;
   if (info.attach !== "shadow")
     return raft.map((each) => ({
@@ -168,8 +169,13 @@ function raftIn(view: PoolView, { kind }: RunbookCase, reporters: readonly Repor
       row: reporters.find(({ address }) => address === each.reporter)?.member,
     }));
   return raftAnswers
-    .filter(({ hasOnlyAddresses }) => kind === "pools" && hasOnlyAddresses === true)
+    .filter(({ hasOnlyAddresses }) => areAddressesEnough(runbookCase) && hasOnlyAddresses === true)
     .map(({ member = "", peers }) => ({ row: findMember(view, member), readAtMs: atMs, peers }));
+}
+
+/** Whether it is enough to know who is listed. Once Raft has listed both sides, votes and leaders are needed. */
+export function areAddressesEnough({ kind, hasForeignPeers = false }: RunbookCase): boolean {
+  return kind === "pools" && !hasForeignPeers;
 }
 
 /**
@@ -244,7 +250,8 @@ function pastedPeers({ raft }: Evidence, runbookCase: RunbookCase): RaftMember[]
   return raft.flatMap((configuration) => {
     if (configuration.coverage.unread.length > 0) return [];
     const leader = leaderOf(configuration);
-    if (leader === undefined && runbookCase.kind === "raft") return [];
+    const needsLeader = runbookCase.kind === "raft" || runbookCase.hasForeignPeers === true;
+    if (leader === undefined && needsLeader) return [];
     const peers = configuration.peers.map((peer) => ({ ...peer, leader: peer.address === leader }));
     return [raftMembers(runbookCase, peers)];
   });
@@ -350,7 +357,8 @@ export function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]
       (member) => isServer(member) && addressesOf(member).some(({ ip }) => ip !== "" && ip === host),
     );
     const found = atHost.length === 1 ? atHost[0] : atHost.find(({ name }) => name === peer.node);
-    return { id: found?.id, raftId: peer.id, voter: peer.voter, leader: peer.leader };
+    const { voter, leader, hasEntries } = peer;
+    return { id: found?.id, raftId: peer.id, voter, leader, ...(hasEntries && { hasEntries }) };
   });
 }
 

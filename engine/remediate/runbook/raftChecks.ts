@@ -3,7 +3,7 @@
  * majority.
  */
 import { msg } from "../../base/message.ts";
-import { stateOfRafts, type RaftState } from "../../diagnose/census/raftBetween.ts";
+import { stateOfRafts, type PlacedRaft, type RaftState } from "../../diagnose/census/raftState.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
@@ -128,12 +128,17 @@ export function keepsQuorum(context: Context, side: SideKey, peer: number, since
   return hasSafeMajority(voters) && hasSafeMajority(ownVoters);
 }
 
-export function stateOfReadings(
-  { members }: RunbookCase,
-  readings: readonly Pick<RaftReading, "server" | "peers">[],
-): RaftState {
-  const ids = readings.map(({ server, peers }) => [server, ...peers.map(({ id }) => id)]);
-  return stateOfRafts(ids.map((ofRaft) => ofRaft.map((id = -1) => members[id]?.side)));
+type ServerPeers = Pick<RaftReading, "server" | "peers">;
+
+export function placedReading({ members }: RunbookCase, { server = -1, peers }: ServerPeers): PlacedRaft {
+  return {
+    owner: members[server]?.side,
+    peers: peers.map((peer) => ({ ...peer, group: members[peer.id ?? -1]?.side })),
+  };
+}
+
+export function stateOfReadings(runbookCase: RunbookCase, readings: readonly ServerPeers[]): RaftState {
+  return stateOfRafts(readings.map((reading) => placedReading(runbookCase, reading)));
 }
 
 /** What the configurations that were read after `sinceMs` show. `unreadRaft` names those that are missing. */
@@ -141,8 +146,10 @@ export function raftState(context: Context, sinceMs: number): RaftState {
   return stateOfReadings(context.journal.case, [...raftSince(context, sinceMs).values()]);
 }
 
+/** Peers of the other side count as a merge, unless two readings have shown that they are only listed. */
 export function isMerged(context: Context, sinceMs: number): boolean {
-  return raftState(context, sinceMs) === "merged";
+  const state = raftState(context, sinceMs);
+  return state === "merged" || (state === "undecided" && context.journal.case.hasForeignPeers !== true);
 }
 
 export function isOn({ journal }: Context, id: number | undefined, side: CaseMember["side"]): boolean {

@@ -71,11 +71,11 @@ export function ruleFileName(name: string, ports: BlockedPorts): string {
 }
 
 /**
- * Kind `federation` closes the RPC port too: datacenters forward requests over it, and they never share a
- * Raft.
+ * Even the first rules close the RPC port where it connects two Rafts: federated datacenters forward requests over it,
+ * and a leader keeps calling every server that it lists.
  */
-export function blocksRpc({ kind }: RunbookCase, ports: BlockedPorts): boolean {
-  return ports === "gossipAndRpc" || kind === "federation";
+export function blocksRpc({ kind, hasForeignPeers = false }: RunbookCase, ports: BlockedPorts): boolean {
+  return ports === "gossipAndRpc" || kind === "federation" || hasForeignPeers;
 }
 
 /** The case's sides as member ids, so that members aren't reassigned by datacenter or IP range. */

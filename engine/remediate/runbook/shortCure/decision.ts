@@ -10,7 +10,6 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Decision, Journal } from "../journal.ts";
-import { stateOfReadings } from "../raftChecks.ts";
 import { runningServers, runningVoters } from "./members.ts";
 import type { Report, SavedFile } from "./report.ts";
 
@@ -45,13 +44,6 @@ export function decide(journal: Journal, reports: readonly Report[]): Result<Dec
       .filter(({ isAlsoClient }) => isAlsoClient)
       .map(({ agent }) => agent),
   });
-}
-
-/** Whether each side has a leader and no peer of the other side: then only the pools have merged. */
-export function areRaftsApart(journal: Journal, reports: readonly Report[]): boolean {
-  const readings = reports.map(({ agent, peers }) => ({ server: agent, peers }));
-  const allHaveLeaders = reports.every(({ peers }) => peers.some(({ leader }) => leader));
-  return reports.length > 0 && allHaveLeaders && stateOfReadings(journal.case, readings) === "apart";
 }
 
 function currentFile({ files }: Report): SavedFile | undefined {

@@ -20,6 +20,7 @@ import { hasStatement, type Decision, type Journal, type StepId } from "../journ
 import { confirmationCheck, type Check, type CureTask, type Runbook, type Step } from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand } from "../steps/productText.ts";
+import { secondReading } from "../twoRafts.ts";
 import { cureCommands, restoreLine } from "./commands.ts";
 import { decide } from "./decision.ts";
 import {
@@ -132,7 +133,7 @@ export function withReports(
 }
 
 /** Undefined until every running server has reported. */
-export function savedReports(journal: Journal): Report[] | undefined {
+function savedReports(journal: Journal): Report[] | undefined {
   return unsavedServers(journal).length === 0 ? reportsOf(journal, "save") : undefined;
 }
 
@@ -156,9 +157,13 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
   doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
   otherwise: msg`Any name in the data will do as a mark, such as that of a policy. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
   goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
-  check: ({ journal }) => {
+  check: (context) => {
+    const { journal } = context;
     const reports = savedReports(journal);
     if (reports === undefined) return awaiting(unsavedServers(journal));
+    const second = secondReading(context);
+    if (second?.isDone === false) return second;
+
     const decision = decide(journal, reports);
     if (!decision.ok) return failing([decision.error]);
     const { stays, datacenters } = decision.value;

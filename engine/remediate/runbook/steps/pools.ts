@@ -57,6 +57,8 @@ function mergedRelapse(context: Context): Relapse | undefined {
     : undefined;
 }
 
+const REMOVE_PEERS = msg`Each leader removes the other side's servers within a minute. Read Raft again then. Remove one that stays with \`operator raft remove-peer\`, on the side where it has no vote.`;
+
 const raftPeers = (runbookCase: RunbookCase): Step => ({
   id: "raftPeers",
   isNeedless: !hasSharedRaft(runbookCase),
@@ -66,13 +68,24 @@ const raftPeers = (runbookCase: RunbookCase): Step => ({
     ? readRaftText(runbookCase)
     : msg`There is nothing to do in this pool.`,
   doneWhen: msg`no server's configuration names a server of the other side.`,
-  otherwise: msg`Raft is merged. Start a runbook for merged pools and Raft${CLI.kindRaft}. Don't block anything more.`,
+  otherwise:
+    runbookCase.hasForeignPeers === true
+      ? REMOVE_PEERS
+      : msg`Raft is merged. Start a runbook for merged pools and Raft${CLI.kindRaft}. Don't block anything more.`,
   goBack: msg`Nothing was changed.`,
   check: (context) => {
     if (!hasRaft(context.journal.case.poolKind) || serversOf(context).length === 0)
       return { isDone: true, progress: msg`there is no Raft here`, missing: [] };
+
     const unread = unreadRaft(context, context.journal.stepSinceMs);
     const merged = isMerged(context, context.journal.stepSinceMs);
+    if (!merged && raftState(context, context.journal.stepSinceMs) === "undecided")
+      return {
+        isDone: false,
+        progress: msg`Raft still lists the other side`,
+        missing: [...unread, REMOVE_PEERS],
+      };
+
     const readSoFar = unread.length === 0 ? msg`own peers only` : msg`not read yet`;
     return unlessStrayPeer(context, context.journal.stepSinceMs, {
       isDone: unread.length === 0 && !merged,

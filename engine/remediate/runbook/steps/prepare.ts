@@ -12,8 +12,8 @@ import { findJoinsCommand, joinSettingsText, listMembersCommand, WHICH_TOKEN } f
 
 export function freeze(runbookCase: RunbookCase): Step {
   // The runbooks for a shared Raft have a step for the copy.
-  const copy =
-    runbookCase.kind !== "raft" && hasSharedRaft(runbookCase) ? copyFirst(runbookCase.poolKind) : "";
+  const isCopied = runbookCase.kind === "raft" || runbookCase.hasForeignPeers === true;
+  const copy = !isCopied && hasSharedRaft(runbookCase) ? copyFirst(runbookCase.poolKind) : "";
   return {
     id: "freeze",
     title: msg`Remove what rejoins the pools`,

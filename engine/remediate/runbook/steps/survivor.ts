@@ -11,6 +11,7 @@ import { memberNames } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";
 import { agreedLeader, isLeaderless, isOn, raftSince, serversOf, stalledServers } from "../raftChecks.ts";
 import { confirmationCheck, type Check, type Context, type Relapse, type Step } from "../step.ts";
+import { secondReading } from "../twoRafts.ts";
 import { readRaftText } from "./productText.ts";
 
 const QUORUM_LOST: Check = {
@@ -42,6 +43,9 @@ export const survivor = (runbookCase: RunbookCase): Step => ({
     return (found?.stalled ?? []).slice(0, 1).map(({ id }) => ({ kind: "resetServer", member: id }));
   },
   check: (context) => {
+    const second = secondReading(context);
+    if (second?.isDone === false) return second;
+
     const found = leadingSide(context);
     if (areAllServersRead(context) && isLeaderless(context, context.journal.stepSinceMs)) return QUORUM_LOST;
     if (found?.needsGuard ?? awaitsGuard(context.journal))

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { stateBetween, type RaftState } from "../../../../engine/diagnose/census/raftBetween.ts";
+import { stateBetween } from "../../../../engine/diagnose/census/raftBetween.ts";
+import type { RaftState } from "../../../../engine/diagnose/census/raftState.ts";
 import { ALL_READ, type RaftConfiguration } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { agentIn, memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 

@@ -29,12 +29,14 @@ export interface Raft {
   readonly peers: readonly string[];
   readonly leader: string;
   readonly nonVoters?: readonly string[];
+  /** Peers whose commit index is shown, and above 0. */
+  readonly withEntries?: readonly string[];
 }
 
-export function peersTable({ peers, leader, nonVoters = [] }: Raft): string {
+export function peersTable({ peers, leader, nonVoters = [], withEntries = [] }: Raft): string {
   const rows = peers.map(
     (name) =>
-      `${name}  00000000-0000-4000-8000-${name.padStart(12, "0")}  ${ipOf(name)}:8300  ${name === leader ? "leader" : "follower"}  ${String(!nonVoters.includes(name))}  3\n`,
+      `${name}  00000000-0000-4000-8000-${name.padStart(12, "0")}  ${ipOf(name)}:8300  ${name === leader ? "leader" : "follower"}  ${String(!nonVoters.includes(name))}  3${withEntries.includes(name) ? "  57" : ""}\n`,
   );
   return `$ consul operator raft list-peers -stale\nNode  ID  Address  State  Voter  RaftProtocol\n${rows.join("")}`;
 }
@@ -53,9 +55,9 @@ export function nomadCase(servers: readonly string[] = SERVERS): RunbookCase {
   );
 }
 
-function caseOfList(list: string): RunbookCase {
+export function caseOfList(list: string, a = "a*", b = "b*"): RunbookCase {
   const { roster } = rosterOfEvidence(readPaste(list, "list").evidence, "list") ?? {};
-  const sides = roster && parseSides(roster.members, "a*", "b*");
+  const sides = roster && parseSides(roster.members, a, b);
   if (roster === undefined || sides?.ok !== true) throw new Error("the list has two sides");
   const opened = openCase(roster, sides.value, { firewallFormat: "nftables", findings: [], nowMs: NOW });
   if (!opened.ok) throw new Error(opened.error);
