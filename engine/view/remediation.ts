@@ -59,8 +59,15 @@ export interface RunbookView {
   readonly steps: readonly StepView[];
   /** The open step; undefined once all are done. */
   readonly now: NowView | undefined;
-  /** What is left to do once all steps are done, and the commands that list the data to review. */
-  readonly remaining: { readonly notes: readonly string[]; readonly lines: readonly string[] } | undefined;
+  /** What is left to do once all steps are done, and the commands for it under their `title`. */
+  readonly remaining:
+    | {
+        readonly headline: string;
+        readonly title: string;
+        readonly notes: readonly string[];
+        readonly lines: readonly string[];
+      }
+    | undefined;
   /** Undefined if the runbook isolates nothing. */
   readonly isolation: IsolationView | undefined;
   /** The last lines of the runbook's record, newest first. */

@@ -67,7 +67,7 @@ export function noticeOf({ journal, status, needsPerson }: RunbookFacts): Notice
   const runbook = titleOf(journal);
   if (alarm !== "") return { key: `alarm/${alarm}`, kind: "alarm", message: t`${runbook}: stop. ${alarm}` };
   if (current === undefined)
-    return { key: "done", kind: "done", message: t`${runbook}: all steps are done. The pools are separate.` };
+    return { key: "done", kind: "done", message: t`${runbook}: all steps are done.` };
   if (!needsPerson) return undefined;
   const key = `${current.id}/${journal.stepSinceMs}`;
   if (actions.length > 0)

@@ -27,11 +27,11 @@
         {#if runbook.remaining === undefined}
           <p>{t`✔ All steps are done. The two pools are separate.`}</p>
         {:else}
-          <h2>{t`✔ The two clusters are separate. This is left to do:`}</h2>
+          <h2>✔ {runbook.remaining.headline}</h2>
           <ul>
             {#each runbook.remaining.notes as note (note)}<li><Sentence text={note} /></li>{/each}
           </ul>
-          <h3>{t`List the data to review`}</h3>
+          <h3>{runbook.remaining.title}</h3>
           <CommandLines runbook={id} lines={runbook.remaining.lines} />
         {/if}
       </section>

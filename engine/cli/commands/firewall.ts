@@ -76,7 +76,11 @@ export function addCommand(program: Command): void {
       "-o, --output <folder>",
       "folder for the whole rule set with its scripts (default: print the rules)",
     )
-    .option("--wan", "in a LAN pool: block the servers' WAN gossip port too", false)
+    .option(
+      "--wan",
+      "in a LAN pool: block the servers' WAN gossip port even between two datacenter names",
+      false,
+    )
     .option("--server-rpc", "block the servers' RPC port too", false)
     .option(
       "--whole-addresses",

@@ -138,6 +138,7 @@ const runbookCase = v.object({
   // The id becomes part of file names.
   id: v.pipe(v.string(), v.regex(/^[a-z0-9_]{1,40}$/)),
   hasForeignPeers: v.exactOptional(v.boolean()),
+  coversWan: v.exactOptional(v.literal(true)),
   edition: v.exactOptional(v.picklist([2, 3])),
   firewallReason: v.exactOptional(v.string()),
   kind: v.picklist(Object.values(KIND_LETTERS)),
@@ -193,10 +194,13 @@ const peer = v.object({
   hasEntries: v.exactOptional(v.literal(true)),
 });
 
+const lists = v.array(
+  v.object({ ...reading, states: v.string(), isPartial: v.boolean(), unknownMembers: v.array(v.string()) }),
+);
+
 const readings = v.object({
-  lists: v.array(
-    v.object({ ...reading, states: v.string(), isPartial: v.boolean(), unknownMembers: v.array(v.string()) }),
-  ),
+  lists,
+  wan: v.exactOptional(lists),
   raft: v.array(v.object({ ...reading, peers: v.array(peer) })),
 });
 
@@ -260,6 +264,7 @@ const journal = v.object({
   survivor: v.optional(side),
   wasTakenOver: v.optional(v.boolean()),
   ownLeaders: v.optional(v.array(v.object({ server: whole, leader: whole, atMs: whole }))),
+  isWanApart: v.optional(v.boolean()),
   raftIds: v.record(v.string(), v.string()),
   runningNames: v.optional(v.array(v.string())),
   isolation: v.optional(

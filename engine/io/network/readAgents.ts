@@ -3,11 +3,12 @@ import { formatAddress } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
 import { sideFinder } from "../../diagnose/census/sides.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
+import { missingRanges } from "../../observe/client/ranges.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
-import { hasSharedRaft, isLabelRunbook } from "../../remediate/runbook/case.ts";
+import { hasSharedRaft, isLabelRunbook, wanCaseOf } from "../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../remediate/runbook/checks.ts";
 import { offeredAt, type Journal } from "../../remediate/runbook/journal.ts";
-import { areAddressesEnough, observeView } from "../../remediate/runbook/observation.ts";
+import { areAddressesEnough, NOTHING_SEEN, observeView } from "../../remediate/runbook/observation.ts";
 import type { SourceReading } from "../../remediate/runbook/readings.ts";
 import { actionKey } from "../../remediate/runbook/step.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
@@ -26,6 +27,44 @@ export interface AgentReadings {
  * steps stop servers.
  */
 export async function readAgents(
+  journal: Journal,
+  requests: readonly AttachRequest[],
+  longestMs: number,
+): Promise<AgentReadings> {
+  const [own, wan] = await Promise.all([
+    readPool(journal, requests, longestMs),
+    readWanPool(journal, requests, longestMs),
+  ]);
+  return { ...own, readings: [...own.readings, ...wan] };
+}
+
+/** Reads the servers' WAN lists in the same ways, once the steps that need them are near. */
+async function readWanPool(
+  journal: Journal,
+  requests: readonly AttachRequest[],
+  longestMs: number,
+): Promise<SourceReading[]> {
+  const wanCase = wanCaseOf(journal.case);
+  if (wanCase === undefined || journal.verified.waitFailed === undefined) return [];
+  const wanJournal = { ...journal, case: wanCase };
+
+  const inWanPool = (request: AttachRequest): AttachRequest[] => {
+    if (request.api !== undefined) return [{ ...request, poolType: "wan" }];
+    const side = journal.case.members.find(({ ip }) => ip === request.seed.host)?.side;
+    const isAllowed = (ip: string): boolean =>
+      ip !== "" && missingRanges([ip], request.confirmedCidrs).length === 0;
+    const server = agentsToRead(wanJournal).find((each) => each.side === side && isAllowed(each.ip));
+    if (server === undefined) return [];
+    return [
+      { ...request, poolType: "wan", seed: { host: server.ip, port: server.port }, seedMember: undefined },
+    ];
+  };
+
+  const { readings } = await readPool(wanJournal, requests.flatMap(inWanPool), longestMs);
+  return readings.map(({ source, seen }) => ({ source, seen: { ...NOTHING_SEEN, wan: seen } }));
+}
+
+async function readPool(
   journal: Journal,
   requests: readonly AttachRequest[],
   longestMs: number,

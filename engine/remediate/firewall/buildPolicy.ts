@@ -11,6 +11,7 @@ import { fingerprint, lineText, slug } from "./plainText.ts";
 import { GOSSIP_ONLY, portGroups, type PortChoice } from "./ports.ts";
 import { isRaftUndecided, refusalOf, type PolicyRefusal } from "./refusal.ts";
 import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
+import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import type { Policy, PolicyOptions, Side, Statement } from "./policy.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -75,9 +76,17 @@ export const CAREFUL: PolicyOptions = {
 };
 
 /** The chosen ports, and those without which the sides would stay connected. */
-function neededPorts(roster: Roster, split: Split, rule: SidesRule, { ports }: PolicyOptions): PortChoice {
+function neededPorts(
+  roster: Roster,
+  split: Split,
+  rule: SidesRule,
+  { ports, hasExactPorts = false }: PolicyOptions,
+): PortChoice {
+  if (hasExactPorts) return ports;
   return {
     ...ports,
+    // Servers of one datacenter name join each other's WAN pool. Those of two names may be federated on purpose.
+    wan: ports.wan || mayShareRaft(roster, split),
     // A leader keeps calling every server that it lists.
     serverRpc: ports.serverRpc || isRaftUndecided(roster, split, rule),
   };

@@ -8,6 +8,8 @@ import type { SideKey } from "../../diagnose/census/sides.ts";
 
 export interface PolicyOptions {
   readonly ports: PortChoice;
+  /** Adds no port that the sides need. A runbook decides that once, so that its rules never change under it. */
+  readonly hasExactPorts?: boolean;
   /** How far ranges may reach beyond known members; `EXACT` unless the user accepted more. */
   readonly widening: Widening;
   /**

@@ -19,7 +19,7 @@ import {
   startLine,
   stopLine,
 } from "./agentText.ts";
-import { addressesOf, otherSide, sideKinds, type CaseMember, type RunbookCase } from "./case.ts";
+import { addressesOf, otherSide, sideKinds, wanCaseOf, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import { partitionsOf } from "./forceLeave.ts";
 import { downMembers, type Journal } from "./journal.ts";
@@ -151,32 +151,45 @@ const REJOINS_AWK = [
   "END { for (name in alive) print alive[name], name }",
 ].join(" ");
 
-function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
+/** Searches each host's snapshot of the case's pool for the other side's addresses. */
+function searchLines(runbookCase: RunbookCase, hostsOn: (side: SideKey) => CaseMember[]): string[] {
   const { poolKind, poolType } = runbookCase;
   const inFolder = isWanPool(poolKind, poolType)
     ? "serf/remote.snapshot"
     : raftProductOf(poolKind).files.serfSnapshot;
   const kinds = sideKinds(runbookCase);
-  const unaddressed = runbookCase.members.filter(({ ip }) => ip === "");
   const fileOf = (kind: PoolKind): string =>
     hasRaft(kind) ? `"${serverFolder(kind)}/${inFolder}"` : '"${SNAPSHOT:?}"';
+
+  return (["a", "b"] as const).flatMap((side) => {
+    const others = runbookCase.members.filter((member) => member.side === otherSide(side));
+    const addresses = others
+      .flatMap(addressesOf)
+      .filter(({ ip }) => ip !== "")
+      .map((address) => formatAddress(address).replace(/[.[\]]/g, "\\$&"));
+    return [
+      ...onEach(hostsOn(side)),
+      `file=${fileOf(kinds[side])}`,
+      `[ -r "$file" ] || echo "$file is not there, or can't be read"`,
+      `[ ! -r "$file" ] || awk '${REJOINS_AWK}' "$file" | grep -E '^(${addresses.join("|")}) ' || echo "$file names no member of the other side"`,
+    ];
+  });
+}
+
+function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
+  const kinds = sideKinds(runbookCase);
+  const wanCase = wanCaseOf(runbookCase);
+  const unaddressed = runbookCase.members.filter(({ ip }) => ip === "");
   return {
     title: t`Find snapshots that bring the other side back`,
     where: t`On every host, also where the agent is stopped. Nothing is changed.`,
     files: [],
-    lines: (["a", "b"] as const).flatMap((side) => {
-      const others = runbookCase.members.filter((member) => member.side === otherSide(side));
-      const addresses = others
-        .flatMap(addressesOf)
-        .filter(({ ip }) => ip !== "")
-        .map((address) => formatAddress(address).replace(/[.[\]]/g, "\\$&"));
-      return [
-        ...onEach(hostsOf(runbookCase, side)),
-        `file=${fileOf(kinds[side])}`,
-        `[ -r "$file" ] || echo "$file is not there, or can't be read"`,
-        `[ ! -r "$file" ] || awk '${REJOINS_AWK}' "$file" | grep -E '^(${addresses.join("|")}) ' || echo "$file names no member of the other side"`,
-      ];
-    }),
+    lines: [
+      ...searchLines(runbookCase, (side) => hostsOf(runbookCase, side)),
+      ...(wanCase === undefined
+        ? []
+        : searchLines(wanCase, (side) => hostsOf(runbookCase, side).filter(isServer))),
+    ],
     notes: [
       t`If a line names a member, the agent joins it when it starts, whatever its configuration says. Stop that agent, delete the file, and start it again.`,
       ...(unaddressed.length === 0

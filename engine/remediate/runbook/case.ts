@@ -1,5 +1,8 @@
 /** The merge that a runbook undoes: its kind, each member's side, and the firewall format. Plain JSON. */
 import type { Address } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
+import { wanName } from "../../protocol/products/wanNames.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
 import { sharedRaft, stateBetween } from "../../diagnose/census/raftBetween.ts";
@@ -42,6 +45,8 @@ export interface RunbookCase {
   readonly firewallReason?: string;
   /** Two readings have shown a Raft on each side, although it lists the other side's servers. */
   readonly hasForeignPeers?: boolean;
+  /** The runbook for LAN pools separates the servers' WAN pool too. A stored one without this keeps its steps and rules. */
+  readonly coversWan?: true;
   readonly kind: MergeKind;
   readonly certainty: Certainty;
   readonly pool: string;
@@ -131,7 +136,15 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
 export function withKind(runbookCase: RunbookCase, kind = runbookCase.kind): RunbookCase {
   const firewallReason = kind === "raft" ? whyNotShortCure(runbookCase) : undefined;
   const certainty = kind === runbookCase.kind ? runbookCase.certainty : "certain";
-  return { ...runbookCase, edition: 3, kind, certainty, ...(firewallReason && { firewallReason }) };
+  const coversWan = kind === "pools" && hasWanPool(runbookCase.poolKind) && hasSharedRaft(runbookCase);
+  return {
+    ...runbookCase,
+    edition: 3,
+    kind,
+    certainty,
+    ...(coversWan && { coversWan }),
+    ...(firewallReason && { firewallReason }),
+  };
 }
 
 function whyNotShortCure(runbookCase: RunbookCase): string | undefined {
@@ -219,6 +232,18 @@ export interface SizedSide {
 export function wanAliases(runbookCase: RunbookCase): ReadonlySet<number> {
   return new Set(lanWanMerge(caseRoster(runbookCase))?.members.map(({ id }) => id) ?? []);
 }
+
+/** The same sides and ids in the WAN pool, if the runbook covers that too: `prod-1` is `prod-1.dc1` there. */
+export const wanCaseOf = memoize(({ coversWan, ...runbookCase }: RunbookCase): RunbookCase | undefined => {
+  if (coversWan !== true || runbookCase.kind !== "pools" || runbookCase.isPractice === true) return undefined;
+
+  const members = runbookCase.members.map((member): CaseMember => {
+    if (!isServer(member)) return { ...member, side: "apart" };
+    const { datacenter, wanJoinPort } = member.agent;
+    return { ...member, name: wanName(member.name, datacenter), port: wanJoinPort || CONSUL.wanPort };
+  });
+  return { ...runbookCase, poolType: "wan", members };
+});
 
 /** Whether the sides may share a Raft cluster, so that Raft must be read before anything is blocked. */
 export function hasSharedRaft(runbookCase: RunbookCase): boolean {

@@ -20,7 +20,9 @@ export function correctClockSetback(journal: Journal, nowMs: number): Journal {
     ...[journal.stepSinceMs, journal.resumedAtMs, runbookCase.openedAtMs],
     ...[journal.failedSinceMs, journal.leftAtMs, journal.presentSinceMs, journal.liftedAtMs, isolation?.atMs],
     ...[...Object.values(verified), ...said.map(({ atMs }) => atMs), ...offered.map(({ atMs }) => atMs)],
-    ...[...(readings?.lists ?? []), ...(readings?.raft ?? [])].map(({ atMs }) => atMs),
+    ...[...(readings?.lists ?? []), ...(readings?.raft ?? []), ...(readings?.wan ?? [])].map(
+      ({ atMs }) => atMs,
+    ),
   ];
   const aheadMs = Math.max(...times.map((atMs = 0) => atMs)) - nowMs;
   if (aheadMs < SET_BACK_MS_MIN) return journal;

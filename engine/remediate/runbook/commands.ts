@@ -32,6 +32,7 @@ import { cureCommands } from "./shortCure/commands.ts";
 import { actionKey, type Action, type ActionCommands, type Context, type Remaining } from "./step.ts";
 import { runbookOf } from "./steps/index.ts";
 import { scriptSettleMs } from "./steps/leave.ts";
+import { leaveWanCommands } from "./steps/wan.ts";
 import { freshMs } from "./windows.ts";
 
 /** Identifies an action's commands. Unlike `actionKey`, it differs for force-leaves of different members. */
@@ -77,6 +78,8 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
       return isRpcBlocked(journal) ? reopenRpcCommands(journal) : undoCommands(journal, action.kind);
     case "forceLeave":
       return ok(leaveCommands(context, action));
+    case "leaveWan":
+      return ok(leaveWanCommands(context));
     case "guardRpc":
       return ok(guardCommands(journal, action.on));
     case "resetServer":

@@ -224,8 +224,8 @@ export class RunbookDriver implements Context {
   }
 }
 
-function hasReadings({ lists, raft, rings = [] }: Observation): boolean {
-  return lists.length + raft.length + rings.length > 0;
+function hasReadings({ lists, raft, rings = [], wan }: Observation): boolean {
+  return lists.length + raft.length + rings.length + (wan?.lists.length ?? 0) > 0;
 }
 
 function whatCounts(runbookCase: RunbookCase): string {

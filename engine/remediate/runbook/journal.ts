@@ -39,6 +39,7 @@ export const STEP_IDS = [
   "restore",
   "leaveOther",
   "raftPeers",
+  "leaveWan",
   "stopAll",
   "clean",
   "startServers",
@@ -185,6 +186,8 @@ export interface Journal {
   readonly presentSinceMs?: number | undefined;
   /** When the commands that lift the rules were shown: from then on, the rules may be gone. */
   readonly liftedAtMs?: number | undefined;
+  /** Kind `pools`: every server's WAN list was read, and none had the other side. */
+  readonly isWanApart?: boolean | undefined;
   /** Kind `raft`: the side that keeps its Raft. */
   readonly survivor?: SideKey | undefined;
   /** Kind `raft`: the other side took Raft over, so each side may have the other's entries. */
@@ -214,7 +217,11 @@ export interface Journal {
   /** What release 0.1.0 stored in place of `access`: options as they were typed. */
   readonly readBy?: { readonly gossip?: string; readonly api?: string } | undefined;
   readonly readings?:
-    | { readonly lists: readonly StoredList[]; readonly raft: readonly StoredRaft[] }
+    | {
+        readonly lists: readonly StoredList[];
+        readonly raft: readonly StoredRaft[];
+        readonly wan?: readonly StoredList[];
+      }
     | undefined;
   /** The record, oldest first. */
   readonly log: readonly LogEntry[];

@@ -19,7 +19,14 @@ import {
   type RaftPeer,
   type Reporter,
 } from "../../view/view.ts";
-import { addressesOf, isLabelRunbook, wanAliases, type CaseMember, type RunbookCase } from "./case.ts";
+import {
+  addressesOf,
+  isLabelRunbook,
+  wanAliases,
+  wanCaseOf,
+  type CaseMember,
+  type RunbookCase,
+} from "./case.ts";
 import type { AgentList } from "./forceLeave.ts";
 import { ringListsOfText, ringListsOfView, type RingList } from "./ringLists.ts";
 
@@ -66,6 +73,8 @@ export interface Observation {
   readonly atMs: number;
   readonly lists: readonly ListReading[];
   readonly raft: readonly RaftReading[];
+  /** The same servers' lists of their WAN pool, if the runbook covers that too and any was read. */
+  readonly wan?: Observation;
   /** Instead of `lists`, in the runbook of a ring. */
   readonly rings?: readonly RingList[];
   /**
@@ -89,7 +98,9 @@ const AHEAD_MS_MAX = 1_000;
  */
 export function combineObservations(parts: readonly Observation[], nowMs: number): Observation {
   const isPast = ({ atMs }: { readonly atMs: number }): boolean => atMs <= nowMs + AHEAD_MS_MAX;
+  const ofWan = parts.flatMap(({ wan }) => (wan === undefined || wan.lists.length === 0 ? [] : [wan]));
   return {
+    ...(ofWan.length > 0 && { wan: combineObservations(ofWan, nowMs) }),
     atMs: nowMs,
     lists: parts.flatMap(({ lists }) => lists.filter(isPast)),
     raft: parts.flatMap(({ raft }) => raft.filter(isPast)),
@@ -192,9 +203,20 @@ export function observeEvidence(
   runbookCase: RunbookCase,
   nowMs: number,
 ): Observation {
-  if (!isLabelRunbook(runbookCase)) return observeAgents(parts, runbookCase, nowMs);
-  const rings = parts.flatMap(({ evidence }) => ringListsOfText(evidence, runbookCase, nowMs));
-  return { ...NOTHING_SEEN, atMs: nowMs, rings };
+  if (isLabelRunbook(runbookCase)) {
+    const rings = parts.flatMap(({ evidence }) => ringListsOfText(evidence, runbookCase, nowMs));
+    return { ...NOTHING_SEEN, atMs: nowMs, rings };
+  }
+
+  const seen = observeAgents(parts, runbookCase, nowMs);
+  const wanCase = wanCaseOf(runbookCase);
+  if (wanCase === undefined) return seen;
+
+  const underWanNames = parts.map(({ evidence, reporter }) => {
+    const id = runbookCase.members.findIndex(({ name }) => name === reporter);
+    return { evidence, reporter: wanCase.members[id]?.name ?? "" };
+  });
+  return { ...seen, wan: observeAgents(underWanNames, wanCase, nowMs) };
 }
 
 function observeAgents(

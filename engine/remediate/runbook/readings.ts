@@ -5,7 +5,7 @@
  */
 import { MEMBER_STATES, stateCode } from "../../view/view.ts";
 import { lastChangeMs, type Journal, type StoredList, type StoredRaft } from "./journal.ts";
-import type { ListReading, Observation } from "./observation.ts";
+import { NOTHING_SEEN, type ListReading, type Observation } from "./observation.ts";
 
 export interface SourceReading {
   /** The address that answered; "" for pasted output. */
@@ -24,29 +24,22 @@ const ABSENT = "-";
  */
 export function rememberReadings(journal: Journal, readings: readonly SourceReading[]): Journal {
   const { members } = journal.case;
-  const lists = readings.flatMap(({ source, seen }) =>
-    seen.lists.map(({ agent, atMs, stateOf, isPartial = false }): StoredList => {
-      const states = members.map(({ id }) => stateOf(id));
-      return {
-        agent,
-        atMs: Math.floor(atMs),
-        source,
-        states: states.map((state) => (state === undefined ? ABSENT : stateCode(state))).join(""),
-        isPartial,
-        unknownMembers: seen.unknownMembers.slice(0, UNKNOWN_MEMBERS_MAX),
-      };
-    }),
+  const lists = readings.flatMap(({ source, seen }) => toStoredLists(journal, source, seen));
+  const wan = readings.flatMap(({ source, seen }) =>
+    toStoredLists(journal, source, seen.wan ?? NOTHING_SEEN),
   );
   const raft = readings.flatMap(({ source, seen }) =>
     seen.raft.flatMap(({ server, atMs, peers }): StoredRaft[] =>
       server === undefined ? [] : [{ agent: server, atMs: Math.floor(atMs), source, peers }],
     ),
   );
-  if (lists.length + raft.length === 0) return journal;
+  if (lists.length + raft.length + wan.length === 0) return journal;
   const known = journal.readings ?? { lists: [], raft: [] };
   return {
     ...journal,
     readings: {
+      ...known,
+      ...(wan.length > 0 && { wan: newestPerAgent([...(known.wan ?? []), ...wan]) }),
       lists: newestPerAgent([...known.lists, ...lists]).slice(0, STATES_MAX / members.length),
       raft: newestPerAgent([...known.raft, ...raft]),
     },
@@ -60,8 +53,15 @@ export function rememberReadings(journal: Journal, readings: readonly SourceRead
 export function forgetSources(journal: Journal, sources: readonly string[]): Journal {
   if (journal.readings === undefined) return journal;
   const isKept = ({ source }: { readonly source: string }): boolean => !sources.includes(source);
-  const { lists, raft } = journal.readings;
-  return { ...journal, readings: { lists: lists.filter(isKept), raft: raft.filter(isKept) } };
+  const { lists, raft, wan } = journal.readings;
+  return {
+    ...journal,
+    readings: {
+      lists: lists.filter(isKept),
+      raft: raft.filter(isKept),
+      ...(wan && { wan: wan.filter(isKept) }),
+    },
+  };
 }
 
 /** The remembered readings that are newer than the last possible change to the pool. */
@@ -69,12 +69,34 @@ export function recallReadings(journal: Journal, nowMs: number): Observation {
   const sinceMs = lastChangeMs(journal);
   const lists = journal.readings?.lists.filter(({ atMs }) => atMs > sinceMs) ?? [];
   const raft = journal.readings?.raft.filter(({ atMs }) => atMs > sinceMs) ?? [];
+  const wan = journal.readings?.wan?.filter(({ atMs }) => atMs > sinceMs) ?? [];
   return {
+    ...toObservation(lists, nowMs),
+    raft: raft.map(({ agent, atMs, peers }) => ({ server: agent, atMs, peers })),
+    ...(wan.length > 0 && { wan: toObservation(wan, nowMs) }),
+  };
+}
+
+function toStoredLists({ case: { members } }: Journal, source: string, seen: Observation): StoredList[] {
+  return seen.lists.map(({ agent, atMs, stateOf, isPartial = false }) => {
+    const states = members.map(({ id }) => stateOf(id));
+    return {
+      agent,
+      atMs: Math.floor(atMs),
+      source,
+      states: states.map((state) => (state === undefined ? ABSENT : stateCode(state))).join(""),
+      isPartial,
+      unknownMembers: seen.unknownMembers.slice(0, UNKNOWN_MEMBERS_MAX),
+    };
+  });
+}
+
+function toObservation(lists: readonly StoredList[], nowMs: number): Observation {
+  return {
+    ...NOTHING_SEEN,
     atMs: nowMs,
     lists: lists.map(toListReading),
-    raft: raft.map(({ agent, atMs, peers }) => ({ server: agent, atMs, peers })),
     unknownMembers: [...new Set(lists.flatMap(({ unknownMembers }) => unknownMembers))],
-    returns: [],
   };
 }
 

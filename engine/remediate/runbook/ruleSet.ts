@@ -42,8 +42,13 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
   );
   const policy = buildPolicy({ ...caseRoster(runbookCase), members: lines }, caseSides(runbookCase), {
     ...CAREFUL,
-    // Servers that share a Raft are in one WAN pool too.
-    ports: { wan: runbookCase.kind === "raft", serverRpc: blocksRpc(runbookCase, ports), everything: false },
+    // Servers of one datacenter name are in one WAN pool too.
+    ports: {
+      wan: runbookCase.kind === "raft" || runbookCase.coversWan === true,
+      serverRpc: blocksRpc(runbookCase, ports),
+      everything: false,
+    },
+    hasExactPorts: true,
     // Only the runbook of a federation has no step that reads Raft before its rules.
     isRaftChecked: runbookCase.kind !== "federation",
     written: t`for the unmix runbook ${runbookCase.id}, opened ${utcText(runbookCase.openedAtMs)}`,

@@ -12,7 +12,7 @@ import { isServer } from "../../diagnose/evidence/member.ts";
 import type { CaseMember } from "./case.ts";
 import { agentsToRead, missingAgents, memberNames, returnedMembers } from "./checks.ts";
 import { lastChangeMs, addToLog, withOffer, type Journal, type Statement, type StepId } from "./journal.ts";
-import type { IsolationRow, Observation } from "./observation.ts";
+import { NOTHING_SEEN, type IsolationRow, type Observation } from "./observation.ts";
 import { runbookOf } from "./steps/index.ts";
 import { allFailed } from "./steps/waitFailed.ts";
 import { actionKey, type Action, type Check, type Context, type Relapse, type Step } from "./step.ts";
@@ -96,7 +96,7 @@ const OPENING_READING_MS_MAX = 300_000;
  */
 function nextStepSinceMs({ journal, seen, nowMs }: Context): number {
   const earliestMs = Math.max(journal.stepSinceMs, lastChangeMs(journal), nowMs - OPENING_READING_MS_MAX);
-  return [...seen.lists, ...seen.raft]
+  return [...seen.lists, ...seen.raft, ...(seen.wan?.lists ?? [])]
     .filter(({ atMs }) => atMs > earliestMs)
     .reduce((sinceMs, { atMs }) => Math.min(sinceMs, Math.ceil(atMs) - 1), nowMs);
 }
@@ -292,21 +292,25 @@ export function isOptional(action: Action): boolean {
 }
 
 /**
- * The agents whose member list, and the servers whose Raft, the open step looks at and doesn't find in
+ * The agents whose member list, and the servers whose Raft or WAN list, the open step looks at and doesn't find in
  * `seen`.
  */
 export function neededReadings(
   journal: Journal,
   seen: Observation,
   nowMs: number,
-): { readonly lists: readonly CaseMember[]; readonly raft: readonly CaseMember[] } {
+): Readonly<Record<"lists" | "raft" | "wan", readonly CaseMember[]>> {
   // Running the step shows which readings it uses, so no step has to declare them.
-  const uses = { lists: false, raft: false };
+  const uses = { lists: false, raft: false, wan: false };
   const watched: Observation = {
     ...seen,
     get lists() {
       uses.lists = true;
       return seen.lists;
+    },
+    get wan() {
+      uses.wan = true;
+      return seen.wan ?? NOTHING_SEEN;
     },
     get raft() {
       uses.raft = true;
@@ -320,9 +324,11 @@ export function neededReadings(
   const isNew = ({ atMs }: { readonly atMs: number }): boolean => atMs > journal.stepSinceMs;
   const lists = new Set(seen.lists.filter(isNew).map(({ agent }) => agent));
   const raft = new Set(seen.raft.filter(isNew).map(({ server }) => server));
+  const wan = new Set(seen.wan?.lists.filter(isNew).map(({ agent }) => agent));
   const agents = agentsToRead(journal);
   return {
     lists: uses.lists ? agents.filter(({ id }) => !lists.has(id)) : [],
+    wan: uses.wan ? agents.filter((member) => isServer(member) && !wan.has(member.id)) : [],
     raft: uses.raft ? agents.filter((member) => isServer(member) && !raft.has(member.id)) : [],
   };
 }

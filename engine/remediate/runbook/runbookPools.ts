@@ -11,8 +11,14 @@ import { lineText } from "../firewall/plainText.ts";
 
 import { isRingView } from "../../view/ring.ts";
 import type { PoolView, Reporter } from "../../view/view.ts";
-import { isLabelRunbook, type RunbookCase } from "./case.ts";
-import { combineObservations, memberIdLookup, observeView, type Observation } from "./observation.ts";
+import { isLabelRunbook, wanCaseOf, type RunbookCase } from "./case.ts";
+import {
+  combineObservations,
+  memberIdLookup,
+  NOTHING_SEEN,
+  observeView,
+  type Observation,
+} from "./observation.ts";
 
 export interface ObservedPool {
   readonly view: PoolView;
@@ -55,6 +61,11 @@ export function observePools(
     else if (reporters.length === 0 && observeView(view, runbookCase).lists.length > 0)
       alike.push(nameOf(view));
   }
+
+  const wanCase = wanCaseOf(runbookCase);
+  const wan = wanCase && observePools(pools, own, wanCase, nowMs).seen;
+  if (wan !== undefined) parts.push({ ...NOTHING_SEEN, wan });
+
   const through = [
     ...(read.length === 0 ? [] : [t`Read through ${listed(read)}.`]),
     ...(alike.length === 0

@@ -25,7 +25,7 @@ import { canPractice } from "./practiceCommands.ts";
 import { readingsView } from "./readingsView.ts";
 import type { StepProgress } from "./runbook.ts";
 import { kindTitle } from "./runbookText.ts";
-import { windowText } from "./stepText.ts";
+import { doneText, windowText } from "./stepText.ts";
 import { actionKey, currentInstruction, instructionOf, type Action } from "./step.ts";
 import { casePlan } from "./verification.ts";
 
@@ -67,6 +67,8 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
     steps: status.steps.map((step) => stepView(journal, step, actions)),
     now: nowView(facts, nowMs),
     remaining: remaining && {
+      headline: doneText(journal),
+      title: remaining.commands.title,
       notes: remaining.notes.map((note) => textOf(note)),
       lines: remaining.commands.lines,
     },

@@ -22,6 +22,7 @@ export type Action =
       readonly members: readonly number[];
       readonly prune: boolean;
     }
+  | { readonly kind: "leaveWan" }
   | { readonly kind: "rejoin"; readonly members: readonly number[] }
   | { readonly kind: "cure"; readonly task: CureTask }
   | { readonly kind: "saveSnapshots" }
@@ -139,13 +140,15 @@ export interface Runbook {
   readonly steps: readonly Step[];
   /** Called with each observation, before the check of the current step. */
   readonly relapse: (context: Context) => Relapse | undefined;
-  readonly remaining?: (journal: Journal) => Remaining;
+  readonly remaining?: (journal: Journal) => Remaining | undefined;
 }
 
 /** What is left to do after the last step. */
 export interface Remaining {
+  /** What was achieved, if that is less than two separate clusters. */
+  readonly headline?: Message;
   readonly notes: readonly Message[];
-  /** Commands that list the data to review. */
+  /** Commands that list what to review. */
   readonly commands: ActionCommands;
 }
 

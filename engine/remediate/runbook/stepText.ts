@@ -99,10 +99,14 @@ export function stepText(
 }
 
 function doneDocument(journal: Journal): Document {
-  const [notes, ...commands] = remainingBlocks(journal);
-  return notes === undefined
-    ? [paragraph(t`Done: all steps are done. The two pools are separate.`)]
-    : [[paragraph(t`Done: the two clusters are separate. This is left to do:`), ...notes], ...commands];
+  const [notes = [], ...commands] = remainingBlocks(journal);
+  return [[paragraph(doneText(journal)), ...notes], ...commands];
+}
+
+export function doneText(journal: Journal): string {
+  const remaining = remainingOf(journal);
+  if (remaining === undefined) return t`Done: all steps are done. The two pools are separate.`;
+  return t`Done: ${remaining.headline ?? t`the two clusters are separate`}. This is left to do:`;
 }
 
 /** What is left to do after the last step: its notes, then its commands. May be empty. */

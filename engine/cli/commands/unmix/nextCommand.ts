@@ -185,16 +185,17 @@ function outputToCollect(
       : [t`Save the member page of each side as a .txt file in the folder ${lists}.`];
 
   const silent = neededReadings(journal, live, nowMs);
-  if (silent.lists.length + silent.raft.length === 0) return undefined;
+  if (silent.lists.length + silent.raft.length + silent.wan.length === 0) return undefined;
   const unread = neededReadings(journal, remembered, nowMs);
   // If every agent was read and the step still isn't done, it waits for newer output.
-  const isOutdated = unread.lists.length + unread.raft.length === 0;
-  const block = (kind: "lists" | "raft", command: string): string[] => {
+  const isOutdated = unread.lists.length + unread.raft.length + unread.wan.length === 0;
+  const block = (kind: keyof typeof silent, command: string): string[] => {
     const agents = silent[kind].filter((agent) => isOutdated || unread[kind].includes(agent));
     return agents.length === 0 ? [] : [...onEach(agents), command];
   };
   const lines = withApiSettings(journal, [
     ...block("lists", membersCommandOf(journal.case.poolKind, journal.case.poolType)),
+    ...block("wan", membersCommandOf(journal.case.poolKind, "wan")),
     ...block("raft", listPeers(journal.case.poolKind)),
   ]);
   return lines.length === 0
@@ -218,6 +219,9 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
       ? [
           t`To test the rules with pings, once they are confirmed: ${`lanekeeper unmix verify --record ${dir} --confirmed --send`}`,
         ]
+      : []),
+    ...(status.current?.id === "leaveWan" && answers.includes("done") && seen.wan === undefined
+      ? [t`If the WAN port is turned off: ${`lanekeeper unmix say ${dir} done`}`]
       : []),
     ...(answers.includes("kept") ? [t`If the rules stay: ${`lanekeeper unmix say ${dir} kept`}`] : []),
     ...(answers.includes("firewall")

@@ -42,8 +42,9 @@ export class Wait {
     if (nowMs - this.step.sinceMs >= stuckMs)
       return giveUp(t`stopped waiting, because this step takes too long`);
 
-    const { lists, raft } = neededReadings(journal, live, nowMs);
-    const isSilent = live.lists.length + (live.rings?.length ?? 0) === 0 || lists.length + raft.length > 0;
+    const { lists, raft, wan } = neededReadings(journal, live, nowMs);
+    const isSilent =
+      live.lists.length + (live.rings?.length ?? 0) === 0 || lists.length + raft.length + wan.length > 0;
     this.silentSinceMs = isSilent ? (this.silentSinceMs ?? nowMs) : undefined;
     return nowMs - (this.silentSinceMs ?? nowMs) >= SILENCE_MS
       ? giveUp(t`stopped waiting, because not every agent that this step needs can be read`)
@@ -59,7 +60,8 @@ export class Wait {
   }
 
   private isUsersTurn({ journal, nowMs, status, answers }: RunbookState, step: Step): boolean {
-    const { alarm, actions } = status;
+    const { alarm, actions, check } = status;
+    if (check.isStopped === true) return true;
     if (alarm !== "" || answers.includes("done") || step.report !== undefined) return true;
     const isOverdue = nowMs - this.startedMs >= EFFECT_MS + estimateMs(step, journal);
     const isNew = (action: Action): boolean =>

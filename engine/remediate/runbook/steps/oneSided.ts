@@ -10,6 +10,7 @@ import { manualStep, type Runbook } from "../step.ts";
 import { cause, watch } from "./finish.ts";
 import { evidence, freeze, lanes } from "./prepare.ts";
 import { leaveStep } from "./leave.ts";
+import { uncheckedWan } from "./wan.ts";
 
 export const oneSidedRunbook = (runbookCase: RunbookCase): Runbook => ({
   steps: [
@@ -37,4 +38,5 @@ export const oneSidedRunbook = (runbookCase: RunbookCase): Runbook => ({
     watch,
   ],
   relapse: () => undefined,
+  remaining: uncheckedWan,
 });

@@ -5,14 +5,15 @@
 import { msg } from "../../../base/message.ts";
 import { hasRaft } from "../../../base/products.ts";
 import { CLI } from "../../../view/commandWords.ts";
-import { hasSharedRaft, type RunbookCase } from "../case.ts";
+import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
 import { isMerged, raftState, serversOf } from "../raftChecks.ts";
 import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
-import { cause, lift, watch } from "./finish.ts";
+import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";
 import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
+import { leaveWan, uncheckedWan, wanRelapse, watchBothPools } from "./wan.ts";
 import { leaveStep, leavingRelapse, pruneActions, stragglerRelapse } from "./leave.ts";
 
 const forceLeave: Step = leaveStep({
@@ -114,14 +115,17 @@ export function poolsRunbook(runbookCase: RunbookCase): Runbook {
       waitFailed(runbookCase),
       forceLeave,
       raftPeers(runbookCase),
+      ...(wanCaseOf(runbookCase) === undefined ? [] : [leaveWan]),
       cause,
       liftAndPrune,
-      watch,
+      watchBothPools,
     ],
     relapse: (context) =>
       isolationRelapse(context) ??
       mergedRelapse(context) ??
       leavingRelapse(context) ??
-      stragglerRelapse(context, "forceLeave"),
+      stragglerRelapse(context, "forceLeave") ??
+      wanRelapse(context),
+    remaining: uncheckedWan,
   };
 }

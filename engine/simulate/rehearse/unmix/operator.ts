@@ -94,6 +94,7 @@ export class RunbookOperator {
       case "forgetWan":
         // Only the pool of the case is simulated; the WAN pool of a LAN pool's servers is not.
         return this.selection.case.poolType === "wan" ? this.rollingRestart() : undefined;
+      case "leaveWan":
       case "cure":
       case "saveSnapshots":
       case "guardRpc":
@@ -102,7 +103,7 @@ export class RunbookOperator {
       case "readSnapshots":
       case "restart":
       case "forget":
-        // The key-value store, rings and the files of hosts are not simulated.
+        // The key-value store, rings, a second pool and the files of hosts are not simulated.
         return;
       default:
         return unreachable(action);

@@ -1,0 +1,160 @@
+/**
+ * Separates the WAN pool, in the runbook for LAN pools. Consul's servers of one datacenter name join each other there
+ * by themselves. No other datacenter is ever blocked or force-left from here: only the user knows whose it is.
+ */
+import { joinMessages, listed, msg, t, type Message } from "../../../base/message.ts";
+import { hasWanPool } from "../../../base/products.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { isServer } from "../../../diagnose/evidence/member.ts";
+import { hasLeft, isInPool, takesPart } from "../../../view/memberStates.ts";
+import { lineText } from "../../firewall/plainText.ts";
+import { onEach } from "../agentText.ts";
+import { ambiguousMembers, caseSplit, hasSharedRaft, wanCaseOf, type CaseMember } from "../case.ts";
+import { everyAgentShows, otherSideSightings, sightingText, type Sighting } from "../checks.ts";
+import { knowsWanFlag } from "../forceLeave.ts";
+import { hasStatement, type Journal } from "../journal.ts";
+import { forceLeaveLine } from "../leaveStyles.ts";
+import { NOTHING_SEEN } from "../observation.ts";
+import { serversOf } from "../raftChecks.ts";
+import type { ActionCommands, Check, Context, Relapse, Remaining, Step } from "../step.ts";
+import { failureWindow } from "../windows.ts";
+import { watch } from "./finish.ts";
+import { readSinceMs } from "./leave.ts";
+
+const LIST_WAN = "consul members -wan";
+
+export const leaveWan: Step = {
+  id: "leaveWan",
+  title: msg`Separate the WAN pool`,
+  why: msg`Servers that met in the LAN pool joined each other's WAN pool. While they share it, a key rotation on one side hands the new gossip key to the other.`,
+  instruction: msg`Force-leave the other side's servers from the WAN pool too.`,
+  meanwhile: msg`Let Lanekeeper read every server, or give it the output of \`${LIST_WAN}\` from each.`,
+  doneWhen: msg`every server's WAN list shows the other side's servers as left, or not at all.`,
+  otherwise: msg`If a server keeps a name as failed, stop it, delete its serf/remote.snapshot, and start it again. Never restart two servers of a side at a time. If the WAN port is turned off, mark this step as done.`,
+  goBack: msg`Remove the rules, and run \`consul join -wan\` with a server of the other side.`,
+  window: (journal) => {
+    const counts = (["a", "b"] as const).map((side) => serversOf({ journal }, side).length);
+    return { fromMs: 0, toMs: failureWindow(Math.min(...counts), Math.max(...counts), "wan").toMs };
+  },
+  actions: (context) =>
+    toForceLeave(context, readSinceMs(context, "leaveWan")).length > 0 ? [{ kind: "leaveWan" }] : [],
+  check: (context) => {
+    const { journal } = context;
+    const check = checkWanLists(context, journal.stepSinceMs);
+    const isContradicted = otherSideSightings(inWanPool(context), journal.stepSinceMs, isInPool).length > 0;
+    if (check.isDone || isContradicted || !hasStatement(journal, "leaveWan")) return check;
+    return { isDone: true, progress: msg`the WAN pool wasn't checked`, missing: [] };
+  },
+  record: (context) => ({
+    leftAtMs: context.nowMs,
+    isWanApart: checkWanLists(context, context.journal.stepSinceMs).isDone,
+  }),
+};
+
+/** The last step reads the WAN pool too, if that could be read before. */
+export const watchBothPools: Step = {
+  ...watch,
+  check: (context) => {
+    const lan = watch.check(context);
+    if (context.journal.isWanApart !== true || context.nowMs < (lan.untilMs ?? 0)) return lan;
+    const wan = checkWanLists(context, (lan.untilMs ?? 0) - 1);
+    return lan.isDone && !wan.isDone ? wan : lan;
+  },
+};
+
+/** The same moment, with the servers under their WAN names, and with their WAN lists. */
+function inWanPool({ journal, seen, nowMs }: Context): Context {
+  const wanCase = wanCaseOf(journal.case) ?? journal.case;
+  return { journal: { ...journal, case: wanCase }, seen: seen.wan ?? NOTHING_SEEN, nowMs };
+}
+
+function checkWanLists(context: Context, sinceMs: number): Check {
+  const wan = inWanPool(context);
+  const check = everyAgentShows(wan, sinceMs, "out", hasLeft);
+  const progress = msg`in the WAN pool, ${check.progress}`;
+
+  const isBridged =
+    wan.seen.unknownMembers.length > 0 && otherSideSightings(wan, sinceMs, takesPart).length > 0;
+  return isBridged
+    ? { ...check, progress, isStopped: true, missing: bridgeAdvice(wan) }
+    : { ...check, progress };
+}
+
+/** A third datacenter relays between the sides, or the servers have other addresses in the WAN pool. */
+function bridgeAdvice(wan: Context): Message[] {
+  const others = listed(wan.seen.unknownMembers.map((name) => lineText(name, 40)));
+  const split = caseSplit(wan.journal.case);
+  const side = (key: SideKey): string => quoteIfNeeded(split[key].map(({ name }) => name).join(","));
+  const plan = `lanekeeper unmix plan --from wan.txt --kind federation --a ${side("a")} --b ${side("b")} -o unmix-wan`;
+  return [
+    msg`The rules don't cover ${others}, so the WAN pool needs a runbook of its own. Keep the rules, and come back here after it.`,
+    msg`Save the output of \`${LIST_WAN} -detailed\` as wan.txt. Add each other datacenter to the side that it is meant to be federated with: \`${plan}\``,
+  ];
+}
+
+/** None until every server was read and none reaches the other side: a force-leave would spread to its federation. */
+function toForceLeave(context: Context, sinceMs: number): Sighting[] {
+  const wan = inWanPool(context);
+  if (!everyAgentShows(wan, sinceMs, "failed", (state) => !takesPart(state)).isDone) return [];
+
+  const namesakes = ambiguousMembers(context.journal.case);
+  return otherSideSightings(wan, sinceMs, (state) => state === "failed").filter(
+    ({ member }) => !namesakes.has(member.id),
+  );
+}
+
+export function leaveWanCommands(context: Context): ActionCommands {
+  const { case: runbookCase, stepSinceMs } = context.journal;
+  const failed = toForceLeave(context, stepSinceMs);
+  const inLanPool = (server: CaseMember): CaseMember => runbookCase.members[server.id] ?? server;
+
+  // An older server takes the LAN name, and removes it from both pools.
+  const line = ({ agent, member }: Sighting): string =>
+    knowsWanFlag(agent)
+      ? forceLeaveLine({ kind: "consul", poolType: "wan", partition: "" }, member.name)
+      : forceLeaveLine({ kind: "consul", poolType: "lan", partition: "" }, inLanPool(member).name);
+
+  const lines = (["a", "b"] as const).flatMap((side) => {
+    const server = failed.find(({ agent }) => agent.side === side)?.agent;
+    if (server === undefined) return [];
+    return [...onEach([inLanPool(server)]), ...failed.filter(({ agent }) => agent === server).map(line)];
+  });
+  return { title: t`Force-leave the other side from the WAN pool`, where: "", files: [], lines, notes: [] };
+}
+
+export function wanRelapse(context: Context): Relapse | undefined {
+  const { verified, liftedAtMs } = context.journal;
+  if (verified.leaveWan === undefined) return undefined;
+
+  const back = otherSideSightings(inWanPool(context), verified.leaveWan, isInPool);
+  if (back.length === 0) return undefined;
+  return {
+    backTo: liftedAtMs === undefined ? "leaveWan" : "isolate",
+    reason: msg`The other side is back in the WAN pool: ${joinMessages(sightingText(back))} Check retry_join_wan.`,
+  };
+}
+
+/** What the last screen says if both sides have servers, and their WAN lists weren't seen apart. */
+export function uncheckedWan(journal: Journal): Remaining | undefined {
+  const { poolKind, poolType, isPractice = false } = journal.case;
+  const { a, b } = caseSplit(journal.case);
+  const servers = [a, b].flatMap((side) => side.find(isServer) ?? []);
+  const mayShareWan = hasWanPool(poolKind) && poolType === "lan" && servers.length === 2 && !isPractice;
+  if (!mayShareWan || journal.isWanApart === true) return undefined;
+
+  const note = hasSharedRaft(journal.case)
+    ? msg`If a server lists the other side there as alive or failed, the WAN pool is still merged, and a key rotation reaches both sides. Start a runbook from that list.`
+    : msg`A federation of the two datacenters stays as it is. If none is meant, start a runbook from the WAN list.`;
+  return {
+    headline: msg`the LAN pools are separate; the WAN pool wasn't checked`,
+    notes: [note],
+    commands: {
+      title: t`List the WAN pool`,
+      where: "",
+      files: [],
+      lines: [...onEach(servers), `${LIST_WAN} -detailed`],
+      notes: [],
+    },
+  };
+}
