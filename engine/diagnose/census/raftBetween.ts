@@ -66,11 +66,12 @@ export function placeRaft(
   owner?: Group,
 ): PlacedRaft {
   const leader = leaderOf(raft);
+  const hasOnlyAddresses = raft.hasOnlyAddresses ?? raft.peers.every(({ id, node }) => id + node === "");
   const peers = raft.peers.map((peer) => ({
     ...peer,
     group: groupOf(peer),
     leader: peer.address === leader,
-    voter: raft.hasOnlyAddresses === true || peer.id === "" ? undefined : peer.voter,
+    voter: hasOnlyAddresses ? undefined : peer.voter,
   }));
   return { owner, peers };
 }

@@ -199,6 +199,8 @@ function peerOf(value: unknown): RaftPeer | undefined {
   const isVoter = (): boolean => {
     if (fields.has("voter")) return isTrue("voter");
     if (fields.has("nonvoter")) return !isTrue("nonvoter");
+    // Autopilot's type is what a server is meant to become.
+    if (["non-voter", "staging"].includes(textOf(fields, "status"))) return false;
     return role === "voter" || role === "leader";
   };
   return {

@@ -160,10 +160,12 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
   }).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
   );
-  // Stays English: it is a command.
+  // Stays English: it is a command. A host's own settings stand, since its side may have another CA.
   return commandBlocks(lines).flatMap((block) => [
     ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
-    ...(block.lines.some((line) => CALLS_API.test(line)) ? [`export ${settings.join(" ")}`] : []),
+    ...(block.lines.some((line) => CALLS_API.test(line))
+      ? [`[ -n "\${${addressVariable}:-}" ] || export ${settings.join(" ")}`]
+      : []),
     ...block.lines,
   ]);
 }

@@ -22,7 +22,7 @@ export function startLine(kind: PoolKind): string {
 }
 
 /** A comment that says on whose machine the next lines are run. */
-export function onEach(members: readonly CaseMember[], when = ""): string[] {
+export function onEach(members: readonly Pick<CaseMember, "name">[], when = ""): string[] {
   const where = members.length === 0 ? t`on no host` : t`on ${hostNames(members)}`;
   return [`# ${lineText(joinMessages([when, where], ": "), Infinity)}`];
 }

@@ -301,11 +301,35 @@ describe("Raft configurations", () => {
         coverage: { unread: [], truncated: [] },
         peers: [
           { node: "s1", id: "06b8", address: "127.85.250.1:8300", voter: true, leader: true },
-          { node: "(unknown)", id: "07c9", address: "127.85.250.9:8300", voter: false, leader: false },
+          {
+            node: "(unknown)",
+            id: "07c9",
+            address: "127.85.250.9:8300",
+            voter: false,
+            leader: false,
+            ...(text === RAFT_INDEXES && { hasEntries: true }),
+          },
         ],
       },
     ]);
   });
+
+  it.each([0, 57])(
+    "have no vote for a non-voter at index %i, although Autopilot means it to vote",
+    (LastIndex) => {
+      const server = {
+        ID: "06b8",
+        Name: "s1",
+        Address: "127.85.250.1:8300",
+        Status: "non-voter",
+        NodeType: "voter",
+      };
+      const [raft] = readPaste(JSON.stringify({ Servers: [{ ...server, LastIndex }] }), "x").evidence.raft;
+      expect(raft?.peers.map(({ voter, hasEntries = false }) => [voter, hasEntries])).toEqual([
+        [false, LastIndex > 0],
+      ]);
+    },
+  );
 
   it("are read from JSON", () => {
     const text =

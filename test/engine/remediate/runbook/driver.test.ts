@@ -158,7 +158,7 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     await atStep2();
     const own = (holds: string, peers: string[]) => ({ holds, raft: { peers, leader: `${holds}1` } });
     await user.paste(saveOutputs(runbookCase, own("a", A), own("b", B)));
-    expect(await user.screen()).toContain("Step 1 of 10");
+    expect(await user.screen()).toContain("Step 1 of 11");
     await user.answer("done");
     await user.paste(membersTable(AGENTS) + peersTable({ peers: SERVERS, leader: "a1" }), "a1");
     expect(await user.screen()).toMatch(/Step 1 of 8.*cp -a/);

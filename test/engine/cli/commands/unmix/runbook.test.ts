@@ -198,7 +198,9 @@ describe("unmix next", () => {
     expect(await next(lists("left"))).toContain("sh undo.sh");
     await sayDone();
     pass(121_000);
-    expect(await next(lists("left"))).toContain("Done: all steps are done");
+    expect(await next(lists("left"))).toMatch(
+      /Done: the LAN pools are separate.*federation of the two datacenters stays/s,
+    );
   });
 
   it("never shows a force-leave again by a file that was read before", async () => {
@@ -416,7 +418,7 @@ describe("two clusters named dc1", () => {
   });
 
   it("change from the runbook for Raft to that for pools, if each side has its own", async () => {
-    expect(await planAndRead("raft", (server) => [server])).toMatch(/Step 4 of 10: Isolate\n/);
+    expect(await planAndRead("raft", (server) => [server])).toMatch(/Step 4 of 11: Isolate\n/);
   });
 });
 
