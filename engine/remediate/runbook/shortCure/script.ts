@@ -1,5 +1,5 @@
 /**
- * Writes `cure.sh`, which does the steps of the short cure on an agent's host, and `cure.txt` with its bare
+ * Joins the files of `tasks/` into `cure.sh`, which does the short cure on an agent's host. Writes `cure.txt` with its bare
  * commands. Tokens and the new gossip key come from the host's environment, and are never printed. The script
  * stays English, like all commands. test/netns/shortCure.ts runs it on real agents.
  *
@@ -12,161 +12,92 @@ import { raftProductOf, type RaftProduct } from "../../../base/products.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { RuleFile } from "../../firewall/format.ts";
-import { rpcPortOf, serverFolder, startLine, stopLine } from "../agentText.ts";
+import { rpcPortOf, serverFolder } from "../agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import type { Journal } from "../journal.ts";
 import { cureMembers, isLoneLeaver } from "./members.ts";
-import { checkTasks } from "./tasks/check.ts";
-import { DIALECTS } from "./tasks/dialect.ts";
-import { HOST_GUARDS, raftGuards } from "./tasks/guards.ts";
-import { leaveTask, removeTasks } from "./tasks/leave.ts";
-import { CLIENT_TASKS, PAUSE_FILE } from "./tasks/nomadClient.ts";
-import { KEY_FILE, resetTask, restoreTask } from "./tasks/restore.ts";
-import { saveTask } from "./tasks/save.ts";
+import check from "./tasks/check.sh?raw" with { type: "text" };
+import consul from "./tasks/consul.sh?raw" with { type: "text" };
+import guards from "./tasks/guards.sh?raw" with { type: "text" };
+import leave from "./tasks/leave.sh?raw" with { type: "text" };
+import main from "./tasks/main.sh?raw" with { type: "text" };
+import nomad from "./tasks/nomad.sh?raw" with { type: "text" };
+import nomadClient from "./tasks/nomadClient.sh?raw" with { type: "text" };
+import raft from "./tasks/raft.sh?raw" with { type: "text" };
+import reset from "./tasks/reset.sh?raw" with { type: "text" };
+import restore from "./tasks/restore.sh?raw" with { type: "text" };
+import save from "./tasks/save.sh?raw" with { type: "text" };
+import usage from "./tasks/usage.sh?raw" with { type: "text" };
 
-/**
- * When and where each task may run. The side letter is checked last, so that a user on the wrong host isn't told to
- * change the letter. The host can be checked only from step 4 on, when it is decided which side leaves.
- */
-const GUARDS = {
-  save: "on_server; before_reset",
-  leave: "from_step 4; on_leaving; on_server; before_reset; with_letter",
-  pause: "from_step 4; on_leaving; before_reset; with_letter",
-  drop: "from_step 4; on_staying; on_server; with_letter",
-  remove: "from_step 4; on_staying; on_server; with_letter",
-  reset: "from_step 4; on_leaving; from_step 6; with_letter",
-  restore: "from_step 4; on_leaving; from_step 6; with_letter",
-  resume: "from_step 4; on_leaving; from_step 6; with_letter",
-  check: "on_server",
-  review: "",
-};
+/** The config files that the script writes. They sort last in their folder, so they override the others. */
+export const KEY_FILE = "zz-gossip-key.hcl";
+export const PAUSE_FILE = "zz-paused-client.hcl";
+
+const PRODUCT_PARTS = { consul: [consul], nomad: [nomad, nomadClient] };
+const SHARED_PARTS = [guards, raft, save, leave, reset, restore, check, main];
 
 export function cureFiles(journal: Journal): RuleFile[] {
   const product = raftProductOf(journal.case.poolKind);
-  const script = [
-    opening(journal.case, product),
-    knownFacts(journal),
-    HOST_GUARDS,
-    raftGuards(product),
-    saveTask(product),
-    leaveTask(product),
-    removeTasks(product),
-    resetTask(product),
-    restoreTask(product),
-    ...(DIALECTS[product.program].runsTasks ? [CLIENT_TASKS] : []),
-    checkTasks(product),
-    findAgent(journal.case, product),
-    runTask(product),
-  ].join("\n\n");
+  const parts = [heading(journal), usage, ...PRODUCT_PARTS[product.program], ...SHARED_PARTS];
+  // A checkout on Windows may have CRLF, which no shell reads.
+  const script = parts.join("\n").replaceAll("\r\n", "\n");
   return [
-    { name: "cure.sh", languageId: "shellscript", text: `${script}\n` },
+    { name: "cure.sh", languageId: "shellscript", text: script },
     { name: "cure.txt", languageId: "plaintext", text: bareCommands(journal.case, product) },
   ];
 }
 
+/** The only part that differs between the runbooks of a product. */
+function heading(journal: Journal): string {
+  return `#!/bin/sh
+# Lanekeeper cure commands of runbook ${journal.case.id}. cure.txt has them without the checks.
+runbook=${journal.case.id}
+
+# The hosts: side, number, IP address, gossip address, RPC address, name.
+hosts='
+${memberTable(journal.case)}
+'
+
+${decisionLines(journal)}
+`;
+}
+
+function decisionLines(journal: Journal): string {
+  const { decision, verified, case: runbookCase } = journal;
+  const holder = runbookCase.members.find(({ id }) => id === decision?.file.agent);
+  if (decision === undefined || holder === undefined)
+    return `# Nothing is decided yet.
+step=2 stays='?' leaves='?' is_lone=false holder='' snapshot=''`;
+  return `# The decision, and the step that the runbook had reached.
+step=${verified.forceLeave === undefined ? 4 : 6} stays=${decision.stays} leaves=${otherSide(decision.stays)} is_lone=${isLoneLeaver(journal, decision)}
+holder='${safeName(holder)}' snapshot=${shellWord(decision.file.path)}`;
+}
+
 function bareCommands({ id }: RunbookCase, product: RaftProduct): string {
-  const { program, configFolder, commands, files, raft } = product;
-  const dialect = DIALECTS[program];
+  const { program, configFolder, commands, files } = product;
+  const { snapshot, removePeer } = product.raft;
+  const isNomad = program === "nomad";
   const pause = `# If it is a client too, ${PAUSE_FILE} gives it empty folders and no drivers. resume deletes that file.\n`;
   return `# Lanekeeper cure commands of runbook ${id}: what cure.sh changes, without its checks.
 
 # save, on every server
-${raft.snapshot} save -stale FILE
+${snapshot} save -stale FILE
 
 # leave, on each server that leaves
-${dialect.leave[0]}
+${isNomad ? removePeer : "consul leave"}
 
 # drop and remove, on a server that stays, for each member of the other side that has failed
 ${commands.forceLeave} NAME
 
 # reset, on each stopped agent that leaves
 cd "${serverFolder(program)}" && mv raft serf* OLD/
-printf '${dialect.keySetting}\\n' "$NEW_KEY" >${configFolder}/${KEY_FILE}
+printf '${isNomad ? 'server { encrypt = "%s" }' : 'encrypt = "%s"'}\\n' "$NEW_KEY" >${configFolder}/${KEY_FILE}
 echo "alive: NAME ADDRESS" >>${files.serfSnapshot}    # for each server of its own side
-${dialect.runsTasks ? pause : ""}
+${isNomad ? pause : ""}
 # restore, on the server with the file
 ${program} acl bootstrap    # only with ACLs
-${raft.snapshot} restore FILE
+${snapshot} restore FILE
 `;
-}
-
-function opening({ id }: RunbookCase, { configFolder }: RaftProduct): string {
-  return `#!/bin/sh
-# Lanekeeper cure commands of runbook ${id}. cure.txt has them without the checks.
-# Run a task as root, when the runbook asks for it. The script reads these variables:
-#   DATA_DIR          the agent's data_dir
-#   TOKEN_A, TOKEN_B  with ACLs: a management token of each side, as it was before the merge
-#   NEW_KEY           for reset: the new gossip key
-#   CONFIG_DIR        the agent's config folder, if it isn't ${configFolder}
-#   AGENT_NAME        the agent's name, if this host doesn't have the address that it advertises
-set -eu
-umask 077`;
-}
-
-function knownFacts(journal: Journal): string {
-  const { decision, verified, case: runbookCase } = journal;
-  const holder = runbookCase.members.find(({ id }) => id === decision?.file.agent);
-  if (decision === undefined || holder === undefined)
-    return `# Nothing is decided yet.
-runbook=${runbookCase.id} step=2 stays='?' leaves='?' is_lone=false holder='' snapshot=''`;
-  return `# What the runbook has decided, and the step that it had reached.
-runbook=${runbookCase.id} step=${verified.forceLeave === undefined ? 4 : 6}
-stays=${decision.stays} leaves=${otherSide(decision.stays)} is_lone=${isLoneLeaver(journal, decision)}
-holder='${safeName(holder)}' snapshot=${shellWord(decision.file.path)}`;
-}
-
-function findAgent(runbookCase: RunbookCase, { program, configFolder, api }: RaftProduct): string {
-  return `# Side, number, IP address, gossip address, RPC address, name.
-members() {
-  cat <<'END'
-${memberTable(runbookCase)}
-END
-}
-
-here=$(ip -o address 2>/dev/null | awk '{ sub("/.*", "", $4); printf " %s ", $4 }')
-row=$(members | awk -v node="\${AGENT_NAME:-}" -v here="$here" 'node ? $6 == node : index(here, " " $3 " ")')
-[ "$(echo "$row" | wc -w)" -eq 6 ] ||
-  refuse "can't tell which agent runs here." "Run this on a host that the runbook names. If this is one, set AGENT_NAME."
-read -r side number ip port rpc name <<END
-$row
-END
-port=\${port##*:}
-case \${${api.addressVariable}:-localhost} in
-  unix:* | *localhost* | *127.0.0.1* | *"[::1]"* | *"/$ip:"* | "$ip:"* | *"[$ip]"*) ;;
-  *) fail "${api.addressVariable} must name this host's own agent, such as 127.0.0.1 with its port" ;;
-esac
-if [ "$side" = a ]; then
-  use_token "\${TOKEN_A:-}"; other_token=\${TOKEN_B:-}
-else
-  use_token "\${TOKEN_B:-}"; other_token=\${TOKEN_A:-}
-fi
-data="${serverFolder(program)}"
-[ -d "$data/serf" ] || [ -d "$data/lanekeeper-$runbook" ] ||
-  refuse "there is no $data/serf." "Set DATA_DIR to this agent's data_dir."
-data=$(readlink -f "$data")
-work=$data/lanekeeper-$runbook
-config=\${CONFIG_DIR:-${configFolder}}
-
-# AGENT_NAME may have been pasted from another host.
-claim_folder() { mkdir -p "$work"; echo "$name" >"$work/agent"; }
-[ ! -s "$work/agent" ] || [ "$(cat "$work/agent")" = "$name" ] ||
-  refuse "$data belongs to $(cat "$work/agent"), not to $name." "Correct AGENT_NAME or DATA_DIR. If both are right, delete $work/agent."`;
-}
-
-function runTask({ program }: RaftProduct): string {
-  const { runsTasks } = DIALECTS[program];
-  const tasks = Object.entries(GUARDS).filter(([task]) => runsTasks || !["pause", "resume"].includes(task));
-  return `leave_line="sh cure.sh leave $leaves && ${stopLine(program)}"
-start_again="Start each server of side $leaves that was stopped without 'leave': ${runsTasks ? "sh cure.sh pause $leaves && " : ""}${startLine(program)}"
-leave_again="On each running server of this side that wasn't reset, in turn: $leave_line
-Then run 'sh cure.sh remove $leaves' on one of $(server_names "$stays"), and do step 6."
-
-task=\${1:-} letter=\${2:-}
-case $task in
-${tasks.map(([task, guards]) => `  ${task}) ${guards} ;;`).join("\n")}
-  *) fail "name a task: ${tasks.map(([task]) => task).join(", ")}" ;;
-esac
-"$@"`;
 }
 
 /** The member's name, or a placeholder if a shell or URL could misread it. Names come from the network. */

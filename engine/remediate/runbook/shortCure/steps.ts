@@ -34,8 +34,7 @@ import {
 } from "./members.ts";
 import { serverProblems, sideProblems } from "./problems.ts";
 import type { Report } from "./report.ts";
-import { PAUSE_FILE } from "./tasks/nomadClient.ts";
-import { KEY_FILE } from "./tasks/restore.ts";
+import { KEY_FILE, PAUSE_FILE } from "./script.ts";
 
 export function shortCure(runbookCase: RunbookCase): Runbook {
   return {

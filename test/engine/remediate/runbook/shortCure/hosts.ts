@@ -104,7 +104,7 @@ export class Hosts {
   }
 
   run({ host, line, script }: Command, variables = {}): Ran {
-    this.write(`${host}/cure.sh`, PRELUDE + script.replace("/proc/net/udp /proc/net/udp6", "udp"));
+    this.write(`${host}/cure.sh`, PRELUDE + script.replaceAll("/proc/net/", "./"));
     this.write("calls", "1\n");
     const env = {
       PATH: `${this.root}:${process.env["PATH"] ?? ""}`,

@@ -2,13 +2,23 @@
 import { spawnSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { RAFT_KINDS, raftProductOf } from "../../../../../engine/base/products.ts";
 import type { RunbookCase } from "../../../../../engine/remediate/runbook/case.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
-import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
+import { cureFiles, KEY_FILE } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { B, caseOf, membersTable, NOW, peersTable, SERVERS, type Raft } from "./outputs.ts";
 
 const OLD_KEY = Buffer.alloc(32, 1).toString("base64");
@@ -140,14 +150,48 @@ describe.skipIf(process.platform !== "linux")("cure.sh", () => {
   it("runs nothing that a member's name says", () => {
     const { members, ...rest } = onPort(9);
     const named = members.map((each) =>
-      each.name === "b9" ? { ...each, name: "x\nEND\n}\ntouch hit $(touch hit)" } : each,
+      each.name === "b9" ? { ...each, name: "x'\nEND\n}\ntouch hit $(touch hit)" } : each,
     );
     expect(run("b1", "reset b", { NEW_KEY }, { ...rest, members: named }).status).toBe(0);
     expect(existsSync(at("hit"))).toBe(false);
   });
 });
 
-it.skipIf(spawnSync("shellcheck", ["--version"]).status !== 0).each(["consul", "nomad"] as const)(
+it("begins with the runbook, the hosts and the decision, and nothing after them depends on the runbook", () => {
+  const [early = "", late = ""] = [openJournal(caseOf(SERVERS), NOW), atStep6(caseOf())].map(
+    (journal) => cureFiles(journal)[0]?.text,
+  );
+  const code = late.replace(/^(?:#.*)?\n/gm, "");
+  expect(code).toMatch(/^runbook=\w+\nhosts='\n(?:[ab] .*\n){8}'\nstep=6 stays=a leaves=b .*\nholder='b1'/);
+  expect(late.slice(late.indexOf("set -eu"))).toBe(early.slice(early.indexOf("set -eu")));
+});
+
+it.each(RAFT_KINDS)("has the files and commands of %s that the runbook prints", (poolKind) => {
+  const { configFolder, files, api, commands, raft } = raftProductOf(poolKind);
+  const script = cureFiles(atStep6({ ...caseOf(), poolKind }))[0]?.text;
+  const paths = [configFolder, files.keyring, files.serfSnapshot, KEY_FILE];
+  for (const fact of [
+    ...paths,
+    api.addressVariable,
+    commands.keygen,
+    commands.forceLeave,
+    raft.snapshot,
+    raft.harmlessWrite,
+  ])
+    expect(script).toContain(fact);
+});
+
+/** Where real agents are required, ShellCheck was installed with them. */
+const lacksShellCheck =
+  spawnSync("shellcheck", ["--version"]).status !== 0 && process.env["REQUIRE"]?.includes("netns") !== true;
+
+it.skipIf(lacksShellCheck)("each file of the tasks passes ShellCheck", () => {
+  const cwd = "engine/remediate/runbook/shortCure/tasks";
+  const files = readdirSync(cwd).filter((name) => name.endsWith(".sh"));
+  expect(spawnSync("shellcheck", files, { cwd, encoding: "utf8" })).toMatchObject({ status: 0, stdout: "" });
+});
+
+it.skipIf(lacksShellCheck).each(RAFT_KINDS)(
   "the script for %s passes ShellCheck, and its bare commands fit on one screen",
   (poolKind) => {
     const [script, bare] = cureFiles(atStep6({ ...caseOf(), poolKind }));

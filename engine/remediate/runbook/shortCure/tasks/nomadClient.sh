@@ -1,12 +1,9 @@
-/**
- * Protects the tasks on a Nomad server that is a client too. A client ends each task that its servers don't know,
- * and deletes its disk, so it must start against neither the merged nor the empty Raft. No config file can turn
- * off a client that another has turned on, so it runs in empty folders, without drivers, until the restore. The
- * script stays English, like all commands.
- */
-export const PAUSE_FILE = "zz-paused-client.hcl";
+# --- Protecting the tasks on a server that is a client too.
+# A client ends each task that its servers don't know, and deletes its disk, so it must start against neither the
+# merged nor the empty Raft. No config file can turn off a client that another has turned on, so it runs in empty
+# folders, without drivers, until the restore.
 
-export const CLIENT_TASKS = `# A client's state_dir may be elsewhere, so 'save' asks the agent, and notes the answer for later.
+# A client's state_dir may be elsewhere, so 'save' asks the agent, and notes the answer for later.
 is_client() {
   if [ "$task" = save ] && nomad operator api /v1/agent/health </dev/null 2>&1 | grep -q '"client"'; then
     touch "$work/client"
@@ -18,28 +15,28 @@ is_client() {
 pause() {
   is_client || return 0
   with_config
-  cat >"$config/${PAUSE_FILE}" <<END
+  cat >"$config/zz-paused-client.hcl" <<END
 client {
   state_dir = "$data/paused-client/state"
   alloc_dir = "$data/paused-client/alloc"
   options { "driver.allowlist" = "none" }
 }
 END
-  give_to_agent "$config/${PAUSE_FILE}"
+  give_to_agent "$config/zz-paused-client.hcl"
   echo "The client of $name is paused. After the restore, run here: sh cure.sh resume $side && systemctl restart nomad"
 }
 
 # Until its restart, the agent holds a lock on the paused client's state.
 is_paused() {
   set -- "$data/paused-client/state/state.db"
-  [ -e "$config/${PAUSE_FILE}" ] || { [ -e "$1" ] && ! flock -n "$1" true; }
+  [ -e "$config/zz-paused-client.hcl" ] || { [ -e "$1" ] && ! flock -n "$1" true; }
 }
 
 # resume SIDE: gives this server's client its tasks back, from the next start on.
 resume() {
-  { is_reset && wait_for 10 has_data; } || refuse "$name has no restored data, so its client would end its tasks." \\
+  { is_reset && wait_for 10 has_data; } || refuse "$name has no restored data, so its client would end its tasks." \
     "After step 6, start the servers, and run on $holder: sh cure.sh restore $leaves $snapshot"
   with_config
   find_leader || no_leader
-  rm -f "$config/${PAUSE_FILE}"
-}`;
+  rm -f "$config/zz-paused-client.hcl"
+}

@@ -1,0 +1,43 @@
+# --- Consul's files and commands.
+
+program=consul
+tasks='save, leave, drop, remove, reset, restore, check, review'
+config=${CONFIG_DIR:-/etc/consul.d}
+subfolder='' keyring_file=serf/local.keyring serf_file=serf/local.snapshot
+address_variable=CONSUL_HTTP_ADDR token_variable=CONSUL_HTTP_TOKEN
+keygen='consul keygen'
+start_line='systemctl start consul'
+# The column of a member's state in the lists of members.
+state_column=3
+
+list_members() { consul members; }
+list_tags() { consul members -detailed; }
+show_servers() { show consul members -wan; }
+show_pools() { show consul members && show_servers; }
+force_leave() { consul force-leave "$1"; }
+raft_snapshot() { consul snapshot "$@"; }
+harmless_write() { consul kv delete lanekeeper-no-such-key; }
+key_setting() { printf 'encrypt = "%s"\n' "$1"; }
+
+leave_raft() {
+  consul info >/dev/null 2>&1 || use_token "$other_token"
+  # The agent may end before it has answered.
+  answer=$(consul leave 2>&1) || case $answer in *EOF* | *"connection reset"*) ;; *) fail "$answer" ;; esac
+}
+
+# review INDEX: lists what the other side may have written. Changes nothing.
+review() {
+  keys=$(consul kv get -recurse -detailed -base64)
+  echo "Keys, the last changed first:"
+  echo "$keys" | awk -v since="$1" '
+    $1 == "Key" { sub(/^Key +/, ""); key = $0 }
+    $1 == "ModifyIndex" && $2 > since { print $2, key }' | sort -rn
+  echo "Services:"
+  consul catalog services
+}
+
+# Consul has no keystore, and its servers run no tasks.
+copy_keystore() { :; }
+pause() { :; }
+is_client() { false; }
+is_paused() { false; }

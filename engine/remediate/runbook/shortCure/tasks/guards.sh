@@ -1,0 +1,71 @@
+# --- Refusing a task on the wrong host or at the wrong step. Nothing here asks an agent.
+
+say() { printf 'cure.sh: %s\n' "$*" >&2; }
+
+fail() { say "$@"; exit 1; }
+
+# refuse WHY WHAT_TO_DO
+refuse() { fail "$1 Nothing was changed.
+$2"; }
+
+members() { echo "$hosts" | grep .; }
+
+# The RPC addresses of a side's servers, with a blank on both ends of each.
+servers_of() { members | awk -v side="$1" '$1 == side && $5 != "-" { printf " %s ", $5 }'; }
+
+server_names() { members | awk -v side="$1" '$1 == side && $5 != "-" { printf "%s%s", n++ ? ", " : "", $6 }'; }
+
+from_step() {
+  [ "$step" -ge "$1" ] || refuse "this copy of the script is from before step $1." \
+    "Follow the runbook up to step $1, then copy cure.sh here again."
+}
+
+on_server() { [ "$rpc" != - ] || refuse "$name is not a server." "Run $task on the servers that the runbook names."; }
+
+on_leaving() {
+  [ "$side" = "$leaves" ] || refuse "$name stays, and must keep running." \
+    "Run $task on the side that leaves, whose servers are $(server_names "$leaves")."
+}
+
+on_staying() {
+  [ "$side" = "$stays" ] || refuse "$name is on the side that leaves." "Run $task on one of $(server_names "$stays")."
+}
+
+with_letter() {
+  [ "$letter" = "$leaves" ] || refuse "side $leaves leaves, and side $stays stays." "Run it as: sh cure.sh $task $leaves"
+}
+
+before_reset() { ! is_reset || refuse "$name was reset, so it is past this step." "Continue with step 7 or 8."; }
+
+with_config() { [ -d "$config" ] || refuse "there is no folder $config." "Set CONFIG_DIR to the agent's config folder."; }
+
+exists() { [ -e "$1" ]; }
+
+# sockets udp|tcp PORT: prints the inode of each socket on that local port.
+sockets() {
+  cat "/proc/net/$1" "/proc/net/${1}6" 2>/dev/null | awk -v port=":$(printf %04X "$2")$" '$2 ~ port { print "socket", $10 }'
+}
+
+is_reset() { exists "$work"/old-*/serf; }
+
+# A new Raft has no snapshot. A restore leaves one on every server.
+has_data() { exists "$data"/raft/snapshots/*; }
+
+# For changes that must not stop halfway.
+ignore_interrupts() { trap '' HUP INT TERM; }
+
+# wait_for SECONDS CONDITION
+wait_for() {
+  set -- $(($(date +%s) + $1)) "$2"
+  until "$2"; do
+    [ "$(date +%s)" -lt "$1" ] || return 1
+    sleep 2
+  done
+}
+
+# Ends a condition that isn't met yet, and says each new reason once.
+not_yet() {
+  [ "$1" = "${awaited:-}" ] || say "waiting for $1"
+  awaited=$1
+  return 1
+}

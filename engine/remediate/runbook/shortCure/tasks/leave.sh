@@ -1,0 +1,59 @@
+# --- Taking one side out of the shared Raft.
+
+# leave SIDE: takes this server out of Raft. Two that were out and still ran could elect a leader, so
+# they take turns. The leader goes last, so that there is one election.
+leave() {
+  ! $is_lone || refuse "a lone server would elect itself once it is out of Raft." "Only stop it: systemctl stop $program"
+  [ "$name" != "$holder" ] || [ -s "$snapshot" ] ||
+    refuse "$snapshot is gone, which has this side's data." "Repeat step 2 on all servers, and copy cure.sh again."
+  wait_for 30 is_own_turn || refuse "it is the turn of $turn." \
+    "Run this there first. If it is already stopped, run 'sh cure.sh drop $side' on one of $(server_names "$stays")."
+  in_peers "$rpc" || { say "$name is out of Raft already."; return; }
+  has_quorum "$rpc" || refuse "Raft would lose its quorum without $name." "Start $down, and run this again."
+
+  pause
+  leave_raft
+}
+
+is_own_turn() {
+  find_leader || { [ -n "$peers" ] && ! in_peers "$rpc"; } || no_leader
+  in_peers "$rpc" || return 0
+  turn=$(echo "$peers" | awk -v own="$(servers_of "$side")" 'index(own, " " $3 " ") { server = $1 " at " $3
+    if ($4 == "leader") last = server; else if (!first) first = server } END { print first ? first : last }')
+  [ "${turn##* }" = "$rpc" ] || not_yet "$turn to leave first"
+}
+
+# drop SIDE: force-leaves the failed members of that side, and prints its members that haven't left.
+drop() {
+  find_leader || no_leader
+  drop_failed
+}
+
+drop_failed() {
+  rows=$(show_pools 2>&1) || fail "$rows"
+  # Names in the WAN pool end in the datacenter.
+  { members; echo; echo "$rows"; } | awk -v side="$leaves" -v state="$state_column" '
+    !NF { listed = 1 }
+    !listed { if ($1 == side) known[$6]; next }
+    { name = $1; if (!(name in known)) sub(/\.[^.]*$/, "", name) }
+    name in known && $state != "left" { print name, $state }' | sort -u | while read -r member state; do
+    [ "$state" != failed ] || force_leave "$member" >/dev/null
+    echo "$member $state"
+  done
+}
+
+# remove SIDE: drops the members of that side as they fail, for up to three minutes, and reports.
+remove() {
+  wait_for 180 is_removal_over || :
+  report_state
+}
+
+is_removal_over() {
+  find_leader || return 0
+  rest=$(drop_failed) || return 1
+  if [ -n "$rest" ]; then
+    not_yet "$(echo "$rest" | cut -d ' ' -f 1 | uniq | head -n 10 | paste -s -d ' ' -) to be gone. If one still runs, do step 4 there"
+  else
+    for address in $(servers_of "$leaves"); do ! in_peers "$address" || not_yet "Raft to drop $address" || return; done
+  fi
+}
