@@ -75,7 +75,9 @@ const ACTIONS: readonly Action[] = [
   ...(["gossip", "gossipAndRpc"] as const).map((ports) => ({ kind: "block", ports }) as const),
   ...(["saveSnapshots", "forgetWan", "readSnapshots", "lift", "rollBack"] as const).map((kind) => ({ kind })),
   ...(["stopAll", "clean", "startServers", "startClients"] as const).map((kind) => ({ kind })),
-  ...(["guardRpc", "recoverPeers", "restoreSnapshot"] as const).map((kind) => ({ kind, on: "b" }) as const),
+  ...(["saveAgain", "guardRpc", "recoverPeers", "restoreSnapshot"] as const).map(
+    (kind) => ({ kind, on: "b" }) as const,
+  ),
   { kind: "forceLeave", on: "a", members: [4, 5], prune: false },
   { kind: "rejoin", members: [1] },
   { kind: "resetServer", member: 0 },

@@ -138,8 +138,9 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
       // The others depend on which log each server has.
       expect(drive.ran.filter((each) => !/forceLeave|recoverPeers|guardRpc|resetServer/.test(each))).toEqual([
         "backup: saveSnapshots",
+        "isolate: saveAgain",
         "isolate: cut gossip",
-        ...(wasTakenOver ? ["isolate: cut gossip"] : []),
+        ...(wasTakenOver ? ["isolate: saveAgain", "isolate: cut gossip"] : []),
         "cutRpc: cut gossipAndRpc",
         `restore: restoreSnapshot ${loser()}`,
         ...(wasTakenOver ? [`restore: restoreSnapshot ${survivor}`] : []),

@@ -42,6 +42,8 @@ export interface Driven {
   /** Name of the host's agent in the pool of the case. In a WAN pool, it is not the host's name. */
   readonly member: (host: string) => string;
   readonly env: (host: string) => Readonly<Record<string, string>>;
+  /** Whether the user restores the clean snapshot, where a newer, mixed one is offered too. */
+  readonly choosesClean?: boolean;
 }
 
 export interface DriveOptions extends Omit<CaseOptions, "nowMs"> {
@@ -190,7 +192,7 @@ export interface PrintedBlock {
 export function blocksOf(
   printed: readonly string[],
   where: string,
-  { hosts: all, member }: Driven,
+  { hosts: all, member, choosesClean = false }: Driven,
 ): PrintedBlock[] {
   const hostOf = (name: string): string[] => all.filter((host) => member(host) === name);
   const one = /^On ONE agent of [^,]+, (\S+)\. /.exec(where)?.[1];
@@ -199,6 +201,7 @@ export function blocksOf(
     const [, when = "", names] = /^(?:(.*): )?on (.+)$/.exec(hosts) ?? [];
     if (names === undefined) return [{ hosts: one === undefined ? all : hostOf(one), lines }];
     const named = names.split(/, | and /).flatMap(hostOf);
+    if (when.startsWith(choosesClean ? "either " : "or ")) return [];
     if (when.includes("one at a time")) return named.map((host) => ({ hosts: [host], lines }));
     return [{ hosts: /\bone of them\b/.test(when) ? named.slice(0, 1) : named, lines }];
   });

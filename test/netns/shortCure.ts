@@ -57,6 +57,8 @@ export class CureUser {
       });
       this.exportToken(host, siteOf(host));
     }
+    const [, paused] = /Pause (?:the applications of|whatever .*? in) (\S+),/.exec(said) ?? [];
+    if (paused !== undefined) await this.pauseWrites(siteNamed(paused));
     if (/now need TOKEN_. too/.test(said)) await this.prepareStop();
     const [, keygen, expected] = /Make one key with `?(.*?)`?, .*`?bootstrap_expect = (\d+)/.exec(said) ?? [];
     if (keygen === undefined || this.newKey !== "") return;
@@ -74,13 +76,16 @@ export class CureUser {
       if (siteOf(host) === leaves) this.export(host, { NEW_KEY: this.newKey });
   }
 
+  protected pauseWrites(site: Site): Promise<void> {
+    return this.clusters.lab.stop(`writer-${site}`);
+  }
+
   private async prepareStop(): Promise<void> {
     const { clusters, stays } = this;
     const leaves = otherSite(stays);
     for (const host of clusters.servers(leaves)) this.exportToken(host, stays);
     const elections = clusters.electionsWon("a") + clusters.electionsWon("b");
     this.before = { elections, failed: clusters.writes(stays).failed };
-    await clusters.lab.stop(`writer-${leaves}`);
     if (this.text.includes("First stop Nomad on its clients")) await clusters.systemctl(`${leaves}9`, "stop");
   }
 

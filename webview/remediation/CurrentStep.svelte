@@ -125,7 +125,7 @@
     <summary>{t`Why, what to do if it fails, and how to undo it`}</summary>
     <StepReasons {step} />
     {#if now.step === "stopAll" && runbook.isShortCure}
-      <PasteOutput runbook={runbook.id} label={t`Newer output of step 2, from all servers:`} />
+      <PasteOutput runbook={runbook.id} label={t`Newer output of \`cure.sh save\`:`} />
     {/if}
     <Button
       label={t`Mark an Agent as Stopped…`}

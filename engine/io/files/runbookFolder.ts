@@ -22,6 +22,7 @@ import {
   type Access,
   type Journal,
 } from "../../remediate/runbook/journal.ts";
+import { RESTORE_SOURCES } from "../../remediate/runbook/shortCure/report.ts";
 import { MEMBER_STATES } from "../../view/view.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 
@@ -129,6 +130,7 @@ const member = v.object({
   partition: v.exactOptional(v.string()),
   nodeId: v.exactOptional(v.string()),
   release: v.exactOptional(v.string()),
+  usesTls: v.exactOptional(v.literal(true)),
   isSerf: v.exactOptional(v.literal(true)),
   side: v.picklist(["a", "b", "apart"]),
   alsoAt: v.exactOptional(v.array(v.object({ ip: v.string(), port: whole }))),
@@ -227,14 +229,26 @@ const report = v.object({
   datacenters: names,
   hasNewKey: v.boolean(),
   isRestored: v.boolean(),
+  restoredFrom: v.exactOptional(v.picklist(RESTORE_SOURCES)),
+  needsRestart: v.exactOptional(v.boolean()),
   replicas: v.exactOptional(v.array(whole)),
   isAlsoClient: v.exactOptional(v.boolean()),
   isClientPaused: v.exactOptional(v.boolean()),
 });
 
+const snapshot = v.object({
+  ...savedFile,
+  agent: whole,
+  isClean: v.boolean(),
+  index: v.exactOptional(whole),
+  hasOtherMark: v.exactOptional(v.boolean()),
+});
+
 const decision = v.object({
   stays: side,
-  file: v.object({ ...savedFile, agent: whole, isClean: v.boolean() }),
+  file: snapshot,
+  cleanFile: v.exactOptional(snapshot),
+  isSavedAgain: v.exactOptional(v.boolean()),
   isOverwritten: v.boolean(),
   order: v.array(whole),
   cleanIndex: v.object({ a: whole, b: whole }),
@@ -277,6 +291,8 @@ const journal = v.object({
   resumedAtMs: whole,
   oldFiles: v.optional(v.record(v.string(), whole)),
   access: v.optional(access),
+  apiProblems: v.optional(v.record(v.string(), v.string())),
+  isApiUnreached: v.optional(v.boolean()),
   readBy: v.optional(v.object({ gossip: text, api: text })),
   readings: v.optional(readings),
   log: v.array(v.object({ atMs: whole, text: v.string(), reopenedFor: v.exactOptional(v.string()) })),
@@ -305,7 +321,7 @@ function checkDecision(read: Journal): Result<Journal, string> {
       ? fail("decision: it is missing, although its step is done")
       : ok(read);
   const isOfLeavingSide = (id: number): boolean => opened.members[id]?.side === otherSide(made.stays);
-  return [made.file.agent, ...made.order].every(isOfLeavingSide)
+  return [made.file.agent, (made.cleanFile ?? made.file).agent, ...made.order].every(isOfLeavingSide)
     ? ok(read)
     : fail("decision: it names a server that isn't on the side that leaves");
 }

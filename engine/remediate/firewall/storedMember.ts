@@ -21,11 +21,12 @@ export interface StoredMember extends Pick<
   readonly expect?: number;
   readonly partition?: string;
   readonly nodeId?: string;
+  readonly usesTls?: true;
 }
 
 export function toStoredMember(member: RosterMember): StoredMember {
   const { id, name, ip, port, state, agent, system, roles, release, origin } = member;
-  const { wanJoinPort: wanPort, rpcPort, build, partition, nodeId } = agent;
+  const { wanJoinPort: wanPort, rpcPort, build, partition, nodeId, usesTls } = agent;
   const expect = expectedServers(member);
   return {
     id,
@@ -42,6 +43,7 @@ export function toStoredMember(member: RosterMember): StoredMember {
     ...(system !== undefined && { system }),
     ...(partition !== "" && { partition }),
     ...(nodeId !== "" && { nodeId }),
+    ...(usesTls && { usesTls }),
     ...(roles !== undefined && { roles }),
     ...(release !== undefined && { release }),
     ...(origin !== undefined && { origin }),
@@ -58,6 +60,7 @@ export function fromStoredMember(stored: StoredMember, kind: PoolKind): RosterMe
     expect = 0,
     partition = "",
     nodeId = "",
+    usesTls,
     ...rest
   } = stored;
   const placed = agentIn(kind, rest.system === undefined ? datacenter : "");
@@ -65,6 +68,16 @@ export function fromStoredMember(stored: StoredMember, kind: PoolKind): RosterMe
   return {
     ...rest,
     known: "type",
-    agent: { ...placed, role, wanJoinPort: wanPort, rpcPort, build, expect, partition, nodeId },
+    agent: {
+      ...placed,
+      role,
+      wanJoinPort: wanPort,
+      rpcPort,
+      build,
+      expect,
+      partition,
+      nodeId,
+      ...(usesTls && { usesTls }),
+    },
   };
 }

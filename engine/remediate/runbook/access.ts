@@ -126,30 +126,31 @@ function otherInstallations(agents: readonly CaseMember[], [first, ...others]: r
 
 /** The likely URL of each server's HTTP API, since gossip doesn't advertise it. */
 export function serverApis(journal: Journal, knownUrl = ""): string[] {
-  const { scheme, port } = likelyApi(journal, knownUrl);
-  return agentsToRead(journal)
-    .filter((member) => isServer(member) && member.ip !== "")
-    .map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
+  const servers = agentsToRead(journal).filter((member) => isServer(member) && member.ip !== "");
+  // The tag is about RPC. It is the best sign there is, and a wrong guess sends no token in the clear.
+  const usesTls = journal.access?.caFile !== undefined || servers.some(({ agent }) => agent.usesTls);
+  const { scheme, port } = likelyApi(journal, knownUrl, usesTls);
+  return servers.map(({ ip }) => `${scheme}://${formatAddress({ ip, port })}`);
 }
 
 /** The scheme of `knownUrl`, and also its port if that URL is a member's own. */
-function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "") {
+function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "", usesTls = false) {
   const parsed = parseApiUrl(knownUrl);
   const known = parsed.ok ? parsed.value : undefined;
-  const scheme = known?.url.startsWith("https:") === true ? "https" : "http";
+  const scheme = (known?.url.startsWith("https:") ?? usesTls) ? "https" : "http";
   const usualPort = raftProductOf(poolKind).api.ports[scheme];
   const port = known !== undefined && members.some(({ ip }) => ip === known.host) ? known.port : usualPort;
   return { scheme, port, isDefault: scheme === "http" && port === usualPort };
 }
 
 /** A line that calls the product's command line, by itself or through one of our scripts. */
-const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|^sh (?:force-leave|cure\.sh (?!reset))/;
+const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|(?:^|until )sh (?:force-leave|cure\.sh (?!reset))/;
 
 /** If the API uses TLS or a non-default port, exports its settings at the top of each block that calls it. */
 export function withApiSettings(journal: Journal, lines: readonly string[]): readonly string[] {
   const { http = [], caFile, clientCertFile, clientKeyFile, tlsServerName } = journal.access ?? {};
   const { scheme, port, isDefault } = likelyApi(journal, http[0]);
-  if (isDefault) return lines;
+  if (isDefault || journal.isApiUnreached === true) return lines;
   const { addressVariable, variablePrefix } = raftProductOf(journal.case.poolKind).api;
   const settings = Object.entries({
     [addressVariable]: `${scheme}://127.0.0.1:${port}`,

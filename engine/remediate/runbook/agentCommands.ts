@@ -225,6 +225,11 @@ function forgetWanCommands({ case: runbookCase }: Journal): ActionCommands {
       DATA_DIR_NOTE,
       t`Keep the rules in place. The last line ends when this server follows a leader. Before you restart the next one, all peers of its own side must be healthy.`,
       t`From Consul 1.11 on, \`consul force-leave -wan NAME.DATACENTER\` on one server of each side does the same without a restart.`,
+      ...(runbookCase.kind === "raft"
+        ? [
+            t`Restored servers need the restart in any case: until then, they may issue no service certificates.`,
+          ]
+        : []),
     ],
   };
 }

@@ -25,6 +25,7 @@ import {
   recoverCommands,
   resetCommands,
   restoreCommands,
+  saveAgainCommands,
   saveCommands,
 } from "./raftCommands.ts";
 import { blocksRpc, ruleFileName, ruleSetOf, type BlockedPorts } from "./ruleSet.ts";
@@ -88,6 +89,8 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
       return ok(recoverCommands(journal, action.on));
     case "saveSnapshots":
       return ok(saveCommands(journal));
+    case "saveAgain":
+      return ok(saveAgainCommands(journal, action.on));
     case "restoreSnapshot":
       return ok(restoreCommands(journal, action.on));
     case "restart":

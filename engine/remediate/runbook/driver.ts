@@ -210,7 +210,8 @@ export class RunbookDriver implements Context {
   /** Switches to another runbook, before anything is blocked or stopped. Only the step `freeze` stays done. */
   private continueAs(runbookCase: RunbookCase): void {
     const { freeze } = this.current.verified;
-    const verified = freeze === undefined ? {} : { freeze };
+    // In the short cure, that step also saves the data again.
+    const verified = freeze === undefined || isShortCure(runbookCase) ? {} : { freeze };
     const journal = {
       ...this.current,
       case: runbookCase,

@@ -144,17 +144,27 @@ export interface OwnLeader {
   readonly atMs: number;
 }
 
+/** A file on a server, with the data of that server's side. */
+export interface Snapshot {
+  readonly agent: number;
+  readonly path: string;
+  readonly takenAtMs: number;
+  /** Whether it is from before the merge, and so holds nothing of the other side. */
+  readonly isClean: boolean;
+  /** The index of its last log entry. Earlier releases stored neither this nor `hasOtherMark`. */
+  readonly index?: number;
+  readonly hasOtherMark?: boolean;
+}
+
 /** What the short cure has decided from the servers' reports. */
 export interface Decision {
   readonly stays: SideKey;
   /** The newest snapshot with the leaving side's own data. */
-  readonly file: {
-    readonly agent: number;
-    readonly path: string;
-    readonly takenAtMs: number;
-    /** Whether it is from before the merge, and so holds nothing of the other side. */
-    readonly isClean: boolean;
-  };
+  readonly file: Snapshot;
+  /** If that one isn't clean, the newest that is. The user chooses between them. */
+  readonly cleanFile?: Snapshot;
+  /** Whether `file` is from a later save than the first, for which the side was to pause its applications. */
+  readonly isSavedAgain?: boolean;
   /** Whether the leaving side's servers have lost their own data already. */
   readonly isOverwritten: boolean;
   /** The leaving servers in the order in which they leave: the leader last, so that there is one election. */
@@ -214,6 +224,10 @@ export interface Journal {
   readonly oldFiles?: Readonly<Record<string, number>> | undefined;
   /** Contact its addresses only if this user has confirmed them: a journal may come from anywhere. */
   readonly access?: Access | undefined;
+  /** The kind of problem that each URL of `access` had on the last screen, which has shown it. */
+  readonly apiProblems?: Readonly<Record<string, string>> | undefined;
+  /** Whether no URL of `access` has ever been reached, so that its scheme and port may be a wrong guess. */
+  readonly isApiUnreached?: boolean | undefined;
   /** What release 0.1.0 stored in place of `access`: options as they were typed. */
   readonly readBy?: { readonly gossip?: string; readonly api?: string } | undefined;
   readonly readings?:
@@ -285,7 +299,7 @@ const downIn = memoize(
 );
 
 const READ_ONLY_STEPS: ReadonlySet<string> = new Set(["backup", "freeze", "evidence"]);
-const READ_ONLY_ACTIONS: ReadonlySet<string> = new Set(["saveSnapshots", "readSnapshots"]);
+const READ_ONLY_ACTIONS: ReadonlySet<string> = new Set(["saveSnapshots", "saveAgain", "readSnapshots"]);
 
 /** When commands that change member lists or Raft were last shown or confirmed; 0 for never. */
 export function lastChangeMs({ offered, said }: Journal): number {

@@ -24,7 +24,7 @@ import {
 import { hostsOf, sidesOf } from "./agentCommands.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
-import { downMembers, type Journal } from "./journal.ts";
+import { downMembers, offeredAt, type Journal } from "./journal.ts";
 import { ALL_VOTE_NOTE, ownPeersJson, peersJson } from "./peersJson.ts";
 import type { ActionCommands, Remaining } from "./step.ts";
 
@@ -68,11 +68,35 @@ export function saveCommands(journal: Journal): ActionCommands {
  * this side's data.
  */
 function saveLines(kind: PoolKind, file: string): string[] {
+  return [saveLoop(kind, file), `chmod 600 ${file}`];
+}
+
+function saveLoop(kind: PoolKind, file: string): string {
   const { snapshot, harmlessWrite } = raftProductOf(kind).raft;
-  return [
-    `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${harmlessWrite} || :; sleep 5; done`,
-    `chmod 600 ${file}`,
-  ];
+  return `for try in 1 2 3 4 5 6; do [ -s ${file} ] || ${snapshot} save -stale ${file} && break; ${harmlessWrite} || :; sleep 5; done`;
+}
+
+/** The second snapshot gets its name only if it has the side's mark, and never replaces the first. */
+export function saveAgainCommands(journal: Journal, on: SideKey): ActionCommands {
+  const { names, poolKind } = journal.case;
+  const first = snapshotName(journal.case, on);
+  const unchecked = snapshotName(journal.case, on, "-unchecked");
+  const second = snapshotName(journal.case, on, "-paused");
+  const mark = poolKind === "nomad" ? t`job` : t`KV key`;
+  return {
+    title: t`Before the rules, save ${names[on]} again`,
+    where: t`Set MARK to an old ${mark} that only ${names[on]} has, and that nothing has written since the merge.`,
+    files: [],
+    // Stays English: these are commands.
+    lines: [
+      ...onEach(runningServers(journal, on), t`the one of them that has ${first}`),
+      `rm -f ${unchecked}`,
+      saveLoop(poolKind, unchecked),
+      `[ -n "$MARK" ] && tar xzOf ${unchecked} state.bin | grep -aF -e "$MARK" >/dev/null && install -m 600 ${unchecked} ${second} && echo "Saved again." || echo "No new snapshot has MARK=$MARK. The earlier file stands."`,
+      `rm -f ${unchecked}`,
+    ],
+    notes: [t`If this fails, or the merge has overwritten the data by now, continue with the rules.`],
+  };
 }
 
 /** Blocks RPC connections to side `on`, but not from it: its leader still needs the other side's votes. */
@@ -133,10 +157,20 @@ function saveLateNote({ case: runbookCase }: Journal, on: SideKey): string {
   return t`If no server of ${runbookCase.names[on]} could save ${file} before, run \`${save}\` now, on one that lists the side's own data.`;
 }
 
+/** Takes the second snapshot, if there is one. */
+function restoreLine(journal: Journal, on: SideKey): string {
+  const restore = `${raftProductOf(journal.case.poolKind).raft.snapshot} restore`;
+  const first = snapshotName(journal.case, on);
+  if (offeredAt(journal, "saveAgain") === undefined) return `${restore} ${first}`;
+
+  const second = snapshotName(journal.case, on, "-paused");
+  // Stays English: it is a command.
+  return `if [ -s ${second} ]; then ${restore} ${second}; else ${restore} ${first}; fi`;
+}
+
 export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const { names, poolKind } = journal.case;
   const servers = runningServers(journal, on);
-  const file = snapshotName(journal.case, on);
   const otherServers = runningServers(journal, otherSide(on));
   const leaderFile = snapshotName(journal.case, otherSide(on), "-leader");
   const own = names[on];
@@ -151,7 +185,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
     lines: [
       ...onEach(servers, t`the one of them that has the file`),
       ...saveLines(poolKind, snapshotName(journal.case, on, "-replaced")),
-      `${snapshot} restore ${file}`,
+      restoreLine(journal, on),
       listData,
       ...onEach(servers, t`then each, and their sums must be equal`),
       stateSum,
@@ -168,8 +202,8 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
     notes: [
       poolKind === "nomad" ? t`The sums cover only jobs.` : t`The sums cover only KV keys.`,
       t`With ACLs, the servers of ${own} may know only the token of ${other} until the restore, and their own afterwards.`,
-      t`If you have a backup of ${own} from before the merge, give that to \`restore\` instead of ${file}. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
-      t`${file} was saved after the merge, so it may hold data that ${other} wrote, secrets included. Check the data afterwards, and delete what isn't of ${own}.`,
+      t`If you have a backup of ${own} from before the merge, you can run \`${snapshot} restore BACKUP\` in place of the line that restores. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
+      t`This runbook's snapshot is from after the merge, so it may hold data that ${other} wrote, secrets included. Correct that before you resume the writes of ${own}. \`ls -l *.snap\` shows its age.`,
       saveLateNote(journal, on),
       journal.wasTakenOver === true
         ? t`${other} needs a restore too, with its own file.`

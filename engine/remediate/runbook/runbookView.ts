@@ -26,7 +26,7 @@ import { readingsView } from "./readingsView.ts";
 import type { StepProgress } from "./runbook.ts";
 import { kindTitle } from "./runbookText.ts";
 import { doneText, windowText } from "./stepText.ts";
-import { actionKey, currentInstruction, instructionOf, type Action } from "./step.ts";
+import { actionKey, currentInstruction, hasOptionalReport, instructionOf, type Action } from "./step.ts";
 import { casePlan } from "./verification.ts";
 
 /** Maximum number of lines of the record that the page gets. */
@@ -119,7 +119,7 @@ function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
     actions: actionViews(facts, nowMs),
     commands: shown.map((each) => commandsView(journal.case, each)),
     statements: answers,
-    needsOutput: current.report !== undefined,
+    needsOutput: current.report !== undefined || facts.status.actions.some(hasOptionalReport),
     isStopped: check.isStopped === true,
     canVerify,
     missingAccess,

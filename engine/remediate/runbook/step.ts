@@ -10,7 +10,16 @@ import type { Window } from "./windows.ts";
 export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verifyLabels">;
 
 /** What the short cure has the user run, in this order. */
-export type CureTask = "copy" | "save" | "stop" | "remove" | "reset" | "restore" | "check" | "review";
+export type CureTask =
+  | "copy"
+  | "save"
+  | "saveAgain"
+  | "stop"
+  | "remove"
+  | "reset"
+  | "restore"
+  | "check"
+  | "review";
 
 /** What people are asked to run. The commands themselves are made in `commands.ts`. */
 export type Action =
@@ -26,6 +35,8 @@ export type Action =
   | { readonly kind: "rejoin"; readonly members: readonly number[] }
   | { readonly kind: "cure"; readonly task: CureTask }
   | { readonly kind: "saveSnapshots" }
+  /** The side pauses its applications, and saves what they wrote since its first snapshot. */
+  | { readonly kind: "saveAgain"; readonly on: SideKey }
   /** The side's servers refuse RPC connections from those of the other side, and still open their own. */
   | { readonly kind: "guardRpc"; readonly on: SideKey }
   /** The server restarts without its Raft log, and gets that of its leader. */
@@ -121,7 +132,7 @@ export interface Step {
    */
   readonly outage?: (journal: Journal) => Message | undefined;
   /** What to do while `actions` is empty, if that is more than to wait for the next reading. */
-  readonly meanwhile?: Message;
+  readonly meanwhile?: Step["instruction"];
   /** The reasons. Like the three texts below, they may be folded. */
   readonly why: Message;
   readonly doneWhen: Message;
@@ -177,7 +188,7 @@ export function actionKey(action: Action): string {
   }
 }
 
-export function instructionOf({ instruction }: Step, journal: Journal): Message {
+export function instructionOf({ instruction }: Pick<Step, "instruction">, journal: Journal): Message {
   return typeof instruction === "function" ? instruction(journal) : instruction;
 }
 
@@ -187,9 +198,15 @@ export function instructionOf({ instruction }: Step, journal: Journal): Message 
  */
 export function currentInstruction(step: Step, journal: Journal, actions: readonly Action[]): Message {
   if (step.actions === undefined || actions.length > 0) return instructionOf(step, journal);
-  return (
-    step.meanwhile ?? msg`Don't run anything yet. The commands of this step need a new reading of all agents.`
-  );
+  const instruction =
+    step.meanwhile ??
+    msg`Don't run anything yet. The commands of this step need a new reading of all agents.`;
+  return instructionOf({ instruction }, journal);
+}
+
+/** Whether the step reads what this action prints, although it is done by a confirmation. */
+export function hasOptionalReport(action: Action): boolean {
+  return action.kind === "cure" && action.task === "saveAgain";
 }
 
 /** A check that only a person can answer. */

@@ -30,7 +30,7 @@ import {
   recordStatement,
   stepNumber,
 } from "../../../remediate/runbook/runbook.ts";
-import type { ActionCommands } from "../../../remediate/runbook/step.ts";
+import { hasOptionalReport, type ActionCommands } from "../../../remediate/runbook/step.ts";
 import { confirmedAccess, confirmedTunnels } from "./access.ts";
 
 interface ShownStep extends RunbookState {
@@ -68,9 +68,13 @@ function shortContinuation(folder: string, dir: string, { journal, status, comma
   const next = `lanekeeper unmix next ${dir}`;
   const number = stepNumber(journal);
   if (commands.length === 0 && status.actions.length > 0) return [t`To continue:`, next];
-  if (status.check.confirm !== undefined) return [status.check.confirm, `${next} --done ${number}`];
+
+  const { confirm } = status.check;
   const file = quoteIfNeeded(path.join(folder, `step-${number}.txt`));
-  return [t`Save all that it prints in ${file}. Then:`, `${next} --from ${file}`];
+  if (confirm === undefined) return [t`Save all that it prints in ${file}. Then:`, `${next} --from ${file}`];
+  return status.actions.some(hasOptionalReport)
+    ? [t`Save all that it prints in ${file}. ${confirm}`, `${next} --done ${number} --from ${file}`]
+    : [confirm, `${next} --done ${number}`];
 }
 
 function continuation(
@@ -139,6 +143,11 @@ function credentialHints(journal: Journal, remembered: Access, suggested: Access
       : [
           t`Raft is read from the servers' API at its usual port. With ACLs, add --token-file and --token-file-b.`,
         ]),
+    ...(suggested.http?.[0]?.startsWith("https:") === true && remembered.http === undefined
+      ? [
+          t`The servers use TLS: add --ca-file, and for mutual TLS --client-cert-file and --client-key-file. If their API is plain HTTP, change the URLs.`,
+        ]
+      : []),
   ];
 }
 
@@ -237,7 +246,11 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
 /** The API address that the product's own command line uses here, without its login. */
 function usualApi({ poolKind }: RunbookCase): string | undefined {
   const address = splitLogin(process.env[raftProductOf(poolKind).api.addressVariable] ?? "");
-  return address.ok ? address.value.text : undefined;
+  if (!address.ok) return undefined;
+
+  const { text } = address.value;
+  const isTlsForced = poolKind === "consul" && /^(?:1|t|true)$/i.test(process.env["CONSUL_HTTP_SSL"] ?? "");
+  return isTlsForced ? `https://${text.replace(/^https?:\/\//, "") || "127.0.0.1"}` : text;
 }
 
 function joinWords(...parts: readonly string[]): string {

@@ -22,6 +22,8 @@ import {
   liveObservation,
   openSources,
   warnOfProblems,
+  withApiProblems,
+  withoutKnownProblems,
   type SourceOptions,
   type Sources,
 } from "./sources.ts";
@@ -65,7 +67,11 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
     const live = liveObservation(sources.value, answers);
     const updated = await updateRunbook(folder, (journal) => {
       const remembered = isFirst ? rememberAccess(journal, sources.value.typed) : journal;
-      const { driver, notes } = applyReadings(remembered, sources.value, answers);
+      const { driver, notes } = applyReadings(
+        withApiProblems(remembered, journal, answers),
+        sources.value,
+        answers,
+      );
       const outcome = wait.outcome(driver.state(), live);
       return ok({
         ...(outcome === "waiting" ? screenOf(driver) : offerCommands(driver, why)),
@@ -77,7 +83,8 @@ export async function unmixNext(folder: string, options: NextOptions): Promise<n
     const { outcome, notes, ...screen } = updated.value;
     reportDoneSteps(known, screen);
     if (outcome !== "waiting") {
-      warnOfProblems(answers, notes);
+      const isBrief = why !== true && outcome === "ready";
+      warnOfProblems(isBrief ? withoutKnownProblems(answers, stored.value, sources.value) : answers, notes);
       // Behind tunnels, an agent that wasn't read is no reason to suggest stopping it.
       const isStuck = outcome === "gaveUp" && confirmedTunnels(screen.journal).length === 0;
       printScreen(folder, screen, { why: why === true || isStuck, live });
@@ -100,7 +107,11 @@ export async function unmixStatus(folder: string, options: ReadOptions): Promise
 
   const { pasted, requests, typed } = sources.value;
   const read = (journal: Journal) => {
-    const { driver, notes } = applyReadings(rememberAccess(journal, typed), sources.value, answers);
+    const { driver, notes } = applyReadings(
+      withApiProblems(rememberAccess(journal, typed), journal, answers),
+      sources.value,
+      answers,
+    );
     return { ...screenOf(driver), notes };
   };
   const saved =

@@ -8,6 +8,7 @@ import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
 import { combineObservations, type Observation } from "../../../remediate/runbook/observation.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
+import type { PoolProblem } from "../../../view/view.ts";
 import { problemText, warn } from "../../terminal.ts";
 import { poolRequests, typedAccess, withKubeContext, type AccessOptions } from "./access.ts";
 import { isPasted, readPastedOutput, type PastedOutput } from "./pastedOutput.ts";
@@ -93,6 +94,40 @@ export function applyReadings(
 
 const UNDATED =
   "may be older than it looks, because this computer's clock was set back. Save the agent's output again, or give it as AGENT=-";
+
+const UNREACHED: ReadonlySet<PoolProblem["kind"]> = new Set(["noListener", "unreachable", "timeout"]);
+
+/** Records how the APIs have answered. `before` is the journal without the options that were typed now. */
+export function withApiProblems(
+  journal: Journal,
+  before: Journal,
+  { problems, readings }: AgentReadings,
+): Journal {
+  const { http = [] } = journal.access ?? {};
+  if (![...problems, ...readings].some(({ source }) => http.includes(source))) return journal;
+
+  const failed = problems.filter(({ source }) => http.includes(source));
+  const wasReached = before.access?.http !== undefined && before.isApiUnreached !== true;
+  const isReached = failed.filter(({ problem }) => UNREACHED.has(problem.kind)).length < http.length;
+  return {
+    ...journal,
+    apiProblems: Object.fromEntries(failed.map(({ source, problem }) => [source, problem.kind])),
+    isApiUnreached: !wasReached && !isReached,
+  };
+}
+
+/** Leaves out the problems of APIs that the screen before had too, unless the user has tried other options. */
+export function withoutKnownProblems(
+  answers: AgentReadings,
+  { apiProblems = {} }: Journal,
+  { typed }: Sources,
+): AgentReadings {
+  if (Object.keys(typed).length > 0) return answers;
+  return {
+    ...answers,
+    problems: answers.problems.filter(({ source, problem }) => apiProblems[source] !== problem.kind),
+  };
+}
 
 /** One note for each kind of problem, since all servers often have the same one. */
 export function warnOfProblems({ problems }: AgentReadings, notes: readonly string[] = []): void {

@@ -5,38 +5,54 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/verdict/steps.ts";
 import { copyKeystore, onEach, startLine, stopLine } from "../agentText.ts";
 import { otherSide, type CaseMember } from "../case.ts";
-import type { Decision, Journal } from "../journal.ts";
+import type { Decision, Journal, Snapshot } from "../journal.ts";
 import type { ActionCommands, CureTask } from "../step.ts";
-import { isLoneLeaver, runningMembers, runningServers, serversToCheck, stoppedMembers } from "./members.ts";
+import {
+  holderOf,
+  isLoneLeaver,
+  runningMembers,
+  runningServers,
+  serversToCheck,
+  stoppedMembers,
+} from "./members.ts";
 import { cureFiles } from "./script.ts";
+import { restoredFile } from "./snapshots.ts";
 
 /** Lines for some hosts. `when` says in which order. */
 type Block = readonly [hosts: readonly CaseMember[], when: string, ...lines: string[]];
 
+export const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
+
+/** A Consul agent keeps the empty cluster's CA in memory. `check` passes once the server follows a leader again. */
+export const RESTART_LINE = "systemctl restart consul && until sh cure.sh check >/dev/null; do sleep 2; done";
+
+/** For the other tasks, the hosts have the script already. In step 3, a new one would let a server leave too early. */
+const WITH_SCRIPT: readonly CureTask[] = ["save", "stop", "remove", "reset", "restore"];
+
 export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
   const { decision } = journal;
-  const needsScript = task !== "copy" && task !== "check" && task !== "review";
-  const blocks =
-    task === "copy" || task === "save" || decision === undefined
-      ? savingBlocks(journal, task)
-      : curingBlocks(journal, decision, task);
-  return {
+  const frame = {
     title: task === "review" ? t`List the data to review` : "",
     where: "",
-    files: needsScript ? cureFiles(journal) : [],
-    lines: blocks.flatMap(([hosts, when, ...lines]) =>
-      hosts.length === 0 ? [] : [...onEach(hosts, when), ...lines],
-    ),
+    files: WITH_SCRIPT.includes(task) ? cureFiles(journal) : [],
     notes: [],
   };
+
+  if (task === "copy" || task === "save" || decision === undefined)
+    return { ...frame, lines: linesOf(savingBlocks(journal, task)) };
+  if (task === "restore") return { ...frame, ...restoreCommands(journal, decision) };
+  return { ...frame, lines: linesOf(curingBlocks(journal, decision, task)) };
+}
+
+function linesOf(blocks: readonly Block[]): string[] {
+  return blocks.flatMap(([hosts, when, ...lines]) =>
+    hosts.length === 0 ? [] : [...onEach(hosts, when), ...lines],
+  );
 }
 
 function savingBlocks(journal: Journal, task: CureTask): Block[] {
   const { poolKind } = journal.case;
-  const lines =
-    task === "copy"
-      ? [copyRaft(poolKind), ...copyKeystore(poolKind)]
-      : ['sh cure.sh save "$MARK_A" "$MARK_B"'];
+  const lines = task === "copy" ? [copyRaft(poolKind), ...copyKeystore(poolKind)] : [SAVE_LINE];
   return [[runningServers(journal), "", ...lines]];
 }
 
@@ -51,7 +67,7 @@ export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: De
   return alsoClients.length === 0 ? start : `sh cure.sh pause ${otherSide(stays)} && ${start}`;
 }
 
-export function restoreLine({ stays, file }: Decision): string {
+export function restoreLine({ stays }: Decision, file: Snapshot): string {
   return `sh cure.sh restore ${otherSide(stays)} ${quoteIfNeeded(file.path)}`;
 }
 
@@ -59,19 +75,70 @@ export function resumeLine({ stays }: Decision): string {
   return `sh cure.sh resume ${otherSide(stays)} && systemctl restart nomad`;
 }
 
+function leavingHosts(
+  journal: Journal,
+  { stays, order }: Decision,
+): Record<"servers" | "clients", CaseMember[]> {
+  const members = runningMembers(journal, otherSide(stays));
+  return {
+    servers: members.filter(isServer).sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id)),
+    clients: members.filter((member) => !isServer(member)),
+  };
+}
+
+function reviewBlock(journal: Journal, { stays, file, cleanIndex }: Decision): Block {
+  return [holderOf(journal, file), "", `sh cure.sh review ${cleanIndex[otherSide(stays)]}`];
+}
+
+function restoreCommands(journal: Journal, decision: Decision): Pick<ActionCommands, "lines" | "afterwards"> {
+  const { stays, file, cleanFile, alsoClients = [] } = decision;
+  const { names, poolKind } = journal.case;
+  const { servers, clients } = leavingHosts(journal, decision);
+
+  const from = (each: Snapshot, when = ""): Block => [
+    holderOf(journal, each),
+    when,
+    restoreLine(decision, each),
+  ];
+  // Only the server that has restored can tell that it wasn't restarted, so it goes last.
+  const isHolder = ({ id }: CaseMember): number => Number(id === file.agent || id === cleanFile?.agent);
+  const toRestart = poolKind === "consul" ? [...servers].sort((a, b) => isHolder(a) - isHolder(b)) : [];
+  const ofServers: Block[] = [
+    [servers, "", startLine(poolKind)],
+    ...(cleanFile === undefined
+      ? [from(file)]
+      : [from(file, t`either the mixed one`), from(cleanFile, t`or the clean one`)]),
+    [toRestart, t`one at a time`, RESTART_LINE],
+  ];
+  const ofClients: Block[] = [
+    [servers.filter(({ id }) => alsoClients.includes(id)), t`one at a time`, resumeLine(decision)],
+    [clients, "", startLine(poolKind)],
+  ];
+  if (file.isClean) return { lines: linesOf([...ofServers, ...ofClients]) };
+
+  const check =
+    poolKind === "nomad"
+      ? t`With the mixed snapshot, stop the jobs of ${names[stays]} and correct variables before any client starts.`
+      : t`With the mixed snapshot, correct what ${names[stays]} wrote before any client starts.`;
+  return {
+    lines: linesOf([...ofServers, reviewBlock(journal, decision)]),
+    afterwards: { check, lines: linesOf(ofClients) },
+  };
+}
+
 function curingBlocks(
   journal: Journal,
   decision: Decision,
-  task: Exclude<CureTask, "copy" | "save">,
+  task: Exclude<CureTask, "copy" | "save" | "restore">,
 ): Block[] {
-  const { stays, file, order, cleanIndex, alsoClients = [] } = decision;
-  const { members, poolKind } = journal.case;
+  const { stays, cleanIndex } = decision;
+  const { poolKind } = journal.case;
   const leaves = otherSide(stays);
   const oneStaying = runningServers(journal, stays).slice(0, 1);
-  const servers = runningServers(journal, leaves).sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id));
-  const clients = runningMembers(journal, leaves).filter((member) => !isServer(member));
-  const withFile = members.filter(({ id }) => id === file.agent);
+  const { servers, clients } = leavingHosts(journal, decision);
   switch (task) {
+    case "saveAgain":
+      return [[servers, "", SAVE_LINE]];
     case "stop": {
       // A server that is down still counts for the quorum, until it is forced out.
       const isAnyDown = stoppedMembers(journal, leaves).some(isServer);
@@ -85,19 +152,14 @@ function curingBlocks(
       return [[oneStaying, "", `sh cure.sh remove ${leaves}`]];
     case "reset":
       return [[[...servers, ...clients], "", `sh cure.sh reset ${leaves}`]];
-    case "restore":
-      return [
-        [servers, "", startLine(poolKind)],
-        [withFile, "", restoreLine(decision)],
-        [servers.filter(({ id }) => alsoClients.includes(id)), t`one at a time`, resumeLine(decision)],
-        [clients, "", startLine(poolKind)],
-      ];
     case "check":
       return [[[...oneStaying, ...serversToCheck(journal, decision)], "", "sh cure.sh check"]];
     case "review":
       return [
         [oneStaying, "", `sh cure.sh review ${cleanIndex[stays]}`],
-        [file.isClean ? [] : withFile, "", `sh cure.sh review ${cleanIndex[leaves]}`],
+        ...(restoredFile(decision, journal.reports ?? [])?.isClean === true
+          ? []
+          : [reviewBlock(journal, decision)]),
       ];
   }
 }

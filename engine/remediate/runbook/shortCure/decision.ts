@@ -12,6 +12,7 @@ import { memberNames } from "../checks.ts";
 import type { Decision, Journal } from "../journal.ts";
 import { runningServers, runningVoters } from "./members.ts";
 import type { Report, SavedFile } from "./report.ts";
+import { choiceAmong, newestClean, ownSnapshots } from "./snapshots.ts";
 
 const SIDES = ["a", "b"] as const;
 
@@ -27,13 +28,15 @@ export function decide(journal: Journal, reports: readonly Report[]): Result<Dec
   const leaves = otherSide(stays);
   const obstacle = sides.whyNotLeave(leaves);
   if (obstacle !== undefined) return fail(obstacle);
-  const [file] = sides.ownFiles(leaves);
-  if (file === undefined) return fail(sides.withoutFileText(leaves));
-  const cleanIndex = (side: SideKey): number =>
-    sides.ownFiles(side).find(({ isClean }) => isClean)?.index ?? 0;
+
+  const snapshotsOf = (side: SideKey) => ownSnapshots(journal.case, reports, side);
+  const choice = choiceAmong(snapshotsOf(leaves));
+  if (choice === undefined) return fail(sides.withoutFileText(leaves));
+
+  const cleanIndex = (side: SideKey): number => newestClean(snapshotsOf(side))?.index ?? 0;
   return ok({
     stays,
-    file: { agent: file.agent, path: file.path, takenAtMs: file.takenAtMs, isClean: file.isClean },
+    ...choice,
     isOverwritten: sides.of(leaves).every((report) => isOverwritten(report, leaves)),
     order: sides.leavingOrder(leaves),
     cleanIndex: { a: cleanIndex("a"), b: cleanIndex("b") },
@@ -135,19 +138,6 @@ class Sides {
     return isOneOnOne && hasOwnRaft
       ? msg`The server of ${this.names[side]} kept a Raft of its own, and could overwrite the other side while it leaves.`
       : undefined;
-  }
-
-  /** The snapshots with the side's own data, newest first. */
-  ownFiles(side: SideKey): (SavedFile & Decision["file"])[] {
-    const other = otherSide(side);
-    return this.of(side)
-      .flatMap(({ agent, files }) => files.map((file) => ({ ...file, agent })))
-      .filter(({ marks, servers }) => marks.includes(side) && !isOnly(servers, other))
-      .map((file) => ({
-        ...file,
-        isClean: !file.isCurrent && ![...file.marks, ...file.servers].includes(other),
-      }))
-      .sort((one, another) => another.takenAtMs - one.takenAtMs);
   }
 
   withoutFileText(side: SideKey): Message {

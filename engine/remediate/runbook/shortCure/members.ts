@@ -1,9 +1,10 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../case.ts";
-import { downMembers, type Decision, type Journal } from "../journal.ts";
+import { downMembers, type Decision, type Journal, type Snapshot } from "../journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
+import { offeredFiles } from "./snapshots.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */
 export function cureMembers(runbookCase: RunbookCase, side?: SideKey): CaseMember[] {
@@ -41,11 +42,17 @@ export function isLoneLeaver(journal: Journal, { stays }: Decision): boolean {
 }
 
 /** The servers of the side that left whose report the last step needs. */
-export function serversToCheck(journal: Journal, { file, alsoClients = [] }: Decision): CaseMember[] {
-  const running = runningServers(journal);
-  return journal.case.members.filter(
-    (member) => member.id === file.agent || (alsoClients.includes(member.id) && running.includes(member)),
+export function serversToCheck(journal: Journal, decision: Decision): CaseMember[] {
+  const { alsoClients = [] } = decision;
+  const holders = offeredFiles(decision).map(({ agent }) => agent);
+  const running = runningServers(journal).filter(
+    ({ id }) => holders.includes(id) || alsoClients.includes(id),
   );
+  return running.length > 0 ? running : holderOf(journal, decision.file);
+}
+
+export function holderOf(journal: Journal, { agent }: Snapshot): CaseMember[] {
+  return journal.case.members.filter(({ id }) => id === agent);
 }
 
 /**

@@ -1,10 +1,11 @@
 /** What the reports of steps 5 and 8 show to be wrong, and what to do about it. */
 import { msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { otherSide } from "../case.ts";
 import { memberNames } from "../checks.ts";
-import type { Decision, Journal } from "../journal.ts";
-import { leaveLine, resumeLine, startAgainLine } from "./commands.ts";
-import { runningMembers, runningServers, runningVoters } from "./members.ts";
+import type { Decision, Journal, Snapshot } from "../journal.ts";
+import { leaveLine, RESTART_LINE, restoreLine, resumeLine, startAgainLine } from "./commands.ts";
+import { holderOf, runningMembers, runningServers, runningVoters } from "./members.ts";
 import type { Report } from "./report.ts";
 
 /** The problems of one server. A lost leader is reported alone, because it has to be repaired first. */
@@ -30,7 +31,21 @@ export function serverProblems(journal: Journal, decision: Decision, report: Rep
   if (inGossip.length > 0) problems.push(msg`${name} still lists ${memberNames(inGossip)}.`);
   if (isClientPaused)
     problems.push(msg`The client of ${name} is still paused. Run there: \`${resumeLine(decision)}\``);
+  if (report.needsRestart === true)
+    problems.push(
+      msg`${name} wasn't restarted after the restore, so it may issue no service certificates. Run on each server of its side, one at a time: \`${RESTART_LINE}\``,
+    );
   return problems;
+}
+
+export function notRestoredText(journal: Journal, decision: Decision): Message {
+  const { stays, file, cleanFile } = decision;
+  const on = (each: Snapshot): Message =>
+    msg`on ${memberNames(holderOf(journal, each))}: \`${restoreLine(decision, each)}\``;
+  const text = msg`The restore of step 7 hasn't passed. It erases what ${journal.case.names[otherSide(stays)]} wrote since it started.`;
+  return cleanFile === undefined
+    ? msg`${text} Run ${on(file)}`
+    : msg`${text} For the mixed snapshot, run ${on(file)}. For the clean one, run ${on(cleanFile)}`;
 }
 
 /** The members and voters that a side has lost. Clients of the side that stays may come and go. */

@@ -30,6 +30,9 @@ export interface SavedFile {
   readonly servers: readonly SideKey[];
 }
 
+/** `backup` is a file that the user has named. */
+export const RESTORE_SOURCES = ["newest", "clean", "backup"] as const;
+
 export interface Report {
   /** Id of the server. */
   readonly agent: number;
@@ -48,6 +51,9 @@ export interface Report {
   readonly datacenters: readonly string[];
   readonly hasNewKey: boolean;
   readonly isRestored: boolean;
+  readonly restoredFrom?: (typeof RESTORE_SOURCES)[number];
+  /** Whether the agent has run since before the restore, and so remembers the empty cluster. */
+  readonly needsRestart?: boolean;
   /** Servers whose tags say that they never vote. */
   readonly replicas?: readonly number[];
   /** Whether this Nomad server runs tasks too. */
@@ -108,6 +114,8 @@ function readBody(
   const isAllRead = [...lists, ...raft].every(({ coverage }) => coverage.unread.length === 0);
   const isWhole = hasPeers && lists.length === listsExpected && listsItself && isAllRead;
   if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
+
+  const restoredFrom = RESTORE_SOURCES.find((source) => lines.includes(`from ${source}`));
   return {
     agent,
     task,
@@ -127,6 +135,8 @@ function readBody(
     ...members,
     hasNewKey: lines.includes("new gossip key"),
     isRestored: lines.includes("restored"),
+    ...(restoredFrom && { restoredFrom }),
+    needsRestart: lines.includes("not restarted"),
     replicas: runbookCase.members.filter(({ name }) => lines.includes(`replica ${name}`)).map(({ id }) => id),
     isAlsoClient: lines.includes("also a client"),
     isClientPaused: lines.includes("client paused"),

@@ -14,8 +14,8 @@ import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { RuleFile } from "../../firewall/format.ts";
 import { rpcPortOf, serverFolder } from "../agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
-import type { Journal } from "../journal.ts";
-import { cureMembers, isLoneLeaver } from "./members.ts";
+import type { Journal, Snapshot } from "../journal.ts";
+import { cureMembers, holderOf, isLoneLeaver } from "./members.ts";
 import check from "./tasks/check.sh?raw" with { type: "text" };
 import consul from "./tasks/consul.sh?raw" with { type: "text" };
 import guards from "./tasks/guards.sh?raw" with { type: "text" };
@@ -63,14 +63,22 @@ ${decisionLines(journal)}
 }
 
 function decisionLines(journal: Journal): string {
-  const { decision, verified, case: runbookCase } = journal;
-  const holder = runbookCase.members.find(({ id }) => id === decision?.file.agent);
-  if (decision === undefined || holder === undefined)
+  const { decision, verified } = journal;
+  const holder = (file?: Snapshot): string =>
+    shellWord(file ? holderOf(journal, file).map(safeName).join("") : "");
+  const files = `# The newest snapshot of the side that leaves, and an older one if only that is from before the merge.
+holder=${holder(decision?.file)} snapshot=${shellWord(decision?.file.path ?? "")}
+clean_holder=${holder(decision?.cleanFile)} clean_snapshot=${shellWord(decision?.cleanFile?.path ?? "")}`;
+
+  if (decision === undefined)
     return `# Nothing is decided yet.
-step=2 stays='?' leaves='?' is_lone=false holder='' snapshot=''`;
+step=2 stays='?' leaves='?' is_lone=false
+${files}`;
+
+  const step = verified.forceLeave === undefined ? 4 : 6;
   return `# The decision, and the step that the runbook had reached.
-step=${verified.forceLeave === undefined ? 4 : 6} stays=${decision.stays} leaves=${otherSide(decision.stays)} is_lone=${isLoneLeaver(journal, decision)}
-holder='${safeName(holder)}' snapshot=${shellWord(decision.file.path)}`;
+step=${step} stays=${decision.stays} leaves=${otherSide(decision.stays)} is_lone=${isLoneLeaver(journal, decision)}
+${files}`;
 }
 
 function bareCommands({ id }: RunbookCase, product: RaftProduct): string {

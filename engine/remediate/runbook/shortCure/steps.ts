@@ -7,7 +7,7 @@
  * Invariant: no server is reset while the Raft of the staying side lists it.
  */
 import { assert } from "../../../base/assert.ts";
-import { joinMessages, listed, msg, t, textOf, type Message } from "../../../base/message.ts";
+import { joinMessages, listed, msg, t, type Message } from "../../../base/message.ts";
 import { raftProductOf } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
@@ -19,9 +19,9 @@ import { memberNames } from "../checks.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
 import { confirmationCheck, type Check, type CureTask, type Runbook, type Step } from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
-import { findJoinsCommand } from "../steps/productText.ts";
+import { findJoinsCommand, pauseText } from "../steps/productText.ts";
 import { secondReading } from "../twoRafts.ts";
-import { cureCommands, restoreLine } from "./commands.ts";
+import { cureCommands, SAVE_LINE } from "./commands.ts";
 import { decide } from "./decision.ts";
 import {
   cureMembers,
@@ -32,16 +32,17 @@ import {
   serversToCheck,
   stoppedMembers,
 } from "./members.ts";
-import { serverProblems, sideProblems } from "./problems.ts";
+import { notRestoredText, serverProblems, sideProblems } from "./problems.ts";
 import type { Report } from "./report.ts";
 import { KEY_FILE, PAUSE_FILE } from "./script.ts";
+import { costText, restoredFile, withNewerFiles } from "./snapshots.ts";
 
 export function shortCure(runbookCase: RunbookCase): Runbook {
   return {
     steps: [
       copy,
       save(runbookCase),
-      removeJoins(runbookCase),
+      pause(runbookCase),
       stop(runbookCase),
       remove,
       reset(runbookCase),
@@ -112,23 +113,23 @@ export function withReports(
   added: readonly Report[],
   savedAtMs: number,
 ): Result<Journal, string> {
-  const maySaveAgain = journal.decision !== undefined && journal.verified.stopAll === undefined;
+  const { decision, verified } = journal;
+  const maySaveAgain = decision !== undefined && verified.stopAll === undefined;
   const task = step?.report ?? (maySaveAgain ? "save" : undefined);
   const fitting = added.filter((report) => report.task === task);
   if (task === undefined) return fail(t`This step needs no output.`);
   if (fitting.length === 0) return fail(t`This step needs what its own cure.sh command prints.`);
-  if (savedAtMs < journal.stepSinceMs) return fail(t`It was saved before this step began.`);
+
+  const sinceMs = maySaveAgain ? (verified.survivor ?? 0) : journal.stepSinceMs;
+  if (savedAtMs < sinceMs) return fail(t`It was saved before this step began.`);
+
+  if (maySaveAgain) {
+    const renewed = withNewerFiles(journal.case, decision, fitting);
+    return renewed.ok ? ok({ ...journal, decision: renewed.value }) : renewed;
+  }
+
   const newest = new Map([...reportsOf(journal, task), ...fitting].map((report) => [report.agent, report]));
-  const next = { ...journal, reports: [...newest.values()] };
-  const reports = maySaveAgain ? savedReports(next) : undefined;
-  if (reports === undefined) return ok(next);
-  const decision = decide(next, reports);
-  if (!decision.ok) return fail(textOf(decision.error));
-  return decision.value.stays === journal.decision?.stays
-    ? ok({ ...next, decision: decision.value, reports: [] })
-    : fail(
-        t`By this output, the other side would stay now. If no agent is stopped yet, start a new runbook.`,
-      );
+  return ok({ ...journal, reports: [...newest.values()] });
 }
 
 /** Undefined until every running server has reported. */
@@ -152,7 +153,7 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
       : msg`Set MARK_A to a KV key that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones that nothing has written since the merge.`,
     msg`With ACLs, export each side's management token on its own servers, as TOKEN_A and TOKEN_B. A side whose token is refused is already down.`,
   ]),
-  why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and gets back its newest snapshot.`,
+  why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and is restored from a snapshot.`,
   doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
   otherwise: msg`Any name in the data will do as a mark, such as that of a policy. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
   goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
@@ -188,23 +189,48 @@ function taskLossText(journal: Journal): Message | undefined {
   return msg`${leaving} will end its allocations newer than ${utcText(file.takenAtMs)}, and delete their disks. Copy them now, on each of its clients: \`${COPY_DISKS}\``;
 }
 
-const removeJoins = (runbookCase: RunbookCase): Step => ({
+/** Whether the leaving side may have writes that a new snapshot would keep. */
+function needsSecondSave({ decision }: Journal): boolean {
+  return decision !== undefined && !decision.isOverwritten && decision.isSavedAgain !== true;
+}
+
+function pauseInstruction(journal: Journal): Message {
+  const joins = msg`Remove the other side's addresses from both sides' configs (\`${findJoinsCommand(journal.case)}\`). Restart and deploy no agent.`;
+  if (journal.decision === undefined) return joins;
+
+  const { leaving, file, isSavedAgain = false } = decided(journal);
+  return joinMessages([
+    joins,
+    pauseText(journal.case, leaving),
+    needsSecondSave(journal) ? msg`Then save again. If that fails, the earlier snapshot stands.` : "",
+    isSavedAgain ? msg`It was saved again at ${utcText(file.takenAtMs)}.` : "",
+  ]);
+}
+
+const pause = (runbookCase: RunbookCase): Step => ({
   ...freeze(runbookCase),
-  ...confirmed("freeze", msg`Confirm that no config names the other side.`),
-  instruction: msg`Remove the other side's addresses from the configs of both sides, and pause deployments of agents. Restart nothing. To find the joins: \`${findJoinsCommand(runbookCase)}\``,
+  ...confirmed("freeze", msg`Confirm that joins are removed and writes paused.`),
+  title: msg`Remove joins, and pause writes`,
+  actions: ({ journal }) => (needsSecondSave(journal) ? [{ kind: "cure", task: "saveAgain" }] : []),
+  instruction: pauseInstruction,
+  meanwhile: pauseInstruction,
   outage: taskLossText,
-  why: msg`An agent that starts with such an entry tries to join the other side. Start scripts, auto-join tags, and DNS names can lead there too.`,
-  otherwise: msg`If the join was typed by hand, there is nothing to remove.`,
+  why: msg`An agent that starts with such an entry tries to join the other side. Start scripts, auto-join tags, and DNS names can lead there too. The side that leaves loses what it writes after its last snapshot.`,
+  otherwise: msg`If the join was typed by hand, there is nothing to remove. If no server can save, confirm without the output.`,
+  goBack: msg`Put the entries back, and resume the writes.`,
 });
 
-function lossText(decision: Decision, { case: { names, poolKind } }: Journal): Message {
+function lossText(decision: Decision, journal: Journal): Message {
+  const { names, poolKind } = journal.case;
   const leaving = names[otherSide(decision.stays)];
-  const loss = msg`Its newest snapshot is from ${utcText(decision.file.takenAtMs)}: it loses everything that it wrote after that, and its sessions.`;
   return joinMessages([
     decision.isOverwritten
       ? msg`${leaving} is already down: its servers hold the other side's data. It returns in step 7.`
       : msg`${leaving} is down until step 7; its writes may already fail.`,
-    loss,
+    costText(journal.case, decision),
+    needsSecondSave(journal)
+      ? msg`It wasn't saved again. To lose less, first pause its writes, run \`${SAVE_LINE}\` on its servers, and add that output as in step 2.`
+      : "",
     poolKind === "nomad" ? msg`Newer allocations end, and lose their disks: copy \`alloc\` first.` : "",
     msg`${names[decision.stays]} stays up, except for one election at most.`,
   ]);
@@ -227,7 +253,7 @@ const stop = ({ poolKind }: RunbookCase): Step => ({
   outage: (journal) => journal.decision && lossText(journal.decision, journal),
   why: msg`Each server leaves Raft before it stops, so the quorum holds however many servers each side has.`,
   doneWhen: msg`no agent of that side runs.`,
-  otherwise: msg`If it still has its data, you can lose less of it: pause its writers, repeat step 2 on all servers, and add that output. If the agents don't run under systemd, use your own commands to stop and start them.`,
+  otherwise: msg`If it has written since its last snapshot, repeat step 3, and add that output. If the agents don't run under systemd, use your own commands to stop and start them.`,
   goBack: joinMessages([
     poolKind === "nomad" ? msg`Delete any ${PAUSE_FILE}.` : "",
     msg`Start the agents, and join them to the other side.`,
@@ -280,14 +306,12 @@ const restore: Step = {
   instruction: (journal) =>
     joinMessages([
       msg`The restore erases earlier writes, and brings back its old tokens.`,
-      journal.case.poolKind === "nomad" && journal.decision?.file.isClean === false
-        ? msg`Then stop the other side's jobs in it.`
-        : "",
+      journal.decision?.cleanFile === undefined ? "" : costText(journal.case, journal.decision),
       journal.case.poolKind === "nomad"
         ? msg`Start its clients within 5 minutes after it. Earlier or later, they lose all tasks.`
         : msg`Start its clients last.`,
     ]),
-  why: msg`The servers elect a leader with an empty Raft. The restore replaces all its data with that of the file.`,
+  why: msg`The servers elect a leader with an empty Raft. The restore replaces all its data with that of the file. Until its restart, a Consul server remembers the empty cluster's CA, and issues no service certificates.`,
   doneWhen: msg`the script says that the snapshot was restored.`,
   otherwise: msg`Without a leader, check bootstrap_expect. If the token is refused and the config has an initial management token, give the script that one. To restore another file, name it and add --backup.`,
   goBack: msg`Stop its agents, and repeat step 6. That loses all new writes.`,
@@ -304,12 +328,13 @@ const check: Step = {
   otherwise: msg`For an agent that is missing or on the wrong side: stop it, and repeat steps 5 to 7 for it, without the restore.`,
   goBack: msg`Nothing was changed.`,
   check: ({ journal }) => {
-    const { stays, leaves, leaving, file } = decided(journal);
+    const { stays, leaves, leaving } = decided(journal);
     const unreported = serversToCheck(journal, decided(journal)).filter(
       ({ id }) => !reportsOf(journal, "check").some(({ agent }) => agent === id),
     );
     const [ofStaying] = checkReportsOn(journal, stays);
-    const ofFile = checkReportsOn(journal, leaves).find(({ agent }) => agent === file.agent);
+    const ofLeaving = checkReportsOn(journal, leaves);
+    const ofFile = ofLeaving.find(({ isRestored }) => isRestored) ?? ofLeaving[0];
     if (ofStaying === undefined || ofFile === undefined || unreported.length > 0)
       return awaiting([
         ...(ofStaying === undefined ? runningServers(journal, stays).slice(0, 1) : []),
@@ -319,11 +344,7 @@ const check: Step = {
       ...reportsOf(journal, "check").flatMap((report) => serverProblems(journal, decided(journal), report)),
       ...sideProblems(journal, stays, ofStaying),
       ...sideProblems(journal, leaves, ofFile),
-      ...(ofFile.isRestored
-        ? []
-        : [
-            msg`The restore of step 7 hasn't passed. It erases what ${leaving} wrote since it started. Run on ${memberNames(journal.case.members.filter(({ id }) => id === file.agent))}: \`${restoreLine(decided(journal))}\``,
-          ]),
+      ...(ofFile.isRestored ? [] : [notRestoredText(journal, decided(journal))]),
     ];
     if (missing.length > 0) return failing(missing);
     return ofFile.hasNewKey
@@ -349,8 +370,18 @@ function countText(journal: Journal, side: SideKey): Message {
   ]);
 }
 
+function restoredText(journal: Journal): Message {
+  const { staying, leaving } = decided(journal);
+  const file = restoredFile(decided(journal), reportsOf(journal, "check"));
+  if (file === undefined)
+    return msg`Lanekeeper hasn't checked the file from which ${leaving} was restored. It may hold data of ${staying}.`;
+  return file.isClean
+    ? msg`${leaving} has its own data of ${utcText(file.takenAtMs)}, and nothing of ${staying}.`
+    : msg`${leaving} has the mixed snapshot. It may hold data of ${staying}, also older data, and overwritten values.`;
+}
+
 function remainingNotes(journal: Journal): Message[] {
-  const { stays, leaves, staying, leaving, file, isOverwritten } = decided(journal);
+  const { stays, leaves, staying, leaving, isOverwritten } = decided(journal);
   const down = stoppedMembers(journal, leaves);
   const downServers = stoppedMembers(journal, stays).filter(isServer);
   const unknown = checkReportsOn(journal, stays).flatMap(({ unknownMembers }) => unknownMembers);
@@ -359,9 +390,7 @@ function remainingNotes(journal: Journal): Message[] {
     isOverwritten
       ? msg`${staying} keeps what ${leaving} wrote while they were merged. Values may have been overwritten or deleted.`
       : msg`${staying} keeps what ${leaving} wrote while they were merged, and maybe older data. Values may have been overwritten or deleted.`,
-    file.isClean
-      ? msg`${leaving} has its own data of ${utcText(file.takenAtMs)}, and nothing of ${staying}.`
-      : msg`${leaving} was restored from a snapshot taken after the merge. It may hold data of ${staying}, also older data, and overwritten values.`,
+    msg`${restoredText(journal)} Resume its writes.`,
     down.length === 0
       ? ""
       : msg`Before an agent that was down starts again, run step 6 there: ${namesText(down, NAMED_MAX)}.`,

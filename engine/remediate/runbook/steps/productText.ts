@@ -46,3 +46,10 @@ export function undoRulesText(runbookCase: RunbookCase): Message {
     ? msg`Run \`sh undo.sh\` wherever you applied the rules.`
     : msg`Remove the rules again, for both sides.`;
 }
+
+/** Stopping a Nomad job would be a write itself, and the snapshot would keep it stopped. */
+export function pauseText({ poolKind }: RunbookCase, side: Message): Message {
+  return poolKind === "nomad"
+    ? msg`Pause whatever changes jobs or variables in ${side}, but no agent or job.`
+    : msg`Pause the applications of ${side}, not its agents.`;
+}

@@ -36,7 +36,7 @@ import { cause, lift, watch } from "./finish.ts";
 import { isolationRelapse, isolate, isolationCheck } from "./isolate.ts";
 import { restartOutage } from "./outages.ts";
 import { evidence, freeze, freshOf, lanes } from "./prepare.ts";
-import { hasRuleScripts, readRaftText } from "./productText.ts";
+import { hasRuleScripts, pauseText, readRaftText } from "./productText.ts";
 import { leadChangedSides, survivor } from "./survivor.ts";
 import { waitFailed } from "./waitFailed.ts";
 import { leaveStep, leavingRelapse, readSinceMs, stragglerRelapse } from "./leave.ts";
@@ -88,6 +88,28 @@ function withBackup(step: Step): Step {
       return hasStatement(context.journal, step.id)
         ? read
         : { ...read, isDone: false, missing: [...read.missing, CONFIRM_SAVED], confirm: CONFIRM_SAVED };
+    },
+  };
+}
+
+/** The side that is to be restored. Once the RPC port was blocked, it is too late for a better snapshot. */
+function sideToSave(journal: Journal): SideKey | undefined {
+  const isRpcOpen = offeredAt(journal, actionKey(BLOCK_GOSSIP_AND_RPC)) === undefined;
+  return isRpcOpen && journal.survivor !== undefined ? otherSide(journal.survivor) : undefined;
+}
+
+/** Just before its outage, that side pauses its applications, and saves what they wrote since the first step. */
+function withSecondSave(step: Step): Step {
+  return {
+    ...step,
+    instruction: (journal) =>
+      sideToSave(journal) === undefined
+        ? instructionOf(step, journal)
+        : msg`${pauseText(journal.case, recoveredName(journal))} Then save it again: it loses all later writes. ${instructionOf(step, journal)}`,
+    actions: (context) => {
+      const on = sideToSave(context.journal);
+      const actions = step.actions?.(context) ?? [];
+      return on === undefined || actions.length === 0 ? actions : [{ kind: "saveAgain", on }, ...actions];
     },
   };
 }
@@ -202,13 +224,16 @@ const restore = (runbookCase: RunbookCase): Step => ({
   title: msg`Restore its data`,
   why: msg`Its servers accepted Raft entries of the other side. The two logs were spliced without an error, so its data may be incomplete, or differ from server to server.`,
   instruction: ({ wasTakenOver }) =>
-    wasTakenOver === true
-      ? msg`Restore each side from its backup from before the merge, because each has followed the other's leader. If you have none, use the snapshots that this runbook saved.`
-      : msg`Restore the recovered side from a backup from before the merge. If you have none, use the snapshot that this runbook saved.`,
+    joinMessages([
+      wasTakenOver === true
+        ? msg`Restore each side, because each has followed the other's leader.`
+        : msg`Restore the recovered side.`,
+      msg`Choose the file: this runbook's snapshot has the newest writes, but may be mixed with the other side's. A backup from before the merge is clean, but lacks all later writes.`,
+    ]),
   outage: (journal) =>
     msg`${journal.wasTakenOver === true ? msg`Each side` : recoveredName(journal)} loses everything that it wrote after the file was saved, and its sessions and locks may end.`,
   doneWhen: msg`the servers of each side print one checksum, and have that side's own data. They may also have data that the other side wrote, unless they were restored from a backup.`,
-  otherwise: msg`If its own data is missing, the file was saved too late or on the wrong server. Restore an older backup.`,
+  otherwise: msg`If its own data is missing, the file was saved too late or on the wrong server. Restore the first snapshot, or an older backup.`,
   goBack: msg`The commands first save what they replace. To get that back, run \`${undoRestoreCommand(runbookCase)}\` on the same server.`,
   actions: ({ journal }) => sidesToRestore(journal).map((on) => ({ kind: "restoreSnapshot", on })),
   check: ({ journal }) =>
@@ -315,7 +340,7 @@ export function raftRunbook(runbookCase: RunbookCase): Runbook {
         : [backup, freeze(runbookCase), raftEvidence(runbookCase)]),
       lanes,
       survivor(runbookCase),
-      isolate(runbookCase),
+      withSecondSave(isolate(runbookCase)),
       waitFailed(runbookCase),
       leaveServers,
       leaveClients,

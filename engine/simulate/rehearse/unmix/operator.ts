@@ -97,6 +97,7 @@ export class RunbookOperator {
       case "leaveWan":
       case "cure":
       case "saveSnapshots":
+      case "saveAgain":
       case "guardRpc":
       case "resetServer":
       case "restoreSnapshot":

@@ -138,6 +138,35 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     expect(await user.screen()).toContain("restore b /data/b1-now.snap");
   });
 
+  it("has the leaving side pause and save again, and lets the user choose between clean and mixed", async () => {
+    const again = (name: string, holds: string, id: string): string =>
+      saveOutput(runbookCase, name, { holds }).replace(`900-${NOW}`, id).replace("-now", "-again");
+    await atStep2();
+    await user.paste(saveOutputs(runbookCase, WINNER, { holds: "ab", files: ["b/b"] }));
+    expect(await user.screen()).toMatch(
+      /Step 3 of 8.*Pause the applications of b\*, not its agents.*on b1, b2 and b3 sh cure\.sh save/,
+    );
+
+    expect(await user.paste(again("b1", "a", `990-${NOW + 60_000}`))).toMatch(/no newer snapshot.*stands/);
+    await user.answer("done");
+    expect(await user.screen()).toMatch(/Step 4 of 8.*It wasn't saved again/);
+
+    // b3 saved last, but lags.
+    await user.paste(again("b2", "ab", `990-${NOW + 60_000}`) + again("b3", "ab", `980-${NOW + 70_000}`));
+    await user.restart();
+    const costs = /14:14:20Z, is mixed: a\* may have.*clean one, of \S+ 13:58:20Z: it loses 16 min more/;
+    expect(await user.screen()).toMatch(costs);
+    expect(await user.screen()).not.toContain("wasn't saved again");
+
+    await user.answer("done");
+    await user.paste(checkOutput(runbookCase, "a1", A_ALONE));
+    await user.answer("done");
+    expect(await user.screen()).toMatch(costs);
+    expect(await user.screen()).toMatch(
+      /either.*b2-again\.snap # or.*b1-0\.snap # one at a time.*restart consul.*review 100.*before any client.*on b9/,
+    );
+  });
+
   it("resets no server while Raft or a member list has the other side", async () => {
     await atStep5();
     for (const [output, problem] of [

@@ -100,7 +100,11 @@ function pageText({ steps, now, remaining, alarm }: RunbookView): string {
     `Step ${at + 1} of ${steps.length}`,
     alarm === "" ? "" : `ALARM ${alarm}`,
     ...[steps[at]?.outage, steps[at]?.instruction, now.progress, ...now.missing],
-    ...now.commands.flatMap(({ lines }) => lines),
+    ...now.commands.flatMap(({ lines, afterwards }) => [
+      ...lines,
+      afterwards?.check,
+      ...(afterwards?.lines ?? []),
+    ]),
     now.confirm,
   ].join(" ");
 }

@@ -23,7 +23,11 @@ report_state() {
   if [ -e "$work/old.keyring" ] && [ -s "$data/$keyring_file" ] && ! cmp -s "$work/old.keyring" "$data/$keyring_file"; then
     echo "new gossip key"
   fi
-  [ ! -e "$work/restored" ] || echo restored
+  if [ -e "$work/restored" ]; then
+    echo restored
+    sed 's/^/from /' "$work/restored"
+    if needs_restart; then echo "not restarted"; fi
+  fi
   if is_paused; then echo "client paused"; fi
   $has_leader || echo "no leader"
 

@@ -5,6 +5,7 @@ tasks='save, leave, drop, remove, reset, restore, check, review'
 config=${CONFIG_DIR:-/etc/consul.d}
 subfolder='' keyring_file=serf/local.keyring serf_file=serf/local.snapshot
 address_variable=CONSUL_HTTP_ADDR token_variable=CONSUL_HTTP_TOKEN
+tls_variables='CONSUL_CACERT, CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY'
 keygen='consul keygen'
 start_line='systemctl start consul'
 # The column of a member's state in the lists of members.
@@ -24,6 +25,16 @@ leave_raft() {
   # The agent may end before it has answered.
   answer=$(consul leave 2>&1) || case $answer in *EOF* | *"connection reset"*) ;; *) fail "$answer" ;; esac
 }
+
+# Without an address, consul speaks plain HTTP, also to an agent that offers only HTTPS.
+default_address() {
+  if [ -z "$(sockets tcp 8500 0A)" ] && [ -n "$(sockets tcp 8501 0A)" ]; then
+    export CONSUL_HTTP_ADDR=https://127.0.0.1:8501
+  fi
+}
+
+# An agent that has run since before the restore remembers the CA of the empty cluster.
+needs_restart() { [ -s "$work/socket" ] && [ "$(sockets udp "$port")" = "$(cat "$work/socket")" ]; }
 
 # review INDEX: lists what the other side may have written. Changes nothing.
 review() {

@@ -1,6 +1,14 @@
 # --- Refusing a task on the wrong host or at the wrong step. Nothing here asks an agent.
 
-say() { printf 'cure.sh: %s\n' "$*" >&2; }
+# An agent's error may quote a token, so every message goes through here.
+say() {
+  printf 'cure.sh: %s\n' "$*" | awk -v names="TOKEN_A TOKEN_B NEW_KEY $token_variable" '
+    function hide(text, secret, at) {
+      at = length(secret) > 5 ? index(text, secret) : 0
+      return at ? substr(text, 1, at - 1) "(hidden)" hide(substr(text, at + length(secret)), secret) : text
+    }
+    { for (n = split(names, name); n; n--) $0 = hide($0, ENVIRON[name[n]]); print }' >&2
+}
 
 fail() { say "$@"; exit 1; }
 
@@ -41,9 +49,10 @@ with_config() { [ -d "$config" ] || refuse "there is no folder $config." "Set CO
 
 exists() { [ -e "$1" ]; }
 
-# sockets udp|tcp PORT: prints the inode of each socket on that local port.
+# sockets udp|tcp PORT [STATE]: prints the inode of each socket on that local port. One that listens has the state 0A.
 sockets() {
-  cat "/proc/net/$1" "/proc/net/${1}6" 2>/dev/null | awk -v port=":$(printf %04X "$2")$" '$2 ~ port { print "socket", $10 }'
+  cat "/proc/net/$1" "/proc/net/${1}6" 2>/dev/null |
+    awk -v port=":$(printf %04X "$2")$" -v state="${3:-}" '$2 ~ port && (state == "" || $4 == state) { print "socket", $10 }'
 }
 
 is_reset() { exists "$work"/old-*/serf; }

@@ -5,7 +5,7 @@
 leave() {
   ! $is_lone || refuse "a lone server would elect itself once it is out of Raft." "Only stop it: systemctl stop $program"
   [ "$name" != "$holder" ] || [ -s "$snapshot" ] ||
-    refuse "$snapshot is gone, which has this side's data." "Repeat step 2 on all servers, and copy cure.sh again."
+    refuse "$snapshot is gone, which has this side's data." "Run 'save' on this side again, add its output, and copy cure.sh again."
   wait_for 30 is_own_turn || refuse "it is the turn of $turn." \
     "Run this there first. If it is already stopped, run 'sh cure.sh drop $side' on one of $(server_names "$stays")."
   in_peers "$rpc" || { say "$name is out of Raft already."; return; }

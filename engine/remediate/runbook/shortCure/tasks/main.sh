@@ -15,7 +15,8 @@ END
 # Commands go to this host's agent, with its own side's token. Sets $other_token.
 find_api() {
   case $(printenv "$address_variable") in
-    "" | unix:* | *localhost* | *127.0.0.1* | *"[::1]"* | *"/$ip:"* | "$ip:"* | *"[$ip]"*) ;;
+    "") default_address ;;
+    unix:* | *localhost* | *127.0.0.1* | *"[::1]"* | *"/$ip:"* | "$ip:"* | *"[$ip]"*) ;;
     *) fail "$address_variable must name this host's own agent, such as 127.0.0.1 with its port" ;;
   esac
 
@@ -60,6 +61,9 @@ leave_line="sh cure.sh leave $leaves && systemctl stop $program"
 start_again="Start each server of side $leaves that was stopped without 'leave': $start_line"
 leave_again="On each running server of this side that wasn't reset, in turn: $leave_line
 Then run 'sh cure.sh remove $leaves' on one of $(server_names "$stays"), and do step 6."
+restore_advice="On $holder, run: sh cure.sh restore $leaves $snapshot"
+[ -z "$clean_holder" ] || restore_advice="$restore_advice
+Or, for the clean snapshot, on $clean_holder: sh cure.sh restore $leaves $clean_snapshot"
 
 main() {
   task=${1:-} letter=${2:-}

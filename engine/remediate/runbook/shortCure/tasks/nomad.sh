@@ -5,6 +5,7 @@ tasks='save, leave, pause, drop, remove, reset, restore, resume, check, review'
 config=${CONFIG_DIR:-/etc/nomad.d}
 subfolder=/server keyring_file=serf.keyring serf_file=serf/snapshot
 address_variable=NOMAD_ADDR token_variable=NOMAD_TOKEN
+tls_variables='NOMAD_CACERT, NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY'
 keygen='nomad operator gossip keyring generate'
 start_line="sh cure.sh pause $leaves && systemctl start nomad"
 # The column of a member's state in the list of members.
@@ -33,3 +34,7 @@ review() {
 
 # Before Nomad 1.9, variables can't be read without it.
 copy_keystore() { [ ! -d "$data/keystore" ] || cp -a "$data/keystore" "$data/keystore.copy-$(date +%s)"; }
+
+# Nomad has one port for HTTP and HTTPS, and no CA for services.
+default_address() { :; }
+needs_restart() { false; }

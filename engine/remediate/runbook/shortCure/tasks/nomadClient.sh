@@ -35,7 +35,7 @@ is_paused() {
 # resume SIDE: gives this server's client its tasks back, from the next start on.
 resume() {
   { is_reset && wait_for 10 has_data; } || refuse "$name has no restored data, so its client would end its tasks." \
-    "After step 6, start the servers, and run on $holder: sh cure.sh restore $leaves $snapshot"
+    "After step 6, start the servers. $restore_advice"
   with_config
   find_leader || no_leader
   rm -f "$config/zz-paused-client.hcl"

@@ -36,6 +36,8 @@ take_snapshot() {
     if is_denied; then outcome=refused; break; fi
     case $answer in
       *"cannot take snapshot now"*) ask harmless_write || :; sleep 3 ;;
+      *certificate* | *tls:* | *HTTPS* | *"connection refused"*) fail "$answer
+If the API uses TLS, export $address_variable with https://, and $tls_variables." ;;
       *) fail "$answer" ;;
     esac
   done

@@ -16,6 +16,7 @@ import { isServer } from "../../../../../engine/diagnose/evidence/member.ts";
 import type { CaseMember } from "../../../../../engine/remediate/runbook/case.ts";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
 import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { stepNumber } from "../../../../../engine/remediate/runbook/runbook.ts";
 import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
 import { commandBlocks } from "../../../../../engine/view/remediation.ts";
 import { NOW } from "./outputs.ts";
@@ -33,7 +34,7 @@ export interface Ran {
 }
 
 /** Gives the script a clock that only `sleep` moves. With KILL_AT=N, it is killed after the Nth call of a changing program. */
-const PRELUDE = `clock=0
+const PRELUDE = `clock=$CLOCK
 sleep() { clock=$((clock + 50)); }
 date() { if [ "$1" = +%s ]; then echo $clock; else command date "$@"; fi; }
 counted() {
@@ -48,6 +49,9 @@ ${["consul", "nomad", "cp", "mv", "rm", "mkdir", "chown"].map((name) => `${name}
 export class Hosts {
   private readonly root = mkdtempSync(path.join(tmpdir(), "lanekeeper-cure-"));
   private readonly product: RaftProduct;
+
+  /** Of two commands to choose from, the one that the user leaves out. */
+  leavesOut = /^or /;
 
   constructor(public journal: Journal) {
     const { members, poolKind } = journal.case;
@@ -78,17 +82,18 @@ export class Hosts {
       const { current } = driver.state().status;
       const [shown] = driver.show(() => true);
       if (current === undefined) return screenOf(driver);
-      const { files = [], lines = [] } = shown?.ok === true ? shown.value : {};
+      const { files = [], lines = [], afterwards } = shown?.ok === true ? shown.value : {};
       script = files[0]?.text ?? script;
       let output = "";
-      for (const block of commandBlocks(lines))
+      const blocks = commandBlocks([...lines, ...(afterwards?.lines ?? [])]);
+      for (const block of blocks.filter(({ hosts }) => !this.leavesOut.test(hosts)))
         for (const host of block.hosts.replace(/^.*\bon /, "").split(/, | and /)) {
           const { code, said } = run({ host, line: block.lines.join("\n"), script });
           if (code !== 0) throw new Error(`${host}: ${said}`);
           output += said;
         }
+      driver.paste({ text: output, name: "output", agent: "", atMs: driver.nowMs });
       if (current.report === undefined) driver.answer(current.id, "done");
-      else driver.paste({ text: output, name: "output", agent: "", atMs: driver.nowMs });
       driver.advance();
       this.journal = driver.journal;
       if (driver.state().status.current?.id === current.id) throw new Error(output + screenOf(driver));
@@ -108,6 +113,7 @@ export class Hosts {
     this.write("calls", "1\n");
     const env = {
       PATH: `${this.root}:${process.env["PATH"] ?? ""}`,
+      CLOCK: String(stepNumber(this.journal)),
       DATA_DIR: "data",
       CONFIG_DIR: "config",
       AGENT_NAME: host,
@@ -122,6 +128,7 @@ export class Hosts {
       cwd: this.at(host),
       env,
       encoding: "utf8",
+      timeout: 120_000,
     });
     return { code: status, said: stdout + stderr };
   }

@@ -65,7 +65,11 @@ const TABLE: readonly Row[] = [
   {
     task: "reset",
     twice: PASSES,
-    skipped: ["b1", "restore b $(find . -name '*.snap')", /^exit 1.*b1 wasn't reset.*do step 6/],
+    skipped: [
+      "b1",
+      "restore b $(find . -name '*.snap' | sort | head -n 1)",
+      /^exit 1.*b1 wasn't reset.*do step 6/,
+    ],
     wrongHost: ["b2", PASSES],
     wrongSide: ["a2", STAYS],
   },
@@ -120,7 +124,7 @@ describe.skipIf(process.platform !== "linux").each([
   let lastScreen = "";
 
   function record(command: Command): Ran {
-    const task = /cure\.sh (\w+)/.exec(command.line)?.[1] ?? "copy";
+    const task = /^sh cure\.sh (\w+)/.exec(command.line)?.[1] ?? "copy";
     if (moments.has(task)) return hosts.run(command);
     const goBack = hosts.checkpoint();
     const ran = hosts.run(command);
@@ -152,6 +156,7 @@ describe.skipIf(process.platform !== "linux").each([
   beforeAll(() => {
     hosts = new Hosts(openJournal(runbookCase, NOW));
     lastScreen = hosts.follow(record);
+    moments.delete("review");
     record({ ...momentOf("check"), line: "sh cure.sh review 0" });
     if (product === "nomad") record({ ...before("leave"), line: "sh cure.sh pause b" });
   });
@@ -295,6 +300,34 @@ describe.skipIf(process.platform !== "linux").each([
     expect(slip(moment, "b1", `${line} --backup`)).toMatch(PASSES);
   });
 
+  it("shows why the empty cluster refuses the token, and passes with that of the config", () => {
+    const moment = before("restore");
+    hosts.write("bootstrapped", "");
+    const INITIAL_TOKEN = "of-the-config";
+    const said = slip(moment, "b1", moment.line, { INITIAL_TOKEN });
+    expect(said).toMatch(
+      /^exit 1.*ACL not found: \(hidden\).*bootstrap no longer allowed.*initial_management.*TOKEN_B/,
+    );
+    expect(said).not.toMatch(/leader|NEW_KEY/);
+    expect(slip(moment, "b1", moment.line, { INITIAL_TOKEN, TOKEN_B: INITIAL_TOKEN })).toMatch(PASSES);
+  });
+
+  it("shows that the server to restore wasn't started", () => {
+    const moment = before("restore");
+    slip(moment, "b1", `systemctl stop ${product}`);
+    expect(slip(moment, "b1", moment.line)).toMatch(
+      /^exit 1 cure\.sh: waiting for b1 to list its peers: .*connection refused/,
+    );
+  });
+
+  it.runIf(product === "consul")("uses HTTPS if the agent listens only there", () => {
+    const moment = before("review");
+    hosts.write("a1/tcp", "1: 0100007F:2135 - 0A\n");
+    expect(slip(moment, "a1", moment.line)).toContain("asked https://127.0.0.1:8501");
+    hosts.write("a1/tcp6", "1: 0100007F:2134 - 0A\n");
+    expect(slip(moment, "a1", moment.line)).toContain("asked the default address");
+  });
+
   it("erases no data that was restored by hand", () => {
     const moment = before("restore");
     hosts.write(`b1${suffix}/data${suffix && "/server"}/raft/snapshots/1/state.bin`, "newer data of b");
@@ -331,3 +364,22 @@ it.skipIf(process.platform !== "linux").each([
   expect(screen).toContain("shop-* has 4 of 4 servers. test-* has 3 of 3 servers.");
   expect(hosts.state()).toMatchObject({ restores: "data of b", lost: "" });
 });
+
+it.skipIf(process.platform !== "linux")(
+  "a stored runbook ends with scripts that know one snapshot, and no restart",
+  () => {
+    const journal = parseJournal(readFileSync(`${STORED}/short-cure-guarded/journal.json`, "utf8"));
+    if (!journal.ok) throw new Error(journal.error);
+    const stored = readFileSync(`${STORED}/short-cure-guarded/cure.sh`, "utf8");
+    const hosts = new Hosts(journal.value);
+    onTestFinished(() => hosts.remove());
+
+    // That release's scripts of steps 4 and 6 differ from the stored one only in the decision.
+    const screen = hosts.follow((command) => {
+      const decision = command.script.match(/^(?:step|holder)=.*/gm)?.join(" ") ?? "";
+      return hosts.run({ ...command, script: stored.replace(/step=2 .*/, decision) });
+    });
+    expect(screen).toMatch(/^Done.*has the mixed snapshot/);
+    expect(hosts.state()).toMatchObject({ restores: "data of b", lost: "" });
+  },
+);

@@ -54,13 +54,14 @@ token=${CONSUL_HTTP_TOKEN:-${NOMAD_TOKEN:-}}
 case $* in
   stop*) : >udp ;;
   start* | restart*)
-    awk -v me="$me" '$1 == me { printf "1: 00000000:%04X \n", $3 }' ../agents >udp
+    awk -v me="$me" -v inode=$$ '$1 == me { printf "1: 00000000:%04X - 07 - - - - - %s\n", $3, inode }' ../agents >udp
     mkdir -p $data/raft/snapshots
     if is_new "$me"; then
       case $last in nomad) echo new >$data/serf.keyring ;; *) echo new >$data/serf/local.keyring ;; esac
       [ ! -d data/client ] || [ -e config/zz-paused-client.hcl ] || [ -s ../restores ] || echo "the tasks of $me" >>../lost
     fi ;;
   *list-peers*)
+    [ "${INITIAL_TOKEN:-$token}" = "$token" ] || die "Unexpected response code: 403 (ACL not found: $token)"
     is_new "$me" || [ "$last" = -stale ] || [ "$token" = token-a ] || die "Unexpected response code: 403 (ACL not found)"
     list_peers "$last" ;;
   *members*) list_members "$last"; [ -z "${MEMBERS_ERROR:-}" ] || die "$MEMBERS_ERROR" ;;
@@ -70,12 +71,16 @@ case $* in
   *"snapshot save"*) tar czf "$last" meta.json state.bin ;;
   *"snapshot inspect"*) gzip -t <"$last" ;;
   *"snapshot restore"*)
-    [ "$token" = 0000-1111 ] || [ -s ../restores ] || die "Unexpected response code: 403 (ACL not found)"
+    [ "$token" = "${INITIAL_TOKEN:-0000-1111}" ] || [ -s ../restores ] || die "Unexpected response code: 403 (ACL not found)"
     [ ! -s ../restores ] || echo "the writes since the first restore" >>../lost
     tar xzOf "$last" state.bin >>../restores
     raft | while read -r name _; do
       mkdir -p "../$name/$data/raft/snapshots/1"
       tar xzf "$last" -C "../$name/$data/raft/snapshots/1"
     done ;;
-  "acl bootstrap") { leader >/dev/null && [ ! -e ../bootstrapped ]; } || exit 1; : >../bootstrapped; echo "SecretID:  0000-1111" ;;
+  "acl bootstrap")
+    leader >/dev/null || die "Unexpected response code: 500 (No cluster leader)"
+    [ ! -e ../bootstrapped ] || die "Unexpected response code: 403 (Permission denied: ACL bootstrap no longer allowed)"
+    : >../bootstrapped; echo "SecretID:  0000-1111" ;;
+  "catalog services") echo "asked ${CONSUL_HTTP_ADDR:-the default address}" ;;
 esac

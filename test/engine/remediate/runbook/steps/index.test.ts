@@ -46,7 +46,7 @@ function stepOf(journal: Journal, id: StepId): Step {
 function allText(journal: Journal): string {
   const texts = runbookOf(journal.case).steps.flatMap((step) => [
     ...[step.title, instructionOf(step, journal), step.why, step.doneWhen, step.otherwise, step.goBack],
-    ...[step.meanwhile ?? "", step.outage?.(journal) ?? ""],
+    ...[instructionOf({ instruction: step.meanwhile ?? "" }, journal), step.outage?.(journal) ?? ""],
   ]);
   return textOf(joinMessages(texts));
 }
