@@ -10,9 +10,11 @@ import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
 export function evidenceOf(results: Results): Evidence {
-  const { kind, target } = results;
+  const { kind, target, unsettledLists } = results;
   // In a healthy pool all lists agree, and one stands for them.
-  const distinct = [...groupBy(results.lists, contentOf).values()].flatMap((alike) => alike.slice(0, 1));
+  const distinct = [...groupBy(results.lists, contentOf).values()].flatMap(
+    (alike) => alike.find(({ isSettled }) => isSettled) ?? alike.slice(0, 1),
+  );
   return {
     ...NO_EVIDENCE,
     signals: [signalsOf(results)],
@@ -21,7 +23,7 @@ export function evidenceOf(results: Results): Evidence {
       from,
       reporter: distinct.length > 1 ? reporter : "",
       poolType: target.poolType,
-      isPartial: false,
+      isPartial: unsettledLists.some((list) => list.from === from),
       isLoose: false,
       ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
       beganAs: "",

@@ -34,6 +34,11 @@ export function notChecked(
   return [
     ...seedProblems(results),
     ...about(
+      results.unsettledLists.map(({ reporter, from }) => ({ name: reporter || from })).filter(hasNoFinding),
+      (names) => msg`The member lists differ, and Lanekeeper couldn't read them a second time from ${names}.
+        Run the check again.`,
+    ),
+    ...about(
       outside,
       (names) => msg`Not contacted, because outside the allowed ranges: ${names}. To include them, add
         --cidr ${ranges.join(",")}.`,

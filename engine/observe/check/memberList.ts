@@ -5,7 +5,7 @@ import { hasRaft } from "../../base/products.ts";
 import { decodeSerfState } from "../../protocol/serf/pushPullMessage.ts";
 import { decodeTags } from "../../protocol/serf/tags.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
-import type { Member } from "../../diagnose/evidence/member.ts";
+import { isPresent, type Member } from "../../diagnose/evidence/member.ts";
 import { agentFacts, NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
 import { isActive } from "../../view/memberStates.ts";
@@ -27,6 +27,8 @@ export interface MemberList {
   readonly kind: PoolKind;
   readonly members: ReadonlyMap<string, KnownMember>;
   readonly rings: RingSummary | undefined;
+  /** It was read again, after news of the members in all other lists had time to spread. */
+  readonly isSettled?: true;
 }
 
 export function readMemberList(rows: PushPullColumns, askedAt: string): MemberList {
@@ -67,6 +69,28 @@ function ringFacts(rings: number, name: string): Pick<Member, "system" | "roles"
 export function listsAsActive({ members }: MemberList, name: string, address: string): boolean {
   const member = members.get(name);
   return member !== undefined && isActive(member.state) && formatAddress(member) === address;
+}
+
+/** Whether one list lacks a member that is present in another. */
+export function doListsDiffer(lists: readonly MemberList[]): boolean {
+  const present = lists.flatMap(({ members }) => [...members.values()].filter(isPresent));
+  const names = [...new Set(present.map(({ name }) => name))];
+  return lists.some(({ members }) => names.some((name) => !members.has(name)));
+}
+
+/**
+ * Each of the `first` lists as it was last read. Members that only the `later` readings have are left out:
+ * they have just joined, and would make the lists of a growing pool differ forever.
+ */
+export function latestLists(first: readonly MemberList[], later: readonly MemberList[]): MemberList[] {
+  const wasListed = (name: string): boolean => first.some(({ members }) => members.has(name));
+
+  return first.map((list) => {
+    const latest = later.filter(({ from }) => from === list.from).at(-1);
+    if (latest === undefined) return list;
+    const members = new Map([...latest.members].filter(([name]) => wasListed(name)));
+    return { ...latest, members, isSettled: true };
+  });
 }
 
 /**

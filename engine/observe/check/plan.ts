@@ -2,7 +2,7 @@
 import { PRODUCTS } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
 import { isActive } from "../../view/memberStates.ts";
-import { type KnownMember } from "./memberList.ts";
+import { doListsDiffer, type KnownMember } from "./memberList.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -23,6 +23,8 @@ const RETRIES = 4;
 const RETRIES_MAX = 200;
 /** Lists name further members, such as the other side of a split. They are followed this many times. */
 const LIST_HOPS = 3;
+/** While the lists differ, they are read again after each of these pauses, ms. A join spreads within seconds. */
+const SETTLING_MS = [3_000, 6_000];
 
 type Steps<Result> = Generator<readonly Request[], Result, Results>;
 
@@ -39,6 +41,9 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
     );
     results = yield unread.map((to) => ({ kind: "list", to }));
   }
+  for (const pauseMs of SETTLING_MS)
+    if (doListsDiffer(results.lists)) results = yield readAgain(results, pauseMs);
+
   const peers = checked.filter((peer) => !results.isUnusable(peer));
   const round = isTcpOnly ? (["tcp"] as const) : ROUND;
   const direct = peers.flatMap((to) => repeat(ROUNDS, round).map((kind) => ({ kind, to })));
@@ -98,6 +103,16 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
   return [...new Set([...named, ...suspects, ...healthyFirst])]
     .slice(0, CHECKED_MAX - checked.length)
     .map(({ peer }) => peer);
+}
+
+/** Asks for all lists: the shorter one may be from before a join, or the longer one from before a leave. */
+function readAgain({ lists, exchanges }: Results, pauseMs: number): Request[] {
+  const againAt = (exchanges.at(-1)?.sentAt ?? 0) + pauseMs;
+
+  return lists.flatMap(({ from, reporter }) => {
+    const asked = exchanges.find(({ list }) => list?.from === from)?.request.to;
+    return asked === undefined ? [] : [{ kind: "list", to: { ...asked, name: reporter }, againAt }];
+  });
 }
 
 function retryPairs(

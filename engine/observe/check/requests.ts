@@ -34,7 +34,9 @@ export interface Peer {
 }
 
 export type Request =
-  | { readonly kind: "list" | "tcp" | "udp" | "paddedUdp"; readonly to: Peer }
+  | { readonly kind: "tcp" | "udp" | "paddedUdp"; readonly to: Peer }
+  /** With `againAt`, the list was read before, and the request waits until then. */
+  | { readonly kind: "list"; readonly to: Peer; readonly againAt?: Instant }
   /** Asks `to` to ping `target` over UDP. */
   | { readonly kind: "indirect"; readonly to: Peer; readonly target: Peer };
 
@@ -87,9 +89,9 @@ export class Requests {
   }
 
   get deadline(): Instant {
-    const [address] = this.waiting.keys();
+    const [next] = this.waiting.values();
     const [oldest] = this.pings.values();
-    let at = address === undefined ? NEVER : Math.max(this.nextSendAt, this.paces.freeAt(address));
+    let at = next?.[0] === undefined ? NEVER : this.sendAt(next[0]);
     if (oldest !== undefined) at = earliest(at, oldest.sentAt + ANSWER_TIMEOUT_MS);
     for (const open of this.streams.values()) at = earliest(at, dueAt(open));
     return at;
@@ -123,12 +125,17 @@ export class Requests {
     this.sendNext(now, out);
   }
 
+  private sendAt(request: Request): Instant {
+    const againAt = request.kind === "list" ? request.againAt : undefined;
+    return Math.max(this.nextSendAt, this.paces.freeAt(request.to.endpoint.text), againAt ?? 0);
+  }
+
   private sendNext(now: Instant, out: Outbox<unknown>): void {
     const [next] = this.waiting;
     if (next === undefined) return;
     const [address, queue] = next;
     const [request, ...rest] = queue;
-    if (request === undefined || now < this.nextSendAt || !this.paces.take(address, now)) return;
+    if (request === undefined || now < this.sendAt(request) || !this.paces.take(address, now)) return;
     this.waiting.delete(address);
     if (rest.length > 0) this.waiting.set(address, rest);
     this.nextSendAt = now + 1_000 / REQUESTS_PER_SECOND;

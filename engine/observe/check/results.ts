@@ -6,7 +6,14 @@ import type { RaftAnswer } from "../../view/servers.ts";
 import { timingsOf } from "../../view/timings.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { Endpoint, type GuestTransport } from "../client/guestTransport.ts";
-import { combineLists, listsAsActive, type KnownMember, type MemberList } from "./memberList.ts";
+import {
+  combineLists,
+  doListsDiffer,
+  latestLists,
+  listsAsActive,
+  type KnownMember,
+  type MemberList,
+} from "./memberList.ts";
 import type { Exchange, Peer } from "./requests.ts";
 
 export interface CheckTarget {
@@ -29,6 +36,13 @@ export interface CheckedPair {
   readonly answered: number;
 }
 
+/** Another agent may have taken over a member's address. Its list isn't of this pool. */
+function listsIn(exchanges: readonly Exchange[]): MemberList[] {
+  return exchanges.flatMap(({ request: { to }, list }) =>
+    list !== undefined && (to.name === "" || to.name === list.reporter) ? [list] : [],
+  );
+}
+
 export class Results {
   readonly lists: readonly MemberList[];
   /** Without those that left. */
@@ -45,9 +59,10 @@ export class Results {
     readonly raft: readonly RaftAnswer[] = [],
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
-    // Another agent may have taken over a member's address. Its list isn't of this pool.
-    this.lists = exchanges.flatMap(({ request: { to }, list }) =>
-      list !== undefined && (to.name === "" || to.name === list.reporter) ? [list] : [],
+    const isRepeated = ({ request }: Exchange): boolean => "againAt" in request;
+    this.lists = latestLists(
+      listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
+      listsIn(exchanges.filter(isRepeated)),
     );
     const listed = combineLists(this.lists, target.lastSeen ?? new Map());
     this.members = listed.filter(({ state }) => state !== "left");
@@ -59,6 +74,11 @@ export class Results {
   /** Empty until a member has answered at its advertised address, because the seed may be the local end of a tunnel. */
   get reachableMembers(): readonly KnownMember[] {
     return this.lists.some(({ reporter }) => reporter !== "") ? this.members : [];
+  }
+
+  /** The lists that may differ from the others only because they were read at another time. */
+  get unsettledLists(): readonly MemberList[] {
+    return doListsDiffer(this.lists) ? this.lists.filter(({ isSettled }) => !isSettled) : [];
   }
 
   /** Undefined if the member's address is unknown or may not be contacted. */

@@ -49,9 +49,20 @@ class Scene {
     return this.cluster.agent(name)?.plan.lan ?? { ip: "", port: 0 };
   }
 
+  nodeOf(name: string) {
+    return this.cluster.agent(name)?.nodes.get("lan");
+  }
+
+  /** Starts one more agent, which joins through the second. */
+  addClient(): void {
+    const [added, through] = [this.cluster.addRogue("dc1"), this.cluster.agent(n(2))];
+    if (!added.ok || through === undefined) throw new Error("no agent was added");
+    this.cluster.joinThrough(added.value, through);
+  }
+
   /** Gives a member these keys, the first as its primary one. */
   setKeys(name: string, keys: readonly Secret[]): void {
-    const keyring = this.cluster.agent(name)?.nodes.get("lan")?.node.options.keyring;
+    const keyring = this.nodeOf(name)?.node.options.keyring;
     const old = [...(keyring?.all ?? [])];
     for (const key of [...keys].reverse()) {
       keyring?.add(key);
@@ -401,4 +412,47 @@ it("reports what it has when it is stopped, and counts no open request as lost",
   const report = new Scene().after({ kind: "blockUdp", targets }).check([n(1)], { stopAfterMs: 1_500 });
   expect(report).toMatchObject({ verdict: "unknown", findings: [] });
   expect(gapsOf(report)).toContain("was stopped");
+});
+
+it("takes members that keep joining during the check for no merge", () => {
+  const scene = new Scene(40);
+  for (let ms = 300; ms < 14_000; ms += 650) scene.runtime.after(ms, () => scene.addClient());
+
+  const report = scene.check();
+  expect([report.verdict, ...causes(report)], checkReportText(report)).toEqual(["healthy"]);
+  expect(report.poolSize).toBeGreaterThan(40);
+});
+
+it("takes a member that is pruned during the check for no merge", () => {
+  const scene = new Scene(40);
+  scene.runtime.after(100, () => {
+    scene.cluster.inject({ fault: { kind: "leave", targets } });
+    scene.nodeOf(n(2))?.command({ kind: "forceLeave", node: n(3), prune: true });
+  });
+  // A silent member keeps the check waiting between the first list and the others.
+  const report = scene.after({ kind: "blockTcp", targets: [n(9)] }, 0).check();
+
+  expect(causes(report), checkReportText(report)).toEqual([`tcpBlocked ${n(9)}`]);
+});
+
+/** A pool whose first member allows only the addresses of the original members. */
+function withRefusedMember(): Scene {
+  const scene = new Scene();
+  const cidrsAllowed = scene.cluster.agents.map(({ plan }) => ({ base: plan.lan.ip, prefixBits: 32 }));
+  Object.assign(scene.nodeOf(n(1))?.node.swim["config"] ?? {}, { cidrsAllowed });
+  scene.addClient();
+  scene.runtime.runFor(5_000);
+  return scene;
+}
+
+it("finds a member that the seed refuses", () => {
+  const report = withRefusedMember().check();
+  expect(report.assessment.outcome, checkReportText(report)).toBe("merged");
+  expect(report.cost.durationMs).toBeLessThan(60_000);
+});
+
+it("can't tell if lists differ and weren't read again", () => {
+  const report = withRefusedMember().check([n(1)], { stopAfterMs: 2_000 });
+  expect(report).toMatchObject({ verdict: "unknown", findings: [] });
+  expect(gapsOf(report)).toContain("The member lists differ");
 });
