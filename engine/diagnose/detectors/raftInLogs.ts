@@ -103,16 +103,19 @@ function bootstrapConflict(log: AgentLog): Detection | undefined {
   };
 }
 
-/** The side that lost when two Rafts became one: an unknown leader overwrites its log. */
+/**
+ * The side that lost when two Rafts became one: an unknown leader overwrites its log. An unknown leader alone is
+ * only a warning, because followers log that whenever their leader stops.
+ */
 function foreignLeader(log: AgentLog): Detection | undefined {
   const [differs] = factsOf(log, "raftLogDiffers");
+  if (differs === undefined) return undefined;
+
   const leaders = [...grouped(factsOf(log, "leaderUntracked"), ({ leader }) => leader).values()];
   const unknown = leaders.find(([fact]) => fact !== undefined && !hadGone(log, fact))?.[0];
-  const first = unknown ?? differs;
-  if (first === undefined) return undefined;
   return {
-    ...mergedRaft(log, first),
-    certainty: unknown !== undefined && differs !== undefined ? "likely" : "possible",
+    ...mergedRaft(log, unknown ?? differs),
+    certainty: unknown === undefined ? "possible" : "likely",
     sentence:
       unknown === undefined
         ? msg`This server follows another history: another cluster may have added it to its Raft.`
@@ -121,7 +124,7 @@ function foreignLeader(log: AgentLog): Detection | undefined {
       unknown
         ? msg`${log.from}, line ${unknown.line}: ${unknown.leader} leads, but isn't a live server here`
         : "",
-      differs ? msg`${log.from}, line ${differs.line}: the Raft log differs from the leader's` : "",
+      msg`${log.from}, line ${differs.line}: the Raft log differs from the leader's`,
     ],
   };
 }

@@ -104,6 +104,7 @@ export type LogFact = At &
     | { readonly kind: "otherSystem"; readonly service: string }
     /** The log's entries are not those that its leader has. */
     | { readonly kind: "raftLogDiffers" }
+    | { readonly kind: "raftPeerRemoved"; readonly id: string }
     | { readonly kind: "quorumLost" }
   );
 

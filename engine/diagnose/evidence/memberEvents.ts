@@ -85,6 +85,11 @@ export const strangersWithHistory = memoize((log: AgentLog): FactOf<"raftHistory
   const seen = new Set<string>();
   const gone = new Set<string>();
   const added = new Set<string>();
+  const removals = factsOf(log, "raftPeerRemoved");
+  const wasPeer = ({ id, line }: FactOf<"raftHistoryForced">): boolean =>
+    (line > log.raftStart.line && log.raftStart.peers.some((peer) => peer.id === id)) ||
+    removals.some((removal) => removal.id === id && removal.line < line);
+
   const found: FactOf<"raftHistoryForced">[] = [];
   for (const fact of log.facts) {
     if (fact.kind === "memberJoined") seen.add(fact.name);
@@ -92,8 +97,7 @@ export const strangersWithHistory = memoize((log: AgentLog): FactOf<"raftHistory
     if (fact.kind === "raftPeerAdded") added.add(nameAt(fact.address));
     if (fact.kind !== "raftHistoryForced") continue;
     const name = nameAt(fact.address);
-    const wasPeer = fact.line > log.raftStart.line && log.raftStart.peers.some(({ id }) => id === fact.id);
-    const isOwn = wasPeer || gone.has(name) || (log.hasStart && seen.has(name) && !added.has(name));
+    const isOwn = wasPeer(fact) || gone.has(name) || (log.hasStart && seen.has(name) && !added.has(name));
     if (fact.next > FRESH_LOG_NEXT_MAX && !isOwn) found.push(fact);
   }
   return found;

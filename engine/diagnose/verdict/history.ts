@@ -9,7 +9,7 @@ import { hasRaft } from "../../base/products.ts";
 import { startOfPeer } from "../../view/ring.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { TurnKind } from "../catalog/turns.ts";
-import type { Evidence } from "../evidence/evidence.ts";
+import type { Evidence, RaftConfiguration } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import {
   factsOf,
@@ -107,6 +107,39 @@ export class History {
     if (run === undefined) return false;
     return this.listedLeader(run) !== undefined || this.shows({ ...moment, run }, "served");
   }
+
+  /**
+   * Whether a leader's restart may explain the messages or failures with this key. A log of warnings has neither
+   * its return nor the election. The lists do, but they have no time, so this is a doubt and not an ending.
+   */
+  mayBeOver(key: string, texts = this.texts): boolean {
+    const runs = texts.flatMap(runsOf).filter(({ latest }) => latest.has(key));
+    const isExplained = (run: AgentRun): boolean => {
+      const former = this.formerLeaders(run);
+      const peers = [...(run.latest.get(key)?.keys() ?? [])];
+      return former.length > 0 && peers.every((peer) => peer === "" || former.includes(peer));
+    };
+    return runs.length > 0 && runs.every(isExplained);
+  }
+
+  /** The addresses of leaders that a log without member events has lost, and that the lists show as followers. */
+  private readonly formerLeaders = memoize(({ log }: AgentRun): string[] => {
+    if (log === undefined || memberEvents(log).length > 0) return [];
+
+    const { lists, raft } = this.evidence;
+    const states = (ip: string) =>
+      lists.flatMap(({ members }) => members.filter((member) => member.ip === ip).map(({ state }) => state));
+    const runs = (ip: string): boolean =>
+      states(ip).length > 0 && states(ip).every((state) => state === "alive");
+    const follows = (ip: string, { peers }: RaftConfiguration): boolean =>
+      peers.some(({ leader }) => leader) &&
+      peers.some(({ address, leader }) => ipOf(address) === ip && !leader);
+
+    const lost = factsOf(log, "leaderUntracked").map(({ leader }) => ipOf(leader));
+    return [...new Set(lost)].filter(
+      (ip) => raft.length > 0 && raft.every((each) => follows(ip, each)) && runs(ip),
+    );
+  });
 
   private hasEnded(ending: Ending, seen: Sighting): boolean {
     const { run, peer } = seen;

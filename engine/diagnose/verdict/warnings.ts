@@ -1,5 +1,5 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
-import { joinMessages } from "../../base/message.ts";
+import { joinMessages, msg } from "../../base/message.ts";
 import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { roleOf, type Failure } from "../evidence/failure.ts";
@@ -31,7 +31,7 @@ export function weighMessages(groups: readonly MessageGroup[], history: History)
       const lastingCause = causes.find(({ of }) => of.isPassing !== true);
       const advice = lastingCause ?? entry ?? causes[0];
       const passingCause = advice === entry ? causes[0] : undefined;
-      return {
+      const warning = {
         id: group.match?.of.id ?? "",
         key: group.key,
         severity: end === undefined ? severity : "notice",
@@ -44,6 +44,7 @@ export function weighMessages(groups: readonly MessageGroup[], history: History)
         todo: end === undefined ? (advice?.todo ?? "") : "",
         shows: causeOrEffect(group),
       } as const;
+      return lastingCause === undefined ? withDoubt(warning, history) : warning;
     })
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 }
@@ -62,6 +63,19 @@ function hasLastingCause({ causes }: MessageGroup): boolean {
 
 function needsAction(group: MessageGroup): boolean {
   return group.match?.of.weight === "act" || hasLastingCause(group);
+}
+
+/** An effect that may be over still rules out an all-clear, but is no finding. */
+function withDoubt(warning: LoggedWarning, history: History): LoggedWarning {
+  if (warning.severity === "notice" || warning.shows !== "effect" || !history.mayBeOver(warning.key))
+    return warning;
+
+  return {
+    ...warning,
+    severity: "warning",
+    means: msg`This server lost its leader. The lists show that leader running as a follower of another one.`,
+    todo: msg`Check that the lists are newer than the log, that all their servers are yours, and that the warnings have stopped.`,
+  };
 }
 
 function severityOf(group: MessageGroup): LoggedWarning["severity"] | undefined {
@@ -127,8 +141,13 @@ function endingsOfRestart(error: Failure["error"] | undefined): Ending[] {
 export function openFailures(texts: readonly Paste[], history: History): Failure[] {
   const isOpen = (failure: LoggedFailure, text: Paste): boolean =>
     history.endOf(failure.key, [...endingsOfFailure(failure), "leave", "start"], [text]) === undefined;
+  const mayBeOver = ({ key, error }: LoggedFailure, text: Paste): boolean =>
+    (error === "noLeader" || OF_CONNECTION.includes(error)) && history.mayBeOver(key, [text]);
+
   return texts
-    .flatMap((text) => text.messages.failures.filter((failure) => isOpen(failure, text)))
+    .flatMap((text) =>
+      text.messages.failures.filter((failure) => isOpen(failure, text) && !mayBeOver(failure, text)),
+    )
     .sort((a, b) => b.count - a.count);
 }
 

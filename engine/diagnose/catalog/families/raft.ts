@@ -158,6 +158,10 @@ export const RAFT = family("Raft", [
     means: "The leader removes a server from Raft. The list after that is the new one.",
     todo: "Check that the list has enough voters, and only your own servers.",
     source: "raft raft.go, appendConfigurationEntry",
+    fact: (_, message) => {
+      const id = /RemoveServer (?:server-id=|\()([^\s,]+)/.exec(message)?.[1];
+      return id === undefined ? undefined : { kind: "raftPeerRemoved", id };
+    },
   },
   {
     id: "raft-peer-added",
