@@ -55,7 +55,7 @@ export function takeCensus(
         parts.size > 1 && parts.size <= GROUPS_MAX && (by[0] === "release" || !isListOfHosts(parts)),
     );
   return mergeAgreeing(partitions)
-    .map((each) => describe(each, members))
+    .map((each) => groupingOf(each, members))
     .sort((a, b) => rank(b) - rank(a) || a.groups.length - b.groups.length);
 
   function isListOfHosts(parts: Partition["parts"]): boolean {
@@ -107,7 +107,7 @@ function includesGroups(larger: Partition, smaller: Partition): boolean {
   return !matched.includes(undefined) && new Set(matched).size === matched.length;
 }
 
-function describe({ by, parts }: Partition, all: readonly Member[]): Grouping {
+export function groupingOf({ by, parts }: Partition, all: readonly Member[]): Grouping {
   const groups = [...parts.values()].map((members, at) => {
     let selector: string | undefined;
     return {
@@ -148,6 +148,12 @@ export function isWhole(group: readonly Member[], all: readonly Member[]): boole
     return servers.some((server) => servers.length >= (expectedServers(server) || USUAL_SERVERS));
   }
   return all.some(isIngester) ? group.some(isIngester) : group.length > 1;
+}
+
+/** Whether the servers are enough for two clusters: six that expect three, or three and one that elects itself. */
+export function hasTwoServerSets(members: readonly Member[]): boolean {
+  const expected = members.filter(isServer).map((server) => expectedServers(server) || USUAL_SERVERS);
+  return expected.length >= Math.min(...expected) + Math.max(...expected);
 }
 
 /** Reported traits rank highest, then groupings whose groups are all whole, then those with more traits. */

@@ -5,9 +5,11 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { isNamedAtStart, startOfPeer } from "../../view/ring.ts";
+import { isAfterPause, joinedHere } from "../evidence/arrivals.ts";
+import type { Pause } from "../evidence/evidence.ts";
 import { NO_POD } from "../evidence/pods.ts";
-import { isServer, type Member } from "../evidence/member.ts";
-import { isWhole, takeCensus, type Group, type Grouping } from "./census.ts";
+import { clusterName, isServer, sidesByOrigin, type Member } from "../evidence/member.ts";
+import { hasTwoServerSets, isWhole, takeCensus, type Group, type Grouping } from "./census.ts";
 import { hasRingRole, isIngester, stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 
@@ -46,6 +48,28 @@ export function wholeInstallations(
 }
 
 type Members = readonly Member[];
+
+/**
+ * The members from before a pause and those who came in it, if they may be two clusters although the pool's clock
+ * proves no merge. New servers that have only replaced the old ones are one cluster.
+ */
+export function sidesOfPause(
+  present: Members,
+  pauses: readonly Pause[] = [],
+): Record<"own" | "came", Members> | undefined {
+  if (pauses.length === 0 || sidesByOrigin(present) !== undefined) return undefined;
+
+  for (const members of groupBy(present, clusterName).values())
+    for (const pause of pauses) {
+      const came = members.filter(({ firstSeenMs = 0 }) => isAfterPause(firstSeenMs, [pause]));
+      if (came.length === 0 || !isWhole(came, members)) continue;
+
+      const own = members.filter(({ firstSeenMs = 0 }) => firstSeenMs <= pause.fromMs);
+      const mayBeTwo = came.some(isServer) ? hasTwoServerSets([...own, ...came]) : !came.every(joinedHere);
+      if (own.length > 0 && mayBeTwo) return { own, came };
+    }
+  return undefined;
+}
 
 function isBy({ by }: Grouping, ...traits: Trait[]): boolean {
   return traits.some((trait) => by.includes(trait));

@@ -1,9 +1,10 @@
 /** Two pools have merged if the pool's own clock shows that some members joined another pool first. */
 import { joinMessages, msg } from "../../base/message.ts";
-import { hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { hasRaft, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { sidesOfPause } from "../census/clusters.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts } from "../census/raftState.ts";
-import { firstSeen, WAVE_MS } from "../evidence/arrivals.ts";
+import { firstSeen, joinedHere, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { byCluster, type Pool, type Pools } from "../verdict/pools.ts";
@@ -12,6 +13,8 @@ import { namedAll, namesOf, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
 export const poolClock: Detector = {
   *inPool(pool, all) {
+    if (hasRaft(pool.product)) yield* serversAfterPause(pool, all);
+
     // A ring has no such clock.
     if (pool.ring !== undefined || pool.present.every(({ origin }) => origin === undefined)) return;
     // When LAN and WAN pool merge, a datacenter's own members come from another pool too.
@@ -79,6 +82,27 @@ function* broughtAlong(pool: Pool, present: readonly Member[], all: Pools): Gene
     checks: askStartTime(pool.product, joiners),
     members: came,
     sinceMs,
+  };
+}
+
+/** A second set of servers came unwatched. It may share Raft, so that can't wait for the census's question. */
+function* serversAfterPause(pool: Pool, all: Pools): Generator<Detection> {
+  const { own = [], came = [] } = sidesOfPause(pool.present, pool.pauses) ?? {};
+  const servers = came.filter(isServer);
+  if (!own.some(isServer) || servers.every(joinedHere)) return;
+
+  const found = classify(pool, { own, came, either: [] }, all);
+  if (found === undefined) return;
+  const { id, kind, raft } = found;
+  yield {
+    id,
+    kind,
+    raft,
+    certainty: "possible",
+    sentence: msg`A second set of servers (${namesOf(servers)}) joined while Lanekeeper couldn't read the pool. Two pools may have merged.`,
+    evidence: [msg`${pool.from}: the pool's clock doesn't show which pool ${namedAll(servers)} joined first`],
+    checks: ["raftBothSides", "lanes"],
+    members: came,
   };
 }
 

@@ -1,6 +1,6 @@
 /** When the members of a watched pool arrived. Another pool arrives all at once, a new machine alone. */
 import { subnetOf } from "../../base/address.ts";
-import type { MemberList } from "./evidence.ts";
+import type { MemberList, Pause } from "./evidence.ts";
 import type { Member } from "./member.ts";
 
 /** Members that are first seen within this time after the first answer were in the pool before, ms. */
@@ -38,16 +38,24 @@ export function joinedHere({ origin }: Member): boolean {
 }
 
 /**
+ * Whether what was first seen at this time may have happened at any time in a pause. Gossip can come before the
+ * answer that ends a pause, and that answer can be an old one that has waited in a socket.
+ */
+export function isAfterPause(seenMs: number, pauses: readonly Pause[]): boolean {
+  return pauses.some(({ fromMs, toMs }) => seenMs > fromMs && seenMs < toMs + BEGINNING_MS);
+}
+
+/**
  * The largest group of members that arrived together. Members of the first answer, and of the first one after
  * a pause, don't count: they may have joined one by one.
  */
 export function largestWave(
-  { members, resumedAtMs = [] }: Pick<MemberList, "members" | "resumedAtMs">,
+  { members, pauses = [] }: Pick<MemberList, "members" | "pauses">,
   present: readonly Member[],
 ): Wave | undefined {
-  const beginnings = [firstSeen(members) ?? 0, ...resumedAtMs];
+  const beginningMs = (firstSeen(members) ?? 0) + BEGINNING_MS;
   const isLate = ({ firstSeenMs: seen }: Member): boolean =>
-    seen !== undefined && !beginnings.some((began) => seen >= began && seen < began + BEGINNING_MS);
+    seen !== undefined && seen >= beginningMs && !isAfterPause(seen, pauses);
   const late = present
     .filter((member) => isLate(member) && !joinedHere(member))
     .sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));

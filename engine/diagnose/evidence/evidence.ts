@@ -14,6 +14,12 @@ import type { PoolSignals } from "./signals.ts";
 
 export { ALL_READ, type Coverage, type TextLine };
 
+/** A time in which a watched pool wasn't read: from the last answer to the next, ms since 1970. */
+export interface Pause {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
 /** One agent's list of one pool. */
 export interface MemberList {
   /** Where the list comes from, for people: a pool's name, or `a.txt, lines 3 to 9`. */
@@ -34,8 +40,7 @@ export interface MemberList {
   readonly ring?: "members" | "instances";
   /** The pool's only datacenter when watching began; "" if unknown, or if there were several. */
   readonly beganAs: string;
-  /** When each pause in watching ended, ms since 1970. Members may have joined one by one during it. */
-  readonly resumedAtMs?: readonly number[];
+  readonly pauses?: readonly Pause[];
   readonly members: readonly Member[];
   /** Members that a watched ring no longer lists, but may still try to reach. */
   readonly dropped?: readonly Member[];

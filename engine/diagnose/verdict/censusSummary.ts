@@ -11,8 +11,8 @@ import { areInOneLane, type Lane } from "../census/sides.ts";
 import { isRing, type Pool } from "./pools.ts";
 import { copyAdvice } from "./raftGroups.ts";
 import { stepForMergedRaft } from "./firstStep.ts";
-import { takeCensus, type Group } from "../census/census.ts";
-import { findClusters, type Clusters } from "../census/clusters.ts";
+import { groupingOf, takeCensus, type Group } from "../census/census.ts";
+import { findClusters, sidesOfPause, type Clusters } from "../census/clusters.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
 import { networkOf, PREFIXES, tagsOf } from "../census/traits.ts";
 
@@ -26,7 +26,9 @@ export function summarizeCensus(
 ): CensusView {
   const members = pool.members.filter(({ state, known }) => state !== "left" && known !== "nothing");
   const census = takeCensus(members, raft);
-  const found = pool.poolType === "wan" ? findInOneDatacenter(members, raft) : findClusters(members, census);
+  const byTraits =
+    pool.poolType === "wan" ? findInOneDatacenter(members, raft) : findClusters(members, census);
+  const found = byTraits ?? findAroundPause(pool);
   const clustered = found?.clusters.flatMap((group) => group.members);
   const hasQuestion = clustered !== undefined && !areInOneLane(lanes, clustered);
   // Skip a grouping by name that has one group per member: it would only repeat the list.
@@ -43,7 +45,14 @@ export function summarizeCensus(
       ...shown.map((group) => describe(group.selector, labelOf(group), group.members)),
       ...(others.length === 0 ? [] : [rest]),
     ],
-    ...(hasQuestion ? { question: { ...ask(shown, labelOf), caution: cautionFor(pool, shown, raft) } } : {}),
+    ...(hasQuestion
+      ? {
+          question: {
+            ...ask(shown, labelOf, byTraits === undefined),
+            caution: cautionFor(pool, shown, raft),
+          },
+        }
+      : {}),
   };
 }
 
@@ -57,14 +66,26 @@ function findInOneDatacenter(
   )[0];
 }
 
+function findAroundPause(pool: Pool): Clusters | undefined {
+  const sides = isRing(pool) ? undefined : sidesOfPause(pool.present, pool.pauses);
+  if (sides === undefined) return undefined;
+
+  const grouping = groupingOf({ by: [], parts: new Map(Object.entries(sides)) }, pool.present);
+  return { ...grouping, clusters: grouping.groups };
+}
+
 function ask(
   clusters: readonly Group[],
   labelOf: (group: Group) => Message,
+  isAroundPause: boolean,
 ): Omit<CensusQuestion, "caution"> {
   const sides = clusters.map(({ selector }) => selector);
   return {
     id: `census/${[...sides].sort().join("/")}`,
-    sentence: msg`${listed(clusters.map(labelOf))} could each be a cluster. Are they meant to be one pool?`,
+    sentence: joinMessages([
+      isAroundPause ? msg`Members joined while Lanekeeper couldn't read the pool.` : "",
+      msg`${listed(clusters.map(labelOf))} could each be a cluster. Are they meant to be one pool?`,
+    ]),
     sides,
   };
 }

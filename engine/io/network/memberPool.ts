@@ -144,6 +144,8 @@ export class MemberPool extends FedPool implements PoolSource {
         this.addresses.delete(formatAddress(event.member));
         return this.notify();
       case "coordinateHeard":
+        // A member reads its table only after changes, so its probes show that it is in touch.
+        this.observer.findings.pauses.heard(wallMs());
         this.observer.handlePong(wallMs(), event.name, event.rttMs, event.coordinate);
         return this.notify();
       case "mergeRefused":

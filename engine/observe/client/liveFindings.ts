@@ -18,6 +18,7 @@ import type { AgentReading } from "./answer.ts";
 import { Claims } from "./addressClaims.ts";
 import { podReporters, separatePools } from "./disagreements.ts";
 import { edgesOf, withMemberIds } from "./edges.ts";
+import { Pauses } from "./pauses.ts";
 import { Returns } from "./returningNames.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
@@ -28,17 +29,11 @@ function pauseMs(count: number): number {
 /** While some evidence depends on its age, the pool is evaluated at this interval (ms) even without changes. */
 const LASTING_MS = 10_000;
 
-/**
- * After a longer pause, ms, members that appear together may have joined one by one. Large pools are read
- * every 55 s.
- */
-const PAUSE_MS_MAX = 120_000;
-const PAUSES_KEPT = 100;
-
 export class LiveFindings {
   readonly claims = new Claims();
   readonly returns = new Returns();
   readonly signals: LiveSignals;
+  readonly pauses: Pauses;
   private examinedSignals: readonly PoolSignals[] = [];
   private readonly shown: ShownFindings;
   private reader = new ViewReader();
@@ -55,7 +50,6 @@ export class LiveFindings {
   /** When the census may run again. It costs about 20 microseconds per member, so large pools wait longer. */
   private censusDueAtMs = -Infinity;
   private isCensusStale = false;
-  private resumedAtMs: readonly number[] = [];
   private gaps: Gaps = new Map();
   private readonly ringTracker: RingTracker;
   private stores: readonly SeenStore[] = [];
@@ -64,6 +58,7 @@ export class LiveFindings {
   constructor(private readonly viewBuilder: ViewBuilder) {
     this.ringTracker = new RingTracker(viewBuilder);
     this.signals = new LiveSignals(viewBuilder, () => this.members());
+    this.pauses = new Pauses(viewBuilder);
     this.shown = new ShownFindings(viewBuilder);
   }
 
@@ -104,18 +99,6 @@ export class LiveFindings {
     return this.reader.members(this.rows);
   }
 
-  /**
-   * Records whether this answer ends a pause. `lastMs` is the time of the previous answer, 0 if there was
-   * none.
-   */
-  answered(nowMs: number, lastMs: number): void {
-    const { attach } = this.viewBuilder.get("info");
-    // A member receives gossip continuously; only sources that poll have pauses.
-    const isAsking = attach === "shadow" || attach === "api";
-    if (isAsking && lastMs > 0 && nowMs - lastMs > PAUSE_MS_MAX)
-      this.resumedAtMs = [...this.resumedAtMs, nowMs].slice(-PAUSES_KEPT);
-  }
-
   /** Drops the address claims of a reporter that no longer answers. */
   forget(reporter: string): void {
     if (this.claims.forget(reporter)) this.touch();
@@ -152,7 +135,7 @@ export class LiveFindings {
     const { rows } = this;
     const reporters = this.viewBuilder.get("reporters");
     const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
-    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, resumedAtMs: this.resumedAtMs };
+    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses: this.pauses.all };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;
     const evidence = {

@@ -84,6 +84,8 @@ export class Observer {
     serf: SerfState | undefined,
     rings?: RingSummary,
   ): void {
+    const { pauses } = this.findings;
+    pauses.heard(nowMs);
     this.reporters.setRings(reporter, rings);
     if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
       this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
@@ -109,7 +111,8 @@ export class Observer {
       answer.set(id, state, incarnation);
     }
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, serf);
-    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf)) this.findings.touch();
+    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, pauses.all))
+      this.findings.touch();
     if (rings !== undefined) this.findings.handleRings(nowMs, rings);
     if (serf !== undefined) this.raft.handleUserState(rows.userState);
     this.rememberAnswer(nowMs, reporter, answer);
@@ -206,7 +209,7 @@ export class Observer {
 
   /** Handles a reading of an agent's API, which replaces the previous one. */
   handleReading(nowMs: number, { reporter, self, members, partial, problems, ...rest }: AgentReading): void {
-    this.findings.answered(nowMs, this.reporters.answeredAtMs);
+    this.findings.pauses.heard(nowMs);
     const wasPartial = this.reporters.lastOf(reporter).partial !== undefined;
     const isPartial = partial !== undefined;
     if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial);
@@ -446,7 +449,6 @@ export class Observer {
     const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
     // The detectors depend on who lists whom, and on how long an address claim has lasted.
     if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
-    this.findings.answered(nowMs, this.reporters.answeredAtMs);
     this.reporters.setAnswer(reporter, nowMs, after.states, after.incarnations);
     this.silence.answered(nowMs, reporter);
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {

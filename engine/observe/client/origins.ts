@@ -4,6 +4,8 @@
  * older than our clock allows, it joined somewhere else, so two pools have merged. Measured on Consul, Serf
  * and Nomad; plain memberlist has no such clock.
  */
+import { isAfterPause } from "../../diagnose/evidence/arrivals.ts";
+import type { Pause } from "../../diagnose/evidence/evidence.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { SerfState } from "../../protocol/serf/pushPullMessage.ts";
 import type { Origin } from "../../view/columns.ts";
@@ -110,6 +112,7 @@ export class Origins {
   /** The latest join time of each original member, and the members that have announced themselves again. */
   private readonly announced = new Map<MemberId, number>();
   private readonly again = new Map<MemberId, Announcement>();
+  private pauses: readonly Pause[] = [];
   private returnedAtMs = -Infinity;
   /** When a member last announced itself twice within `BURST_MS`. */
   private loopedAtMs = -Infinity;
@@ -149,7 +152,8 @@ export class Origins {
   /**
    * Handles an answer whose members are already in the view. Returns whether a member's origin became known.
    */
-  handleAnswer(nowMs: number, reporter: string, serf: SerfState): boolean {
+  handleAnswer(nowMs: number, reporter: string, serf: SerfState, pauses: readonly Pause[] = []): boolean {
+    this.pauses = pauses;
     const { time, known } = serf;
     const before = this.clocks.get(reporter);
     this.clocks.set(reporter, time);
@@ -227,8 +231,10 @@ export class Origins {
     // The readings at which the clock stood still before the member appeared.
     const calm = this.readings.filter((each) => Math.min(each.untilMs, unseenMs) - each.atMs >= CALM_MS);
     // Whoever joined our pool before this clock would have been listed sooner.
+    const wasUnwatched = isAfterPause(seenMs, this.pauses);
     const settledClock =
-      this.clockAt(seenMs - LOST_MS) ?? (calm.length > 0 ? this.readings[0]?.clock : undefined);
+      this.clockAt(Math.min(seenMs - LOST_MS, wasUnwatched ? unseenMs - CALM_MS : Infinity)) ??
+      (calm.length > 0 ? this.readings[0]?.clock : undefined);
     if (joinTime < (settledClock ?? 0)) return { ...NO_SIGNS, joined: "elsewhere" };
     const isLate = joinTime < (calm.at(-1)?.clock ?? 0);
 
@@ -246,6 +252,12 @@ export class Origins {
     const isInvitedLater = [...this.again.values()].some((inviter) => inviter.joinTime > joinTime);
     // The other pool's clock was ahead and became ours, long after this member had joined there.
     const isAhead = gaps.before >= gapMin && (gaps.after >= gapMin || isInvitedLater);
+    // Any number of leaves and restarts fit into a pause, so smaller gaps prove nothing.
+    if (isAfterPause(this.answeredAtMs, this.pauses)) {
+      if (isAhead && wasUnwatched) return { ...NO_SIGNS, joined: "elsewhere" };
+      return { ...NO_SIGNS, joined: gaps.before < GAP ? "here" : "unknown", isNext, mayBeOurs };
+    }
+
     const isRecent = joinTime >= clockNow - explainedTicks;
     const wasMissed = silence !== undefined && joinTime > before.clock && !isRecent;
     if (isAhead || wasMissed) return { joined: "elsewhere", isNext, isLate, gaps, mayBeOurs };
@@ -299,7 +311,8 @@ export class Origins {
     const joiners = arrivals.filter(
       (each) => isAtMerge(each.seenMs) && !arrivedInMerge(each) && each.gaps.after < gapMin,
     );
-    const bridge = inviters.length === 0 && joiners.length === 1 ? joiners[0] : undefined;
+    const wasWatched = !joiners.some(({ seenMs }) => isAfterPause(seenMs, this.pauses));
+    const bridge = wasWatched && inviters.length === 0 && joiners.length === 1 ? joiners[0] : undefined;
     const inviter = inviters.length === 1 ? inviters[0] : undefined;
     const originOf = (id: MemberId, newcomer: Newcomer): Origin => {
       if (newcomer === bridge) return "bridge";

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { summarizeCensus } from "../../../../engine/diagnose/verdict/censusSummary.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { toPool } from "../../../../engine/diagnose/verdict/pools.ts";
+import { isMerge } from "../../../../engine/view/findingKinds.ts";
 import { worded } from "../../../support/worded.ts";
 import { client, evidence, findingsIn, list, member, server } from "./lists.ts";
 
@@ -19,6 +20,24 @@ function sidesOf(members: readonly Member[]): readonly string[] | undefined {
 function findingsOf(members: readonly Member[]): string[] {
   return findingsIn(evidence([members])).map(({ kind, certainty }) => `${kind} ${certainty}`);
 }
+
+it("asks about a set of servers that came in a pause, unless it has replaced the old one", () => {
+  const sidesAfterPause = (oldStates: readonly Member["state"][]) => {
+    const old = oldStates.map((state, n) => server(`srv-${n}`, `10.1.0.1${n}`, "dc1", { ...WATCHED, state }));
+    const came = [4, 5, 6].map((n) => server(`srv-${n}`, `10.1.0.1${n}`, "dc1", { seenMs: 200_000 }));
+    const members = [...old, client("web-1", "10.1.0.21", "dc1", WATCHED), ...came];
+    const pauses = [{ fromMs: 60_000, toMs: 200_000 }];
+    const watched = list(members, { pauses });
+    const merges = findingsIn(evidence([watched]))
+      .filter(isMerge)
+      .map(({ kind, certainty }) => `${kind} ${certainty}`);
+    return [summarizeCensus(toPool(watched), []).question?.sides.length, ...merges];
+  };
+
+  expect(sidesAfterPause(["alive", "alive", "alive"])).toEqual([2, "raft possible"]);
+  expect(sidesAfterPause(["left", "left", "alive"])).toEqual([undefined]);
+  expect(sidesAfterPause(["left", "left", "left"])).toEqual([undefined]);
+});
 
 it("describes one cluster in one line, without the members that have left", () => {
   const gone = client("node-9", "10.9.0.9", "dc1", { state: "left" });
