@@ -423,11 +423,12 @@ it("takes members that keep joining during the check for no merge", () => {
   expect(report.poolSize).toBeGreaterThan(40);
 });
 
-it("takes a member that is pruned during the check for no merge", () => {
+it("takes a member that is replaced during the check for no merge", () => {
   const scene = new Scene(40);
   scene.runtime.after(100, () => {
     scene.cluster.inject({ fault: { kind: "leave", targets } });
     scene.nodeOf(n(2))?.command({ kind: "forceLeave", node: n(3), prune: true });
+    scene.addClient();
   });
   // A silent member keeps the check waiting between the first list and the others.
   const report = scene.after({ kind: "blockTcp", targets: [n(9)] }, 0).check();
