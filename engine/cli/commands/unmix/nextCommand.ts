@@ -145,7 +145,7 @@ function credentialHints(journal: Journal, remembered: Access, suggested: Access
         ]),
     ...(suggested.http?.[0]?.startsWith("https:") === true && remembered.http === undefined
       ? [
-          t`The servers use TLS: add --ca-file, and for mutual TLS --client-cert-file and --client-key-file. If their API is plain HTTP, change the URLs.`,
+          t`The servers use TLS: add --ca-file and --tls-server-name, and for mutual TLS --client-cert-file and --client-key-file. If their API is plain HTTP, change the URLs.`,
         ]
       : []),
   ];

@@ -44,9 +44,10 @@ export function newestClean(snapshots: readonly Snapshot[]): Snapshot | undefine
 
 /** A server that lags, or whose clock is ahead, has the later time with fewer writes. So the index decides first. */
 function newestMixed(snapshots: readonly Snapshot[]): Snapshot | undefined {
-  return snapshots
-    .filter(({ isClean }) => !isClean)
-    .sort((one, other) => (other.index ?? 0) - (one.index ?? 0) || other.takenAtMs - one.takenAtMs)[0];
+  const mixed = snapshots.filter(({ isClean }) => !isClean);
+  const areIndexesKnown = mixed.every(({ index }) => index !== undefined);
+  const indexOf = ({ index = 0 }: Snapshot): number => (areIndexesKnown ? index : 0);
+  return mixed.sort((one, other) => indexOf(other) - indexOf(one) || other.takenAtMs - one.takenAtMs)[0];
 }
 
 export function choiceAmong(snapshots: readonly Snapshot[]): Choice | undefined {
@@ -87,7 +88,10 @@ export function withNewerFiles(
 
   const isNew = (file: Snapshot): boolean =>
     !offeredFiles(decision).some(({ agent, path }) => agent === file.agent && path === file.path);
-  const isSavedAgain = decision.isSavedAgain === true || (isNew(choice.file) && !choice.file.isClean);
+  const isJustSaved = reports.some(({ files }) =>
+    files.some(({ isCurrent, path }) => isCurrent && path === choice.file.path),
+  );
+  const isSavedAgain = decision.isSavedAgain === true || (isNew(choice.file) && isJustSaved);
   return isSavedAgain || offeredFiles(choice).some(isNew)
     ? ok({ ...kept, ...choice, isSavedAgain })
     : fail(

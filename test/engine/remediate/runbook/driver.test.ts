@@ -167,6 +167,28 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     );
   });
 
+  it("takes a second save in a runbook that an earlier release left at step 3", async () => {
+    const agent = runbookCase.members.findIndex(({ name }) => name === "b2");
+    const file = { agent, path: "/data/first.snap", takenAtMs: NOW - 60_000, isClean: false };
+    user = await open({
+      ...openJournal({ ...runbookCase, edition: 3 }, NOW),
+      verified: { copy: NOW, survivor: NOW },
+      decision: {
+        stays: "a",
+        file,
+        isOverwritten: false,
+        order: [],
+        cleanIndex: { a: 0, b: 0 },
+        datacenters: [],
+      },
+    });
+    expect(await user.paste(saveOutput(runbookCase, "b1", { holds: "a", files: ["ab/ab"] }))).toContain(
+      "stands",
+    );
+    await user.paste(saveOutput(runbookCase, "b1", { holds: "ab" }));
+    expect(await user.screen()).toMatch(/Step 3 of 8.*saved again at \S+ 14:13:20Z/);
+  });
+
   it("resets no server while Raft or a member list has the other side", async () => {
     await atStep5();
     for (const [output, problem] of [

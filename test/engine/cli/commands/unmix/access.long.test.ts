@@ -129,3 +129,13 @@ it("waits until the step comes true, and no longer than it was asked to", async 
   const { code, out } = await waiting;
   expect([code, out]).toEqual([0, expect.stringMatching(/^Step 4 of \d+: Isolate[^]*sh rules.sh apply/)]);
 });
+
+it("says once that an API fails, and again on request", async () => {
+  await plan("failing");
+  a.isUp = false;
+  const notes = async (flags = ""): Promise<string> =>
+    (await user.run(`lanekeeper unmix next failing ${flags}`)).err;
+  expect(await notes()).toContain("closed the connection");
+  expect(await notes()).not.toContain("closed the connection");
+  expect(await notes("--why")).toContain("closed the connection");
+});
