@@ -189,7 +189,6 @@ export function requestSchemas() {
     forceLeaveCommands: v.strictObject({ pool, members: memberIds }),
     copy: v.strictObject({ text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
     showLog: nothing,
-    openCompatibility: nothing,
     /** Reads an agent's own metrics. The page asks only while it shows them. */
     agentMetrics: nothing,
     /** Queries every member for its gossip keys, so it is sent only after a click. */

@@ -19,7 +19,7 @@ let workbench: Workbench;
 
 beforeAll(async () => {
   if (isSkipped) return;
-  // These agents claim to be Consul clients of a build that nobody has measured.
+  // These agents claim to be Consul clients.
   const tags = { dc: "dc1", role: "node", build: "1.99.0:abc" };
   agents.push(await startSerf({ name: "web-1", ip: `${LOOPBACK}.2.1`, tags }));
   agents.push(await startSerf({ name: "web-2", ip: `${LOOPBACK}.2.2`, tags, join: `${LOOPBACK}.2.1` }));
@@ -63,11 +63,12 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await dashboard.getByText("web-2").first().waitFor();
   });
 
-  it("is told that nobody has measured these builds, and which builds were measured", async () => {
-    const dashboard = await workbench.webview(".foot");
-    await dashboard.getByText("Not tested with Consul 1.99.0").waitFor();
-    await workbench.screenshot("surface-banner");
-    await dashboard.getByRole("button", { name: "Compatibility" }).click();
+  it("finds the tested versions in the menu of the pools", async () => {
+    const header = workbench.page.locator(".pane-header", { hasText: "Pools" }).first();
+    await header.hover();
+    await header.getByRole("button", { name: "More Actions..." }).click();
+    await workbench.page.getByRole("menuitem", { name: "Show Compatibility" }).hover();
+    await workbench.page.keyboard.press("Enter");
     await workbench.page.locator(".tab", { hasText: /compatibility/i }).waitFor();
     const preview = await workbench.webview("h1:has-text('Compatibility')");
     await preview.locator("h1").first().waitFor();
@@ -82,14 +83,6 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await workbench.answer();
     const dashboard = await workbench.webview(".foot");
     await dashboard.getByText(`${LOOPBACK}.2.2:7946`).first().waitFor();
-  });
-
-  it("can dismiss the notice about builds", async () => {
-    const dashboard = await workbench.webview(".foot");
-    const notice = dashboard.getByText("Not tested with Consul 1.99.0");
-    await notice.waitFor();
-    await dashboard.getByRole("button", { name: "Dismiss" }).click();
-    await notice.waitFor({ state: "detached" });
   });
 
   it("opens the walkthrough, also over the Welcome page of a new window", async () => {

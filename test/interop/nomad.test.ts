@@ -5,7 +5,6 @@ import { textOf } from "../../engine/base/message.ts";
 import { attachPool, preflightReport } from "../../engine/io/network/attach.ts";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
-import { untestedBuilds } from "../../engine/view/testedBuilds.ts";
 import {
   eventually,
   findAgent,
@@ -55,7 +54,6 @@ describe.skipIf(isSkipped)("two regions of Nomad, federated", () => {
     expect(shownAsListed(pool)).toEqual(byName((await agents[0]?.members()) ?? []));
     expect(pool.snapshot().edges).toMatchObject([{ from: "eu", to: "us", expected: true }]);
     expect(pool.snapshot().findings).toEqual([]);
-    expect(untestedBuilds(pool.snapshot())).toEqual([]);
   });
 
   it("are shown alike through the HTTP API, with Raft's peers of the asked region", async () => {

@@ -106,7 +106,6 @@ function poolCommand(command: PoolCommand, checkArguments: string): Promise<neve
 const cluster = (): Promise<never> => referToTerminal("cluster --help");
 
 const STATIC_HANDLERS = {
-  openCompatibility: () => refuse("Tested versions are listed in extension/docs/compatibility.md."),
   showLog: () => refuse("Errors appear in the terminal where this command runs."),
   copy: () => refuse("The browser copies by itself."),
   memberCommand: () => refuse("Only VS Code can ask a single member."),
