@@ -16,16 +16,17 @@ import {
   startConsul,
   startSerf,
   untilLeader,
+  type ConsulOptions,
   type RunningAgent,
 } from "../support/agents/agents.ts";
-import { makeCertificates } from "../support/agents/certificates.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
 import { worded } from "../support/worded.ts";
 import { everySees } from "./watching.ts";
 
 const agents: RunningAgent[] = [];
 const pools: PoolSource[] = [];
-const noConsul = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const noConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 const noSerf = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 
 afterAll(async () => {
@@ -106,33 +107,27 @@ describe.skipIf(noConsul)("a Consul datacenter by HTTP", () => {
 });
 
 describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
-  const MANAGEMENT = "11111111-1111-1111-1111-111111111111";
   // Newer releases say in a header that they filter, so that nobody has to count.
   const ONE_OF_TWO = /lists (?:1 of the 2 members|one member and says that ACLs hide others)/;
-  const acl = { enabled: true, default_policy: "deny", tokens: { master: MANAGEMENT, agent: MANAGEMENT } };
-  const url = `http://${LOOPBACK}.3.1:8500`;
+  const security = new Security({ product: "consul", folder: tmpdir(), without: ["tls"] });
+  const ip = `${LOOPBACK}.3.1`;
+  const url = security.url(ip);
+  const tokenFor = (rules: string): Promise<string> => makeConsulToken(security, { ip }, rules);
   let server: RunningAgent;
 
   beforeAll(async () => {
-    const shared = { datacenter: "dc1", token: MANAGEMENT, extra: { acl } };
-    server = await startConsul({ ...shared, name: "srv", ip: `${LOOPBACK}.3.1`, server: true });
-    agents.push(server);
-    const client = await startConsul({
-      ...shared,
-      name: "cli",
-      ip: `${LOOPBACK}.3.2`,
-      join: `${LOOPBACK}.3.1`,
+    await startSecured<ConsulOptions>(security, {
+      servers: [{ name: "srv", ip, datacenter: "dc1", server: true }],
+      clients: [{ name: "cli", ip: `${LOOPBACK}.3.2`, datacenter: "dc1", join: ip }],
+      start: async (agent) => agents.push(await startConsul({ ...agent, security })),
+      api: { ip },
     });
-    agents.push(client);
-    await everySees([server, client], 2);
-    await eventually("ACLs to be ready", async () => {
-      const answer = await fetch(`${url}/v1/acl/tokens`, { headers: { "x-consul-token": MANAGEMENT } });
-      return answer.ok;
-    });
+    server = agents.at(-2) as RunningAgent;
+    await everySees(agents.slice(-2), 2);
   });
 
-  it("shows all of it to a management token", async () => {
-    const pool = await attached(url, { token: MANAGEMENT });
+  it.each(["managementToken", "readingToken"] as const)("shows all of it to its %s", async (token) => {
+    const pool = await attached(url, { token: security[token] });
     expect(shown(pool).map(({ name }) => name)).toEqual(["cli", "srv"]);
     expect(pool.snapshot().problems).toEqual([]);
   });
@@ -221,23 +216,6 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     }
     expect(refusals()).toBe(before);
   });
-
-  async function tokenFor(rules: string): Promise<string> {
-    const put = async (place: string, body: unknown): Promise<{ ID: string; SecretID: string }> => {
-      const headers = { "x-consul-token": MANAGEMENT };
-      const answer = await fetch(`${url}/v1/acl/${place}`, {
-        method: "PUT",
-        headers,
-        body: JSON.stringify(body),
-      });
-      return (await answer.json()) as { ID: string; SecretID: string };
-    };
-    const policy = await put("policy", {
-      Name: `p${rules.length}${Math.floor(performance.now())}`,
-      Rules: rules,
-    });
-    return (await put("token", { Policies: [{ ID: policy.ID }] })).SecretID;
-  }
 });
 
 describe.skipIf(noConsul)("a Consul server that has no leader", () => {
@@ -265,19 +243,16 @@ describe.skipIf(noConsul)("a Consul agent behind TLS that wants a certificate", 
   let ours: { ca: string; clientCertificate: string; clientKey: string };
 
   beforeAll(async () => {
-    makeCertificates(folder);
+    const security = new Security({ product: "consul", folder, without: ["acls"] });
+    const ip = `${LOOPBACK}.4.1`;
+    await startSecured(security, {
+      servers: ["srv"],
+      start: async (name) =>
+        agents.push(await startConsul({ name, ip, datacenter: "dc1", server: true, security })),
+      api: { ip },
+    });
     const pem = (name: string): string => readFileSync(path.join(folder, name), "utf8");
     ours = { ca: pem("ca.pem"), clientCertificate: pem("client.pem"), clientKey: pem("client.key") };
-    const extra = {
-      ports: { dns: -1, grpc: -1, https: 8501 },
-      ca_file: path.join(folder, "ca.pem"),
-      cert_file: path.join(folder, "server.pem"),
-      key_file: path.join(folder, "server.key"),
-      verify_incoming_https: true,
-    };
-    agents.push(
-      await startConsul({ name: "srv", ip: `${LOOPBACK}.4.1`, datacenter: "dc1", server: true, extra }),
-    );
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 

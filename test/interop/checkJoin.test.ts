@@ -14,7 +14,7 @@ function check(from: string, to: string, ...more: string[]): { code: number | nu
   return { code: status, out: stdout };
 }
 
-const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 
 it.skipIf(lacksConsul)(
   "two Consul clusters of one name are two before a join, and one after it",

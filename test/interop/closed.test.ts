@@ -2,79 +2,55 @@
  * A Consul cluster as production has it: ACLs deny by default, the API speaks TLS with those who have a certificate, and
  * gossip is on its way to encryption. Commands run as users type them, with the variables that `consul` reads.
  */
-import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
-import { makeCertificates } from "../support/agents/certificates.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
 import { User } from "../promises/user.ts";
 
 const consul = findAgent("consul");
-const MANAGEMENT = "11111111-1111-1111-1111-111111111111";
 const [HERE, THERE] = [`${LOOPBACK}.1.1`, `${LOOPBACK}.2.1`];
 const SIDES = `--a ${LOOPBACK}.1.0/24 --b ${LOOPBACK}.2.0/24`;
 
-describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"))("a closed cluster", () => {
+describe.skipIf(skip("interop", consul !== undefined, "consul is not here"))("a closed cluster", () => {
   const user = new User();
   const agents: RunningAgent[] = [];
   const run = (line: string, more: Readonly<Record<string, string>> = {}): ReturnType<User["run"]> =>
     user.run(`PATH="${path.dirname(consul ?? "")}:$PATH"; ${line}`, { ...variables, ...more });
   const file = (name: string): string => path.join(user.folder, name);
-  const variables = {
-    CONSUL_HTTP_ADDR: `https://${HERE}:8501`,
-    CONSUL_TLS_SERVER_NAME: "server.dc1.consul",
-    CONSUL_CACERT: file("ca.pem"),
-    CONSUL_CLIENT_CERT: file("client.pem"),
-    CONSUL_CLIENT_KEY: file("client.key"),
-    LANEKEEPER_SETTLE: "0",
-  };
+  const security = new Security({ product: "consul", folder: user.folder });
+  const variables = { ...security.variables(HERE, ""), LANEKEEPER_SETTLE: "0" };
 
   beforeAll(async () => {
-    makeCertificates(user.folder);
-    const key = randomBytes(32).toString("base64");
-    writeFileSync(file("key.txt"), key);
-    const shared = {
-      acl: { enabled: true, default_policy: "deny", tokens: { master: MANAGEMENT, agent: MANAGEMENT } },
-      ca_file: file("ca.pem"),
-      cert_file: file("server.pem"),
-      key_file: file("server.key"),
-      verify_incoming: true,
-      verify_outgoing: true,
-      ports: { dns: -1, grpc: -1, https: 8501 },
-      encrypt_verify_incoming: false,
-    };
-    const common = { datacenter: "dc1", key, token: MANAGEMENT };
-    agents.push(
-      await startConsul({ ...common, name: "a-1", ip: HERE, server: true, extra: shared }),
-      await startConsul({
-        ...common,
-        name: "x-1",
-        ip: THERE,
-        server: true,
-        extra: { ...shared, encrypt_verify_outgoing: false },
-      }),
+    writeFileSync(file("key.txt"), security.gossipKey);
+    await startSecured(security, {
+      servers: [
+        { name: "a-1", ip: HERE },
+        { name: "x-1", ip: THERE },
+      ],
+      start: async (server) => {
+        const extra = { encrypt_verify_incoming: false, encrypt_verify_outgoing: server.ip === HERE };
+        agents.push(await startConsul({ ...server, datacenter: "dc1", server: true, security, extra }));
+      },
+      api: { ip: HERE },
+    });
+    await eventually(
+      "x-1 to lead",
+      async () => (await security.ask({ ip: THERE }, "/v1/acl/tokens")).status === 200,
     );
     // Each has elected itself, so neither takes the other into its Raft.
     await eventually("the join", async () => {
-      return (await run(`consul join ${THERE}`, { CONSUL_HTTP_TOKEN: MANAGEMENT })).code === 0;
+      return (await run(`consul join ${THERE}`, { CONSUL_HTTP_TOKEN: security.managementToken })).code === 0;
     });
     await eventually("both to be in one pool", async () => (await agents[0]?.members())?.length === 2);
     const rights = {
       whole: 'node_prefix "" { policy = "read" } agent_prefix "" { policy = "read" } operator = "write"',
       part: 'node_prefix "a-" { policy = "read" } agent_prefix "" { policy = "read" } operator = "write"',
     };
-    for (const [name, rules] of Object.entries(rights)) {
-      await eventually("ACLs to be ready", async () => {
-        const create = `consul acl policy create -name ${name} -rules '${rules}'`;
-        return (await run(create, { CONSUL_HTTP_TOKEN: MANAGEMENT })).code === 0;
-      });
-      const { out } = await run(`consul acl token create -policy-name ${name}`, {
-        CONSUL_HTTP_TOKEN: MANAGEMENT,
-      });
-      writeFileSync(file(`${name}.token`), /SecretID: +(\S+)/.exec(out)?.[1] ?? "");
-    }
+    for (const [name, rules] of Object.entries(rights))
+      writeFileSync(file(`${name}.token`), await makeConsulToken(security, { ip: HERE }, rules));
   });
   afterAll(async () => {
     await Promise.all(agents.map((agent) => agent.stop()));
@@ -130,7 +106,7 @@ describe.skipIf(skip("interop", consul !== undefined, "consul 1.8.7 is not here"
     const { out, err } = await run(plan);
     const printed = /^ +(lanekeeper unmix next .+)/m.exec(out)?.[1] ?? "";
     expect(printed, err).toContain("--done 1");
-    const next = await run(printed, { CONSUL_HTTP_TOKEN: MANAGEMENT });
+    const next = await run(printed, { CONSUL_HTTP_TOKEN: security.managementToken });
     expect(next).toMatchObject({ code: 0, err: expect.not.stringContaining("encrypted") });
     expect(next.out).toContain("member lists, ");
   });

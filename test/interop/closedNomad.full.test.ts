@@ -1,10 +1,17 @@
-/** Two regions of Nomad with ACLs and encrypted gossip: each command works with the rights that its help names. */
-import { randomBytes } from "node:crypto";
+/** Two secured regions of Nomad: each command works with the rights that its help names. */
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { eventually, findAgent, skip, startNomad, type RunningAgent } from "../support/agents/agents.ts";
+import {
+  eventually,
+  findAgent,
+  skip,
+  startNomad,
+  type NomadOptions,
+  type RunningAgent,
+} from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
+import { Security, startSecured } from "../support/agents/secured.ts";
 import { User, type Ended } from "../promises/user.ts";
 
 const nomad = findAgent("nomad");
@@ -17,33 +24,25 @@ const POLICIES = {
 describe.skipIf(skip("interop", nomad !== undefined, "nomad is not here"))("regions with ACLs", () => {
   const user = new User();
   const agents: RunningAgent[] = [];
-  const tokens = new Map<string, string>();
+  const security = new Security({ product: "nomad", folder: user.folder, datacenters: ["here", "there"] });
+  const ip = `${LOOPBACK}.1.1`;
+  const tokens = new Map([["management", security.managementToken]]);
   const run = (line: string, token = ""): Promise<Ended> =>
     user.run(`PATH="${path.dirname(nomad ?? "")}:$PATH"; ${line}`, {
-      NOMAD_ADDR: `http://${LOOPBACK}.1.1:4646`,
-      NOMAD_TOKEN: tokens.get(token) ?? "",
+      ...security.variables(ip, tokens.get(token) ?? ""),
       LANEKEEPER_SETTLE: "0",
     });
   const secretIn = (json: string): string => (JSON.parse(json) as { SecretID: string }).SecretID;
 
   beforeAll(async () => {
-    const key = randomBytes(32).toString("base64");
-    const shared = { key, extra: { acl: { enabled: true } } };
-    agents.push(
-      await startNomad({ ...shared, name: "n-1", ip: `${LOOPBACK}.1.1`, region: "here" }),
-      await startNomad({
-        ...shared,
-        name: "n-2",
-        ip: `${LOOPBACK}.2.1`,
-        region: "there",
-        join: `${LOOPBACK}.1.1`,
-      }),
-    );
-    const first = await eventually("a first token", async () => {
-      const { code, out } = await run("nomad acl bootstrap -json");
-      return code === 0 && out;
+    await startSecured(security, {
+      servers: [
+        { name: "n-1", ip, region: "here" },
+        { name: "n-2", ip: `${LOOPBACK}.2.1`, region: "there", join: ip },
+      ],
+      start: async (server: NomadOptions) => agents.push(await startNomad({ ...server, security })),
+      api: { ip },
     });
-    tokens.set("management", secretIn(first));
     for (const [name, rules] of Object.entries(POLICIES)) {
       writeFileSync(path.join(user.folder, `${name}.hcl`), rules);
       await run(`nomad acl policy apply ${name} ${name}.hcl`, "management");

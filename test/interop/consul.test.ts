@@ -17,7 +17,7 @@ import {
 } from "./watching.ts";
 
 const isFull = process.env["LK_FULL"] === "1";
-const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 /** Ten in the full run; each Consul agent takes half a second of processor time to start. */
 const KILLS = isFull ? 10 : 2;
 

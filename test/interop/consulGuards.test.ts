@@ -10,7 +10,7 @@ import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { ourList } from "./memberPools.ts";
 
-const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 const members: LiveMember[] = [];
 let east: RunningAgent;
 let west: RunningAgent;

@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 describe("in a Consul datacenter", () => {
-  const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+  const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
   let server: RunningAgent;
   let client: RunningAgent;
 

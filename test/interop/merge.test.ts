@@ -72,7 +72,7 @@ describe("two plain Serf pools that one join made one", () => {
 });
 
 describe("Consul datacenters", () => {
-  const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+  const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
   let s1: RunningAgent;
   let c1: RunningAgent;
   let s21: RunningAgent;

@@ -7,7 +7,7 @@ import { Lab, lists, logOf, noteTime, outputsOf, tryCommand } from "./mergeLab.t
 import { worded } from "../support/worded.ts";
 import { lanesOf } from "../engine/diagnose/verdict/lists.ts";
 
-const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const isSkipped = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 const NAMED_MS_MAX = 2_000;
 const lab = new Lab();
 afterAll(() => lab.stop());

@@ -18,7 +18,7 @@ afterAll(async () => {
 
 const lacksSerf = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
 const lacksNomad = skip("interop", findAgent("nomad") !== undefined, "nomad is not here");
-const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 
 describe.skipIf(lacksSerf)("in a pool of Serf agents without tags", () => {
   it.concurrent("a pool that its own member joined is certain", async () => {

@@ -8,7 +8,7 @@ const lab = new MeetingLab();
 afterAll(() => lab.stop());
 
 const lacksSerf = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
-const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul 1.8.7 is not here");
+const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
 
 describe.skipIf(lacksSerf)("in a pool of Serf agents without tags", () => {
   it.concurrent("a pool whose member joined it is certain", async () => {

@@ -57,7 +57,7 @@ async function write(cluster: Cluster, prefix: string): Promise<string[]> {
   for (const route of routes)
     await eventually(
       route,
-      async () => (await cluster.http(server, route, { Items: { a: "b" } })).status === 200,
+      async () => (await cluster.http(server, route, { body: { Items: { a: "b" } } })).status === 200,
     );
   return routes;
 }

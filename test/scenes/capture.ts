@@ -1,15 +1,10 @@
 /** A capture is a folder with a scene's truth and evidence. README.md lists its files. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
+import type { HttpAnswer } from "../support/agents/curl.ts";
 import type { Gathered } from "./replay.ts";
 import type { Source, Trouble } from "./rules.ts";
 import type { Scene } from "./scene.ts";
-
-export interface HttpAnswer {
-  /** 0 if there was no answer in time. */
-  readonly status: number;
-  readonly body: string;
-}
 
 export interface Capture {
   readonly scene: Scene;

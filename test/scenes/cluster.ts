@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { Lab } from "../netns/lab.ts";
 import { eventually, findAgent } from "../support/agents/agents.ts";
-import { makeCertificates } from "../support/agents/certificates.ts";
-import type { HttpAnswer } from "./capture.ts";
-import { GOSSIP_KEY, PRODUCTS, TLS_NAME, TOKEN, type Product } from "./products.ts";
+import { curl, type HttpAnswer } from "../support/agents/curl.ts";
+import { PROTECTIONS, Security, startSecured } from "../support/agents/secured.ts";
+import { GOSSIP_KEY, PRODUCTS, type Product } from "./products.ts";
 import type { PlannedAgent, Scene, Site } from "./scene.ts";
 
 export interface Agent extends PlannedAgent {
@@ -21,6 +21,8 @@ export const OPERATOR = "a90";
 export class Cluster {
   readonly lab: Lab;
   readonly product: Product;
+  /** Of Consul and Nomad. A foreign cluster is a copy, with the same CA and tokens. */
+  readonly security: Security | undefined;
   readonly agents: readonly Agent[];
   readonly witness: Agent;
   readonly everStopped = new Set<string>();
@@ -30,6 +32,7 @@ export class Cluster {
   constructor(readonly scene: Scene) {
     this.lab = new Lab(`lks${scene.seed}`);
     this.product = PRODUCTS[scene.product];
+    this.security = this.newSecurity();
     this.agents = scene.agents.map((agent) => ({
       ...agent,
       host: this.newHost(agent.site),
@@ -42,26 +45,33 @@ export class Cluster {
   async build(): Promise<void> {
     await this.lab.build([OPERATOR, ...this.agents.map(({ host }) => host)]);
     writeFileSync(this.file("key.txt"), GOSSIP_KEY);
-    writeFileSync(this.file("token.txt"), TOKEN);
-    if (this.has("tls")) makeCertificates(this.lab.folder);
-    await this.start(this.agents);
-    if (this.scene.product !== "nomad" || !this.has("acls")) return;
-    for (const server of [this.witness, ...this.at("foreign").slice(0, 1)])
-      await eventually("Nomad's first token", async () => {
-        await this.http(server, "/v1/acl/bootstrap", { BootstrapSecret: TOKEN });
-        return (await this.http(server, "/v1/acl/tokens")).status === 200;
-      });
+
+    const foreign = this.at("foreign");
+    await this.startCluster(this.agents.filter((agent) => !foreign.includes(agent)));
+    await this.startCluster(foreign);
+  }
+
+  private async startCluster(agents: readonly Agent[]): Promise<void> {
+    const [first] = agents;
+    if (this.security === undefined || first === undefined) return this.start(agents);
+    await startSecured(this.security, {
+      servers: agents.filter(({ isServer }) => isServer),
+      clients: agents.filter(({ isServer }) => !isServer),
+      start: (agent) => this.start([agent]),
+      api: { ip: this.ip(first), namespace: this.lab.namespace(first.host) },
+    });
   }
 
   /** One after the other, so that each finds those before it. */
   async start(agents: readonly Agent[]): Promise<void> {
     for (const agent of agents) {
       const { host, name } = agent;
-      this.lab.write(host, "agent.json", JSON.stringify(this.product.config(this, agent)));
+      const config = this.product.config(this, agent);
+      this.lab.write(host, "agent.json", JSON.stringify(this.security?.protect(config) ?? config));
       this.lab.start(host, name, "env", [`PATH=${this.path}`, ...this.product.command(this, agent)]);
       await eventually(
         () => `${name} to start: ${this.lab.log(name).slice(-500)}`,
-        async () => (await this.shell(agent, `ss -Hltn sport ${this.product.apiPort}`)).includes("LISTEN"),
+        async () => (await this.shell(agent, `ss -Hltn sport ${this.apiPort}`)).includes("LISTEN"),
       );
       agent.isUp = true;
     }
@@ -76,33 +86,26 @@ export class Cluster {
   }
 
   /** What a command prints on the agent's host, errors included. */
-  async shell(agent: Agent, command: string): Promise<string> {
+  async shell(agent: Agent, command: string, token = this.security?.managementToken): Promise<string> {
     const { stdout } = await this.lab.exec(agent.host, "sh", ["-c", `timeout 30 ${command} 2>&1`], {
       PATH: this.path,
-      CONSUL_HTTP_ADDR: this.url(agent),
-      NOMAD_ADDR: this.url(agent),
-      ...(this.has("acls") && { CONSUL_HTTP_TOKEN: TOKEN, NOMAD_TOKEN: TOKEN }),
-      ...(this.has("tls") && {
-        CONSUL_CACERT: this.file("ca.pem"),
-        NOMAD_CACERT: this.file("ca.pem"),
-        CONSUL_TLS_SERVER_NAME: TLS_NAME,
-        NOMAD_TLS_SERVER_NAME: TLS_NAME,
-      }),
+      ...this.security?.variables(this.ip(agent), token),
     });
     return stdout;
   }
 
-  /** A GET, or with a body a PUT. */
-  async http(agent: Agent, route: string, body?: object): Promise<HttpAnswer> {
-    const words = ["--silent", "--insecure", "--max-time", "3", "--write-out", "%{http_code}"];
-    if (this.has("acls")) words.push("--header", `Authorization: Bearer ${TOKEN}`);
-    if (body !== undefined) words.push("--request", "PUT", "--data", JSON.stringify(body));
-    const { stdout } = await this.lab.exec(agent.host, "curl", [...words, this.url(agent) + route]);
-    return { status: Number(stdout.slice(-3)), body: stdout.slice(0, -3) };
+  /** A GET, or with a body a PUT; by default with the management token. */
+  http(
+    agent: Agent,
+    route: string,
+    { body, token }: { body?: object; token?: string | undefined } = {},
+  ): Promise<HttpAnswer> {
+    const words = this.security?.curlWords(token) ?? [];
+    return curl(this.url(agent) + route, { words, namespace: this.lab.namespace(agent.host), body });
   }
 
-  async json<Body>(agent: Agent, route: string): Promise<Body | undefined> {
-    const { status, body } = await this.http(agent, route);
+  async json<Body>(agent: Agent, route: string, token?: string): Promise<Body | undefined> {
+    const { status, body } = await this.http(agent, route, { token });
     return status === 200 ? (JSON.parse(body) as Body) : undefined;
   }
 
@@ -148,12 +151,28 @@ export class Cluster {
   }
 
   url(agent: Agent): string {
-    return `${this.has("tls") ? "https" : "http"}://${this.ip(agent)}:${this.product.apiPort}`;
+    return `${this.has("tls") ? "https" : "http"}://${this.ip(agent)}:${this.apiPort}`;
   }
 
   /** An agent's data folder has the agent's name. */
   file(...names: string[]): string {
     return path.join(this.lab.folder, ...names);
+  }
+
+  private newSecurity(): Security | undefined {
+    const { product } = this.scene;
+    if (product !== "consul" && product !== "nomad") return undefined;
+    return new Security({
+      product,
+      folder: this.file("tls"),
+      datacenters: product === "consul" ? ["dc1", "dc2"] : ["global", "west"],
+      without: PROTECTIONS.filter((protection) => !this.has(protection)),
+      gossipKey: GOSSIP_KEY,
+    });
+  }
+
+  private get apiPort(): number {
+    return (this.security ?? this.product).apiPort;
   }
 
   private get path(): string {

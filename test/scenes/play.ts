@@ -9,7 +9,7 @@ import { ACTS } from "./acts.ts";
 import type { Answer } from "./answer.ts";
 import { ANSWERS_FILE, CAPTURE_FILE, pasteQuestions, type Capture } from "./capture.ts";
 import { Cluster, OPERATOR } from "./cluster.ts";
-import { GOSSIP_KEY, TLS_NAME } from "./products.ts";
+import { GOSSIP_KEY } from "./products.ts";
 import type { Gathered, Target } from "./replay.ts";
 import type { Source } from "./rules.ts";
 import type { Scene } from "./scene.ts";
@@ -24,6 +24,8 @@ const STALL_MS_MAX = 1_500;
 const CIDR = "10.77.0.0/16";
 /** These are captured of every server that runs. */
 const STATUS_ROUTES = ["/v1/status/leader?stale", "/v1/status/peers?stale"];
+
+type Variables = Readonly<Record<string, string>>;
 
 export class Play {
   readonly cluster: Cluster;
@@ -98,21 +100,20 @@ export class Play {
     const gossip = [cluster.gossipAddress(cluster.witness), "--cidr", CIDR];
     if (cluster.has("key")) gossip.push("--key-file", cluster.file("key.txt"));
     const api = cluster.scene.product === "serf" ? ["--rpc", new URL(url).host] : ["--http", url];
-    if (cluster.has("acls")) api.push("--token-file", cluster.file("token.txt"));
-    if (cluster.has("tls")) api.push("--ca-file", cluster.file("ca.pem"), "--tls-server-name", TLS_NAME);
+    const variables = cluster.security?.variables(cluster.ip(cluster.witness));
     const observe = ["observe", "--once", "--alarm-on", "trouble"];
     return [
       await this.ask(["gossip"], [...observe, ...gossip]),
-      await this.ask(["api"], [...observe, ...api]),
+      await this.ask(["api"], [...observe, ...api], variables),
       await this.ask(["check"], ["check-pool", ...gossip]),
     ];
   }
 
   /** Asks twice: for the JSON that is judged, and for the text that a person reads. */
-  private async ask(sources: Source[], words: string[]): Promise<Answer> {
+  private async ask(sources: Source[], words: string[], variables?: Variables): Promise<Answer> {
     const [json, text] = await Promise.all([
-      this.node(this.command, ...words, "--format", "json"),
-      this.node(this.command, ...words),
+      this.node([this.command, ...words, "--format", "json"], variables),
+      this.node([this.command, ...words], variables),
     ]);
     const printed = `${text.stderr}${text.stdout}[exit code ${text.code}]`;
     this.save("answers.txt", `$ lanekeeper ${words.join(" ")}\n${printed}\n\n`);
@@ -129,7 +130,7 @@ export class Play {
       ...(cluster.scene.product === "serf" && { serfRpc: { ip, port: cluster.product.apiPort } }),
     };
     const bundle = fileURLToPath(import.meta.url);
-    const { code, stdout, stderr } = await this.node(bundle, "--gather", JSON.stringify(target));
+    const { code, stdout, stderr } = await this.node([bundle, "--gather", JSON.stringify(target)]);
     if (code !== 0) throw new Error(stderr);
     return JSON.parse(stdout) as Gathered;
   }
@@ -142,19 +143,20 @@ export class Play {
         .filter(({ isServer, isUp }) => isServer && isUp)
         .flatMap((agent) => STATUS_ROUTES.map((route) => ({ agent, route }))),
     ];
+    const token = cluster.security?.readingToken;
     const http: Capture["http"] = {};
     for (const { agent, route } of requests) {
       const ip = cluster.ip(agent);
-      http[ip] = { ...http[ip], [route]: await cluster.http(agent, route) };
+      http[ip] = { ...http[ip], [route]: await cluster.http(agent, route, { token }) };
     }
     return http;
   }
 
   private async saveOutputs(): Promise<Capture["pastes"]> {
-    const { product, witness } = this.cluster;
+    const { product, security, witness } = this.cluster;
     const pastes: Capture["pastes"] = {};
     for (const [source, command] of Object.entries(product.outputs)) {
-      const output = await this.cluster.shell(witness, command);
+      const output = await this.cluster.shell(witness, command, security?.readingToken);
       this.save(`${source}.txt`, `ops@${witness.name}:~$ ${command}\n${output}`);
       pastes[source as Source] = `${source}.txt`;
     }
@@ -176,14 +178,22 @@ export class Play {
   }
 
   /** Runs Node on the operator's host, in the capture's folder. */
-  private node(...words: string[]): Promise<Outcome> {
+  private node(words: readonly string[], variables?: Variables): Promise<Outcome> {
     const command = [`--chdir=${this.folder}`, "timeout", "150", process.execPath, ...words];
     const { lab } = this.cluster;
-    return lab.exec(OPERATOR, "env", command, { XDG_STATE_HOME: lab.folder, NODE_EXTRA_CA_CERTS: "" });
+    return lab.exec(OPERATOR, "env", command, {
+      ...variables,
+      XDG_STATE_HOME: lab.folder,
+      NODE_EXTRA_CA_CERTS: "",
+    });
   }
 
   /** Appends to a file of the capture, without this machine's paths. */
   private save(name: string, text: string): void {
+    const { security } = this.cluster;
+    const tokens = security ? [security.managementToken, security.readingToken, security.recoveryToken] : [];
+    if (tokens.some((token) => text.includes(token))) throw new Error(`${name} would hold a token`);
+
     const portable = text.replaceAll(this.cluster.lab.folder, "/srv").replaceAll(process.cwd(), "/opt");
     appendFileSync(path.join(this.folder, name), portable);
   }

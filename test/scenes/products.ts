@@ -4,18 +4,13 @@ import type { Agent, Cluster } from "./cluster.ts";
 import type { ProductName } from "./scene.ts";
 
 export const GOSSIP_KEY = Buffer.alloc(32, 7).toString("base64");
-export const TOKEN = "11111111-2222-4333-8444-555555555555";
-/** The name in the certificate of `makeCertificates`. */
-export const TLS_NAME = "server.dc1.consul";
-/** Consul accepts it without asking a server. */
-const AGENT_TOKEN = "66666666-2222-4333-8444-555555555555";
 
 export interface Product {
   readonly program: AgentProgram;
   readonly gossipPort: number;
   readonly apiPort: number;
-  /** The content of `agent.json`, and the command that starts an agent with it. */
-  config(cluster: Cluster, agent: Agent): object;
+  /** The content of `agent.json` before it is secured, and the command that starts an agent with it. */
+  config(cluster: Cluster, agent: Agent): Record<string, unknown>;
   command(cluster: Cluster, agent: Agent): string[];
   /** The addresses of the members that this agent lists as alive. */
   aliveIps(cluster: Cluster, agent: Agent): Promise<string[]>;
@@ -57,25 +52,11 @@ const consul: Product = {
     retry_join: cluster.joinAddresses(agent),
     ...(agent.isServer && { server: true, bootstrap_expect: cluster.bootstrapExpect(agent) }),
     ...(agent.site === "remote" && { retry_join_wan: [cluster.ip(cluster.witness)] }),
-    ...(cluster.has("key") && { encrypt: GOSSIP_KEY }),
-    ...(cluster.has("acls") && {
-      acl: {
-        enabled: true,
-        default_policy: "deny",
-        tokens: { master: TOKEN, agent: TOKEN, replication: TOKEN, agent_master: AGENT_TOKEN },
-      },
-    }),
-    ...(cluster.has("tls") && {
-      ...certificates(cluster),
-      verify_incoming_rpc: true,
-      verify_outgoing: true,
-      ports: { http: -1, https: 8500 },
-    }),
   }),
   command: () => ["consul", "agent", "-config-file=agent.json"],
   async aliveIps(cluster, agent) {
     type Members = { Addr: string; Status: number }[];
-    const members = await cluster.json<Members>(agent, `/v1/agent/members?token=${AGENT_TOKEN}`);
+    const members = await cluster.json<Members>(agent, "/v1/agent/members", cluster.security?.recoveryToken);
     return members?.filter(({ Status }) => Status === 1).map(({ Addr }) => Addr) ?? [];
   },
   join: "consul join",
@@ -104,10 +85,7 @@ const nomad: Product = {
       bootstrap_expect: cluster.bootstrapExpect(agent),
       authoritative_region: "global",
       server_join: { retry_join: cluster.joinAddresses(agent.site === "remote" ? cluster.witness : agent) },
-      ...(cluster.has("key") && { encrypt: GOSSIP_KEY }),
     },
-    ...(cluster.has("acls") && { acl: { enabled: true, replication_token: TOKEN } }),
-    ...(cluster.has("tls") && { tls: { http: true, rpc: true, ...certificates(cluster) } }),
   }),
   command: () => ["nomad", "agent", "-config=agent.json"],
   async aliveIps(cluster, agent) {
@@ -163,14 +141,6 @@ const alertmanager: Product = {
 };
 
 export const PRODUCTS: Record<ProductName, Product> = { consul, nomad, serf, alertmanager };
-
-function certificates(cluster: Cluster): object {
-  return {
-    ca_file: cluster.file("ca.pem"),
-    cert_file: cluster.file("server.pem"),
-    key_file: cluster.file("server.key"),
-  };
-}
 
 function ipsIn(text: string): string[] {
   return text.match(/10\.77\.\d+\.\d+/g) ?? [];

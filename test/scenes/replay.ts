@@ -3,9 +3,6 @@
  * inside of the engine. It stores what agents sent, and nothing that the engine concluded.
  */
 import assert from "node:assert";
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import path from "node:path";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -33,6 +30,7 @@ import { summarizeRings } from "../../engine/observe/client/ringSummary.ts";
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
+import { withCapturedApi } from "../support/agents/captured.ts";
 import type { Answer } from "./answer.ts";
 import { pasteQuestions, readCapture, type Capture } from "./capture.ts";
 
@@ -175,14 +173,7 @@ async function replayApi({ gathered, http }: Capture): Promise<string> {
     observer.handleReading(atMs, serfReading);
     return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
   }
-  const server = createServer(({ url = "" }, response) => {
-    const { status, body } = http[seed.ip]?.[url] ?? { status: 404, body: "" };
-    if (status === 0) response.destroy();
-    else response.writeHead(status, { connection: "close" }).end(body);
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address() as AddressInfo;
-  return observeHttp(`http://127.0.0.1:${port}`).finally(() => server.close());
+  return withCapturedApi(http[seed.ip] ?? {}, observeHttp);
 }
 
 async function observeHttp(url: string): Promise<string> {

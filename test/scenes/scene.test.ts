@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { PROTECTIONS } from "../support/agents/secured.ts";
 import { ACTS } from "./acts.ts";
 import { drawScene } from "./scene.ts";
 
@@ -7,6 +8,12 @@ describe("the scenes of 500 seeds", () => {
 
   it("have at most twelve agents and three acts", () => {
     expect(scenes.filter(({ agents, acts }) => agents.length > 12 || acts.length > 3)).toEqual([]);
+  });
+
+  it.each(["consul", "nomad"])("secure about two thirds of the clusters of %s", (name) => {
+    const all = scenes.filter(({ product }) => product === name);
+    const secured = all.filter(({ settings }) => PROTECTIONS.every((each) => settings.includes(each)));
+    expect(secured.length / all.length).toBeCloseTo(2 / 3, 1);
   });
 
   it("use every act", () => {

@@ -1,5 +1,6 @@
 /** A seed becomes a scene: a product, its agents and settings, and up to three acts. */
 import { SeededRandom } from "../../engine/base/random.ts";
+import { PROTECTIONS, type Protection } from "../support/agents/secured.ts";
 
 export type ProductName = "consul" | "nomad" | "serf" | "alertmanager";
 
@@ -25,7 +26,7 @@ export interface Act<Kind = ActKind> {
 export interface Scene {
   readonly seed: number;
   readonly product: ProductName;
-  readonly settings: readonly ("acls" | "key" | "tls" | "federation")[];
+  readonly settings: readonly (Protection | "federation")[];
   readonly bootstrapExpect: number;
   /** The first is the witness: the agent that is asked. No act leaves it down. */
   readonly agents: readonly PlannedAgent[];
@@ -33,8 +34,8 @@ export interface Scene {
 }
 
 const SETTINGS: Record<ProductName, Scene["settings"]> = {
-  consul: ["acls", "key", "tls", "federation"],
-  nomad: ["acls", "key", "tls", "federation"],
+  consul: [...PROTECTIONS, "federation"],
+  nomad: [...PROTECTIONS, "federation"],
   serf: ["key"],
   alertmanager: [],
 };
@@ -60,18 +61,22 @@ class Dice extends SeededRandom {
 export function drawScene(seed: number): Scene {
   const dice = new Dice(seed);
   const product = dice.pick(["consul", "consul", "consul", "nomad", "nomad", "serf", "alertmanager"]);
-  const settings = SETTINGS[product].filter(() => dice.below(3) === 0);
+  const drawn = SETTINGS[product].filter(() => dice.below(3) === 0);
   const role = product === "consul" || product === "nomad" ? "server" : "node";
   const size = dice.pick([3, 3, 5]);
   const core = planAgents("own", role, size);
   const clients = planAgents("own", "client", product === "consul" ? dice.pick([1, 2, 3]) : 0);
-  const remote = planAgents("remote", role, settings.includes("federation") ? 1 : 0);
+  const remote = planAgents("remote", role, drawn.includes("federation") ? 1 : 0);
   const foreign = planAgents("foreign", role, 3);
   const cast = { core: namesOf(core), clients: namesOf(clients), foreign: namesOf(foreign) };
   const acts = drawActs(dice, { ...cast, hasRaft: role === "server" }, seed % 3 === 0);
   const agents = [...core, ...clients, ...remote];
   if (acts.some(({ kind }) => kind === "wrongJoin")) agents.push(...foreign);
-  return { seed, product, settings, bootstrapExpect: dice.pick([3, size]), agents, acts };
+  const bootstrapExpect = dice.pick([3, size]);
+
+  const isSecured = role === "server" && dice.below(3) > 0;
+  const settings = isSecured ? [...new Set([...PROTECTIONS, ...drawn])] : drawn;
+  return { seed, product, settings, bootstrapExpect, agents, acts };
 }
 
 interface Cast {

@@ -44,7 +44,7 @@ async function write(cluster: Cluster, servers = cluster.runningServers): Promis
   if (raft === undefined) return "all";
   const route = `${raft.writeRoute}/${randomUUID()}`;
   for (const server of servers) {
-    const { status } = await cluster.http(server, route, { Items: { written: "yes" } });
+    const { status } = await cluster.http(server, route, { body: { Items: { written: "yes" } } });
     if (status !== 200) continue;
     await pause(REPLICATION_MS);
     const reads = await Promise.all(servers.map((reader) => cluster.http(reader, `${route}?stale`)));

@@ -9,6 +9,7 @@ import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
+import type { Security } from "./secured.ts";
 
 const run = promisify(execFile);
 
@@ -168,8 +169,8 @@ export interface ConsulOptions {
   readonly join?: string;
   readonly joinWan?: string;
   readonly bootstrapExpect?: number;
-  /** With which its HTTP API is asked, where ACLs want one. */
-  readonly token?: string;
+  /** Of the cluster that `startSecured` starts it in. */
+  readonly security?: Security;
   readonly extra?: Readonly<Record<string, unknown>>;
   readonly onLine?: (line: string) => void;
 }
@@ -178,20 +179,19 @@ export interface ConsulOptions {
 export async function startConsul(options: ConsulOptions): Promise<RunningAgent & { http: string }> {
   const program = findAgent("consul");
   if (program === undefined) throw new Error("consul is not installed");
-  const { name, ip } = options;
+  const { name, ip, security } = options;
   const folder = mkdtempSync(path.join(tmpdir(), "lk-consul-"));
-  const http = `http://${ip}:8500`;
-  writeFileSync(path.join(folder, "agent.json"), JSON.stringify(consulConfig(options, folder)));
+  const http = security?.url(ip) ?? `http://${ip}:8500`;
+  const config = consulConfig(options, folder);
+  writeFileSync(path.join(folder, "agent.json"), JSON.stringify(security?.protect(config) ?? config));
   const child = launch(
     program,
     ["agent", `-config-file=${path.join(folder, "agent.json")}`, "-log-level=debug"],
     folder,
     options.onLine,
   );
-  const headers = options.token === undefined ? {} : { "x-consul-token": options.token };
   const members = async (wan = false): Promise<ListedMember[]> => {
-    const answer = await fetch(`${http}/v1/agent/members${wan ? "?wan=1" : ""}`, { headers });
-    const list = (await answer.json()) as {
+    const list = (await readJson(http, `/v1/agent/members${wan ? "?wan=1" : ""}`, security)) as {
       Name: string;
       Addr: string;
       Port: number;
@@ -209,8 +209,10 @@ export async function startConsul(options: ConsulOptions): Promise<RunningAgent 
   const command = async (...words: string[]): Promise<string> => {
     // Flags stand behind the whole subcommand: `consul operator raft list-peers -http-addr=…`.
     const verbs = words[0] === "operator" ? 3 : 1;
-    return (await run(program, [...words.slice(0, verbs), `-http-addr=${http}`, ...words.slice(verbs)]))
-      .stdout;
+    const env = { ...process.env, ...security?.variables(ip, security.managementToken) };
+    return (
+      await run(program, [...words.slice(0, verbs), `-http-addr=${http}`, ...words.slice(verbs)], { env })
+    ).stdout;
   };
   await eventually(
     () => `${name} to answer: ${child.log().slice(-1_000)}`,
@@ -220,6 +222,13 @@ export async function startConsul(options: ConsulOptions): Promise<RunningAgent 
     },
   );
   return { ...child, name, ip, port: 8301, command, members, http };
+}
+
+/** A secured Consul agent is asked with the token that needs no leader. */
+async function readJson(http: string, route: string, security: Security | undefined): Promise<unknown> {
+  if (security === undefined) return (await fetch(http + route)).json();
+  const token = security.product === "consul" ? security.recoveryToken : security.managementToken;
+  return JSON.parse((await security.ask({ ip: new URL(http).hostname }, route, { token })).body);
 }
 
 function consulConfig(options: ConsulOptions, folder: string): Record<string, unknown> {
@@ -251,6 +260,8 @@ export interface NomadOptions {
   /** Base64. */
   readonly key?: string;
   readonly join?: string;
+  /** Of the cluster that `startSecured` starts it in. */
+  readonly security?: Security;
   readonly extra?: Readonly<Record<string, unknown>>;
 }
 
@@ -258,17 +269,18 @@ export interface NomadOptions {
 export async function startNomad(options: NomadOptions): Promise<RunningAgent & { http: string }> {
   const program = findAgent("nomad");
   if (program === undefined) throw new Error("nomad is not installed");
-  const { name, ip, region, extra } = options;
+  const { name, ip, region, security } = options;
   const folder = mkdtempSync(path.join(tmpdir(), "lk-nomad-"));
-  const http = `http://${ip}:4646`;
-  writeFileSync(path.join(folder, "agent.json"), JSON.stringify(nomadConfig(options, folder)));
+  const http = security?.url(ip) ?? `http://${ip}:4646`;
+  const config = nomadConfig(options, folder);
+  writeFileSync(path.join(folder, "agent.json"), JSON.stringify(security?.protect(config) ?? config));
   const child = launch(
     program,
     ["agent", `-config=${path.join(folder, "agent.json")}`, "-log-level=debug"],
     folder,
   );
   const members = async (): Promise<ListedMember[]> => {
-    const { Members } = (await (await fetch(`${http}/v1/agent/members`)).json()) as {
+    const { Members } = (await readJson(http, "/v1/agent/members", security)) as {
       Members: { Name: string; Addr: string; Port: number; Status: string; Tags: Record<string, string> }[];
     };
     return Members.map(({ Name, Addr, Port, Status, Tags }) => ({
@@ -279,13 +291,14 @@ export async function startNomad(options: NomadOptions): Promise<RunningAgent & 
     }));
   };
   const command = async (...words: string[]): Promise<string> =>
-    (await run(program, words, { env: { ...process.env, NOMAD_ADDR: http } })).stdout;
+    (await run(program, words, { env: { ...process.env, NOMAD_ADDR: http, ...security?.variables(ip) } }))
+      .stdout;
   await eventually(
     () => `${name} to answer: ${child.log().slice(-1_000)}`,
     async () => {
       // With ACLs, it shows nobody anything before somebody has made the first token.
-      if (extra?.["acl"] !== undefined)
-        return (await fetch(`${http}/v1/agent/members`).catch(() => undefined))?.status === 403;
+      if (security?.has("acls") === true)
+        return (await security.ask({ ip }, "/v1/agent/members")).status !== 0;
       const list = await members().catch(() => []);
       return list.some((member) => member.name === `${name}.${region}` && member.status === "alive");
     },

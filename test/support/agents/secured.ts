@@ -12,7 +12,8 @@ import { curl, type HttpAnswer } from "./curl.ts";
 const READING_RULES =
   'agent_prefix "" { policy = "read" } node_prefix "" { policy = "read" } operator = "read"';
 
-export type Protection = "key" | "tls" | "acls";
+export const PROTECTIONS = ["acls", "key", "tls"] as const;
+export type Protection = (typeof PROTECTIONS)[number];
 
 export interface SecurityOptions {
   readonly product: "consul" | "nomad";
@@ -52,7 +53,9 @@ export async function startSecured<Agent>(security: Security, launch: Launch<Age
   for (const server of servers) await start(server);
   await untilAnswer(security, api, "/v1/status/leader", /:\d+"/);
 
-  if (security.has("acls")) await (isConsul ? makeReadingToken : bootstrapNomad)(security, api);
+  if (security.has("acls") && !isConsul) await bootstrapNomad(security, api);
+  if (security.has("acls") && isConsul)
+    await makeConsulToken(security, api, READING_RULES, security.readingToken);
   if (security.has("tls") && isConsul) await trustConnect(security, api);
 
   for (const client of clients) await start(client);
@@ -227,12 +230,19 @@ function makeAuthority(security: Security): void {
   chmodSync(security.file("server.key"), 0o644);
 }
 
-async function makeReadingToken(security: Security, api: Place): Promise<void> {
-  const policy = { Name: "reading", Rules: READING_RULES };
-  const token = { SecretID: security.readingToken, Policies: [{ Name: policy.Name }] };
+/** Makes a token with these rules, and returns its secret. */
+export async function makeConsulToken(
+  security: Security,
+  api: Place,
+  rules: string,
+  secret: string = randomUUID(),
+): Promise<string> {
+  const policy = { Name: `policy-${randomUUID()}`, Rules: rules };
+  const token = { SecretID: secret, Policies: [{ Name: policy.Name }] };
   // A request that timed out may still have been carried out.
   await untilAnswer(security, api, "/v1/acl/policy", /"ID"|already exists/, policy);
   await untilAnswer(security, api, "/v1/acl/token", /"AccessorID"|already in use/, token);
+  return secret;
 }
 
 async function bootstrapNomad(security: Security, api: Place): Promise<void> {

@@ -1,0 +1,152 @@
+/**
+ * The secured clusters of the tests are really closed, and their reading token is enough for a check. With Consul 1.21,
+ * its answers are also held against those that CI replays, which `UPDATE=1` captures anew.
+ */
+import { randomUUID } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { User } from "../promises/user.ts";
+import {
+  eventually,
+  findAgent,
+  isConsulFrom,
+  skip,
+  startConsul,
+  startNomad,
+  type ConsulOptions,
+  type RunningAgent,
+} from "../support/agents/agents.ts";
+import type { CapturedApi } from "../support/agents/captured.ts";
+import { curl, type HttpAnswer } from "../support/agents/curl.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
+
+const lacksConsul = skip("interop", findAgent("consul") !== undefined, "consul is not here");
+const lacksNomad = skip("interop", findAgent("nomad") !== undefined, "nomad is not here");
+
+const ROUTES = [
+  "/v1/agent/members",
+  "/v1/agent/members?wan=1",
+  "/v1/agent/self",
+  "/v1/status/leader?stale",
+  "/v1/status/peers?stale",
+  "/v1/operator/raft/configuration?stale",
+  "/v1/operator/autopilot/health",
+];
+
+const user = new User();
+const agents = new Map<string, RunningAgent>();
+
+afterAll(async () => {
+  await Promise.all([...agents.values()].map((agent) => agent.stop()));
+  await user.leave();
+});
+
+describe.skipIf(lacksConsul)("two secured datacenters of Consul", () => {
+  const folder = path.join(user.folder, "consul");
+  const security = new Security({ product: "consul", folder, datacenters: ["dc1", "dc2"] });
+  const api = { ip: `${LOOPBACK}.1.1` };
+  const client = { name: "cli", ip: `${LOOPBACK}.1.2`, datacenter: "dc1", join: api.ip };
+
+  beforeAll(async () => {
+    await startSecured<ConsulOptions>(security, {
+      servers: [
+        { name: "srv", ip: api.ip, datacenter: "dc1", server: true },
+        { name: "far", ip: `${LOOPBACK}.2.1`, datacenter: "dc2", server: true, joinWan: api.ip },
+      ],
+      clients: [client],
+      start: async (agent) => agents.set(agent.name, await startConsul({ ...agent, security })),
+      api,
+    });
+    for (const isWan of [false, true])
+      await eventually("two members", async () => (await agents.get("srv")?.members(isWan))?.length === 2);
+  });
+
+  itIsClosed(security, api.ip, 8301);
+
+  it("have no plain API, and take no write with the reading token", async () => {
+    expect((await curl(`http://${api.ip}:8500/v1/status/leader`, {})).status).toBe(0);
+    const write = await security.ask(api, "/v1/kv/key", { token: security.readingToken, body: {} });
+    expect(write.status).toBe(403);
+  });
+
+  it("give a client its certificate from Connect", async () => {
+    const statusWith = async (authority: string): Promise<number> => {
+      const identity = security.curlWords().filter((word) => word !== "--insecure");
+      const words = [...identity, "--cacert", security.file(authority), "--connect-to", `::${client.ip}:`];
+      return (await curl(`${security.url("localhost")}/v1/status/leader`, { words })).status;
+    };
+    await eventually("the client's answer", async () => (await statusWith("ca-and-connect.pem")) === 200);
+    expect(await statusWith("ca.pem")).toBe(0);
+  });
+
+  if (!lacksConsul && isConsulFrom(1, 21))
+    it("answer each token as in the captures, once dc2 has failed", async () => {
+      agents.get("far")?.signal("SIGKILL");
+      await eventually("dc2 to fail", async () =>
+        (await agents.get("srv")?.members(true))?.some(({ status }) => status === "failed"),
+      );
+      const tokens = {
+        reading: security.readingToken,
+        "one-node": await makeConsulToken(security, api, 'node "srv" { policy = "read" }'),
+        "all-nodes": await makeConsulToken(security, api, 'node_prefix "" { policy = "read" }'),
+        unknown: randomUUID(),
+        none: "",
+      };
+
+      for (const [name, token] of Object.entries(tokens)) {
+        const answers: Record<string, HttpAnswer> = {};
+        for (const route of ROUTES) answers[route] = await security.ask(api, route, { token });
+
+        const file = `test/fixtures/consul-1.21/${name}.json`;
+        if (process.env["UPDATE"] === "1") writeFileSync(file, portable(answers));
+        expect(outline(answers), name).toEqual(
+          outline(JSON.parse(readFileSync(file, "utf8")) as CapturedApi),
+        );
+      }
+    });
+});
+
+describe.skipIf(lacksNomad)("secured servers of Nomad", () => {
+  const security = new Security({ product: "nomad", folder: path.join(user.folder, "nomad") });
+  const ip = `${LOOPBACK}.3.1`;
+
+  beforeAll(async () => {
+    await startSecured(security, {
+      servers: ["n-1"],
+      start: async (name) => agents.set(name, await startNomad({ name, ip, region: "global", security })),
+      api: { ip },
+    });
+  });
+
+  itIsClosed(security, ip, 4648);
+});
+
+function itIsClosed(security: Security, ip: string, gossipPort: number): void {
+  it("refuse whoever lacks the certificate, a token, or the gossip key", async () => {
+    expect((await curl(`${security.url(ip)}/v1/status/leader`, { words: ["--insecure"] })).status).toBe(0);
+    expect((await security.ask({ ip }, "/v1/agent/self", { token: "" })).status).toBe(403);
+    expect((await user.run(`lanekeeper observe ${ip}:${gossipPort} --once`)).err).toContain("encrypted");
+  });
+
+  it("are well, to a check with the usual variables and the reading token", async () => {
+    const { code, out, err } = await user.run("lanekeeper check-pool", security.variables(ip));
+    expect(code, err + out).toBe(0);
+  });
+}
+
+/** What stays the same from run to run. */
+function outline(answers: CapturedApi): unknown[] {
+  return Object.entries(answers).map(([route, { status, headers }]) => [
+    route,
+    status,
+    headers?.["x-consul-results-filtered-by-acls"],
+  ]);
+}
+
+function portable(answers: CapturedApi): string {
+  const text = `${JSON.stringify(answers, undefined, 2)}\n`;
+  return text.replaceAll(`${LOOPBACK}.`, "127.77.").replaceAll(tmpdir(), "/srv");
+}

@@ -1,0 +1,21 @@
+/** An API on loopback that repeats what a real agent once answered. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import type { HttpAnswer } from "./curl.ts";
+
+/** By route, such as `/v1/agent/members?wan=1`. */
+export type CapturedApi = Readonly<Record<string, HttpAnswer>>;
+
+/** Serves the answers while `use` runs. Any other route gets a 404. */
+export async function withCapturedApi<T>(answers: CapturedApi, use: (url: string) => Promise<T>): Promise<T> {
+  const server = createServer(({ url = "" }, response) => {
+    const { status, body, headers } = answers[url] ?? { status: 404, body: "" };
+    if (status === 0) response.destroy();
+    else response.writeHead(status, { ...headers, connection: "close" }).end(body);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+
+  const { port } = server.address() as AddressInfo;
+  return use(`http://127.0.0.1:${port}`).finally(() => server.close());
+}
