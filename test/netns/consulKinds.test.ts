@@ -15,7 +15,7 @@ import {
 } from "../../engine/diagnose/census/sides.ts";
 import { LEAVE_DEFAULTS, planForceLeave } from "../../engine/remediate/runbook/forceLeave.ts";
 import { forceLeaveScript } from "../../engine/remediate/runbook/forceLeaveScript.ts";
-import { eventually, findAgent, skip } from "../support/agents/agents.ts";
+import { eventually, findAgent, isConsulFrom, skip } from "../support/agents/agents.ts";
 import { ConsulLab } from "./consulLab.ts";
 import { complaints } from "./generated.ts";
 import { labObstacle } from "./lab.ts";
@@ -97,14 +97,17 @@ describe.skipIf(isSkipped)("a plain Serf agent of dc2's network that got into dc
     await consul.everywhere(["a1", "b1"], { "a1.dc1": "alive", "b1.dc2": "alive" }, ["-wan"], 1_000);
   });
 
-  it("gets no force-leave commands for the WAN pool, since these servers don't know how (W1)", async () => {
+  it("gets no force-leave commands for the WAN pool, whose servers are alive, or too old for it (W1)", async () => {
     const roster = await fleetSeenBy(consul, "a1", "-wan");
     const split = splitMembers(roster.members, clusterSides(["dc1"], ["dc2"]));
     const plan = planForceLeave(roster, split, { a: "dc1", b: "dc2" }, LEAVE_DEFAULTS);
     expect(plan.poolType).toBe("wan");
+    const reason: unknown = expect.stringMatching(
+      isConsulFrom(1, 11) ? /alive/ : /^a1\.dc1 \([\d.]+\) does not know force-leave -wan$/,
+    );
     expect(plan.sets.map(({ targets, refused }) => [targets.length, refused[0]?.reason])).toEqual([
-      [0, "a1.dc1 (1.8.7) does not know force-leave -wan"],
-      [0, "a1.dc1 (1.8.7) does not know force-leave -wan"],
+      [0, reason],
+      [0, reason],
     ]);
   });
 
