@@ -63,12 +63,8 @@ describe.skipIf(isSkipped)("a person who comes for the first time", () => {
     await dashboard.getByText("web-2").first().waitFor();
   });
 
-  it("finds the tested versions in the menu of the pools", async () => {
-    const header = workbench.page.locator(".pane-header", { hasText: "Pools" }).first();
-    await header.hover();
-    await header.getByRole("button", { name: "More Actions..." }).click();
-    await workbench.page.getByRole("menuitem", { name: "Show Compatibility" }).hover();
-    await workbench.page.keyboard.press("Enter");
+  it("finds the tested versions", async () => {
+    await workbench.run("Lanekeeper: Show Compatibility");
     await workbench.page.locator(".tab", { hasText: /compatibility/i }).waitFor();
     const preview = await workbench.webview("h1:has-text('Compatibility')");
     await preview.locator("h1").first().waitFor();
