@@ -115,11 +115,9 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
       const member = (host: string): string => `${host}.${host === "a20" ? "dc2" : "dc1"}`;
       const inWanPool = new Operator({ ...clusters.driven, hosts: servers, member });
       await inWanPool.type(plan.replace("a1.dc1", "dc2,a1.dc1"));
-      const ways = SITES.map(
-        (site) => `--from ${clusters.lab.ip(`${site}1`)}:8302 --cidr ${clusters.lab.ip(`${site}1`)}/24`,
-      );
+      const ways = SITES.map((site) => `--from ${clusters.lab.ip(`${site}1`)}:8302`);
       await inWanPool.follow(
-        `lanekeeper unmix next unmix-wan ${ways.join(" ")} --key-file key.txt`,
+        `lanekeeper unmix next unmix-wan ${ways.join(" ")} --cidr 10.77.0.0/16 --key-file key.txt`,
         COMMANDS_MAX,
       );
       await operator.follow("lanekeeper unmix next unmix", COMMANDS_MAX);

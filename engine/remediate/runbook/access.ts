@@ -108,12 +108,23 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   // Behind the rules, a member lists only its own side.
   const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
   const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
-  const apis = needsRaft(journal) ? serverApis(journal, http[0] ?? usualApi) : [];
+  const apis = needsRaft(journal)
+    ? serverApis(journal, http[0] ?? usualApi).filter((url) => !mayHaveOtherCa(journal, access, url))
+    : [];
   return {
     ...(isReadByApi || seeds.length === gossip.length ? {} : { gossip: seeds }),
     ...(isReadByApi || ranges.length === cidr.length ? {} : { cidr: ranges }),
     ...(http.length >= apis.length ? {} : { http: union(http, apis) }),
   };
+}
+
+/** Sides whose Rafts TLS has kept apart have a CA each, and the user's is that of the first URL's side. */
+function mayHaveOtherCa({ case: runbookCase }: Journal, { http = [], caFile }: Access, url: string): boolean {
+  if (runbookCase.hasForeignPeers !== true || caFile === undefined) return false;
+
+  const sideAt = (text = "") =>
+    runbookCase.members.find(({ ip }) => ip !== "" && ip === placeOf(text).host)?.side;
+  return sideAt(http[0]) !== undefined && sideAt(url) !== sideAt(http[0]);
 }
 
 /** Extends `kube` from the plan's one installation to those of both sides. The one with the token stays first. */

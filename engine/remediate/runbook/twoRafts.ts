@@ -58,13 +58,19 @@ export function secondReading(context: Context): Check | undefined {
   if (readOnce.length === 0) return { isDone: true, progress: msg`each side has its own Raft`, missing: [] };
 
   const wait = waitText(BETWEEN_RAFT_READINGS_MS);
-  const again = isShortCure(journal.case)
-    ? msg`Wait ${wait}, then run the command again on ${memberNames(readOnce)}.`
-    : msg`Wait ${wait}, then read Raft again on ${memberNames(readOnce)}.`;
+  const hope = msg`If nothing has changed, no agent has to stop, and no data is lost.`;
+  if (isShortCure(journal.case))
+    return {
+      isDone: false,
+      progress,
+      missing: [msg`Wait ${wait}, then run the command again on ${memberNames(readOnce)}. ${hope}`],
+    };
+
   return {
     isDone: false,
     progress,
-    missing: [msg`${again} If nothing has changed, no agent has to stop, and no data is lost.`],
+    missing: [msg`Wait ${wait}, then read Raft again on ${memberNames(readOnce)}. ${hope}`],
+    untilMs: Math.max(0, ...(journal.ownLeaders ?? []).map(({ atMs }) => atMs + BETWEEN_RAFT_READINGS_MS)),
   };
 }
 

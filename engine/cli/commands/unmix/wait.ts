@@ -39,7 +39,8 @@ export class Wait {
 
     if (step.id !== this.step.id) this.step = { id: step.id, sinceMs: nowMs, reportedMs: 0 };
     const stuckMs = STUCK_MS + freshMs(journal.case.members.length) + 2 * estimateMs(step, journal);
-    if (nowMs - this.step.sinceMs >= stuckMs)
+    const { untilMs = 0 } = context.status.check;
+    if (nowMs - this.step.sinceMs >= stuckMs && nowMs >= untilMs + SILENCE_MS)
       return giveUp(t`stopped waiting, because this step takes too long`);
 
     const { lists, raft, wan } = neededReadings(journal, live, nowMs);

@@ -38,11 +38,12 @@ it("refuses after one reading, and says to copy Raft and what to read next", asy
   expect(stderr).toMatch(/not yet known.*cp -a.*Two minutes after.*list-peers -stale.*--raft-is-apart/);
 });
 
-it("takes --raft-is-apart for the second reading, and blocks the RPC port too", async () => {
+it("takes --raft-is-apart for the second reading, and blocks the RPC and WAN ports too", async () => {
   const { status, stdout } = await firewall(...LISTS, "--raft-is-apart");
 
   expect(status).toBe(0);
   expect(stdout).toMatch(/dport .*8300/);
+  expect(stdout).toMatch(/dport .*8302/);
 });
 
 it.each([

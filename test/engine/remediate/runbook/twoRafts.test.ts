@@ -1,6 +1,7 @@
 /** Sides whose leaders list each other's servers. The fixtures are from Consul 1.21.4, with a CA for each side. */
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
+import { suggestAccess } from "../../../../engine/remediate/runbook/access.ts";
 import type { RunbookCase } from "../../../../engine/remediate/runbook/case.ts";
 import { RunbookDriver } from "../../../../engine/remediate/runbook/driver.ts";
 import { openJournal, type Journal } from "../../../../engine/remediate/runbook/journal.ts";
@@ -146,6 +147,12 @@ describe("the runbook for pools, after two readings", () => {
       kind: "raft",
       hasForeignPeers: false,
     });
+  });
+
+  it("suggests only the APIs of the side whose CA the user has given", () => {
+    const { http } = suggestAccess(proven, { http: ["https://10.93.2.1:8501"], caFile: "ca.pem" });
+
+    expect(http).toEqual([1, 2, 3].map((host) => `https://10.93.2.${host}:8501`));
   });
 
   it("keeps the rules until no leader lists the other side", () => {
