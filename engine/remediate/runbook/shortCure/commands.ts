@@ -118,7 +118,7 @@ function restoreCommands(journal: Journal, decision: Decision): Pick<ActionComma
 
   const check =
     poolKind === "nomad"
-      ? t`With the mixed snapshot, stop the jobs of ${names[stays]} and correct variables before any client starts.`
+      ? t`With the mixed snapshot, stop the jobs of ${names[stays]} before any client starts.`
       : t`With the mixed snapshot, correct what ${names[stays]} wrote before any client starts.`;
   return {
     lines: linesOf([...ofServers, reviewBlock(journal, decision)]),

@@ -103,12 +103,12 @@ export function withNewerFiles(
 export function costText({ names }: RunbookCase, { stays, file, cleanFile }: Decision): Message {
   const time = utcText(file.takenAtMs);
   if (file.isClean)
-    return msg`Its newest snapshot is from ${time}: it loses everything that it wrote after that, and its sessions.`;
+    return msg`It loses everything that it wrote after its snapshot (${time}), and its sessions.`;
 
-  const mixed = msg`Its newest snapshot, of ${time}, is mixed: ${names[stays]} may have added, changed, or deleted values. Later writes and sessions are lost.`;
+  const mixed = msg`Its newest snapshot (${time}) is mixed: ${names[stays]} may have changed any value. Later writes and sessions are lost.`;
   if (cleanFile === undefined) return mixed;
   const gap = waitText(file.takenAtMs - cleanFile.takenAtMs);
-  return msg`${mixed} Or choose the clean one, of ${utcText(cleanFile.takenAtMs)}: it loses ${gap} more of its own writes.`;
+  return msg`${mixed} Or choose the clean one (${utcText(cleanFile.takenAtMs)}): it loses another ${gap} of writes.`;
 }
 
 /** The snapshot that was restored. Undefined if the user named another file, or the reports leave it open. */

@@ -97,7 +97,7 @@ const copy: Step = {
   title: msg`Copy Raft, now`,
   instruction: (journal) =>
     joinMessages([
-      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, keep that copy and make another.`,
+      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, make an additional copy.`,
       journal.case.poolKind === "nomad" ? msg`Also copy \`alloc\` on clients: the merge can delete it.` : "",
     ]),
   why: msg`The leader replaces the other side's data with its own. Raft keeps two snapshots, and takes a new one every few minutes.`,
@@ -149,8 +149,8 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
   title: msg`Find out whose data each server holds`,
   instruction: joinMessages([
     poolKind === "nomad"
-      ? msg`Set MARK_A to a job or namespace that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones that haven't changed since the merge.`
-      : msg`Set MARK_A to a KV key that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones that nothing has written since the merge.`,
+      ? msg`Set MARK_A to a job or namespace that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones, unchanged since the merge.`
+      : msg`Set MARK_A to a KV key that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones, not written since the merge.`,
     msg`With ACLs, export each side's management token on its own servers, as TOKEN_A and TOKEN_B. A side whose token is refused is already down.`,
   ]),
   why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and is restored from a snapshot.`,
@@ -185,8 +185,8 @@ const COPY_DISKS = 'cp -ax "${DATA_DIR:?}/alloc" "$DATA_DIR/alloc.copy-$(date +%
 /** A Nomad client removes every allocation that its servers don't know. */
 function taskLossText(journal: Journal): Message | undefined {
   if (journal.case.poolKind !== "nomad" || journal.decision === undefined) return undefined;
-  const { leaving, file } = decided(journal);
-  return msg`${leaving} will end its allocations newer than ${utcText(file.takenAtMs)}, and delete their disks. Copy them now, on each of its clients: \`${COPY_DISKS}\``;
+  const { leaving } = decided(journal);
+  return msg`${leaving} will end allocations newer than its snapshot, and delete their disks. Copy them now, on each of its clients: \`${COPY_DISKS}\``;
 }
 
 /** Whether the leaving side may have writes that a new snapshot would keep. */
@@ -195,7 +195,7 @@ function needsSecondSave({ decision }: Journal): boolean {
 }
 
 function pauseInstruction(journal: Journal): Message {
-  const joins = msg`Remove the other side's addresses from both sides' configs (\`${findJoinsCommand(journal.case)}\`). Restart and deploy no agent.`;
+  const joins = msg`Remove the other side's addresses from all configs (\`${findJoinsCommand(journal.case)}\`). Restart and deploy no agent.`;
   if (journal.decision === undefined) return joins;
 
   const { leaving, file, isSavedAgain = false } = decided(journal);
@@ -217,7 +217,7 @@ const pause = (runbookCase: RunbookCase): Step => ({
   outage: taskLossText,
   why: msg`An agent that starts with such an entry tries to join the other side. Start scripts, auto-join tags, and DNS names can lead there too. The side that leaves loses what it writes after its last snapshot.`,
   otherwise: msg`If the join was typed by hand, there is nothing to remove. If no server can save, confirm without the output.`,
-  goBack: msg`Put the entries back, and resume the writes.`,
+  goBack: msg`Revert the configs, and resume writes.`,
 });
 
 function lossText(decision: Decision, journal: Journal): Message {
@@ -237,13 +237,13 @@ function lossText(decision: Decision, journal: Journal): Message {
 }
 
 const stop = ({ poolKind }: RunbookCase): Step => ({
-  ...confirmed("stopAll", msg`Confirm that all of them are stopped.`),
+  ...confirmed("stopAll", msg`Confirm that all are stopped.`),
   ...running("stop"),
   title: msg`Stop the side that leaves`,
   instruction: onceDecided(msg`Stop all its agents, the servers one at a time.`, (journal) => {
     const { stays, staying, leaving } = decided(journal);
     return joinMessages([
-      msg`${staying} stays, because its servers vote and hold its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too. Copy cure.sh again: it now knows who leaves.`,
+      msg`${staying} stays, because its servers vote and hold its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too. Copy cure.sh again.`,
       isLoneLeaver(journal, decided(journal))
         ? ""
         : msg`Stopping servers without \`leave\` can cost ${staying} its quorum.`,
@@ -256,7 +256,7 @@ const stop = ({ poolKind }: RunbookCase): Step => ({
   otherwise: msg`If it has written since its last snapshot, repeat step 3, and add that output. If the agents don't run under systemd, use your own commands to stop and start them.`,
   goBack: joinMessages([
     poolKind === "nomad" ? msg`Delete any ${PAUSE_FILE}.` : "",
-    msg`Start the agents, and join them to the other side.`,
+    msg`Start the agents, and rejoin the other side.`,
   ]),
 });
 
@@ -268,8 +268,8 @@ const remove: Step = {
   id: "forceLeave",
   ...running("remove"),
   report: "check",
-  title: msg`Force-leave what is left of it`,
-  instruction: msg`This waits until the side that stays has forgotten the other.`,
+  title: msg`Force-leave the rest`,
+  instruction: msg`This waits until it is gone.`,
   why: msg`A new gossip key doesn't stop Raft: the leader overwrites an empty server that it still lists. Agents also keep trying to reach failed members.`,
   doneWhen: msg`Raft has no server of the side that left, and every member list shows its agents as left, or not at all.`,
   otherwise: msg`An agent that stays alive was started again: stop it, and its supervisor. Force-leave a failed one by hand. Remove a stopped server that stays in Raft with \`operator raft remove-peer\`.`,
@@ -285,13 +285,13 @@ const remove: Step = {
 };
 
 const reset = ({ poolKind }: RunbookCase): Step => ({
-  ...confirmed("clean", msg`Confirm that it passed on every host.`),
+  ...confirmed("clean", msg`Confirm that it passed everywhere.`),
   ...running("reset"),
   title: msg`Reset it, with a new gossip key`,
   instruction: onceDecided(
     msg`Set its old state aside, and give it a key that you make.`,
     (journal) =>
-      msg`Copy cure.sh again. Make one key with \`${raftProductOf(poolKind).commands.keygen}\`, and export it as NEW_KEY on each host. Put it into your config management too. The servers need \`bootstrap_expect = ${runningVoters(journal, decided(journal).leaves).length}\`.`,
+      msg`Copy cure.sh again. Make one key with \`${raftProductOf(poolKind).commands.keygen}\`, export it as NEW_KEY on each host, and update your config management. The servers need \`bootstrap_expect = ${runningVoters(journal, decided(journal).leaves).length}\`.`,
   ),
   why: msg`With the old key, one agent that was down merges the pools again when it starts. An agent ignores a new key until its old keyring is gone.`,
   doneWhen: msg`the old state of every agent is set aside, and its config folder has zz-gossip-key.hcl.`,
@@ -322,7 +322,7 @@ const check: Step = {
   ...running("check"),
   report: "check",
   title: msg`Check both sides`,
-  instruction: msg`Wait until the clients have joined.`,
+  instruction: msg`Let the clients join first.`,
   why: msg`An agent that kept the old key can't join its own side, and may join the other one.`,
   doneWhen: msg`each side has a leader, all its voters, and only its own members, and the side that left has its data and a new key.`,
   otherwise: msg`For an agent that is missing or on the wrong side: stop it, and repeat steps 5 to 7 for it, without the restore.`,
@@ -400,6 +400,6 @@ function remainingNotes(journal: Journal): Message[] {
     unknown.length === 0
       ? ""
       : msg`Not in this runbook, and now in ${staying}: ${listed(unknown, Infinity)}. If one belongs to ${leaving}, give it the new key and delete its folder \`serf\`.`,
-    msg`Each side may have seen the other's secrets. Keep *.copy-* and lanekeeper-* until you have reviewed the data; then delete them.`,
+    msg`Each side may have seen the other's secrets. Review the data before deleting *.copy-* and lanekeeper-*.`,
   ].filter((note) => note !== "");
 }
