@@ -17,8 +17,9 @@ const TIMEOUT_MS = 1_800_000;
 class PatientOperator extends Operator {
   constructor(private readonly clusters: MergedClusters) {
     const user = new CureUser(clusters);
-    const ofDc1 = clusters.hosts.filter((host) => host !== "a20");
-    super({ ...clusters.driven, hosts: ofDc1 }, "rt", async (step) => {
+    const outsiders = clusters.scene.product === "nomad" ? ["a9", "b9"] : ["a20"];
+    const hosts = clusters.hosts.filter((host) => !outsiders.includes(host));
+    super({ ...clusters.driven, hosts }, "rt", async (step) => {
       await user.read(step);
       if (step.includes("Wait 2 min,")) await pause(120_000);
     });
@@ -98,7 +99,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
     it("keep the federation that one of them has", async () => {
       const clusters = await startMerged("lk2f", { ...CA_EACH, more: ["a20"] });
       const operator = new PatientOperator(clusters);
-      await expect(operator.followCheck()).rejects.toThrow(/don't cover a20\.dc2/);
+      await expect(operator.followCheck()).rejects.toThrow(/WAN pool with a20\.dc2/);
 
       const advice = operator.typed.at(-1)?.stdout.replace(/\s+/g, " ") ?? "";
       const [plan = ""] = /lanekeeper unmix plan .*? -o unmix-wan/.exec(advice) ?? [];

@@ -38,14 +38,14 @@ export async function readAgents(
   return { ...own, readings: [...own.readings, ...wan] };
 }
 
-/** Reads the servers' WAN lists in the same ways, once the steps that need them are near. */
+/** Reads the servers' WAN lists in the same ways, if the runbook covers that pool. */
 async function readWanPool(
   journal: Journal,
   requests: readonly AttachRequest[],
   longestMs: number,
 ): Promise<SourceReading[]> {
   const wanCase = wanCaseOf(journal.case);
-  if (wanCase === undefined || journal.verified.waitFailed === undefined) return [];
+  if (wanCase === undefined) return [];
   const wanJournal = { ...journal, case: wanCase };
 
   const inWanPool = (request: AttachRequest): AttachRequest[] => {

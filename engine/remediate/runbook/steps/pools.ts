@@ -13,7 +13,7 @@ import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";
 import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
-import { leaveWan, uncheckedWan, wanRelapse, watchBothPools } from "./wan.ts";
+import { leaveWan, uncheckedWan, wanBridge, wanRelapse, watchBothPools } from "./wan.ts";
 import { leaveStep, leavingRelapse, pruneActions, stragglerRelapse } from "./leave.ts";
 
 const forceLeave: Step = leaveStep({
@@ -27,8 +27,13 @@ const forceLeave: Step = leaveStep({
 function checkAllReadAndSeparate(context: Context): Check {
   const check = checkAllRead(context);
   const sinceMs = context.journal.case.openedAtMs - freshOf(context);
-  if (!isMerged(context, sinceMs)) return unlessStrayPeer(context, sinceMs, check);
-  return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+  if (isMerged(context, sinceMs))
+    return { isDone: false, progress: msg`Raft is merged`, missing: [RAFT_IS_MERGED, ...check.missing] };
+
+  // The WAN pool's own runbook blocks the RPC port, so it is offered only once Raft is known to be apart.
+  const bridge = wanBridge(context, sinceMs);
+  const apart = unlessStrayPeer(context, sinceMs, check);
+  return apart.isDone ? (bridge ?? apart) : apart;
 }
 
 function unlessStrayPeer(context: Context, sinceMs: number, check: Check): Check {

@@ -2,7 +2,7 @@
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { listPeers } from "../../../diagnose/verdict/checks.ts";
 import { copyFirst } from "../../../diagnose/verdict/steps.ts";
-import { hasSharedRaft, type RunbookCase } from "../case.ts";
+import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
 import { agentsToRead, memberNames, readingsSince, unreadText } from "../checks.ts";
 import { hasStatement } from "../journal.ts";
 import { raftSince, serversOf } from "../raftChecks.ts";
@@ -39,11 +39,12 @@ export function freeze(runbookCase: RunbookCase): Step {
 export function evidence(runbookCase: RunbookCase): Step {
   const list = listMembersCommand(runbookCase);
   const needsRaft = hasSharedRaft(runbookCase);
+  const ofServers = listPeers(runbookCase.poolKind) + (wanCaseOf(runbookCase) ? "; consul members -wan" : "");
   return {
     id: "evidence",
     title: msg`Read every agent`,
     instruction: needsRaft
-      ? msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each, and of \`${listPeers(runbookCase.poolKind)}\` from each server. ${WHICH_TOKEN}`
+      ? msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each, and of \`${ofServers}\` from each server. ${WHICH_TOKEN}`
       : msg`Let Lanekeeper read every agent, or give it the output of \`${list}\` from each.`,
     why: msg`Member lists differ for up to a minute, and each side accepts or refuses a join by itself. One list is not enough to know how the pools merged.`,
     doneWhen: needsRaft

@@ -70,25 +70,35 @@ function inWanPool({ journal, seen, nowMs }: Context): Context {
 }
 
 function checkWanLists(context: Context, sinceMs: number): Check {
-  const wan = inWanPool(context);
-  const check = everyAgentShows(wan, sinceMs, "out", hasLeft);
-  const progress = msg`in the WAN pool, ${check.progress}`;
-
-  const isBridged =
-    wan.seen.unknownMembers.length > 0 && otherSideSightings(wan, sinceMs, takesPart).length > 0;
-  return isBridged
-    ? { ...check, progress, isStopped: true, missing: bridgeAdvice(wan) }
-    : { ...check, progress };
+  const check = everyAgentShows(inWanPool(context), sinceMs, "out", hasLeft);
+  return wanBridge(context, sinceMs) ?? { ...check, progress: msg`in the WAN pool, ${check.progress}` };
 }
 
-/** A third datacenter relays between the sides, or the servers have other addresses in the WAN pool. */
+/**
+ * Stops the runbook if a third datacenter relays between the sides, or the servers have other addresses in the WAN
+ * pool. That is best found before the rules: behind them, Autopilot force-leaves the other side in both pools.
+ */
+export function wanBridge(context: Context, sinceMs: number): Check | undefined {
+  if (wanCaseOf(context.journal.case) === undefined) return undefined;
+  const wan = inWanPool(context);
+  if (wan.seen.unknownMembers.length === 0 || otherSideSightings(wan, sinceMs, takesPart).length === 0)
+    return undefined;
+
+  return {
+    isDone: false,
+    isStopped: true,
+    progress: msg`the WAN pool comes first`,
+    missing: bridgeAdvice(wan),
+  };
+}
+
 function bridgeAdvice(wan: Context): Message[] {
   const others = listed(wan.seen.unknownMembers.map((name) => lineText(name, 40)));
   const split = caseSplit(wan.journal.case);
   const side = (key: SideKey): string => quoteIfNeeded(split[key].map(({ name }) => name).join(","));
   const plan = `lanekeeper unmix plan --from wan.txt --kind federation --a ${side("a")} --b ${side("b")} -o unmix-wan`;
   return [
-    msg`The rules don't cover ${others}, so the WAN pool needs a runbook of its own. Keep the rules, and come back here after it.`,
+    msg`Both sides are in one WAN pool with ${others}, which this runbook doesn't cover. Separate that pool first, then come back here.`,
     msg`Save the output of \`${LIST_WAN} -detailed\` as wan.txt. Add each other datacenter to the side that it is meant to be federated with: \`${plan}\``,
   ];
 }

@@ -10,7 +10,7 @@ import {
 import { ruleSetOf } from "../../../../../engine/remediate/runbook/ruleSet.ts";
 import { runbookOf } from "../../../../../engine/remediate/runbook/steps/index.ts";
 import { doneText, stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
-import { caseOfList, membersTable, NOW } from "../shortCure/outputs.ts";
+import { caseOfList, membersTable, NOW, peersTable } from "../shortCure/outputs.ts";
 
 const MEMBERS = membersTable(["a1", "a9", "b1", "b9"]);
 const poolsCase = (list = MEMBERS): RunbookCase => withKind(caseOfList(list), "pools");
@@ -65,6 +65,20 @@ describe("the rules", () => {
     expect(runbookOf(stored).steps).toHaveLength(10);
     expect(doneText(openJournal(stored, NOW))).toContain("the WAN pool wasn't checked");
   });
+});
+
+it("stops before the rules for a third datacenter, once Raft is known to be apart", () => {
+  const { a1, b1 } = wanLists("alive", "a20");
+  const alone = (leader: string): string => peersTable({ peers: [leader], leader });
+
+  const unread = read(atStep("evidence"), { a1: MEMBERS + a1, a9: MEMBERS, b1: MEMBERS + b1, b9: MEMBERS });
+  expect(unread.text).not.toContain("--kind federation");
+
+  const stopped = read(unread.driver.journal, { a1: alone("a1"), b1: alone("b1") }, 2);
+  expect(stopped).toMatchObject({ step: "evidence", text: expect.stringContaining("--kind federation") });
+
+  const afterwards = { ...wanLists("left", "a20"), b1: wanLists("left").b1 };
+  expect(read(stopped.driver.journal, afterwards, 3).step).toBe("isolate");
 });
 
 describe("the step for the WAN pool", () => {
