@@ -32,6 +32,14 @@ describeShortCure({
 });
 describeShortCure({ ...YOUNG, title: "young clusters with ACLs", prefix: "lkc5", hasAcls: true });
 
+describeShortCure({
+  ...AGED,
+  title: "a young side that wins against an aged one",
+  prefix: "lkce",
+  aged: ["b"],
+  isClean: false,
+});
+
 const obstacle = labObstacle(["consul"], ["curl", "iptables"]);
 
 describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(

@@ -2,9 +2,10 @@
  * Two secured Consul clusters under one CA, with a writer each, from `check-pool` to "Done" by the printed commands
  * alone. Every acknowledged write is counted, and every agent is asked for a service certificate.
  */
+import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, describe, expect, it } from "vitest";
-import { skip } from "../support/agents/agents.ts";
+import { isConsulFrom, skip } from "../support/agents/agents.ts";
 import { labObstacle } from "./lab.ts";
 import {
   AGED_BY_DEFAULT,
@@ -171,9 +172,49 @@ describeJob(
     expect(operator.transcript()).toContain(`--http https://${clusters.lab.ip("b1")}:8501`);
     expect(operator.transcript()).not.toContain("http://");
     // The error is repeated only as the reason why a wait has failed.
-expect(operator.typed.filter(({ code, stderr }) => code === 0 && stderr.includes("certificate"))).toHaveLength(1);
+    expect(
+      operator.typed.filter(({ code, stderr }) => code === 0 && stderr.includes("certificate")),
+    ).toHaveLength(1);
 
     await expectWritesKept(clusters, user);
     expect(user.late).not.toEqual([]);
+  },
+);
+
+describeJob(
+  "clusters with another token in the config, whose user forgets the restart",
+  "lkw5",
+  AGED,
+  async (clusters, user) => {
+    const { lab, env } = clusters.driven;
+    const operator = new Operator(clusters.driven, "rt", (step) => user.read(step));
+    await operator.follow(clusters.observeCommand, 12, "Step 7");
+    const token = randomUUID();
+    const tokens = { [isConsulFrom(1, 11) ? "initial_management" : "master"]: token };
+    for (const host of clusters.servers("b")) {
+      lab.write(host, "config/token.json", JSON.stringify({ acl: { tokens } }));
+      await clusters.systemctl(host, "start");
+    }
+
+    const [restore = "false", holder = ""] =
+      /sh cure\.sh restore . \S+\/(b\d)\/data\S+/.exec(user.text) ?? [];
+    const { stderr } = await lab.exec(holder, "sh", ["-c", restore], env(holder));
+    expect(stderr).toMatch(/token was refused.*403.*no longer allowed.*initial_management.*TOKEN_B/s);
+    expect(stderr).not.toContain(clusters.tokens.b);
+    expect(await lab.exec(holder, "sh", ["-c", restore], { ...env(holder), TOKEN_B: token })).toMatchObject({
+      code: 0,
+    });
+
+    await expect(operator.follow("lanekeeper unmix next unmix --done 7", 20)).rejects.toThrow(
+      /wasn't restarted/,
+    );
+    const restart = /one at a time: `(.*?)`/.exec(operator.transcript())?.[1] ?? "false";
+    for (const host of clusters.servers("b"))
+      expect(await lab.exec(host, "sh", ["-c", restart], env(host))).toMatchObject({ code: 0 });
+    await clusters.systemctl("b9", "start");
+    await expectApart(clusters, []);
+
+    const { stdout } = await lab.exec(holder, "sh", ["cure.sh", "check"], env(holder));
+    await operator.follow(`lanekeeper unmix next unmix --from ${lab.write("rt", "8.txt", stdout)}`, 20);
   },
 );
