@@ -26,6 +26,16 @@ const KNOWN: Record<string, readonly string[]> = {
   ],
   // Autopilot still calls the server healthy. The answer says that the followers weren't checked.
   "nomad-follower-blocked": ["notNamed api"],
+  // The same: a current Autopilot keeps stale figures, and only a second reading shows that the index stands still.
+  "consul-1.21-follower-blocked": ["notNamed api"],
+  // With `auto_encrypt`, a server refuses clients' certificates until it has Connect's CA. Nothing is logged when that ends.
+  "consul-1.21-recovered": [
+    "falseAlarm clientLog",
+    "falseAlarm targetLog",
+    "worseWithMore members+detailed+peers+log+targetLog+clientLog",
+  ],
+  // A server refutes the suspicion of itself each time it returns. Those old lines turn "well" into "can't tell".
+  "consul-1.21-moved": ["worseWithMore members+detailed+peers+log+targetLog+clientLog"],
   // The WAN pool really has two servers at their old addresses, which the scene's truth doesn't look at.
   "consul-moved-in-wan": [
     "worseWithMore members+detailed+peers+log+targetLog+clientLog",
