@@ -37,7 +37,7 @@ export { poolFamilies } from "./observe/metrics/poolFamilies.ts";
 export { IncidentReport } from "./observe/recording/incidentReport.ts";
 export { Redactor } from "./observe/recording/redact.ts";
 export { RECORDING_LENGTH_MAX, RecordingWriter } from "./observe/recording/writer.ts";
-export { isShortCure, openCase } from "./remediate/runbook/case.ts";
+export { isShortCure, openCase, wanCaseOf } from "./remediate/runbook/case.ts";
 export { requestForceLeave } from "./remediate/runbook/leaveRequest.ts";
 export { forceLeaveFiles } from "./remediate/runbook/forceLeaveScript.ts";
 export { planIsolation } from "./remediate/runbook/isolation.ts";

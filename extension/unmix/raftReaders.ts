@@ -41,6 +41,8 @@ interface Reader {
 /** The readers of one runbook, by the id of each server. */
 export class RaftReaders {
   private readonly readers = new Map<number, Reader>();
+  /** The same servers' WAN lists, if the runbook covers that pool too. */
+  private wan: RaftReaders | undefined;
 
   constructor(
     private readonly sessions: Sessions,
@@ -50,8 +52,14 @@ export class RaftReaders {
   ) {}
 
   /** Starts the readers that are missing, and restarts those that never had an answer. */
-  refresh({ serversOf }: Tools, journal: Journal): void {
-    for (const { id, name, ip, side } of serversOf({ journal })) {
+  refresh(tools: Tools, journal: Journal): void {
+    const wanCase = tools.wanCaseOf(journal.case);
+    if (wanCase !== undefined) {
+      this.wan ??= new RaftReaders(this.sessions, this.api, this.via);
+      this.wan.refresh(tools, { ...journal, case: wanCase });
+    }
+
+    for (const { id, name, ip, side } of tools.serversOf({ journal })) {
       const before = this.readers.get(id);
       if (ip === "" || side === "apart" || (before !== undefined && !needsRestart(before))) continue;
       if (before !== undefined) void stop(before);
@@ -71,7 +79,8 @@ export class RaftReaders {
   }
 
   list(): PoolSession[] {
-    return [...this.readers.values()].flatMap(({ session }) => session ?? []);
+    const own = [...this.readers.values()].flatMap(({ session }) => session ?? []);
+    return [...own, ...(this.wan?.list() ?? [])];
   }
 
   /** Why a server's Raft configuration isn't read now, by the server's id. */
@@ -94,6 +103,7 @@ export class RaftReaders {
   dispose(): void {
     for (const reader of this.readers.values()) void stop(reader);
     this.readers.clear();
+    this.wan?.dispose();
   }
 
   private poolOf({ poolKind, poolType }: RunbookCase, name: string, ip: string): KnownPool {

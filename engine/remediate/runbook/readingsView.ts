@@ -3,11 +3,11 @@
  * reading of.
  */
 import { listPeers } from "../../diagnose/verdict/checks.ts";
-import { t } from "../../base/message.ts";
-import { agentProductOf, isWanPool } from "../../base/products.ts";
+import { either, textOf } from "../../base/message.ts";
+import { agentProductOf, isWanPool, membersCommandOf } from "../../base/products.ts";
 import type { ReadingCount, ReadingsView } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
-import { hasSharedRaft, isLabelRunbook, type CaseMember } from "./case.ts";
+import { hasSharedRaft, isLabelRunbook, wanCaseOf, type CaseMember } from "./case.ts";
 import { agentsToRead, readingsSince } from "./checks.ts";
 import { raftSince, serversOf } from "./raftChecks.ts";
 import type { Context } from "./step.ts";
@@ -52,6 +52,11 @@ export function readingsView(
     Math.min(listAtMs, raftAtMs);
   const members =
     agentProductOf(poolKind).commands.membersWithTags + (isWanPool(poolKind, poolType) ? " -wan" : "");
+  const commands = [
+    members,
+    ...(wanCaseOf(context.journal.case) === undefined ? [] : [membersCommandOf(poolKind, "wan")]),
+    ...(servers.size === 0 ? [] : [listPeers(poolKind)]),
+  ];
   return {
     lists: countOf(agents.map(({ listAtMs }) => listAtMs)),
     raft: countOf(agents.flatMap(({ raftAtMs }) => raftAtMs ?? [])),
@@ -59,7 +64,7 @@ export function readingsView(
       .sort((a, b) => oldest(a) - oldest(b))
       .slice(0, AGENTS_MAX)
       .sort((a, b) => a.id - b.id),
-    commands: servers.size === 0 ? `\`${members}\`` : t`\`${members}\` or \`${listPeers(poolKind)}\``,
+    commands: textOf(either(commands.map((command) => `\`${command}\``))),
   };
 }
 

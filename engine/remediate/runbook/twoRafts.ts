@@ -44,7 +44,7 @@ export function secondReading(context: Context): Check | undefined {
   const { journal } = context;
   const readings = withOwnLeaders(context);
   if (readings === undefined) return undefined;
-  const progress = msg`each side has its own leader and voters, but whether Raft is shared is not yet known`;
+  const progress = msg`whether Raft is shared is not yet known: each side has its own leader, so read them again in two minutes`;
 
   const silent = unreadPeers(journal, readings);
   if (silent.length > 0) {

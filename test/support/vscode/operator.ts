@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Frame, Locator } from "playwright-core";
+import { BETWEEN_RAFT_READINGS_MS } from "../../../engine/diagnose/census/raftState.ts";
 import { commandBlocks } from "../../../engine/view/remediation.ts";
 import { blocksOf, type Driven } from "../../netns/drive.ts";
 import { complaints, withSecondCopy } from "../../netns/generated.ts";
@@ -117,11 +118,16 @@ export class Operator {
         await pause(1_000);
         continue;
       }
-      const key = (commands: CommandsOnPage): string => `${title} ${commands.title}`;
+      const isSecondReading = step.text.includes("read them again in two minutes");
+      const key = (commands: CommandsOnPage): string => `${title} ${commands.title} ${isSecondReading}`;
       const commands = step.commands.find((each) => {
         const before = ran.get(key(each));
         return before === undefined || (before.where !== each.where && Date.now() > before.atMs + REPEAT_MS);
       });
+      if (commands !== undefined && isSecondReading) {
+        await this.workbench.screenshot(`${this.name}-read-once`);
+        await pause(BETWEEN_RAFT_READINGS_MS);
+      }
       if (commands === undefined) await this.pressButton(page, step);
       else if (await this.run(page, commands)) {
         ran.set(key(commands), { ...commands, atMs: Date.now() });
