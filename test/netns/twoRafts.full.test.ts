@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { skip } from "../support/agents/agents.ts";
 import { labObstacle, type Outcome } from "./lab.ts";
-import { MergedClusters, otherSite, siteOf, SITES, type Scene } from "./mergedClusters.ts";
+import { AGED_BY_DEFAULT, MergedClusters, otherSite, siteOf, SITES, type Scene } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
 import { AGED, CureUser, expectApart, PATIENCE } from "./shortCure.ts";
 
@@ -82,7 +82,8 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
     it.each(["consul", "nomad"] as const)(
       "of %s with a CA each are separated without a stop or a lost write",
       async (product) => {
-        const clusters = await startMerged(`lk2${product[0]}`, { ...CA_EACH, product });
+        const keys = product === "consul" ? { a: AGED_BY_DEFAULT, b: AGED_BY_DEFAULT } : AGED.keys;
+        const clusters = await startMerged(`lk2${product[0]}`, { ...CA_EACH, product, keys });
         const operator = new PatientOperator(clusters);
         await operator.followCheck();
 

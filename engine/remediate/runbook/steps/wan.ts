@@ -29,7 +29,7 @@ export const leaveWan: Step = {
   title: msg`Separate the WAN pool`,
   why: msg`Servers that met in the LAN pool joined each other's WAN pool. While they share it, a key rotation on one side hands the new gossip key to the other.`,
   instruction: msg`Force-leave the other side's servers from the WAN pool too.`,
-  meanwhile: msg`Let Lanekeeper read every server, or give it the output of \`${LIST_WAN}\` from each.`,
+  meanwhile: msg`Wait until the other side has failed in the WAN pool too. Let Lanekeeper read every server, or give it the output of \`${LIST_WAN}\` from each.`,
   doneWhen: msg`every server's WAN list shows the other side's servers as left, or not at all.`,
   otherwise: msg`If a server keeps a name as failed, stop it, delete its serf/remote.snapshot, and start it again. Never restart two servers of a side at a time. If the WAN port is turned off, mark this step as done.`,
   goBack: msg`Remove the rules, and run \`consul join -wan\` with a server of the other side.`,
