@@ -1,5 +1,6 @@
 /** The steps before anything is blocked: remove the joins, read every agent, and give each a side. */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import { membersCommandOf } from "../../../base/products.ts";
 import { listPeers } from "../../../diagnose/verdict/checks.ts";
 import { copyFirst } from "../../../diagnose/verdict/steps.ts";
 import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
@@ -39,7 +40,9 @@ export function freeze(runbookCase: RunbookCase): Step {
 export function evidence(runbookCase: RunbookCase): Step {
   const list = listMembersCommand(runbookCase);
   const needsRaft = hasSharedRaft(runbookCase);
-  const ofServers = listPeers(runbookCase.poolKind) + (wanCaseOf(runbookCase) ? "; consul members -wan" : "");
+  const ofServers =
+    listPeers(runbookCase.poolKind) +
+    (wanCaseOf(runbookCase) ? `; ${membersCommandOf("consul", "wan")}` : "");
   return {
     id: "evidence",
     title: msg`Read every agent`,
