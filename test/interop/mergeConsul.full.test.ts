@@ -107,11 +107,13 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
     expect(worded(finding.firstStep)).toMatch(
       /^Copy Raft's folder .* raft list-peers .* Don't restart a server, apply firewall rules, or force-leave yet\.$/,
     );
-    await eventually(
-      "foreign peers",
-      async () => (await peers(as1)).includes("bs1") || (await peers(bs1)).includes("as1"),
-    );
-    const api = await lab.watchApi(`${LOOPBACK}.23.11`, `http://${LOOPBACK}.23.11:8500`);
+
+    // Listed peers prove no merge, but a server under the other side's leader does.
+    const overruled = await eventually("a foreign leader", async () => {
+      if (/^bs.* leader /m.test(await peers(as1))) return `${LOOPBACK}.23.11`;
+      return /^as.* leader /m.test(await peers(bs1)) && `${LOOPBACK}.33.11`;
+    });
+    const api = await lab.watchApi(overruled, `http://${overruled}:8500`);
     expect(worded(await api.finding("raft"))).toMatchObject({
       sentence: "Two server sets are in the LAN pool of dc1. One Raft configuration names servers of both.",
     });
