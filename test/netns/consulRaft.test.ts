@@ -62,7 +62,10 @@ describe.skipIf(isSkipped)("two sites of servers with one datacenter name, merge
   it("have a leader again once that rule is gone, and the runbook goes on to the cut that holds (R3)", async () => {
     await onAll(() => "nft delete table ip byhand");
     await drive.run("isolate");
-    expect(drive.board.actions).toEqual([{ kind: "block", ports: "gossip" }]);
+    expect(drive.board.actions).toEqual([
+      { kind: "saveAgain", on: drive.journal.survivor === "a" ? "b" : "a" },
+      { kind: "block", ports: "gossip" },
+    ]);
     await eventually("a write", () => raft.put(drive.journal.survivor === "a" ? "a1" : "b1", "x", "y"));
   });
 });
