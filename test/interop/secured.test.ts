@@ -148,5 +148,8 @@ function outline(answers: CapturedApi): unknown[] {
 
 function portable(answers: CapturedApi): string {
   const text = `${JSON.stringify(answers, undefined, 2)}\n`;
-  return text.replaceAll(`${LOOPBACK}.`, "127.77.").replaceAll(tmpdir(), "/srv");
+  return text
+    .replaceAll(`${LOOPBACK}.`, "127.77.")
+    .replace(new RegExp(`${tmpdir()}/[\\w/-]+(?=/\\w+\\.pem)`, "g"), "/etc/consul.d")
+    .replace(new RegExp(`${tmpdir()}/[\\w-]+`, "g"), "/opt/consul");
 }
