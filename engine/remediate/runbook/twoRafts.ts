@@ -58,18 +58,18 @@ export function secondReading(context: Context): Check | undefined {
   if (readOnce.length === 0) return { isDone: true, progress: msg`each side has its own Raft`, missing: [] };
 
   const wait = waitText(BETWEEN_RAFT_READINGS_MS);
-  const hope = msg`If nothing has changed, no agent has to stop, and no data is lost.`;
+  const outlook = msg`If nothing has changed, no agent has to stop, and no data is lost.`;
   if (isShortCure(journal.case))
     return {
       isDone: false,
       progress,
-      missing: [msg`Wait ${wait}, then run the command again on ${memberNames(readOnce)}. ${hope}`],
+      missing: [msg`Wait ${wait}, then run the command again on ${memberNames(readOnce)}. ${outlook}`],
     };
 
   return {
     isDone: false,
     progress,
-    missing: [msg`Wait ${wait}, then read Raft again on ${memberNames(readOnce)}. ${hope}`],
+    missing: [msg`Wait ${wait}, then read Raft again on ${memberNames(readOnce)}. ${outlook}`],
     untilMs: Math.max(0, ...(journal.ownLeaders ?? []).map(({ atMs }) => atMs + BETWEEN_RAFT_READINGS_MS)),
   };
 }
@@ -84,7 +84,7 @@ function confirms(journal: Journal, first: OwnLeader, second: Reading): boolean 
   return isSame && second.atMs !== undefined && second.atMs >= first.atMs + BETWEEN_RAFT_READINGS_MS;
 }
 
-/** The readings, if every running server gave one, and they name one leader on each side. */
+/** The readings, if every running server gave one, and each names a leader of its own side. */
 function withOwnLeaders(context: Context): Reading[] | undefined {
   const { journal } = context;
   const readings = newestReadings(context);

@@ -3,7 +3,7 @@
  * by themselves. No other datacenter is ever blocked or force-left from here: only the user knows whose it is.
  */
 import { joinMessages, listed, msg, t, type Message } from "../../../base/message.ts";
-import { hasWanPool } from "../../../base/products.ts";
+import { hasWanPool, membersCommandOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
@@ -22,7 +22,7 @@ import { failureWindow } from "../windows.ts";
 import { watch } from "./finish.ts";
 import { readSinceMs } from "./leave.ts";
 
-const LIST_WAN = "consul members -wan";
+const LIST_WAN = membersCommandOf("consul", "wan");
 
 export const leaveWan: Step = {
   id: "leaveWan",
