@@ -3,7 +3,6 @@
   import type { Component } from "svelte";
   import { poolStatus } from "../engine/view/poolStatus.ts";
   import { hasReason } from "../engine/view/verdict.ts";
-  import { isOld } from "../engine/view/poolVerdict.ts";
   import type { PoolView } from "../engine/view/view.ts";
   import { clockText, durationText } from "../engine/view/formatting.ts";
   import Button from "./controls/Button.svelte";
@@ -63,10 +62,7 @@
     return poolStatus(title, dashboard.whole);
   });
   const ageMs = $derived(Math.max(0, nowMs - (status?.answeredAtMs ?? 0)));
-  const isStale = $derived(
-    (status !== undefined && hasReason(status, "silent")) ||
-      (pool.isLive && dashboard.whole?.pools.every((each) => isOld(each.view, nowMs)) === true),
-  );
+  const isStale = $derived(status !== undefined && hasReason(status, "silent"));
   const Shown = $derived(COMPONENTS[page]);
 
   dashboard.connect();

@@ -37,11 +37,21 @@ export function shownDatacenter(view: PoolView, id: MemberId): string {
   return hasRaft(view.info.kind) ? suffix : "";
 }
 
-/** Whether the member is a server. A member that has lost its tags counts if a finding names it as a missing server. */
+/** Whether the member is a server. A member that has lost its tags counts if the diagnosis takes it for one. */
 export function isServer(view: PoolView, id: MemberId): boolean {
   const role = roleOf(view, id);
   if (role !== "") return role === "server";
-  return isWanPool(view.info.kind, view.info.poolType) || isMissed(view, id);
+  if (isWanPool(view.info.kind, view.info.poolType)) return true;
+  // A recording has only its findings.
+  return (
+    view.servers?.some(({ gone }) => gone?.includes(memberName(view, id))) === true || isMissed(view, id)
+  );
+}
+
+/** Whether a server is missing without a name, and one of these members has lost its tags. */
+function mayHoldServer({ view, ids }: MemberGroup): boolean {
+  const isUnnamed = view.servers?.some(({ size, running, gone = [] }) => running + gone.length < size);
+  return isUnnamed === true && ids.some((id) => roleOf(view, id) === "");
 }
 
 function isMissed({ findings }: PoolView, id: MemberId): boolean {
@@ -107,8 +117,7 @@ export function headCount(group: MemberGroup, noun: "member" | "client"): string
     return count === 0 ? [] : `${wholeText(count)} ${word}`;
   });
   const all = wholeText(ids.length);
-  return [
-    noun === "client" ? t`${all} ${ids.length}{client|clients}` : t`${all} ${ids.length}{member|members}`,
-    ...others,
-  ];
+  if (noun === "member") return [t`${all} ${ids.length}{member|members}`, ...others];
+  if (mayHoldServer(group)) return [t`${all} ${ids.length}{other member|other members}`, ...others];
+  return [t`${all} ${ids.length}{client|clients}`, ...others];
 }

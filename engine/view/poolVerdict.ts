@@ -36,9 +36,9 @@ export interface Circumstances {
   readonly sameAs?: readonly { readonly name: string }[];
 }
 
-/** One lost answer doesn't make a pool silent: the next request follows within this time. */
-const SILENT_AFTER_MS = 15_000;
-/** The largest pools are read about once a minute, so an older answer is overdue. */
+/** A change has been read and examined after this time. */
+const EXAMINED_AFTER_MS = 15_000;
+/** The largest pools are read about once a minute, so a member's older answer says nothing about now. */
 const OLD_AFTER_MS = 150_000;
 const RETURNED_WITHIN_MS = 300_000;
 
@@ -106,7 +106,7 @@ export function leadershipIn(view: PoolView): readonly Leadership[] {
 
 function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {
   const { nowMs = view.atMs, isFailing = false, sameAs = [] } = circumstances;
-  if (isFailing || isSilent(view, nowMs)) yield SILENT;
+  if (isFailing || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity)) yield SILENT;
   if (opposingReporters(view, nowMs) !== undefined)
     yield {
       kind: "split",
@@ -131,7 +131,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     yield { kind: "gap", sentence: msg`No member is alive.` };
   const { stateSinceMs } = view.columns;
   // A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool.
-  const justLeftAtMs = nowMs - SETTLED_MS - Math.max(SILENT_AFTER_MS, view.count);
+  const justLeftAtMs = nowMs - SETTLED_MS - Math.max(EXAMINED_AFTER_MS, view.count);
   const left = namesIn(
     view,
     "left",
@@ -188,13 +188,15 @@ export function isOver({ columns }: PoolView, { kind, members }: FindingRow): bo
   return kind === "pools" && members.length > 0 && members.every((id) => isGone(stateOf(columns.state[id])));
 }
 
-/** Only guests and API readers poll. Other sources push their changes, so they are never silent. */
+/** Only guests and API readers poll. Other sources push their changes. */
 function isPolled({ info }: PoolView): boolean {
   return info.attach === "shadow" || info.attach === "api";
 }
 
-/** Whether the last request to any member was answered. A source that asks nobody is always up to date. */
-export function isAnswering({ reporters }: PoolView): boolean {
+/** False while the pool is silent. Before the first silence, and in older recordings, only the reporters tell. */
+export function isAnswering(view: PoolView): boolean {
+  const { isSilent, reporters } = view;
+  if (isSilent !== undefined || !isPolled(view)) return isSilent !== true;
   return reporters.length === 0 || reporters.some(({ problem }) => problem === undefined);
 }
 
@@ -202,16 +204,6 @@ export function isAnswering({ reporters }: PoolView): boolean {
 export function lastAnswerMs(view: PoolView): number {
   const answers = isPolled(view) ? view.reporters.map(({ answeredAtMs }) => answeredAtMs) : [];
   return Math.max(0, ...answers) || view.atMs;
-}
-
-/** Whether the last answer is overdue. This can be normal if the user chose a long interval between reads. */
-export function isOld(view: PoolView, nowMs: number): boolean {
-  return isPolled(view) && nowMs - lastAnswerMs(view) >= OLD_AFTER_MS;
-}
-
-function isSilent(view: PoolView, nowMs: number): boolean {
-  if (!isPolled(view) || view.reporters.every(({ problem }) => problem === undefined)) return false;
-  return isAnswering(view) ? isOld(view, nowMs) : nowMs - lastAnswerMs(view) >= SILENT_AFTER_MS;
 }
 
 /** Two members that both answer, and report each other as failed: one of each side of a split. */

@@ -45,6 +45,8 @@ export interface ServerSummary {
   /** How many servers there should be and how many run, as the findings count them. */
   readonly size: number;
   readonly running: number;
+  /** The names of the servers that have failed or left. Gossip may have forgotten their tags. */
+  readonly gone?: readonly string[];
   /** The leader's name, or "" if no server that answered knows one. Undefined if no server has said. */
   readonly leader: string | undefined;
   /** `leader` is "", but enough servers didn't answer that they could have elected a leader among themselves. */

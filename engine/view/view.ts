@@ -212,6 +212,10 @@ export interface PoolView {
   readonly coordinates: ReadonlyMap<MemberId, Coordinate>;
   readonly accusations: readonly Accusation[];
   readonly reporters: readonly Reporter[];
+  /** True from the event `poolSilent` until `poolAnswers`. */
+  readonly isSilent?: boolean;
+  /** ms since 1970 from which the view is out of date, as after a sleep. Absent in recordings and test clusters. */
+  readonly overdueAtMs?: number;
   readonly edges: readonly EdgeRow[];
   readonly findings: readonly FindingRow[];
   /** Absent before the first answer, and in recordings. */

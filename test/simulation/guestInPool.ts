@@ -40,6 +40,7 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
     random: number,
     intervalMs = 5_000,
   ) {
+    this.observer.contact.intervalMs = intervalMs;
     const all = parseIp("10.0.0.0");
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };

@@ -95,7 +95,7 @@ class Dashboard {
     const { pool } = this;
     const { meant = [], sameAs = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
     const isDetached = view === pool.view && pool.lack?.kind === "detached";
-    const nowMs = pool.isLive ? Math.max(view.atMs, this.judgedAtMs) : view.atMs;
+    const nowMs = pool.isLive ? Math.max(view.atMs, this.judgedAtMs - pool.clockAheadMs) : view.atMs;
     return { view, meant, sameAs, nowMs, isFailing: isDetached || (isFailing && pool.isLive) };
   }
 

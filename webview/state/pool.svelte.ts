@@ -23,6 +23,8 @@ export class PoolState {
   lastMs = $state(0);
   /** Why there is no current view, if there is none. */
   lack = $state.raw<Extract<PostedPush, { kind: "detached" | "waiting" }> | undefined>();
+  /** How far this browser's clock is ahead of the observer's, which may run on another machine, ms. */
+  clockAheadMs = 0;
   private knownUntilMs = -Infinity;
   private readonly mirror: PoolMirror;
 
@@ -40,7 +42,9 @@ export class PoolState {
       this.mirror.resume(decodeView(push.view), log, push.vitals);
       this.show();
     } else if (push.kind === "delta") {
-      if (this.mirror.handle(push) !== undefined) this.show();
+      if (this.mirror.handle(push) === undefined) return;
+      this.show();
+      this.clockAheadMs = Math.max(0, Date.now() - this.lastMs);
     } else if (push.kind === "events") {
       this.mirror.handle({ ...push, events: unknownOf(push.events, this.knownUntilMs) });
       this.log = this.mirror.events.log();

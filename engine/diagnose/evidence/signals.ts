@@ -3,6 +3,7 @@
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
+import type { FindingKind } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { Member } from "./member.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
@@ -49,6 +50,17 @@ export interface States {
   readonly raft: readonly RaftAnswer[];
   /** An error or a log beside the list says that there is no leader. */
   readonly isLeaderMissed?: boolean;
+  /** Only in a pool that is watched. */
+  readonly outages?: readonly Outage[];
+}
+
+/** A cluster was found without a leader, and none has been seen since. `id` and `kind` are those of the finding. */
+export interface Outage {
+  readonly cluster: string;
+  readonly id: string;
+  readonly kind: FindingKind;
+  /** A server has said that it knows no leader. */
+  readonly isConfirmed: boolean;
 }
 
 export type Signal = Dated &

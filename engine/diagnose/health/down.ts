@@ -5,10 +5,12 @@ import { compareNames } from "../../view/nameOrder.ts";
 import { noLeaderSentence, type RaftPeer } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { clusterName, isPresent, isWanSelf } from "../evidence/member.ts";
-import { isSameServer, peerName } from "../evidence/raft.ts";
+import { isPeer, peerName } from "../evidence/raft.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
-import { missingServers, type Servers } from "./servers.ts";
+import { isOver } from "./outages.ts";
+import { serverOf } from "./raftCluster.ts";
+import { missingServers, summaryOf, type Servers } from "./servers.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import type { Tally } from "./tally.ts";
 
@@ -98,10 +100,38 @@ export function quorumLost(tally: Tally, servers: Servers): Found[] {
       sentence: joinMessages([
         lost,
         network === undefined ? whoIsDown(tally, servers) : allGone(tally, network),
+        whoHasNoVote(tally, servers),
       ]),
       ...(network && { scope: "network", host: network.range }),
     },
   ];
+}
+
+/** Keeps the finding of an outage that nothing shows any more, but that no leader has ended. */
+export function outageGoesOn(tally: Tally, servers: Servers): Found[] {
+  const { cluster, running, size, states } = servers;
+  const outage = states.outages?.find((each) => each.cluster === cluster);
+  if (outage === undefined || isOver(outage, summaryOf(servers))) return [];
+
+  const isAnyMissing = running.length < size;
+  return [
+    {
+      ...aboutServers(tally, servers),
+      id: outage.id,
+      kind: outage.kind,
+      certainty: "likely",
+      sentence: joinMessages([
+        msg`No leader has been seen in ${placeOf(servers)} since the outage began.`,
+        isAnyMissing ? msg`${whoIsDown(tally, servers)} A server that came back may have lost its vote.` : "",
+      ]),
+      missing: isAnyMissing ? "stopped" : undefined,
+      port: rpcPort(tally, servers),
+    },
+  ];
+}
+
+export function rpcPort({ pool }: Tally, { running: [server] }: Servers): number {
+  return server?.agent.rpcPort || raftProductOf(pool.kind).raft.port;
 }
 
 /** The Raft peers; undefined if they weren't read, or there are none. */
@@ -205,7 +235,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
   return {
     certainty: isOneTooMany(servers) ? "possible" : sureness,
     members: namesOf(down),
-    who: down.length > 0 ? tally.names(namesOf(down)) : missingPeers(servers),
+    who: whomToStart(tally, servers),
     deadPeer: raft?.leader ? raft.missing[0] : undefined,
     missing: standingOfMissing(servers),
     host: namesOf(servers.running)[0] ?? "",
@@ -238,6 +268,13 @@ export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;
 }
 
+/** Those that have left come last, because they have probably lost their votes. */
+export function whomToStart(tally: Tally, servers: Servers): Message {
+  const left = servers.down.filter(({ state }) => state === "left");
+  const names = [...namesOf(servers.down.filter((server) => !left.includes(server))), ...namesOf(left)];
+  return names.length > 0 ? tally.names(names) : missingPeers(servers);
+}
+
 function missingPeers({ raft }: Servers): Message {
   const names = raft?.missing.map(peerName).sort(compareNames) ?? [];
   return names.length === 0 ? msg`the missing servers` : listed(names);
@@ -265,7 +302,7 @@ function whatIsLeft(servers: Servers): Message {
 /** More candidates than this are no help. */
 const CANDIDATES_MAX = 4;
 
-function whoIsDown(tally: Tally, servers: Servers): Message {
+export function whoIsDown(tally: Tally, servers: Servers): Message {
   const { down, untagged, running, size, raft } = servers;
   const names = tally.described(namesOf(down));
   if (down.length > 0)
@@ -279,16 +316,31 @@ function whoIsDown(tally: Tally, servers: Servers): Message {
     : msg`${missing}, perhaps ${either(namesOf(untagged))}.`;
 }
 
+function whoHasNoVote(tally: Tally, servers: Servers): Message {
+  const voters = peersOf(servers)?.filter(({ voter }) => voter);
+  if (voters === undefined) return "";
+
+  const names = namesOf(
+    servers.running.filter(
+      (server) => !servers.raft?.moved.includes(server) && !voters.some((peer) => serverOf(peer, [server])),
+    ),
+  );
+  return names.length === 0
+    ? ""
+    : msg`${tally.names(names)} ${names.length}{runs, but has|run, but have} no vote.`;
+}
+
 function standingOfMissing(servers: Servers): Found["missing"] {
   const { down, running, size, tolerance } = servers;
   const peers = peersOf(servers);
   if (peers === undefined && tolerance < 0 && running.length > 0) return "majority";
   if (peers === undefined) return mayBeNew(servers) ? "neverSeen" : "stopped";
-  const arePeers = down.every((server) => peers.some((peer) => isSameServer(peer, server)));
+  const stillPeers = down.filter((server) => isPeer(server, { peers }));
+  const arePeers = stillPeers.length === down.length;
   const areForgottenPeers =
     tolerance < 0 && down.length === servers.raft?.missing.length && down.every(({ ip }) => ip === "");
   if ((arePeers || areForgottenPeers) && peers.length >= size) return "peers";
-  return tolerance >= 0 && 2 * running.length <= size ? "removed" : "stopped";
+  return tolerance >= 0 && stillPeers.length === 0 && 2 * running.length <= size ? "removed" : "stopped";
 }
 
 function allGone(tally: Tally, { range, members }: FailedNetwork): Message {

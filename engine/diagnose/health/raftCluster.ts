@@ -2,7 +2,15 @@
 import { isGone } from "../../view/memberStates.ts";
 import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
 import { isPresent, isServer, isWanSelf } from "../evidence/member.ts";
-import { ipOf, isSameServer, leaderOf, rpcAddressOf, UNKNOWN_NODE, wrongEntryOf } from "../evidence/raft.ts";
+import {
+  ipOf,
+  isPeer,
+  isSameServer,
+  leaderOf,
+  rpcAddressOf,
+  UNKNOWN_NODE,
+  wrongEntryOf,
+} from "../evidence/raft.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 
 export interface RaftCluster {
@@ -46,7 +54,8 @@ export function raftClusterOf(
   servers: readonly HealthMember[],
   isComplete: boolean,
 ): RaftCluster | undefined {
-  const [best] = [...answers].sort(compareAuthority);
+  const removed = answers.filter((answer) => isOfRemovedServer(answer, answers, servers));
+  const [best] = [...answers].sort((a, b) => compareAuthority(a, b, removed));
   if (best === undefined) return undefined;
   const { peers, hasOnlyAddresses = false } = best;
   const running = servers.filter(isPresent);
@@ -88,11 +97,24 @@ function hasGone(server: HealthMember | undefined): boolean {
   return server !== undefined && isGone(server.state);
 }
 
+/** A server that was removed while it was down comes back with its old peers, which no longer list it. */
+function isOfRemovedServer(
+  answer: RaftAnswer,
+  answers: readonly RaftAnswer[],
+  servers: readonly HealthMember[],
+): boolean {
+  const lists = ({ peers }: RaftAnswer, { member }: RaftAnswer): boolean =>
+    peers.some((peer) => serverOf(peer, servers)?.name === member);
+  if (!answer.member || leaderOf(answer) !== "") return false;
+  return answers.some((other) => lists(answer, other) && lists(other, other) && !lists(other, answer));
+}
+
 /** Sorts the most reliable answer first. A server that knows a leader has the current peers. */
-function compareAuthority(a: RaftAnswer, b: RaftAnswer): number {
+function compareAuthority(a: RaftAnswer, b: RaftAnswer, removed: readonly RaftAnswer[]): number {
   return (
     Number(Boolean(leaderOf(b))) - Number(Boolean(leaderOf(a))) ||
     Number(leaderOf(b) === "") - Number(leaderOf(a) === "") ||
+    Number(removed.includes(a)) - Number(removed.includes(b)) ||
     Number(a.hasOnlyAddresses === true) - Number(b.hasOnlyAddresses === true) ||
     b.peers.length - a.peers.length
   );
@@ -143,7 +165,7 @@ function hasMoved(
   const areIdsKnown = best.hasOnlyAddresses !== true && server.agent.nodeId !== "";
   if (areIdsKnown || unlisted.length === 0) return false;
   const own = answers.find(({ member }) => member === server.name);
-  if (own !== undefined) return own.peers.length > 0;
+  if (own !== undefined) return own.peers.length > 0 && !isPeer(server, own);
   return unlisted.length === best.peers.length || rpcAddressOf(server) === best.leader;
 }
 

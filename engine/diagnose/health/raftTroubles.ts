@@ -6,7 +6,7 @@ import { expectedServers } from "../evidence/member.ts";
 import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { namesOf } from "../verdict/words.ts";
 import type { Found } from "./cause.ts";
-import { hasSettled, placeOf, quorumLost } from "./down.ts";
+import { hasSettled, outageGoesOn, placeOf, quorumLost, rpcPort, whoIsDown, whomToStart } from "./down.ts";
 import type { RaftCluster } from "./raftCluster.ts";
 import { allServers, whyNoLeader, type Servers } from "./servers.ts";
 import type { Tally } from "./tally.ts";
@@ -14,22 +14,35 @@ import type { Tally } from "./tally.ts";
 /** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
 export function noLeader(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap((servers) => {
-    const { raft, running, down } = servers;
-    const cause = whyNoLeader(servers);
-    if (cause === "majorityGone") return quorumLost(tally, servers);
-    if (cause === undefined || raft === undefined || raft.isRecent) return [];
-    const { ports } = raftProductOf(tally.pool.kind).api;
-    const asked = running.filter((server) => !raft.unheard.includes(server));
-    const haveAllAnswered = running.length > 0 && raft.unheard.length === 0;
-    return {
+    const [found] = [...noLeaderNow(tally, servers), ...outageGoesOn(tally, servers)];
+    return found === undefined ? [] : { ...found, outageIn: servers.cluster };
+  });
+}
+
+function noLeaderNow(tally: Tally, servers: Servers): Found[] {
+  const { raft, running, down } = servers;
+  const cause = whyNoLeader(servers);
+  if (cause === "majorityGone") return quorumLost(tally, servers);
+  if (cause === undefined || raft === undefined || raft.isRecent) return [];
+
+  const { ports } = raftProductOf(tally.pool.kind).api;
+  const names = down.map(({ name }) => name);
+  const asked = running.filter((server) => !raft.unheard.includes(server));
+  const haveAllAnswered = running.length > 0 && raft.unheard.length === 0;
+  // The list of a server that was removed looks whole, so the one that is down may have the missing vote.
+  const mayLackVote = cause === "portBlocked" && raft.missing.length > 0;
+  return [
+    {
       kind: "noLeader",
       cause,
-      certainty: haveAllAnswered ? "certain" : "likely",
-      members: [],
-      affected: down.map(({ name }) => name),
+      certainty: haveAllAnswered && !mayLackVote ? "certain" : "likely",
+      members: mayLackVote ? names : [],
+      affected: names,
+      ...(mayLackVote && { missing: "stopped", who: whomToStart(tally, servers) }),
       about: raft.peers.map(peerName).sort().join(",") || servers.cluster,
       sentence: joinMessages([
         SENTENCES[raft.answers[0]?.wrongEntry ? "ownEntry" : cause](servers, raft),
+        mayLackVote ? whoIsDown(tally, servers) : "",
         haveAllAnswered || asked.length === 0 ? "" : msg`Only ${namesOf(asked)} answered.`,
       ]),
       evidence: raft.answers
@@ -38,8 +51,8 @@ export function noLeader(tally: Tally): Found[] {
       // Without a leader, `list-peers` may fail, and so may every token.
       toBeCertain: msg`Run \`curl 'localhost:${String(ports.http)}/v1/status/leader?stale'\` on each server: one that is cut off knows no leader either.`,
       port: rpcPort(tally, servers),
-    };
-  });
+    },
+  ];
 }
 
 const SENTENCES = {
@@ -74,8 +87,10 @@ const SENTENCES = {
       ? msg`Raft knows this server as ${entry.id}, not by its node ID, so it holds no election.`
       : msg`Raft has this server at ${entry.address}, but it runs at ${address}.`;
   },
-  portBlocked(_: Servers, { peers, mayHaveLeader }: RaftCluster): Message {
+  portBlocked(_: Servers, { peers, missing, mayHaveLeader }: RaftCluster): Message {
     const names = listed(peers.map(peerName));
+    if (!mayHaveLeader && missing.length > 0)
+      return msg`There is no leader among ${names}, so every write fails. Those that run may not all have a vote, or reach each other.`;
     return mayHaveLeader
       ? msg`No server that answered knows a leader among ${names}. The others are down, or out of reach on the RPC port. Unless they have a leader, every write fails.`
       : msg`There is no leader among ${names}, so every write fails. Their RPC port is blocked, or more of them are down than gossip shows yet.`;
@@ -133,8 +148,4 @@ export function deadPeers(tally: Tally): Found[] {
       deadPeer: dead[0],
     };
   });
-}
-
-function rpcPort({ pool }: Tally, { running: [server] }: Servers): number {
-  return server?.agent.rpcPort || raftProductOf(pool.kind).raft.port;
 }

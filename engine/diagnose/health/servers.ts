@@ -16,6 +16,8 @@ export interface Servers {
   /** What their tags say of `bootstrap_expect`; 0 if nothing. */
   readonly expected: number;
   readonly running: readonly HealthMember[];
+  /** All that have failed or left, including those that were replaced. */
+  readonly gone: readonly HealthMember[];
   /** Those of the missing servers that are known by name. */
   readonly down: readonly HealthMember[];
   /** Members that are gone, and of which gossip has only the names. Any of them may have been a server. */
@@ -38,11 +40,12 @@ export function missingServers(pool: PoolSignals, states?: States): Servers[] {
   );
 }
 
-export function summaryOf({ cluster, size, running, tolerance, raft }: Servers): ServerSummary {
+export function summaryOf({ cluster, size, running, gone, down, tolerance, raft }: Servers): ServerSummary {
   return {
     cluster,
     size,
     running: running.length,
+    gone: [...new Set([...gone, ...down])].map(({ name }) => name),
     leader: raft?.leader,
     mayHaveLeader: raft?.mayHaveLeader === true,
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
@@ -124,6 +127,7 @@ function countServers(
     size,
     expected,
     running,
+    gone,
     down: knownDown.length === 0 && untagged.length === missing ? untagged : knownDown,
     untagged,
     tolerance: raft === undefined || voters.length === 0 ? estimatedTolerance : toleranceOf(raft),

@@ -40,6 +40,8 @@ export interface Finding {
   readonly sinceMs: number | undefined;
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
+  /** The datacenter or region that it finds without a leader. */
+  readonly outageIn?: string | undefined;
 }
 
 /** The facts used to choose and word a first step. */

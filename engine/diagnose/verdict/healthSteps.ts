@@ -43,6 +43,10 @@ function startWithData({ who = "", members = [] }: Situation): Message {
   return msg`start ${who} again with ${members.length}{its|their} data, or check ${members.length}{its|their} network`;
 }
 
+function startUnlessRecovered(situation: Situation): Message {
+  return msg`Unless the cluster has been recovered with peers.json, ${startWithData(situation)}.`;
+}
+
 /** Nomad removes a peer only by its ID. */
 export function removePeer({ program, deadPeer }: Situation): Message {
   const { removePeer: command, listPeers } = raftProductOf(program).raft;
@@ -68,10 +72,7 @@ export const HEALTH_STEPS = {
         : msg`If ${peerName(situation.deadPeer)} is gone for good, remove it: ${removePeer(situation)}.`,
     ]),
   ),
-  startUnlessRecovered: withCaution(
-    (situation) => msg`Unless the cluster has been recovered with peers.json, ${startWithData(situation)}.`,
-    { mayBeRecovered: true },
-  ),
+  startUnlessRecovered: withCaution(startUnlessRecovered, { mayBeRecovered: true }),
   startIfLeaderless: withCaution(
     (situation) =>
       msg`Run \`${term(raftProductOf(situation.program).raft.listPeers)} -stale\` on ${situation.host ?? ""}. Only if there is no leader, ${startWithData(situation)}. If there is one, add empty servers instead, without \`bootstrap_expect\`.`,
@@ -86,8 +87,11 @@ export const HEALTH_STEPS = {
   checkZone: withCaution(({ host = "" }) => msg`Check the zone of ${host}, and the routes to it.`),
   compareWithLan: ({ host = "", port }) =>
     msg`Run \`consul members\` in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP. Otherwise check that datacenter's LAN pool first.`,
-  openRpc: ({ port = 0 }) =>
-    msg`Check that all these servers run, and that they reach each other on TCP port ${port}. If they do, run \`lanekeeper diagnose\` on a server's log. Don't force-leave a server or delete its data.`,
+  openRpc: (situation) =>
+    joinMessages([
+      situation.missing === "stopped" ? startUnlessRecovered(situation) : "",
+      msg`Check that all these servers run, and that they reach each other on TCP port ${situation.port ?? 0}. If they do, run \`lanekeeper diagnose\` on a server's log. Don't force-leave a server or delete its data.`,
+    ]),
   holdFirstElection: ({ port = 0 }) =>
     msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them. If it isn't, start its old servers with their data. Don't use peers.json.`,
   correctPeers: msg`If another server has a leader, join that one. Otherwise run \`lanekeeper peers-json\` with the URL of each server: it prints a correct peers.json. Don't delete any data.`,

@@ -50,6 +50,7 @@ export class ApiPool extends FedPool implements PoolSource {
     private readonly options: ApiPoolOptions,
   ) {
     super(new Observer(options.info, options.membersMax));
+    this.observer.contact.intervalMs = options.intervalMs;
   }
 
   /** Asks for the first time. Resolves with the problem, or undefined if the agent answered. */

@@ -87,6 +87,7 @@ export class GuestPool extends FedPool implements PoolSource {
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
+    this.observer.contact.intervalMs = options.intervalMs;
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
     const guest = new Guest(
       this.transport,

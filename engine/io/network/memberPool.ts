@@ -6,6 +6,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { formatAddress, type Address, type Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { MemberContact, TICK_MS } from "../../observe/client/memberContact.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import { laneGuard } from "../../protocol/products/mergeGuards.ts";
 import { reconnectTimeoutMs } from "../../protocol/products/reconnectTimeout.ts";
@@ -46,6 +47,8 @@ export interface MemberPoolOptions {
   readonly membersMax?: number | undefined;
 }
 
+type Suspicion = Extract<SwimEvent, { kind: "memberSuspected" | "suspicionConfirmed" }>;
+
 /** A member that starts a push/pull with us is checked before we send it our member list. */
 const STRICT = lan({ verifiesBeforeReply: true });
 /** A leave takes 13 s at most: two broadcasts, and the time for them to spread. */
@@ -57,6 +60,8 @@ export class MemberPool extends FedPool implements PoolSource {
   readonly member: LiveMember;
   private readonly addresses: Set<string>;
   private readonly tap: WireTap;
+  private readonly contact: MemberContact;
+  private ticking: NodeJS.Timeout | undefined;
   private reading: NodeJS.Timeout | undefined;
   private hasWithdrawn = false;
   private readonly gone: Promise<void>;
@@ -66,6 +71,7 @@ export class MemberPool extends FedPool implements PoolSource {
   constructor(private readonly options: MemberPoolOptions) {
     super(new Observer(options.info, options.membersMax));
     const { info, identity, seed, keyring, label, ranges, seen } = options;
+    this.contact = new MemberContact(this.observer.contact, identity.name);
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.addresses = new Set([formatAddress(seed)]);
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
@@ -108,6 +114,7 @@ export class MemberPool extends FedPool implements PoolSource {
     const { reached, failures } = await this.member.join([this.options.seed], true);
     if (reached > 0) {
       this.read();
+      this.ticking = setInterval(() => this.tick(), TICK_MS);
       return ok(undefined);
     }
     this.member.end();
@@ -122,12 +129,18 @@ export class MemberPool extends FedPool implements PoolSource {
   async detach(): Promise<void> {
     if (this.isDetached) return;
     this.isDetached = true;
+    clearInterval(this.ticking);
     clearTimeout(this.reading);
     const gone = this.hasWithdrawn ? this.gone : this.member.leave();
     const patience = new AbortController();
     await Promise.race([gone, pause(LEAVE_MS_MAX, undefined, { signal: patience.signal, ref: false })]);
     patience.abort();
     this.member.end();
+  }
+
+  private tick(): void {
+    if (!this.hasWithdrawn && this.contact.tick(wallMs(), this.member.traffic.packetsIn)) this.read();
+    this.notify();
   }
 
   private handle(event: SerfEvent): void {
@@ -144,8 +157,6 @@ export class MemberPool extends FedPool implements PoolSource {
         this.addresses.delete(formatAddress(event.member));
         return this.notify();
       case "coordinateHeard":
-        // A member reads its table only after changes, so its probes show that it is in touch.
-        this.observer.findings.pauses.heard(wallMs());
         this.observer.handlePong(wallMs(), event.name, event.rttMs, event.coordinate);
         return this.notify();
       case "mergeRefused":
@@ -171,9 +182,18 @@ export class MemberPool extends FedPool implements PoolSource {
 
   private handleSwim(event: SwimEvent): void {
     if (event.kind === "memberRefuted") return this.readSoon();
+    if (event.kind === "pushPullMerged") return this.contact.exchangedState();
     if (event.kind !== "memberSuspected" && event.kind !== "suspicionConfirmed") return;
+    if (this.contact.isAway(wallMs())) return;
+
+    const incarnation = this.member.node.swim.member(event.name)?.incarnation ?? 0;
+    const count = (): void => this.showSuspicion(event, incarnation);
+    if (event.from !== this.options.identity.name) return count();
+    this.observer.contact.missed({ member: event.name, isRead: false, count });
+  }
+
+  private showSuspicion(event: Suspicion, incarnation: number): void {
     const { name: node, from } = event;
-    const incarnation = this.member.node.swim.member(node)?.incarnation ?? 0;
     this.observer.handleGossip(wallMs(), this.options.identity.name, {
       kind: "suspect",
       node,
@@ -224,7 +244,10 @@ export class MemberPool extends FedPool implements PoolSource {
   }
 
   private readSoon(): void {
-    this.reading ??= setTimeout(() => this.read(), READ_WITHIN_MS);
+    this.reading ??= setTimeout(() => {
+      this.reading = undefined;
+      if (!this.contact.isAway(wallMs())) this.read();
+    }, READ_WITHIN_MS);
   }
 
   /** Reads our own table, as a guest would read a member's answer. */

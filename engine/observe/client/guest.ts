@@ -78,6 +78,7 @@ export type GuestEvent =
       readonly name: string;
       readonly over: "udp" | "tcp";
       readonly outcome: "late" | "silent" | "refused";
+      readonly waitedMs?: number;
     }
   | PoolProblemsChanged
   /** A packet that answers none of our requests: the sender takes us for a member, or is flooding us. */
@@ -223,7 +224,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     for (const pending of [...this.pendingAnswers.values()]) {
       if (now >= pending.openDueAt) {
         pending.openDueAt = NEVER;
-        this.missedOverTcp(pending, "silent", out);
+        this.missedOverTcp(now, pending, "silent", out);
       }
       if (now < pending.dueAt) continue;
       out.close(pending.stream);
@@ -261,7 +262,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
   }
 
   private missedOverTcp(
-    { endpoint, isExtra }: Read,
+    now: Instant,
+    { endpoint, isExtra, dueAt }: PendingAnswer & Read,
     outcome: "silent" | "refused",
     out: Outbox<GuestEvent>,
   ): void {
@@ -272,7 +274,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     const name = target?.name ?? this.rounds.failedAt(endpoint);
     if (name === undefined || !this.reach.mayBlameMembers) return;
     if (target !== undefined) this.rounds.followUps.add(target, "missed");
-    out.event({ kind: "missed", name, over: "tcp", outcome });
+    const waitedMs = now - dueAt + this.options.streamTimeoutMs;
+    out.event({ kind: "missed", name, over: "tcp", outcome, waitedMs });
   }
 
   private isBeingRead({ text }: Endpoint): boolean {
@@ -318,7 +321,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     const { endpoint } = pending;
     this.reads.ended(now, pending, pending.receivedBytes);
     const { hasAnswered = false, failures = 0 } = this.reads.at(endpoint.text) ?? {};
-    if (!pending.isOpen) this.missedOverTcp(pending, reason === "refused" ? "refused" : "silent", out);
+    if (!pending.isOpen) this.missedOverTcp(now, pending, reason === "refused" ? "refused" : "silent", out);
     // One closed connection proves nothing: a stopping member closes them too. The member is still asked
     // afterwards, because a proxy may close connections for a long time.
     if (this.mayGetLabel && pending.isTurnedAway(reason) && failures > 0)
@@ -342,6 +345,8 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
     this.keyRefusals = 0;
     this.misfits.delete(endpoint.text);
     this.keyFollowed.delete(endpoint.text);
+    // Pings that were lost together with the reads say nothing about UDP.
+    if (this.hasReceivedPong && this.reads.isFailing) this.silentPings = 0;
     this.reads.answered(endpoint, pending.receivedBytes);
     if (this.reach.answered(endpoint.text, rows.value)) this.poolProblems.notify(out);
     this.rounds.learn(now, rows.value, serf.ok ? serf.value?.left : undefined);
@@ -417,7 +422,13 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
       if (!this.reach.mayBlameMembers) continue;
       // Until UDP has worked once, other members are tried first.
       if (this.hasReceivedPong) this.rounds.missedPing(now, target);
-      out.event({ kind: "missed", name: target.name, over: "udp", outcome: "silent" });
+      out.event({
+        kind: "missed",
+        name: target.name,
+        over: "udp",
+        outcome: "silent",
+        waitedMs: now - sentAt,
+      });
       this.silentPings += 1;
       if (!this.hasReceivedPong && this.silentPings === SILENT_PINGS_MAX)
         this.reportUdp(target.endpoint, out);

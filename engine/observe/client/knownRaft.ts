@@ -1,5 +1,6 @@
 /** What a view knows of Raft: what servers and APIs report, and the last election that Consul announced by gossip. */
-import { leaderIn } from "../../protocol/products/agentFacts.ts";
+import { lastElection } from "../../protocol/products/agentFacts.ts";
+import { decodeSerfPushPull } from "../../protocol/serf/pushPullMessage.ts";
 import type { ReportedRaft } from "../../view/view.ts";
 import type { LiveFindings } from "./liveFindings.ts";
 import { RaftAnswers, type RaftReport } from "./raftAnswers.ts";
@@ -12,6 +13,8 @@ export class KnownRaft {
   private readonly answers = new RaftAnswers();
   private ofServers: readonly RaftReport[] = [];
   private ofApis: readonly RaftReport[] = [];
+  /** The Lamport time that the pool's next user event will have, by the answers so far. */
+  private eventTime = 0;
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
@@ -59,9 +62,15 @@ export class KnownRaft {
 
   /** Takes Serf's part of a push/pull. A member that joined after the last election names no leader. */
   handleUserState(userState: Uint8Array): void {
-    const leader = leaderIn(userState);
-    const id = leader === undefined ? undefined : this.viewBuilder.table.find(leader);
-    if (id !== undefined && id !== this.viewBuilder.get("lastElected"))
-      this.viewBuilder.set("lastElected", id);
+    const state = decodeSerfPushPull(userState);
+    if (!state.ok) return;
+    const newFrom = this.eventTime;
+    this.eventTime = Math.max(newFrom, state.value.eventTime);
+
+    const election = lastElection(state.value);
+    const id = election && this.viewBuilder.table.find(election.leader);
+    if (election === undefined || id === undefined) return;
+    if (id !== this.viewBuilder.get("lastElected")) this.viewBuilder.set("lastElected", id);
+    if (election.time >= newFrom) this.findings.handleElection(id);
   }
 }

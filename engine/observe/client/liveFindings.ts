@@ -6,6 +6,7 @@ import type { Member } from "../../diagnose/evidence/member.ts";
 import type { PodList } from "../../diagnose/evidence/pods.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import type { PoolSignals } from "../../diagnose/evidence/signals.ts";
+import { outagesAfter } from "../../diagnose/health/outages.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { poolsOf } from "../../diagnose/verdict/pools.ts";
 import { hasTwoSides } from "../../view/findingKinds.ts";
@@ -18,7 +19,7 @@ import type { AgentReading } from "./answer.ts";
 import { Claims } from "./addressClaims.ts";
 import { podReporters, separatePools } from "./disagreements.ts";
 import { edgesOf, withMemberIds } from "./edges.ts";
-import { Pauses } from "./pauses.ts";
+import type { Contact } from "./contact.ts";
 import { Returns } from "./returningNames.ts";
 
 /** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
@@ -33,7 +34,6 @@ export class LiveFindings {
   readonly claims = new Claims();
   readonly returns = new Returns();
   readonly signals: LiveSignals;
-  readonly pauses: Pauses;
   private examinedSignals: readonly PoolSignals[] = [];
   private readonly shown: ShownFindings;
   private reader = new ViewReader();
@@ -55,10 +55,12 @@ export class LiveFindings {
   private stores: readonly SeenStore[] = [];
   private pods: readonly PodList[] = [];
 
-  constructor(private readonly viewBuilder: ViewBuilder) {
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    private readonly contact: Contact,
+  ) {
     this.ringTracker = new RingTracker(viewBuilder);
-    this.signals = new LiveSignals(viewBuilder, () => this.members());
-    this.pauses = new Pauses(viewBuilder);
+    this.signals = new LiveSignals(viewBuilder, contact, () => this.members());
     this.shown = new ShownFindings(viewBuilder);
   }
 
@@ -92,6 +94,13 @@ export class LiveFindings {
     this.touch();
     this.evaluatedAtMs = -Infinity;
     this.signals.hurry();
+  }
+
+  /** A new leader has announced itself by gossip. */
+  handleElection(leader: MemberId): void {
+    const { datacenter } = this.members().find(({ id }) => id === leader)?.agent ?? {};
+    this.signals.outages = this.signals.outages.filter(({ cluster }) => cluster !== datacenter);
+    this.hurry();
   }
 
   members(): readonly Member[] {
@@ -135,7 +144,7 @@ export class LiveFindings {
     const { rows } = this;
     const reporters = this.viewBuilder.get("reporters");
     const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
-    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses: this.pauses.all };
+    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses: this.contact.pauses };
     const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
     this.gaps = gaps;
     const evidence = {
@@ -154,6 +163,7 @@ export class LiveFindings {
     };
     this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
     const { all, findings, servers } = examine(evidence);
+    this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
     // The census and the edges cover the whole view, even if its members are in several pools.
     const [pool] = (all.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : all).pools;
     const podMembers = this.pods.length === 0 ? [] : all.pools.flatMap(({ members }) => members);

@@ -6,6 +6,7 @@ import { placedByName, type Member } from "../../diagnose/evidence/member.ts";
 import {
   THIS_MACHINE,
   type HealthMember,
+  type Outage,
   type PoolSignals,
   type Probe,
   type Signal,
@@ -15,6 +16,7 @@ import { isIncomplete } from "../../view/poolVerdict.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../view/view.ts";
+import type { Contact } from "./contact.ts";
 import { Disagreements, podReporters } from "./disagreements.ts";
 import { isAboutKey } from "./problems.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
@@ -42,6 +44,7 @@ interface Gathered {
 }
 
 export class LiveSignals {
+  outages: readonly Outage[] = [];
   private recorded: Recorded[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
@@ -49,6 +52,7 @@ export class LiveSignals {
 
   constructor(
     private readonly viewBuilder: ViewBuilder,
+    private readonly contact: Contact,
     private readonly listMembers: () => readonly Member[],
   ) {
     this.disagreements = new Disagreements(viewBuilder);
@@ -60,6 +64,7 @@ export class LiveSignals {
 
   forget(): void {
     this.recorded = [];
+    this.outages = [];
   }
 
   /** Records how a request of this machine ended. A late ack replaces the record of its missed ping. */
@@ -86,7 +91,9 @@ export class LiveSignals {
   }
 
   recordRise(atMs: number, member: string): void {
-    this.record(atMs, member, { kind: "rise", member });
+    // While a member of ours is away, it accuses the others and they accuse it.
+    const isOurDoing = this.viewBuilder.get("info").attach === "member" && !this.contact.hasLastedSince(atMs);
+    if (!isOurDoing) this.record(atMs, member, { kind: "rise", member });
   }
 
   /** Records an event about a member that was in the state `before`. */
@@ -135,15 +142,16 @@ export class LiveSignals {
     const pods = podReporters(info, reporters).map(({ member, address }) => [member, address] as const);
     // The members' ages matter only in relation to each other, once the latest change has settled.
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
-    const age = [changedAtMs, Math.min(nowMs - changedAtMs, SETTLED_MS)];
-    const input = JSON.stringify([info, signals, raft, isComplete, pods, age]);
-    const { last } = this;
+    const knownUntilMs = this.contact.knownUntilMs(nowMs);
+    const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, SETTLED_MS)];
+    const { last, outages } = this;
+    const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages]);
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
     // A gossip address doesn't say which product is there.
     const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
-    const members = this.withAges(nowMs, listed, kind, new Map(pods));
-    const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft }];
+    const members = this.withAges(knownUntilMs, listed, kind, new Map(pods));
+    const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft, outages }];
     this.last = {
       listed,
       recorded,

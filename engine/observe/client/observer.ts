@@ -40,9 +40,13 @@ import { LiveFindings } from "./liveFindings.ts";
 import { KnownRaft } from "./knownRaft.ts";
 import { Origins } from "./origins.ts";
 import type { RingSummary } from "./ringSummary.ts";
-import { Silence, Reporters } from "./reporters.ts";
+import { Contact } from "./contact.ts";
+import { Reporters } from "./reporters.ts";
 
-type OwnProbe = Pick<Probe, "over" | "outcome" | "rttMs">;
+interface OwnProbe extends Pick<Probe, "over" | "outcome" | "rttMs"> {
+  /** How long ago the request was sent, ms. */
+  readonly waitedMs?: number;
+}
 
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
 const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
@@ -56,7 +60,7 @@ export class Observer {
   private readonly reporters = new Reporters();
   private readonly partition = new PartitionSide(this.reporters);
   private readonly accusations: Accusations;
-  private readonly silence: Silence;
+  readonly contact: Contact;
   readonly findings: LiveFindings;
   private readonly identities = new SeenIdentities();
   private readonly absences = new Absences();
@@ -69,10 +73,10 @@ export class Observer {
   constructor(info: PoolInfo, membersMax?: number, sides?: PoolMemory["sides"]) {
     this.viewBuilder = new ViewBuilder(info);
     this.accusations = new Accusations(this.viewBuilder);
-    this.findings = new LiveFindings(this.viewBuilder);
+    this.contact = new Contact(this.viewBuilder);
+    this.findings = new LiveFindings(this.viewBuilder, this.contact);
     this.raft = new KnownRaft(this.viewBuilder, this.findings);
     this.origins = new Origins(this.viewBuilder, sides);
-    this.silence = new Silence(this.viewBuilder, this.reporters);
     this.limit = new MemberLimit(this.viewBuilder.table, membersMax);
   }
 
@@ -84,8 +88,7 @@ export class Observer {
     serf: SerfState | undefined,
     rings?: RingSummary,
   ): void {
-    const { pauses } = this.findings;
-    pauses.heard(nowMs);
+    this.contact.answered(nowMs, reporter);
     this.reporters.setRings(reporter, rings);
     if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
       this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
@@ -111,7 +114,7 @@ export class Observer {
       answer.set(id, state, incarnation);
     }
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, serf);
-    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, pauses.all))
+    if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
     if (rings !== undefined) this.findings.handleRings(nowMs, rings);
     if (serf !== undefined) this.raft.handleUserState(rows.userState);
@@ -187,11 +190,20 @@ export class Observer {
   }
 
   /** Records how a request of the guest to a member ended. */
-  handleProbe(nowMs: number, name: string, { over, outcome, rttMs }: OwnProbe): void {
+  handleProbe(nowMs: number, name: string, probe: OwnProbe): void {
+    const { over, outcome, rttMs, waitedMs = rttMs ?? 0 } = probe;
     const id = this.viewBuilder.table.find(name);
     if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
       this.partition.lose(this.viewBuilder.address(id));
-    this.findings.signals.recordProbe(nowMs, name, over, outcome, rttMs);
+
+    const count = (): void => {
+      if (this.contact.hasLastedSince(nowMs - waitedMs))
+        this.findings.signals.recordProbe(nowMs, name, over, outcome, rttMs);
+    };
+    if (outcome === "answered" || outcome === "late") {
+      this.contact.heard(nowMs);
+      count();
+    } else this.contact.missed({ member: name, isRead: over === "tcp", count });
     this.findings.evaluate(nowMs);
   }
 
@@ -209,7 +221,7 @@ export class Observer {
 
   /** Handles a reading of an agent's API, which replaces the previous one. */
   handleReading(nowMs: number, { reporter, self, members, partial, problems, ...rest }: AgentReading): void {
-    this.findings.pauses.heard(nowMs);
+    this.contact.answered(nowMs, reporter);
     const wasPartial = this.reporters.lastOf(reporter).partial !== undefined;
     const isPartial = partial !== undefined;
     if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial);
@@ -230,7 +242,7 @@ export class Observer {
     this.setPoolProblems(partial === undefined ? problems : [partial, ...problems]);
     const hasNewOrigin = this.origins.handleClock(nowMs, rest.clock);
     if (hasNewOrigin || isPartial !== wasPartial) this.findings.touch();
-    this.silence.answered(nowMs, reporter);
+    this.contact.expectNext(nowMs);
     this.findings.evaluate(nowMs);
   }
 
@@ -242,7 +254,7 @@ export class Observer {
     // The answers of the other pods from the same round are outdated too.
     if (this.viewBuilder.get("info").attach === "api") this.reporters.keepOnly([reporter]);
     this.reporters.setProblem(reporter, problem);
-    this.silence.failed(nowMs, reporter, problem);
+    this.contact.failed(nowMs, reporter, problem, this.reporters.isAnyAnswering);
     this.publishReporters();
   }
 
@@ -450,7 +462,7 @@ export class Observer {
     // The detectors depend on who lists whom, and on how long an address claim has lasted.
     if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
     this.reporters.setAnswer(reporter, nowMs, after.states, after.incarnations);
-    this.silence.answered(nowMs, reporter);
+    this.contact.expectNext(nowMs);
     for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
       if (this.viewBuilder.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, reporter);
     }

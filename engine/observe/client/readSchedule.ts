@@ -6,6 +6,7 @@
 import { earliest, NEVER, type Instant } from "../../base/time.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { bulkScale, ExtraReadAllowance, readScale, type GuestBudget } from "./budget.ts";
+import { UNANSWERED_MAX } from "./contact.ts";
 import type { Endpoint } from "./guestTransport.ts";
 
 export interface Read {
@@ -54,8 +55,8 @@ class Asked {
 /** How long a hint lasts, ms. Members suspect one that stopped answering within a few probes. */
 const HINT_MS = 4_000;
 const BACKOFF_MS_MAX = 60_000;
-/** One less than the misses after which `Silence` reports a silent pool. */
-const MISSES_MAX = 2;
+/** After this many failed turns, one more would make the pool silent. */
+const MISSES_MAX = UNANSWERED_MAX - 1;
 /** A member that others list as dead may be behind a partition. It is dropped after this many failures. */
 const SILENCES_MAX = 4;
 /** A member that misses this many pings in a row gets an early turn, because its answer would show why. */
@@ -122,7 +123,7 @@ export class ReadSchedule {
     // In a rolling restart many addresses are outdated, so fall back to the member that last responded.
     const fallback = due.find((one) => one === this.lastResponder && one.failures === 0);
     const inTurn =
-      (this.misses >= MISSES_MAX ? fallback : undefined) ??
+      (this.isFailing ? fallback : undefined) ??
       due.find(({ isNew }) => isNew) ??
       least(due, (one) => one.turnAt);
     if (inTurn === undefined) return undefined;
@@ -181,6 +182,11 @@ export class ReadSchedule {
       if (!one.isPresent && text !== this.seed && !isBehindPartition && !isAwaited) this.asked.delete(text);
     }
     if (this.newcomers > 0) this.turnSoon();
+  }
+
+  /** Whether several turns have failed since the last answer. */
+  get isFailing(): boolean {
+    return this.misses >= MISSES_MAX;
   }
 
   get newcomers(): number {

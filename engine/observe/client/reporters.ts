@@ -1,7 +1,7 @@
 /**
  * The last answer of each reporter (a member that was asked), kept separately because members may disagree.
  */
-import { joinMessages, msg, type Message } from "../../base/message.ts";
+import type { Message } from "../../base/message.ts";
 import { listedState } from "../../diagnose/input/cells.ts";
 import {
   stateCode,
@@ -13,7 +13,6 @@ import {
 } from "../../view/view.ts";
 import type { AgentView } from "./answer.ts";
 import { waitsForUser } from "./problems.ts";
-import { utcText } from "../../base/time.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 import type { RingSummary } from "./ringSummary.ts";
 
@@ -202,54 +201,5 @@ export class Reporters {
     const reporter = new ReporterState(address);
     this.byAddress.set(address, reporter);
     return reporter;
-  }
-}
-
-/**
- * This many unanswered requests in a row make a pool silent, because asking all members would take too long.
- */
-const UNANSWERED_MAX = 3;
-
-export class Silence {
-  private isSilent = false;
-  /** The causes already reported for this silence. One that needs the user may appear late, as after a restart. */
-  private readonly causesNamed = new Set<PoolProblem["kind"]>();
-  /** Requests since the last answer. */
-  private unanswered = 0;
-
-  constructor(
-    private readonly viewBuilder: ViewBuilder,
-    private readonly reporters: Reporters,
-  ) {}
-
-  /** The member at `by` did not answer. Adds an event if the others do not seem to answer either. */
-  failed(atMs: number, by: string, problem: PoolProblem): void {
-    const { isAnyAnswering, answeredAtMs } = this.reporters;
-    this.unanswered += 1;
-    // A pool that has never answered has not fallen silent.
-    if (answeredAtMs === 0 || (isAnyAnswering && this.unanswered < UNANSWERED_MAX)) return;
-    const isCause = waitsForUser(problem);
-    if (this.isSilent && (!isCause || this.causesNamed.has(problem.kind))) return;
-    this.isSilent = true;
-    this.causesNamed.add(problem.kind);
-    const since = utcText(answeredAtMs);
-    const detail = joinMessages([
-      this.unanswered === 1
-        ? msg`${by} no longer gives its list; what you see is from ${since}.`
-        : msg`The last ${this.unanswered} questions to members brought no list; what you see is from ${since}.`,
-      problem.message,
-      isCause ? problem.advice : "",
-    ]);
-    this.viewBuilder.notify({ atMs, kind: "poolSilent", member: "", by: "", incarnation: 0, detail });
-  }
-
-  /** The member at `by` answered. Adds an event if this is the first answer after a silence. */
-  answered(atMs: number, by: string): void {
-    this.unanswered = 0;
-    if (!this.isSilent) return;
-    this.isSilent = false;
-    this.causesNamed.clear();
-    const detail = msg`${by} answers.`;
-    this.viewBuilder.notify({ atMs, kind: "poolAnswers", member: "", by: "", incarnation: 0, detail });
   }
 }

@@ -61,6 +61,7 @@ export class LineDecoder {
       edges: line.edges?.map(fromPublicFields) ?? [],
       findings: line.findings?.map(decodeFinding) ?? [],
       problems: line.problems ?? [],
+      ...(line.isSilent === true && { isSilent: true }),
       traffic: line.traffic ?? NO_TRAFFIC,
       ...(raft === undefined ? {} : { raft: raft.map(fromPublicFields) }),
     });

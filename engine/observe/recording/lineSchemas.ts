@@ -156,6 +156,7 @@ const lists = {
       }),
     ),
   ),
+  isSilent: v.optional(v.boolean()),
   problems: v.optional(v.array(problem)),
   traffic: v.optional(
     v.object({

@@ -25,6 +25,7 @@ import { toPublicKind, toPublicFields } from "../../view/publicNames.ts";
 
 /** Fields to omit from a line: `JSON.stringify` skips undefined values. The reader counts revisions itself. */
 const NOT_RECORDED = {
+  overdueAtMs: undefined,
   revision: undefined,
   census: undefined,
   lastElected: undefined,

@@ -5,7 +5,7 @@
 import { textFromBytes } from "../../base/bytes.ts";
 import { hideIn } from "../../base/hideSecrets.ts";
 import { productOfRole, type Product } from "../../base/products.ts";
-import { decodeSerfPushPull } from "../serf/pushPullMessage.ts";
+import { decodeSerfPushPull, type SerfPushPull } from "../serf/pushPullMessage.ts";
 import { OBSERVER_TAGS } from "./tags.ts";
 
 export type Role = "server" | "client" | "unknown";
@@ -167,12 +167,15 @@ function isServer(tags: TagRecord): boolean {
  */
 export function leaderIn(userState: Uint8Array): string | undefined {
   const state = decodeSerfPushPull(userState);
-  if (!state.ok) return undefined;
-  const elections = state.value.events.flatMap(({ time, events }) =>
+  return state.ok ? lastElection(state.value)?.leader : undefined;
+}
+
+export function lastElection(state: SerfPushPull): { leader: string; time: number } | undefined {
+  const elections = state.events.flatMap(({ time, events }) =>
     events.filter(({ name }) => name === "consul:new-leader").map(({ payload }) => ({ time, payload })),
   );
   const [last] = elections.sort((a, b) => b.time - a.time);
-  return last === undefined ? undefined : textFromBytes(last.payload);
+  return last && { leader: textFromBytes(last.payload), time: last.time };
 }
 
 /**

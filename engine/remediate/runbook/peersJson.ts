@@ -123,6 +123,10 @@ function wrongSurvivors(
   // After a lost quorum, a server with another ID at a peer's address may be a replacement without the data.
   const known = whyNoLeader(servers) === "ownEntry" ? raft.mismatched : raft.moved;
   const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
+  // A server that was removed has older data than the others. One that was just added may have newer data.
+  const disputed = strangers.filter((server) => raft.answers.some((answer) => isPeer(server, answer)));
+  if (disputed.length > 0)
+    return msg`The servers disagree on whether ${hostNames(disputed)} ${disputed.length}{is a peer|are peers}. Start the missing servers. If they are gone for good, stop the servers whose \`last_log_index\` is below the highest, and run this again.`;
   return strangers.length === 0
     ? undefined
     : msg`Raft doesn't know ${hostNames(strangers)}. Stop ${strangers.length}{that server|those servers}, and run this again.`;

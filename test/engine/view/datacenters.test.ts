@@ -47,3 +47,13 @@ it("doesn't rule out a leader that the silent servers may have", () => {
     "3 of 3 servers · no leader seen",
   );
 });
+
+it.each([
+  [["a-s3"], "2 of 3 servers · 1 client"],
+  [[], "2 of 3 servers · 2 other members, 1 failed"],
+])("doesn't count a server without tags as a client, if %j are known to be gone", (gone, line) => {
+  const pool = poolOf("lan", { a: "a-s1 a-s2 a-c1", "": "a-s3:failed" });
+  pool.columns.tags[3] = pool.tagSets.length;
+  const summary = { cluster: "a", size: 3, running: 2, gone, leader: undefined, mayFail: undefined };
+  expect(lineOf({ ...pool, servers: [{ ...summary, areFollowersRead: false }] })).toBe(line);
+});

@@ -50,8 +50,8 @@ it("says that a merge is over when only failed members of the other side are lef
   expect(statusOf(oneRaft).outcome).toBe("merged");
 });
 
-it("says for how long no member has answered, and not after one lost answer", () => {
-  expect(statusOf(dead, SAMPLE_MS + 5_000).outcome).toBe("well");
+it("says for how long no member has answered, as soon as the pool is silent", () => {
+  expect(statusOf(dead, SAMPLE_MS + 5_000).outcome).toBe("unknown");
   expect(statusText(statusOf(dead, SAMPLE_MS + 360_000))).toBe("no answer for 6 min");
   expect(statusText(statusOf(undefined, SAMPLE_MS, "a", true))).toBe("no answer");
   expect(statusText(statusOf(undefined))).toBe("no answer yet");

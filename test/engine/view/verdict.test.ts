@@ -74,6 +74,7 @@ function observed(scene: Scene): PoolView {
   const { size, foreign, failed, isCutShort, isFiltered, isRaftHidden, hasReturned } = scene;
   const reporter = "10.1.0.1:8500";
   const observer = new Observer(INFO, isCutShort ? size - Number(isFiltered || foreign === 0) : undefined);
+  observer.contact.intervalMs = 60_000;
   for (const minute of [0, 1]) {
     const isFailed = (number: number): boolean =>
       (number >= 3 && number < 3 + failed) || (hasReturned && minute === 0 && number === 2);

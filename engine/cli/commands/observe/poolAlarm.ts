@@ -8,13 +8,15 @@ import { FIRST } from "../../../diagnose/verdict/steps.ts";
 import { KINDS } from "../../../view/findingKinds.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
 import { isAnswering, lastAnswerMs, poolVerdict } from "../../../view/poolVerdict.ts";
-import { findingsOf, hasReason, mergesOf } from "../../../view/verdict.ts";
+import { findingsOf, mergesOf } from "../../../view/verdict.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
 
 /** An alarm has ended when a pool that answers hasn't shown it for this long. */
 const ENDED_AFTER_MS = 60_000;
+/** A shorter silence wakes no one: the member that is asked may be restarting. */
+const ALARM_AFTER_MS = 15_000;
 /** Pauses after the first failures in a row. */
 const PAUSES_MS = [1_000, 5_000, 20_000];
 /** The pause after further failures, and between repeats for a receiver that keeps alarms. */
@@ -92,7 +94,7 @@ export class PoolAlarm extends PoolMirror {
     const verdict = poolVerdict(view, { nowMs });
     const troubles = [
       ...findingsOf(verdict, "problem"),
-      ...(hasReason(verdict, "silent") ? [silence(view)] : []),
+      ...(!isAnswering(view) && nowMs - lastAnswerMs(view) >= ALARM_AFTER_MS ? [silence(view)] : []),
     ];
     const found = [...mergesOf(verdict), ...(this.receiver.wantsTrouble === true ? troubles : [])];
     const rows = [...found, ...this.sameAs.values()];

@@ -50,6 +50,14 @@ describe("the answers on the RPC port", () => {
     ["gossip that lags", "aaf", "1::123", "noLeader openRpc"],
     ["two failed", "aff", "1::123", "quorumLost startPeers"],
     ["two known by name only", "ann", "1::123", "quorumLost startPeers"],
+    ["a removed server that is back", "afa", "1::123 3::23", "quorumLost startUnlessRecovered"],
+    ["the same, beside one known by name only", "ana", "1::123 3::23", "quorumLost startUnlessRecovered"],
+    [
+      "two removed servers that are back",
+      "aaffa",
+      "1::12345 2::2345 5::345",
+      "quorumLost startUnlessRecovered",
+    ],
     ["two forgotten", "a", "1::123", "quorumLost startPeers"],
     ["two empty replacements", "a--aa", "1::123 4:: 5::", "quorumLost startPeers"],
     ["an empty replacement alone", "affa", "4::", "quorumLost startIfLeaderless"],
@@ -57,6 +65,7 @@ describe("the answers on the RPC port", () => {
     ["a leader that Raft has at its old address", "---aaa", "5:4:156", ""],
     ["a leader after a recovery", "aff", "1:1:1", "serversDown addEmptyServers"],
     ["a follower that is cut off", "aaa", "1:1:123 2:1:123 3::123", "notFollowing reachFollower"],
+    ["a leader that has yet to step down", "ffa", "3:3:23", "serversDown startUnlessRecovered"],
     ["a dead peer", "aaa", "1:1:1234", "raftStranger askRaftPeer"],
     ["a peer known by name only", "aan", "1:1:123", "serversDown startUnlessRecovered"],
     ["three that elected themselves", "aaa", "1:1:1 2:2:2 3:3:3", "splitRaft keepOneRaft"],
@@ -91,6 +100,21 @@ describe("the answers on the RPC port", () => {
       expect.stringMatching(sentence),
       expect.stringMatching(sentence),
     ]);
+  });
+
+  it.each(["1::123 3::23", "3::23", "1::123"])(
+    "lead to the voter that is down, not to a removed server: %s",
+    (said) => {
+      const { findings, servers } = ask("ana", said);
+      expect(findings).toMatchObject([{ outageIn: "dc1", certainty: "likely" }]);
+      expect(textOf(findings[0]?.firstStep ?? "")).toContain("start s2 again with its data");
+      expect(textOf(findings[0]?.sentence ?? "")).toMatch(/s1 runs, but has no vote|may not all have a vote/);
+      expect(servers).toMatchObject([{ gone: ["s2"] }]);
+    },
+  );
+
+  it("name the peer to start, although a removed server has never listed it", () => {
+    expect(textOf(ask("a-a", "1::123").findings[0]?.firstStep ?? "")).toContain("start 10.1.0.2:8300 again");
   });
 
   it("don't take one empty server for a cluster that never had a leader", () => {
@@ -141,6 +165,7 @@ it.each([
   ["consul", "---aaa", "4::123 5::123 6::123", /^A majority/],
   ["consul", "aaf", "1::123 2::123", /^A majority/],
   ["consul", "aafff", "1::12345", /missing among s2\./],
+  ["consul", "afa", "1::123 3::23", /^The servers disagree on whether s1/],
   ["consul", "aff", "1:1:1", /^s1 leads/],
   ["consul", "aff", "1::", /never had a leader/],
   ["consul", "affaff", "1::123 4::456", /several Raft clusters/],

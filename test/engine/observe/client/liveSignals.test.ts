@@ -1,6 +1,7 @@
 /** When a watched pool's missing servers become a finding, and when that ends. */
 import { expect, it } from "vitest";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { encodeSerfPushPull } from "../../../../engine/protocol/serf/pushPullMessage.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { poolVerdict } from "../../../../engine/view/poolVerdict.ts";
 import type { PoolKind, RaftPeer } from "../../../../engine/view/view.ts";
@@ -30,7 +31,8 @@ function watch(kind: PoolKind = "consul") {
   const info = { id: "p", name: "p", kind, poolType: "lan", attach: "api" } as const;
   const observer = new Observer({ ...info, environment: "unknown", encrypted: undefined });
   let nowMs = 1_000;
-  return (script: string, seconds: number, raft?: readonly RaftPeer[]): string => {
+  return (script: string, seconds: number, raft?: readonly RaftPeer[], userState?: Uint8Array): string => {
+    if (userState) observer.raft.handleUserState(userState);
     const members = [
       ...Array.from(script, (letter, at) =>
         letter === "-" ? [] : agent(`s${at + 1}`, `10.1.0.${at + 1}`, letter, kind === "consul" ? TAGS : {}),
@@ -88,6 +90,41 @@ it("reports a lost quorum at once", () => {
   const read = watch();
   read("aaa", 60);
   expect(read("aff", 5)).toBe("trouble quorumLost:s2,s3");
+});
+
+it("doesn't end an outage because a server is back, but when a leader is seen", () => {
+  const read = watch();
+  read("aaa", 60);
+  read("laa", 60);
+  expect([read("lfa", 30), read("afa", 600), read("afa", 5, peers(true))]).toEqual([
+    "trouble quorumLost:s1,s2",
+    "trouble quorumLost:s1,s2",
+    "trouble serversDown:s2",
+  ]);
+});
+
+it("ends an outage when a new leader announces itself by gossip, but not on an old announcement", () => {
+  const elected = [{ name: "consul:new-leader", payload: new TextEncoder().encode("s1") }];
+  const gossip = (eventTime: number, ...times: number[]): Uint8Array => {
+    const events = times.map((time) => ({ time, events: elected }));
+    return encodeSerfPushPull({ time: 9, statusTimes: new Map(), left: [], eventTime, events, queryTime: 1 });
+  };
+  const read = watch();
+  read("aff", 30, undefined, gossip(2));
+  expect(read("aaf", 30, undefined, gossip(2, 1))).toBe("trouble quorumLost:s2,s3");
+  expect(read("aaf", 5, undefined, gossip(3, 1, 2))).toBe("trouble serversDown:s3");
+});
+
+it("ends an outage that only a count showed when all servers run", () => {
+  const read = watch();
+  read("aff", 30);
+  expect([read("aaa", 400), read("aaf", 30)]).toEqual(["well", "trouble serversDown:s3"]);
+});
+
+it("doesn't end an outage because the servers no longer say that they have no leader", () => {
+  const read = watch();
+  read("aaa", 60, peers(false));
+  expect([read("aaa", 900), read("aaa", 5, peers(true))]).toEqual(["trouble noLeader:s1,s2,s3", "well"]);
 });
 
 it("reports that there is no leader only if no election follows", () => {
