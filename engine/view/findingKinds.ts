@@ -8,6 +8,13 @@ import type { Certainty, KindRow, Severity } from "./kindRow.ts";
 
 export { CERTAINTIES, type Certainty, type Facts, type KindRow } from "./kindRow.ts";
 
+/** What the members and their lists show explains the failed calls in a log. */
+const EFFECTS = {
+  kinds: ["cutOffHost", "noAnswer", "nothingListens", "connectionCut", "joinFailed", "noPath", "loggedError"],
+  onlyEffects: true,
+} as const;
+/** The finding is about the same log lines as the catalog's own words, and knows more. */
+const ITS_LINES = { kinds: ["loggedError"] } as const;
 /** The symptoms of a merge. */
 const SYMPTOMS = {
   kinds: [
@@ -18,6 +25,7 @@ const SYMPTOMS = {
     "notFollowing",
     "serversDown",
     "ringUnusable",
+    "loggedError",
   ],
 } as const;
 /** A runbook splits merged pools on purpose, and gives them different keys. */
@@ -39,7 +47,7 @@ const RAFT_AT_RISK = [
   { raft: "split", step: "saveRaft" },
 ] as const;
 
-const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
+const HEALTH = { severity: "trouble", isAboutHealth: true, supersedes: [EFFECTS] } as const;
 /** The symptoms of a split pool, in which members that are listed as failed are still running. */
 const SPLIT = { kinds: ["quorumLost", "serversDown", "networkDown"], atLeast: "likely" } as const;
 /** Restarting a server with its old data is safe only while it is still a Raft peer. */
@@ -51,13 +59,9 @@ const MISSING_SERVERS = [
   { missing: "stopped", step: "startUnlessRecovered" },
 ] as const;
 
-const LAYER = { severity: "trouble", isLayer: true } as const;
-const VAGUE_LAYER = { ...LAYER, isLastResort: true } as const;
-const FIND_PODS = { platform: "kubernetes", step: "findPods" } as const;
+const LIST_MEMBERS = { isEffect: true, step: "readMembers" } as const;
 const START_PODS = { isOfPods: true, step: "startPods" } as const;
-const START_CONSUL = { mayBe: "noConsul", step: "startConsul" } as const;
-const DEAD_PEER = { mayBe: "deadPeer", step: "startOrRemovePeer" } as const;
-const PUBLISH_PORT = { platform: "docker", step: "publishPort" } as const;
+const FIND_PODS = { isEffect: true, platform: "kubernetes", step: "findPods" } as const;
 
 export const KINDS = {
   pools: {
@@ -68,7 +72,7 @@ export const KINDS = {
       detail: msg`Two pools have become one. Each side still has its own Raft cluster.`,
     },
     // It never hides a merged Raft, whose first step is more careful.
-    supersedes: [SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
+    supersedes: [EFFECTS, SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
     when: [
       { mayBe: "intended", step: "askOwners" },
       { mayBe: "misnamed", step: "readRings" },
@@ -92,6 +96,7 @@ export const KINDS = {
       detail: msg`Servers of both sides use one datacenter name and share one Raft cluster.`,
     },
     supersedes: [
+      EFFECTS,
       SYMPTOMS,
       SEPARATION,
       { kinds: ["pools", "raft"], atLeast: "certain", atMost: "likely" },
@@ -110,6 +115,7 @@ export const KINDS = {
       detail: msg`Datacenters that should be separate have joined over the WAN pool.`,
     },
     supersedes: [
+      { ...EFFECTS, atLeast: "likely" },
       { ...SYMPTOMS, atLeast: "likely" },
       { ...SEPARATION, atLeast: "likely" },
     ],
@@ -125,6 +131,7 @@ export const KINDS = {
       detail: msg`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
     },
     supersedes: [
+      EFFECTS,
       SYMPTOMS,
       SEPARATION,
       { kinds: ["lan-wan"], atLeast: "certain", atMost: "likely" },
@@ -140,7 +147,7 @@ export const KINDS = {
     title: msg`One-sided merge`,
     severity: "merge",
     runbook: { title: msg`one-sided merge`, detail: msg`Some members list the other side, but most don't.` },
-    supersedes: [SYMPTOMS],
+    supersedes: [EFFECTS, SYMPTOMS],
     when: [
       { program: "ring", step: "readRings" },
       { program: "alertmanager", step: "readRings" },
@@ -151,14 +158,14 @@ export const KINDS = {
     title: msg`A member that doesn't belong here`,
     severity: "merge",
     runbook: { title: msg`bridging agent`, detail: msg`One agent is in both pools.` },
-    supersedes: [SYMPTOMS, SEPARATION],
+    supersedes: [EFFECTS, SYMPTOMS, SEPARATION],
     step: "stopBridge",
   },
 
   nameConflict: {
     title: msg`One name, two agents`,
     severity: "trouble",
-    supersedes: [UNREACHABLE],
+    supersedes: [EFFECTS, ITS_LINES, UNREACHABLE],
     when: [
       { program: "ring", step: "renameInRing" },
       { program: "alertmanager", step: "renameInRing" },
@@ -166,18 +173,24 @@ export const KINDS = {
     ],
     step: "renameOne",
   },
-  moved: { title: msg`Restarted at a new address`, severity: "information", step: "awaitMove" },
+  moved: {
+    title: msg`Restarted at a new address`,
+    severity: "information",
+    supersedes: [EFFECTS, ITS_LINES],
+    step: "awaitMove",
+  },
   deadNameReturns: { title: msg`A removed name comes back`, severity: "trouble", step: "askKeepers" },
   splitRaft: {
     title: msg`One cluster, several Raft clusters`,
     severity: "trouble",
-    supersedes: [{ kinds: ["notJoined", "quorumLost", "serversDown"] }],
+    supersedes: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown"] }],
     when: [{ program: "nomad", step: "keepOneNomadRaft" }],
     step: "keepOneRaft",
   },
   foreignJoin: {
     title: msg`A refused join or connection`,
     severity: "trouble",
+    supersedes: [EFFECTS, ITS_LINES],
     when: [
       { mayBe: "scraper", step: "findSender" },
       { mayBe: "otherKey", step: "compareKeys" },
@@ -189,13 +202,13 @@ export const KINDS = {
   sharedAddress: {
     title: msg`An address that can't be right`,
     severity: "trouble",
-    supersedes: [UNREACHABLE],
+    supersedes: [EFFECTS, ITS_LINES, UNREACHABLE],
     step: "ownAddress",
   },
   renamed: {
     title: msg`An old name is left`,
     severity: "trouble",
-    supersedes: [UNREACHABLE],
+    supersedes: [EFFECTS, ITS_LINES, UNREACHABLE],
     step: "removeOldName",
   },
   reusedAddress: {
@@ -204,10 +217,20 @@ export const KINDS = {
     when: [{ program: "consul", step: "forgetAddress" }],
     step: "compareLabels",
   },
-  raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
+  raftStranger: {
+    title: msg`A Raft peer that isn't a member`,
+    severity: "trouble",
+    supersedes: [EFFECTS],
+    step: "askRaftPeer",
+  },
   mixedPeerIds: { title: msg`Mixed Raft protocols`, severity: "information", step: "compareRaftProtocols" },
   differentData: { title: msg`Servers with different data`, severity: "trouble", step: "saveEachServer" },
-  sharedNodeId: { title: msg`One node ID, two agents`, severity: "trouble", step: "renewNodeId" },
+  sharedNodeId: {
+    title: msg`One node ID, two agents`,
+    severity: "trouble",
+    supersedes: [EFFECTS, ITS_LINES],
+    step: "renewNodeId",
+  },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
     severity: "trouble",
@@ -221,30 +244,38 @@ export const KINDS = {
   strayInstance: {
     title: msg`Unhealthy instances in a ring`,
     severity: "trouble",
+    supersedes: [EFFECTS, ITS_LINES],
     when: [START_PODS],
     step: "forgetInstances",
   },
-  goneInstance: { title: msg`Ring instances without a pod`, severity: "trouble", step: "startOrForget" },
+  goneInstance: {
+    title: msg`Ring instances without a pod`,
+    severity: "trouble",
+    supersedes: [EFFECTS],
+    step: "startOrForget",
+  },
 
   quorumLost: {
     ...HEALTH,
     title: msg`Quorum lost`,
-    supersedes: [{ kinds: ["noLeader", "raftStranger", "mixedPeerIds"] }],
+    supersedes: [EFFECTS, { kinds: ["noLeader", "raftStranger", "mixedPeerIds"] }],
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
   noLeader: {
     ...HEALTH,
-    ...LAYER,
     title: msg`No leader`,
-    supersedes: [{ kinds: ["raftStranger", "mixedPeerIds"] }],
+    supersedes: [
+      EFFECTS,
+      { kinds: ["noLeader"], onlyEffects: true },
+      { kinds: ["raftStranger", "mixedPeerIds"] },
+    ],
     when: [
       { cause: "neverElected", step: "holdFirstElection" },
       { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },
       { cause: "oldAddresses", step: "awaitAddresses" },
       { cause: "portBlocked", step: "openRpc" },
       { cause: "ownEntry", step: "correctPeers" },
-      { mayBe: "cutOff", step: "reopenRpc" },
     ],
     step: "readPeers",
   },
@@ -256,14 +287,18 @@ export const KINDS = {
     step: "startUnlessRecovered",
   },
   networkDown: { ...HEALTH, title: msg`Network down`, step: "checkZone" },
-  cutOff: { ...HEALTH, title: msg`Cut off`, supersedes: [SPLIT], step: "reconnectMember" },
+  cutOff: { ...HEALTH, title: msg`Cut off`, supersedes: [EFFECTS, SPLIT], step: "reconnectMember" },
   crashLoop: { ...HEALTH, title: msg`Crash loop`, step: "readLastLog" },
   vanished: { ...HEALTH, title: msg`Member gone`, step: "startAgain" },
   missingKey: {
     ...HEALTH,
     title: msg`Gossip key missing`,
     // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
-    supersedes: [{ kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" }],
+    supersedes: [
+      EFFECTS,
+      ITS_LINES,
+      { kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" },
+    ],
     step: "giveKey",
   },
   unreachableAddress: {
@@ -278,11 +313,11 @@ export const KINDS = {
     when: [{ scope: "datacenter", step: "checkRoute" }, ...MISSING_SERVERS],
     step: "openWanPort",
   },
-  split: { ...HEALTH, title: msg`Split pool`, supersedes: [SPLIT], step: "reconnectSides" },
+  split: { ...HEALTH, title: msg`Split pool`, supersedes: [EFFECTS, SPLIT], step: "reconnectSides" },
   notJoined: {
     ...HEALTH,
     title: msg`Pools not joined`,
-    supersedes: [SPLIT, { kinds: ["viewsDiffer"] }],
+    supersedes: [EFFECTS, SPLIT, { kinds: ["viewsDiffer"] }],
     step: "joinSides",
   },
   viewsDiffer: { ...HEALTH, title: msg`Views differ`, step: "compareViews" },
@@ -313,76 +348,83 @@ export const KINDS = {
     severity: "information",
     step: "checkThisMachine",
   },
-  alone: { ...LAYER, title: msg`No peers`, severity: "information", step: "findPeers" },
+  alone: { title: msg`No peers`, severity: "information", step: "findPeers" },
   silent: { title: msg`No member answers`, severity: "trouble", step: "checkAgents" },
 
-  podStuck: { ...LAYER, title: msg`Pod down`, step: "describePod" },
+  podStuck: { title: msg`Pod down`, severity: "trouble", step: "describePod" },
   unresolvedName: {
-    ...LAYER,
     title: msg`Unresolved name`,
+    severity: "trouble",
     when: [{ platform: "kubernetes", step: "checkService" }],
     step: "checkName",
   },
   resolverDown: {
-    ...LAYER,
     title: msg`No DNS`,
+    severity: "trouble",
     when: [{ platform: "kubernetes", step: "checkClusterDns" }],
     step: "checkResolver",
   },
   boundToLoopback: {
-    ...LAYER,
     title: msg`Bound to loopback`,
+    severity: "trouble",
     supersedes: [UNREACHABLE],
     step: "bindAddress",
   },
-  wrongPort: { ...LAYER, title: msg`Wrong port`, step: "correctPort" },
+  wrongPort: { title: msg`Wrong port`, severity: "trouble", step: "correctPort" },
   otherNetwork: {
-    ...LAYER,
     title: msg`Advertised in another network`,
+    severity: "trouble",
     supersedes: [UNREACHABLE],
     when: [{ platform: "kubernetes", program: "consul", step: "exposePorts" }],
     step: "ownAddress",
   },
-  cutOffHost: { ...VAGUE_LAYER, title: msg`No way out`, when: [FIND_PODS], step: "checkThisHost" },
+  cutOffHost: {
+    title: msg`Hosts not reached`,
+    severity: "trouble",
+    when: [FIND_PODS],
+    step: "testPort",
+  },
   noAnswer: {
-    ...VAGUE_LAYER,
     title: msg`No answer`,
-    when: [{ mayBe: "slowPeer", step: "checkBothEnds" }, DEAD_PEER, FIND_PODS, PUBLISH_PORT],
-    step: "openPort",
+    severity: "trouble",
+    when: [FIND_PODS],
+    step: "testPort",
   },
   nothingListens: {
-    ...VAGUE_LAYER,
     title: msg`Connection refused`,
-    when: [
-      DEAD_PEER,
-      { mayBe: "wrongJoin", step: "correctJoin" },
-      { mayBe: "wrongPort", step: "checkPort" },
-      FIND_PODS,
-      PUBLISH_PORT,
-    ],
-    step: "startAgent",
+    severity: "trouble",
+    when: [FIND_PODS, { isEffect: true, step: "testPort" }],
+    step: "correctJoin",
   },
-  certificate: { ...LAYER, title: msg`TLS fails`, step: "checkCertificate" },
-  loggedError: { ...VAGUE_LAYER, title: msg`Trouble in the log`, step: "readLogLine" },
+  certificate: { title: msg`TLS fails`, severity: "trouble", step: "checkCertificate" },
+  loggedError: {
+    title: msg`Trouble in the log`,
+    severity: "trouble",
+    when: [LIST_MEMBERS],
+    step: "readLogLine",
+  },
   connectionCut: {
-    ...VAGUE_LAYER,
     title: msg`Connections cut`,
-    when: [{ platform: "kubernetes", step: "checkSidecar" }],
+    severity: "trouble",
     step: "readOtherLog",
   },
-  joinFailed: { ...VAGUE_LAYER, title: msg`Not joined`, when: [START_CONSUL], step: "checkJoinList" },
+  joinFailed: { title: msg`Not joined`, severity: "trouble", when: [LIST_MEMBERS], step: "startConsul" },
   ringUnusable: {
-    ...LAYER,
     title: msg`Ring unusable`,
-    when: [START_PODS, { mayBe: "notJoined", step: "readMembers" }],
+    severity: "trouble",
+    supersedes: [EFFECTS],
+    when: [START_PODS],
     step: "readRing",
   },
-  noPath: { ...VAGUE_LAYER, title: msg`Unknown destination`, step: "findCaller" },
+  noPath: { title: msg`Unknown destination`, severity: "trouble", step: "findCaller" },
   apiUnreachable: {
-    ...VAGUE_LAYER,
     title: msg`API not reached`,
     severity: "information",
-    when: [START_CONSUL, { program: "ring", step: "chooseStore" }],
+    when: [
+      { program: "nomad", port: 8500, step: "startConsul" },
+      { program: "nomad", port: 8501, step: "startConsul" },
+      { program: "ring", step: "chooseStore" },
+    ],
     step: "findApi",
   },
 } as const satisfies Readonly<Record<string, KindRow>>;

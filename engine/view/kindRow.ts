@@ -25,8 +25,10 @@ export interface Facts {
     | "split" //      several Raft clusters, which may be parts of one
     | "merged"
     | undefined;
-  /** Set if `diagnose/health` made the finding. A log can show the same kind, but doesn't say which member to start. */
-  readonly isOfMembers?: true;
+  /** One agent saw something fail, and nothing shows why. The step only reads. */
+  readonly isEffect?: true;
+  /** The port that the step is about. */
+  readonly port?: number;
   /** Where the trouble is, unless it is at the members that the finding names. */
   readonly scope?: "host" | "paths" | "network" | "datacenter";
   /** What is known of the servers that are missing. */
@@ -42,21 +44,7 @@ export interface Facts {
   /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
-  readonly mayBe?:
-    | "cutOff"
-    | "deadPeer"
-    | "slowPeer"
-    | "intended"
-    | "misnamed"
-    | "oneAgent"
-    | "otherKey"
-    | "scraper"
-    | "thisMachine"
-    | "wrongJoin"
-    | "wrongPort"
-    | "notJoined"
-    | "noConsul"
-    | undefined;
+  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | "thisMachine" | undefined;
 }
 
 export interface KindRow<Kind extends string = string, Step extends string = string> {
@@ -73,13 +61,11 @@ export interface KindRow<Kind extends string = string, Step extends string = str
   /** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
   readonly supersedes?: readonly {
     readonly kinds: readonly Kind[];
+    /** Hides only findings with `isEffect`, and only if this one is none. */
+    readonly onlyEffects?: true;
     readonly atLeast?: Certainty;
     readonly atMost?: Certainty;
   }[];
-  /** A failing layer, such as DNS or TLS, seen in a log. Layers don't supersede each other: the lowest comes first. */
-  readonly isLayer?: true;
-  /** Every kind that isn't a layer supersedes it. */
-  readonly isLastResort?: true;
   /** The first entry whose facts all match decides the step. */
   readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
   /** The step if no entry of `when` matches. */

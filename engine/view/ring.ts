@@ -71,8 +71,13 @@ export function ringsOfKeys(keys: readonly string[]): Pick<Ring, "role" | "pages
 
 /** The page of the ring that a log message names. Other parts, such as rulers, also ask the ingesters' ring. */
 export function ringPageIn(message: string): string | undefined {
+  if (/\bpartition \d+: /.test(message))
+    return message.includes("live-store") ? "/partition-ring" : "/ingester/partition-ring";
+
   const [named] =
-    /compactor|(?:store|index)[- ]gateway|(?:metrics-|finding )generator|live-store/.exec(message) ?? [];
+    /compactor|(?<!query-)scheduler|(?:store|index)[- ]gateway|(?:metrics-|finding )generator|live-store/.exec(
+      message,
+    ) ?? [];
   const role = named === "finding generator" ? "metrics-generator" : named?.replace(" ", "-");
   return RINGS.find((ring) => ring.role === role)?.pages[0];
 }

@@ -10,14 +10,8 @@ const FOLDER = "test/fixtures/scenes";
 const KNOWN: Record<string, readonly string[]> = {
   // Alertmanager logs nothing when a peer is back.
   "alertmanager-restarted": ["falseAlarm log"],
-  // The logs as above. Also, a pasted list of five may be two clusters, so `diagnose` asks whether it is one.
-  "alertmanager-five": [
-    "falseAlarm log",
-    "falseAlarm targetLog",
-    "notNamed members",
-    "notNamed members+log",
-    "notNamed members+log+targetLog",
-  ],
+  // A pasted list of five may be two clusters, so `diagnose` asks whether it is one.
+  "alertmanager-five": ["notNamed members", "notNamed members+log", "notNamed members+log+targetLog"],
   // The log ends with vote requests that were delayed, and arrived after the server had begun to follow again.
   "nomad-late-vote": [
     "falseAlarm log",
@@ -28,14 +22,6 @@ const KNOWN: Record<string, readonly string[]> = {
   "nomad-follower-blocked": ["notNamed api"],
   // The same: a current Autopilot keeps stale figures, and only a second reading shows that the index stands still.
   "consul-1.21-follower-blocked": ["notNamed api"],
-  // With `auto_encrypt`, a server refuses clients' certificates until it has Connect's CA. Nothing is logged when that ends.
-  "consul-1.21-recovered": [
-    "falseAlarm clientLog",
-    "falseAlarm targetLog",
-    "worseWithMore members+detailed+peers+log+targetLog+clientLog",
-  ],
-  // A server refutes the suspicion of itself each time it returns. Those old lines turn "well" into "can't tell".
-  "consul-1.21-moved": ["worseWithMore members+detailed+peers+log+targetLog+clientLog"],
   // The WAN pool really has two servers at their old addresses, which the scene's truth doesn't look at.
   "consul-moved-in-wan": [
     "worseWithMore members+detailed+peers+log+targetLog+clientLog",

@@ -314,10 +314,10 @@ export const CAUSES: readonly Cause[] = [
   {
     id: "ring-too-few",
     words:
-      /at least \d+ (?:live|healthy) replicas? required, could only find \d+(?: - unhealthy instances: [\w.:,[\]-]+)?|too many (?:unhealthy instances in the ring|failed ingesters)/,
+      /at least \d+ (?:live|healthy) replicas? required(?: across different availability zones)?, could only find \d+(?: - unhealthy instances: [\w.:,[\]-]+)?|too many (?:unhealthy instances in the ring|failed ingesters)/,
     example: "at least 2 live replicas required, could only find 1 - unhealthy instances: 10.1.0.3:9095",
     means: "The ring has too few healthy instances for this request.",
-    todo: "Open the page {ringPage}. If no instance is unhealthy, there are fewer replicas than `replication_factor` needs. If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
+    todo: "Open the page {ringPage}. If the error names a partition, that partition has no running owner. Otherwise, if no instance is unhealthy, there are fewer replicas than `replication_factor` needs. If some are unhealthy and gone for good, forget them there; Loki can do that itself with `autoforget_unhealthy`. If only one pod shows all as unhealthy, it has dropped out of the pool: restart it, and set `rejoin_interval`. If they belong to another system, two rings have merged.",
     fails: "tooFewInstances",
     source: "grafana/dskit ring/replication_strategy.go, Filter",
   },

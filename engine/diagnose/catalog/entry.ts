@@ -51,6 +51,8 @@ export type Ending =
   | "replication"
   | "promotion"
   | "otherLeader"
+  | "warmUp"
+  | "once"
   | "quiet";
 
 /** For each kind of failed call, the events that show that the failure is over. */
@@ -90,6 +92,8 @@ export interface CatalogEntry extends Explanation {
   readonly weight: Weight;
   /** It is harmless in some clusters, so it rules out an all-clear but isn't reported as an error. */
   readonly mayBeHarmless?: true;
+  /** It says that something failed, but not why. `call`, `fails` and `endedBy` imply this. */
+  readonly isEffect?: true;
   /** It is about a failed call to another agent. */
   readonly call?: keyof typeof CALL_ENDINGS;
   /** What the message itself says has failed, whatever its cause. */

@@ -85,6 +85,13 @@ const candidatesFor = memoizeByText(REMEMBERED_PREFIXES, (beginning) => {
     .map(({ entry }) => entry);
 });
 
+/** The names of a message's fields, in the order in which the patterns expect them. */
+export const fieldOrderOf = memoizeByText(REMEMBERED_PREFIXES, (message): readonly string[] =>
+  CATALOG.filter(({ example }) => example.startsWith(`${message}: `))
+    .concat(candidatesFor(`${message}: `.slice(0, PREFIX_CHARS)))
+    .flatMap(({ example, line }) => `${example} ${line.source}`.match(/[\w-]+(?==)/g) ?? []),
+);
+
 /** The parts of a pattern: plain words, an escape, a character class, the opening of a group, or a character. */
 const TOKEN = /[\w :]+(?![?*+{])|\\.|\[(?:\\.|[^\]])*\]|\((?:\?(?::|<\w+>|<?[=!]))?|./gs;
 /** `(`, `(?:` or `(?<name>`, but no lookaround. */

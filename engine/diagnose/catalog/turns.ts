@@ -68,9 +68,9 @@ export function turnsOf(text: string, facts: readonly BareFact[]): Turn[] {
 /** Patterns that capture the peer in a message. The first match wins. */
 const PEERS = [
   // An IP before a port: `dial tcp 10.1.0.3:8300`, `peer=[fd00::3]:8300`, `{Voter ID 10.1.0.3:8300}`.
-  /(?:->|Theirs: | both \S+ and |\bdial tcp |\b(?:peer|server|from|candidate)=|\{\w+ \S+ )\[?([\da-f.:]+?)\]?:\d+(?![\da-f.\]]|:\S)/,
+  /(?:->|Theirs: | both \S+ and |\bdial tcp |\b(?:peer|server|from|candidate)=|\{\w+ \S+ )\[?([\da-f.:]+?)\]?:\d+(?![\da-f.\]]|:\S|->)/,
   // A name or a node ID: `server-id=4876afa8`, `(from: web-3)`.
-  /\b(?:server-id=|fallback address: id=|server=|Failed to contact (?!quorum)|health from "|\(from: )([\w.-]+)/,
+  /\b(?:server-id=|fallback address: id=|server=|Failed to contact (?!quorum)|able to connect to |health from "|\(from: )([\w.-]+)/,
 ];
 
 /** The peer of the failed call that a message reports; "" if it names none. */

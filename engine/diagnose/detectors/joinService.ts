@@ -3,14 +3,13 @@ import { joinMessages, listed, msg } from "../../base/message.ts";
 import { canJoin } from "../census/releases.ts";
 import { podName } from "../evidence/pods.ts";
 import type { Detector } from "../verdict/finding.ts";
-import { mainProgram } from "../verdict/pools.ts";
 
 /** Endpoints follow the pods within seconds, so a mere difference is only possible trouble. */
 export const joinService: Detector = {
   *inAll(all) {
     const { evidence, pools } = all;
     if (evidence.pods.length === 0) return;
-    const program = mainProgram(all);
+    const { program } = all;
     const present = pools.flatMap((pool) => pool.present);
     const pods = evidence.pods.flatMap((list) => list.pods);
     for (const { name, strangers, missing } of evidence.pods.flatMap(({ services = [] }) => services)) {

@@ -3,11 +3,11 @@ import { listed, msg } from "../../base/message.ts";
 import type { RaftPeer } from "../../view/servers.ts";
 import { placeRaft } from "../census/raftBetween.ts";
 import { isShared, type Group } from "../census/raftState.ts";
+import { isInLane, peerPlace } from "../census/sides.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { isNodeId, isPeer, isSameServer, peerName } from "../evidence/raft.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { isInLane, peerPlace } from "../census/sides.ts";
 import { byCluster, type Pools } from "../verdict/pools.ts";
 
 /** The servers of one Raft that have a lane, a datacenter or a region in common. */
@@ -77,6 +77,8 @@ function sidesByTags(raft: RaftConfiguration, { pools }: Pools): Side[] {
 /** The same as `deadPeers` of health/raftTroubles.ts, where a log stands in for Raft's peers. */
 export const strayRaftPeer: Detector = {
   *inPool({ from, members, present }, { evidence }) {
+    if (evidence.raft.length > 0) return;
+
     for (const server of members.filter(({ state }) => state === "left")) {
       const { name, ip } = server;
       const call = evidence.warnings.find(

@@ -2,7 +2,9 @@
 import { memoize } from "../../base/collections.ts";
 import { poolKindOf, PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
+import { isInLane } from "../census/sides.ts";
 import type { Symptom } from "../evidence/logFact.ts";
+import type { Signal } from "../evidence/signals.ts";
 import { findCauses } from "../health/findCauses.ts";
 import {
   listingInLog,
@@ -12,10 +14,8 @@ import {
   statesInLogs,
   statesOf,
 } from "../health/fromEvidence.ts";
-import type { Signal } from "../evidence/signals.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
-import { isInLane } from "../census/sides.ts";
-import { grouped, isComplete, mainProgram, type Pool, type Pools } from "../verdict/pools.ts";
+import { grouped, isComplete, type Pool, type Pools } from "../verdict/pools.ts";
 
 /** The table takes about 5 µs for each member, so it runs again only when a source brings new signals. */
 const causesOf = memoize(findCauses);
@@ -24,7 +24,7 @@ export const sickMembers: Detector = {
   inAll(all) {
     const { signals } = all.evidence;
     if (signals.length > 0) return signals.flatMap(causesOf);
-    const kind = poolKindOf(mainProgram(all));
+    const kind = poolKindOf(all.program);
     const inLan = inPoolType(all, kind, "lan");
     // A sick server is sick in both pools: `flapping:s1.dc1` repeats `flapping:s1`.
     const isNew = ({ id }: Detection): boolean => !inLan.some((each) => id.startsWith(`${each.id}.`));

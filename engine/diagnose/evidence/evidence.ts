@@ -3,13 +3,13 @@
  * Missing information is never guessed, and nothing here judges.
  */
 import type { Message } from "../../base/message.ts";
+import type { Facts } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { MemberId, PoolType, StrayInstance } from "../../view/view.ts";
-import type { Facts } from "../../view/findingKinds.ts";
 import type { Failure } from "./failure.ts";
-import { ALL_READ, type AgentLog, type Coverage, type TextLine } from "./logFact.ts";
-import type { PodList } from "./pods.ts";
+import { ALL_READ, type AgentLog, type Coverage, type RepeatedLine, type TextLine } from "./logFact.ts";
 import type { Member } from "./member.ts";
+import type { PodList } from "./pods.ts";
 import type { PoolSignals } from "./signals.ts";
 
 export { ALL_READ, type Coverage, type TextLine };
@@ -49,6 +49,8 @@ export interface MemberList {
 
 /** Raft's peers, as one server lists them. */
 export interface RaftConfiguration extends RaftAnswer {
+  /** The host on which pasted peers were listed, if the prompt shows it. */
+  readonly reporter?: string;
   /** From a server's own statistics: the last entry that it has committed, and the last that it has. */
   readonly log?: { readonly committed: number; readonly last: number } | undefined;
   readonly coverage: Coverage;
@@ -105,24 +107,28 @@ export interface SeenStore {
 }
 
 /** Log messages of one kind that are warnings or errors, or that the catalog says to look into. */
-export interface LoggedWarning {
+export interface LoggedWarning extends RepeatedLine {
   /** The catalog's id of the message; "" if it has none. */
   readonly id: string;
   /** The key of its group of messages. */
   readonly key: string;
+  /** The same for all messages with one reason, such as a timeout. For a message without a reason, its key. */
+  readonly topic: string;
   /** `error` needs a person, `warning` rules out an all-clear, and a `notice` is only worth knowing. */
   readonly severity: "error" | "warning" | "notice";
   /** What ended it, such as "a leader was elected"; undefined while it is open. */
   readonly end: Message | undefined;
+  /** Such as `WARN`; "" if the line has none. */
+  readonly level: string;
   readonly product: AgentLog["product"];
   /** The catalog knows the message as one of Consul's own, and not of a library. */
   readonly isOfConsul: boolean;
-  readonly first: TextLine;
-  readonly count: number;
   /** What the catalog says of the message and its causes; "" if it knows neither. */
   readonly means: Message;
   readonly todo: Message;
-  /** `cause`: the message names a cause that lasts until someone acts. `effect`: a `Failure` covers it too. */
+  /** It was also read as a `Failure`, which knows both ends of the call. */
+  readonly isFailure: boolean;
+  /** Whether it says why something failed, or only that it did. Undefined for an unknown message. */
   readonly shows: "cause" | "effect" | undefined;
 }
 

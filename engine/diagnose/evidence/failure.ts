@@ -1,6 +1,6 @@
 /** What an agent tried and couldn't do: from where, to where, and with which error. */
 import { AGENT_KINDS, productOfPort, PRODUCTS } from "../../base/products.ts";
-import type { TextLine } from "./logFact.ts";
+import type { RepeatedLine } from "./logFact.ts";
 
 /** By layer, the lowest first: name, connection, TLS, join, election or ring, request. */
 export type FailureError =
@@ -11,7 +11,15 @@ export type FailureError =
   | ("noPeers" | "noLeader" | "emptyRing" | "tooFewInstances")
   | "noPath";
 
-export interface Failure {
+export const OF_CONNECTION: readonly FailureError[] = ["notSent", "noAnswer", "refused", "cut"];
+export const OF_TLS: readonly FailureError[] = ["expired", "wrongName", "untrusted", "noTls"];
+
+/** Whether the error says only that something failed, and not why. */
+export function isEffect(error: FailureError | undefined): boolean {
+  return error !== undefined && !["noName", "noResolver", ...OF_TLS].includes(error);
+}
+
+export interface Failure extends RepeatedLine {
   readonly error: FailureError;
   /** The agent's own address, "" if the line doesn't have it. */
   readonly from: string;
@@ -23,11 +31,10 @@ export interface Failure {
   readonly purpose: "join" | "discovery" | PortRole | undefined;
   /** The status page of the ring that the line is about; undefined for the ingesters' ring. */
   readonly ringPage?: string | undefined;
-  /** The connection was made, and then the answer timed out. */
-  readonly wasConnected?: true;
-  /** The first log line with this failure, shortened to the error. */
-  readonly first: TextLine;
-  readonly count: number;
+  /** The other end called this agent, without TLS or a trusted certificate. */
+  readonly isIncoming?: true;
+  /** A command has just printed it, or it repeats up to the end of a log. Otherwise it may be long over. */
+  readonly isCurrent: boolean;
 }
 
 export type PortRole = "gossip" | "rpc" | "api";

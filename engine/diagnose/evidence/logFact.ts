@@ -179,6 +179,14 @@ export interface TextLine {
   readonly text: string;
 }
 
+/** Log lines that are alike. */
+export interface RepeatedLine {
+  readonly first: TextLine;
+  readonly count: number;
+  /** As the log has it, such as `2026-03-02 09:14:07`. */
+  readonly lastTime?: string | undefined;
+}
+
 /** The parts of a member list, a Raft configuration or a log that couldn't be read. */
 export interface Coverage {
   /** Lines that weren't understood. Each may be a row, so if there are any, a member's absence proves nothing. */

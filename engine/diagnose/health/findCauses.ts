@@ -4,6 +4,7 @@
  * that it accuses get none.
  */
 import { memberByName } from "../evidence/member.ts";
+import type { PoolSignals } from "../evidence/signals.ts";
 import type { Detection } from "../verdict/finding.ts";
 import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
@@ -13,7 +14,6 @@ import { missingKey } from "./missingKey.ts";
 import { linkCut, notJoined, split, viewsDiffer } from "./partitions.ts";
 import { deadPeers, noLeader, notFollowing } from "./raftTroubles.ts";
 import { crashLoop, flapping, vanished } from "./restarts.ts";
-import type { PoolSignals } from "../evidence/signals.ts";
 import { Tally } from "./tally.ts";
 import {
   alwaysSuspected,
@@ -76,7 +76,6 @@ function toDetection(
 ): Detection {
   return {
     id: `${facts.kind}:${about ?? [...members].sort().join(",")}`,
-    isOfMembers: true,
     members: members.map((name) => tally.members.get(name) ?? memberByName(name)),
     who: tally.names(members.length > 0 ? members : affected),
     port: tally.port(members[0] ?? affected[0]),

@@ -1,13 +1,13 @@
 /** Turns member lists and logs into signals for the table of causes. */
-import { groupBy } from "../../base/collections.ts";
 import { subnetOf } from "../../base/address.ts";
+import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { gossipPortOf, hasRaft } from "../../base/products.ts";
 import type { Evidence, MemberList } from "../evidence/evidence.ts";
 import { failedWith } from "../evidence/failure.ts";
-import { distinctRafts, wrongEntryOf } from "../evidence/raft.ts";
-import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import type { AgentLog, Symptom } from "../evidence/logFact.ts";
+import { isPresent, memberByName, type Member } from "../evidence/member.ts";
+import { distinctRafts, wrongEntryOf } from "../evidence/raft.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
 import { isAnswerOf } from "./raftCluster.ts";
 
@@ -52,7 +52,7 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
 
 /** The states in each pool, from its lists with the most running members, and what Raft's peers show. */
 export function statesOf(lists: readonly MemberList[], { raft, failures }: Evidence): Signal[] {
-  const isLeaderMissed = failedWith(failures, "noLeader", "noPeers").length > 0;
+  const isLeaderMissed = failedWith(failures, "noLeader", "noPeers").some(({ isCurrent }) => isCurrent);
   const readRafts = distinctRafts(raft.filter(({ coverage }) => coverage.unread.length === 0));
   const keyOf = ({ name, ip }: Member): string => `${name} ${ip}`;
   const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(keyOf) }));

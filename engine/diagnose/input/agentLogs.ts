@@ -34,6 +34,7 @@ interface OpenLog {
   /** Each name at its first line. */
   readonly mentioned: Map<string, number>;
   hasStart: boolean;
+  hasExited: boolean;
   isPartial: boolean;
   /** How many of its lines had its host before them. */
   hostLines: number;
@@ -49,6 +50,7 @@ function newLog(reporter: string, run: number): OpenLog {
     program: undefined,
     raftStart: { peers: [], address: "", id: "", line: 0, isCurrent: false },
     hasStart: false,
+    hasExited: false,
     isPartial: false,
     ...empty,
   };
@@ -83,7 +85,12 @@ export class AgentLogs {
   add(message: LogLine, parsed: ParsedMessage, cursor: Cursor, agent: string, isPartial: boolean): void {
     const { host, product, poolType } = message;
     const { number, text } = cursor.line;
+    if (isNextStart(this.logOf(host, agent), message, parsed)) {
+      this.byHost.delete(host);
+      this.last = undefined;
+    }
     const log = this.logOf(host, agent);
+    log.hasExited ||= message.text === "shutdown complete";
     if (log.program !== "serf") log.program = joinPrograms(log.program, programOf(product, text));
     if (product !== "serf" && log.product !== "nomad") log.product = product;
     if (host !== "") log.hostLines += 1;
@@ -198,6 +205,13 @@ export class AgentLogs {
     this.size = size();
     this.compactAt = Math.min(FACTS_MAX, Math.max(2 * this.size, this.size + COMPACT_EVERY));
   }
+}
+
+/** A log in JSON has no banner between two starts. A server begins with Raft's peers, and a client with its own join. */
+function isNextStart({ hasExited, facts }: OpenLog, { text }: LogLine, parsed: ParsedMessage): boolean {
+  if (parsed.isStart && text.startsWith("initial configuration"))
+    return facts.some(({ fact }) => fact.kind === "memberJoined");
+  return hasExited && parsed.facts[0]?.kind === "memberJoined";
 }
 
 /** An agent repeats memberlist's line about a failed join, or its own, within this many lines. */

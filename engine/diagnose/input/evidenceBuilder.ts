@@ -13,7 +13,6 @@ import {
 import type { Failure } from "../evidence/failure.ts";
 import type { Member } from "../evidence/member.ts";
 import { savedPods, type Pod } from "../evidence/pods.ts";
-import { deployedPeers } from "./podTable.ts";
 import { AgentLogs } from "./agentLogs.ts";
 import { NO_COMMAND, type Block, type Command, type Rows, type TableHead } from "./block.ts";
 import { hasColumns, isOtherHead, mayBeRow } from "./cells.ts";
@@ -22,6 +21,7 @@ import { timeIn } from "./logLine.ts";
 import type { ParsedMessage } from "./logMessage.ts";
 import { MEMBERS, NO_HEAD, OpenTable, PEERS, splitAtKnown, type TableStart } from "./openTable.ts";
 import type { Output } from "./outputs.ts";
+import { deployedPeers } from "./podTable.ts";
 
 /** The maximum number of lists to compare. Once half of that is reached, duplicates are dropped. */
 const LISTS_MAX = 128;
@@ -169,6 +169,7 @@ export class EvidenceBuilder {
         purpose: undefined,
         first,
         count: 1,
+        isCurrent: true,
       });
     }
     this.counts.push(...counts.map((count) => ({ ...count, from })));
@@ -255,6 +256,7 @@ export class EvidenceBuilder {
     if (peers !== undefined)
       this.keepRaft({
         from: this.place(peers.first.number, peers.lastNumber),
+        ...(this.agent !== "" && { reporter: this.agent }),
         peers: peers.values,
         coverage: peers.coverage,
       });

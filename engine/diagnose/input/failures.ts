@@ -2,12 +2,20 @@
 import { detached } from "../../base/json.ts";
 import { ringPageIn } from "../../view/ring.ts";
 import type { Meaning } from "../catalog/lookup.ts";
-import { roleOf, roleOfPort, type Failure, type FailureError } from "../evidence/failure.ts";
+import {
+  isEffect,
+  OF_CONNECTION,
+  OF_TLS,
+  roleOf,
+  roleOfPort,
+  type Failure,
+  type FailureError,
+} from "../evidence/failure.ts";
 import type { LogLine } from "./line.ts";
 import { splitMessage } from "./logMessage.ts";
 import type { Place, RunRecorder } from "./runs.ts";
 
-type Attempt = Omit<Failure, "first" | "count">;
+type Attempt = Omit<Failure, "first" | "count" | "isCurrent">;
 
 /** A host and its optional port, as two groups. */
 const ENDPOINT = String.raw`(\[[\da-f:.]+\]|\w[\w.-]*)(?::(\d{1,5}))?`;
@@ -16,7 +24,7 @@ const SOCKET = new RegExp(
   String.raw`\b(?:dial|read|write) (?:tcp|udp)[46]? (?:(?:<nil>|${ENDPOINT})->)?${ENDPOINT}`,
 );
 const TARGET = new RegExp(String.raw`(?:to join |://|\b(?:to|server|addr|peer)[ =](?=\S+:\d))${ENDPOINT}`);
-const SENDER = new RegExp(`from=${ENDPOINT}`);
+const SENDER = new RegExp(`(?:from|remote_addr)=${ENDPOINT}`);
 const LOOKUP = /\blookup ([\w.-]+)(?: on \S+)?: /;
 const DNS_PORT = 53;
 
@@ -27,9 +35,6 @@ const PURPOSES = [
   ["rpc", /raft|rpc|server health|failed to get conn/i],
   ["api", /^Error .*:\/\/\S+\/v1\//],
 ] as const;
-
-export const OF_CONNECTION: readonly FailureError[] = ["notSent", "noAnswer", "refused", "cut"];
-const OF_TLS: readonly FailureError[] = ["expired", "wrongName", "untrusted", "noTls"];
 
 /** Undefined if the line's error has nothing to do with a pool, like that of a health check. */
 function attemptIn(line: string, error: FailureError, { logger, level, text }: LogLine): Attempt | undefined {
@@ -48,12 +53,12 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port };
   const role = roleOf(found);
   if (role === undefined) return undefined;
-  if (isTls) return found;
+  const isCaller = to === "" && peer !== "" && (error === "noTls" || error === "untrusted");
+  if (isTls) return isCaller ? { ...found, isIncoming: true } : found;
   const isIncoming = roleOfPort(fromPort) !== undefined && roleOfPort(port) === undefined;
   // Nomad keeps looking for a Consul that many hosts don't have.
   const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
-  if (to === "" || isIncoming || isOptional) return undefined;
-  return error === "noAnswer" && /\bread tcp\b/.test(line) ? { ...found, wasConnected: true } : found;
+  return to === "" || isIncoming || isOptional ? undefined : found;
 }
 
 function purposeIn(text: string): Attempt["purpose"] {
@@ -98,20 +103,30 @@ export class FailureCounter {
     private readonly runs: RunRecorder,
   ) {}
 
-  add(message: LogLine, { match, causes }: Meaning, place: Place, hide: (text: string) => string): void {
+  /** Returns whether the message has a failure. */
+  add(message: LogLine, { match, causes }: Meaning, place: Place, hide: (text: string) => string): boolean {
     const failing = causes.flatMap(({ of }) => (of.fails === undefined ? [] : [{ ...of, error: of.fails }]));
     const ofEntry = match?.of.fails?.(match.names);
-    if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return;
+    if ((failing.length === 0 && ofEntry === undefined) || WHOLE_LOG.test(message.text)) return false;
+
     const { text, more } = splitMessage(message.text);
+    // "Error getting peers: …" is the answer of a command, not a line of a log.
+    const isCurrent = message.level === "" && /^(?:Error|Failed to (?:retrieve|query))\b/.test(text);
+    let hasFailure = false;
     const record = (attempt: Attempt, line: string, words: RegExp): void => {
-      const key = JSON.stringify(attempt);
+      hasFailure = true;
+      const key = JSON.stringify([attempt, isCurrent]);
       const known = this.failures.get(key);
       if (known !== undefined) {
         if (known.lastLine !== place.line) known.count += 1;
         known.lastLine = place.line;
       } else if (this.failures.size < FAILURES_MAX || !this.errors.has(attempt.error)) {
-        const first = { from: this.from, line: place.line, text: upTo(words, hide(line)) };
-        const seen = { first, count: 1, key, lastLine: place.line };
+        const parts = text.includes(line) ? [text, ...more] : [text, line, ...more.slice(-1)];
+        const quote = isEffect(attempt.error)
+          ? inOneLine([...new Set(parts)].map(hide))
+          : upTo(words, hide(line));
+        const first = { from: this.from, line: place.line, text: quote };
+        const seen = { first, count: 1, isCurrent, key, lastLine: place.line };
         this.failures.set(key, detached({ ...attempt, to: hide(attempt.to), ...seen }));
         this.errors.add(attempt.error);
       }
@@ -125,6 +140,7 @@ export class FailureCounter {
       const attempt = cause && attemptIn(line, cause.error, message);
       if (cause !== undefined && attempt !== undefined) record(attempt, line, cause.words);
     }
+    return hasFailure;
   }
 
   end(): LoggedFailure[] {
@@ -139,4 +155,11 @@ export function upTo(words: RegExp, line: string): string {
   if (found !== null && found[0].length > QUOTED_CHARS_MAX / 2)
     return `…${found[0].slice(0, 2 * QUOTED_CHARS_MAX)}`;
   return head.length > QUOTED_CHARS_MAX ? head.slice(-QUOTED_CHARS_MAX).replace(/^.*?(?:: |=")/, "…") : head;
+}
+
+/** Joins the lines of a message. A long one loses its middle: its start says what failed, and its end why. */
+export function inOneLine(lines: readonly string[]): string {
+  const whole = lines.join(": ").replaceAll(":: ", ": ");
+  if (whole.length <= 3 * QUOTED_CHARS_MAX) return whole;
+  return `${whole.slice(0, 1.5 * QUOTED_CHARS_MAX)} … ${whole.slice(-QUOTED_CHARS_MAX)}`;
 }

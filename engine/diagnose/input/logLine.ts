@@ -5,9 +5,10 @@
  *     2026-11-23T01:38:28.257Z [ERROR] agent.server.raft: …    Consul and Nomad, also as JSON
  *     level=warn ts=… caller=… msg="…" err="…"                 Loki, Tempo, Mimir, Alertmanager; also as JSON
  */
-import { asList, asText, field, type JsonRecord } from "../../base/foreignJson.ts";
+import { formatAddress } from "../../base/address.ts";
+import { asList, asRecord, asText, field, type JsonRecord } from "../../base/foreignJson.ts";
 import { isoMs } from "../../base/time.ts";
-import { findEntry } from "../catalog/lookup.ts";
+import { fieldOrderOf, findEntry } from "../catalog/lookup.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isPlainMessage, openEnvelope } from "./envelope.ts";
 import { findHostColumn, type Opened } from "./exports.ts";
@@ -140,6 +141,7 @@ export function readUnknownFormat(whole: string): LogLine {
 
 /** A line without time and level: a message as people quote it, or a line of a banner. */
 export function readBareLine({ host, time, text }: Opened): LogLine {
+  if (/^(?:panic|fatal error): /.test(text)) return logLine(time, "PANIC", "", text, host);
   return logLine(time, /^==> (?:Error|Failed)\b/.test(text) ? "ERROR" : "", "", text, host);
 }
 
@@ -149,18 +151,37 @@ function readJsonFields(record: JsonRecord): LogLine | undefined {
   for (const [key, value] of Object.entries(record)) {
     // MetalLB calls its fields `node name` and `node addr`.
     const name = key.slice(key.lastIndexOf(" ") + 1);
-    const list = asList(value)?.filter((one) => typeof one === "string");
-    if (list !== undefined) values.set(name, `[${list.join(", ")}]`);
-    else if (typeof value === "string" || typeof value === "number") values.set(name, String(value));
+    const printed = asPrinted(value);
+    if (printed !== undefined) values.set(name, printed);
   }
   if (!values.has("@message")) return readKeyValues(values, "");
   // Consul and Nomad with `log_json`: the fields follow the message, as in their other format.
+  // JSON has them in alphabetical order.
+  const order = [
+    ...fieldOrderOf(textOf("@message")),
+    ...[...values.keys()].filter((name) => name !== "error"),
+    "error",
+  ];
   let fields = "";
-  for (const [name, value] of values)
+  for (const [name, value] of [...values].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
     if (!name.startsWith("@"))
       fields += /^[^[].*\s/s.test(value) ? ` ${name}="${value}"` : ` ${name}=${value}`;
   const text = fields === "" ? textOf("@message") : `${textOf("@message")}:${fields}`;
   return logLine(textOf("@timestamp"), levelNamed(textOf("@level")), textOf("@module") || "agent", text);
+}
+
+const SUFFRAGES = ["Voter", "Nonvoter", "Staging"];
+
+/** A field's value as the text format has it. Of objects, only addresses and Raft's servers are known. */
+function asPrinted(value: unknown): string | undefined {
+  if (typeof value === "string" || typeof value === "number") return String(value);
+  const list = asList(value)?.filter((one) => typeof one === "string");
+  if (list !== undefined) return `[${list.join(", ")}]`;
+
+  const { IP: ip, Port: port, Suffrage: suffrage, ID: id, Address: address } = asRecord(value) ?? {};
+  if (typeof ip === "string" && typeof port === "number") return formatAddress({ ip, port });
+  if (typeof suffrage !== "number") return undefined;
+  return `{${SUFFRAGES[suffrage] ?? ""} ${asText(id) ?? ""} ${asText(address) ?? ""}}`;
 }
 
 /** The groups: the key; a quoted value and its closing quote; or else a bare value. */
@@ -213,11 +234,13 @@ function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLi
   const named = fieldsAfter(message).filter((name) => values.has(name));
   const fields = named.map((name) => ` ${name}=${values.get(name) ?? ""}`).join("");
   const error = values.get("err") ?? values.get("error");
+  const component = values.get("component");
   const text = [
     lostPrefix ? "memberlist: " : "",
     message,
     fields && `:${fields}`,
     error && `\n${withLineBreaks(error)}`,
+    error && component && ` component=${component}`,
   ].join("");
   const logger = ANY_LOGGER.exec(values.get("module") ?? values.get("logger") ?? "")?.[0] ?? "";
   const read = logLine(
@@ -247,4 +270,11 @@ export function timeIn(text: string): number | undefined {
   }
   const day = DAY.exec(text)?.slice(1) ?? ["1970-01", (SYSLOG_DAY.exec(text)?.[1] ?? "1").padStart(2, "0")];
   return isoMs(`${day.join("-")}T${hour.padStart(2, "0")}:${minute}:${second}.${part}${zone}`);
+}
+
+/** The first time in a text, to the second and in the log's own time zone. */
+export function timeAsWritten(text: string): string | undefined {
+  const clock = CLOCK.exec(text)?.slice(1, 4).join(":");
+  const day = DAY.exec(text)?.[0];
+  return clock === undefined || day === undefined ? clock : `${day} ${clock}`;
 }

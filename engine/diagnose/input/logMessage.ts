@@ -3,7 +3,7 @@ import { copyText, memoize, memoizeByText } from "../../base/collections.ts";
 import type { RaftPeer } from "../../view/servers.ts";
 import type { BareFact, CatalogEntry } from "../catalog/entry.ts";
 import { poolTypeNamed } from "../catalog/facts.ts";
-import { factOf, matchCauses, findEntry, findFrequentEntry, type Meaning } from "../catalog/lookup.ts";
+import { factOf, findEntry, findFrequentEntry, matchCauses, type Meaning } from "../catalog/lookup.ts";
 import { symptomOf, type BareSymptom } from "../catalog/symptoms.ts";
 import { peerIn, turnsOf, type Turn } from "../catalog/turns.ts";
 import { openContinuation } from "./envelope.ts";
@@ -34,7 +34,7 @@ export interface ParsedMessage extends Meaning {
 
 /** Messages that surely name a member, and those that may have named one before they were truncated. */
 const NAMES_MEMBER =
-  /\bEventMember(?:Join|Failed|Leave)\b|\bAdding LAN server\b|\badding server: (?!name=)|\bcommand=Add(?:Nonv|V)oter\b/i;
+  /\bEventMember(?:Join|Failed|Leave)\b|\bAdding LAN server\b|\badding server: (?!name=|addr=)|\bcommand=Add(?:Nonv|V)oter\b/i;
 const MAY_NAME_MEMBER = /\b(?:EventMember|memberlist: |server="|Server \(|joining|peer)/;
 const OWN_ADDRESS = /local-address=(\S+:\d+)|\bNode at (\S+:\d+) \[/;
 const OWN_NAME = /Member '([^']{1,256})' has conflicting node ID '[^']*' with this agent's ID/;

@@ -35,6 +35,8 @@ export interface MessageGroup extends Meaning {
   /** It is about gossip, joins, rings or Raft. */
   readonly isAboutPool: boolean;
   readonly isFrame: boolean;
+  /** Some of its messages were also counted as failures. */
+  readonly hasFailure: boolean;
   /** The program that wrote the surrounding text, inferred from all of its lines. */
   readonly program?: ProductId | undefined;
 }
@@ -71,6 +73,7 @@ const KEY_CHARS = 200;
 
 interface OpenGroup extends MessageGroup {
   count: number;
+  hasFailure: boolean;
   readonly lines: TextLine[];
   readonly members: string[];
 }
@@ -95,7 +98,7 @@ export class MessageCounter {
     const place = placeOf(message, parsed, cursor.line.number, run);
     for (const { kind, peer } of parsed.turns) this.runs.note(kind, peer, place);
     this.count += 1;
-    this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
+    const hasFailure = this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
     let key =
       match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
@@ -103,6 +106,7 @@ export class MessageCounter {
     const group = this.groups.get(key) ?? this.open(key, message, parsed, cursor, below);
     if (group === undefined) return;
     group.count += 1;
+    group.hasFailure ||= hasFailure;
     this.runs.note(group.key, isHarmless(group) ? "" : parsed.peer, place);
     if (this.hasNewAddress(group, message) || group.lines.length < LINES_MAX) {
       const text =
@@ -174,6 +178,7 @@ export class MessageCounter {
       causes: causes.map(hideNames),
       first,
       count: 0,
+      hasFailure: false,
       lines: [],
       members: [],
       isAboutPool,
@@ -186,11 +191,15 @@ export class MessageCounter {
 
 /** Raft, RPC and yamux wait this long, so their last timeouts are logged after the problem is fixed. */
 const TIMEOUT_MS = 10_000;
+/** A probe is logged at its end. In a WAN pool, it takes this long. */
+const PROBE_MS = 5_000;
 const TIMED_OUT = /(?:dial|read) tcp \S+ i\/o timeout|keepalive/;
 
 function placeOf({ time, text }: LogLine, { match }: Meaning, line: number, run: number): Place {
-  const { call = "gossip", isOnlyCounted } = match?.of ?? {};
-  const waitedMs = call !== "gossip" && TIMED_OUT.test(text) ? TIMEOUT_MS : 0;
+  const { id, call = "gossip", isOnlyCounted } = match?.of ?? {};
+  let waitedMs = id === "udp-broken-tcp-works" ? PROBE_MS : 0;
+  if (call !== "gossip" && TIMED_OUT.test(text)) waitedMs = TIMEOUT_MS;
+
   // Copy the substring, or it would keep the whole chunk of text in memory.
   return { run, line, waitedMs, time: isOnlyCounted ? time : copyText(time) };
 }

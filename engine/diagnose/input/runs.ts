@@ -1,6 +1,6 @@
 /** Records the last occurrence of each kind of message, failure and turn in each run of an agent. */
 import { copyText } from "../../base/collections.ts";
-import { timeIn } from "./logLine.ts";
+import { timeAsWritten, timeIn } from "./logLine.ts";
 
 export interface Moment {
   readonly line: number;
@@ -10,6 +10,8 @@ export interface Moment {
 export interface Latest extends Moment {
   /** The time since the first of its kind; 0 without times. */
   readonly lastedMs: number;
+  readonly count: number;
+  readonly time: string | undefined;
 }
 
 /** The lines of one `AgentLog`, which has the same number. */
@@ -38,6 +40,7 @@ export function isAfter(one: Moment, other: Moment): boolean {
 interface Ends {
   readonly first: Place;
   last: Place;
+  count: number;
 }
 
 /** Beyond this many notes, no runs are returned, so no trouble in the text counts as over. */
@@ -49,13 +52,15 @@ export class RunRecorder {
 
   note(subject: string, peer: string, place: Place): void {
     const known = this.runs.get(place.run)?.get(subject)?.get(peer);
-    if (known !== undefined) known.last = place;
-    else {
+    if (known !== undefined) {
+      if (known.last !== place) known.count += 1;
+      known.last = place;
+    } else {
       this.size += 1;
       if (this.size > NOTES_MAX) return;
       const subjects = this.runs.get(place.run) ?? new Map<string, Map<string, Ends>>();
       const peers = subjects.get(subject) ?? new Map<string, Ends>();
-      peers.set(copyText(peer), { first: place, last: place });
+      peers.set(copyText(peer), { first: place, last: place, count: 1 });
       subjects.set(subject, peers);
       this.runs.set(place.run, subjects);
     }
@@ -73,8 +78,11 @@ export class RunRecorder {
 function latestOf(ends: Ends): Latest {
   const first = momentOf(ends.first);
   const last = momentOf(ends.last);
+  const isReversed = isAfter(first, last);
   return {
-    ...(isAfter(first, last) ? first : last),
+    ...(isReversed ? first : last),
+    count: ends.count,
+    time: timeAsWritten((isReversed ? ends.first : ends.last).time),
     lastedMs: Math.abs((last.atMs ?? 0) - (first.atMs ?? 0)),
   };
 }

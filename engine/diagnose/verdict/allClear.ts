@@ -14,10 +14,11 @@ import {
   type Gap,
 } from "./gaps.ts";
 import { emptyLanes, openQuestions, unexplainedServers } from "./groupGaps.ts";
-import { gapsInLogs, shownByExcerpt, unexplainedWarnings, unfinishedStarts } from "./logGaps.ts";
+import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
 import type { NextStart } from "./nextStart.ts";
 import { unusedPods } from "./podGaps.ts";
 import { byCluster, grouped, isComplete, type Pool } from "./pools.ts";
+import { openWarnings, shownByExcerpt } from "./warningGaps.ts";
 
 /** The conditions for an all-clear. Each yields the gaps that leave it unproved. */
 const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
@@ -33,7 +34,7 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   idleInstances,
   // The logs account for every member that they name, and have no warning that is left unexplained.
   gapsInLogs,
-  unexplainedWarnings,
+  openWarnings,
   // Each join and each election that they show has come to an end.
   unfinishedStarts,
   // An archive has the list that matters.
@@ -47,7 +48,10 @@ export function judgeText(
 ): { verdict: Verdict; gaps: readonly Gap[] } {
   const questions = openQuestions(given);
   const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
-  const excerpts = findings.length > 0 ? [] : [...shownByExcerpt(given, [...questions, ...unproved])];
+  const isOnlyExcerpt =
+    findings.length + questions.length === 0 && unproved.every(({ kind }) => kind === "excerpt");
+  const excerpts = isOnlyExcerpt && unproved[0] !== undefined ? shownByExcerpt(given, unproved[0]) : [];
+
   const open = [...excerpts, ...unproved].map(({ what }) => what);
   const hasText = given.texts.length > 0;
   if (!hasText && start === undefined) open.push(msg`No text was given.`);

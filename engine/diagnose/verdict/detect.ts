@@ -1,14 +1,15 @@
 /** Runs every detector on the evidence. */
 import { distinct } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
+import { isMerge } from "../../view/findingKinds.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { differentData } from "../detectors/differentData.ts";
-import { failedConnections } from "../detectors/failedConnections.ts";
-import { failedWork, namedCause } from "../detectors/failedWork.ts";
 import { federation } from "../detectors/federation.ts";
 import { foreignDatacenter } from "../detectors/foreignDatacenter.ts";
 import { joinService } from "../detectors/joinService.ts";
 import { lanWanMerge } from "../detectors/lanWanMerge.ts";
+import { failedConnections, loggedCauses } from "../detectors/loggedCauses.ts";
+import { loggedEffects } from "../detectors/loggedEffects.ts";
 import { loneAlertmanager } from "../detectors/loneAlertmanager.ts";
 import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
@@ -32,8 +33,8 @@ import { isOfNomad } from "../evidence/raft.ts";
 import { checkFor } from "./checks.ts";
 import { compareCertainty, type Detection, type Detector, type Finding, type Report } from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
-import { isMerge } from "../../view/findingKinds.ts";
-import { mainProgram, placeOf, programOfLog, ringProduct, type Pool, type Pools } from "./pools.ts";
+import type { Pool, Pools } from "./pools.ts";
+import { programOfLog, ringProduct } from "./setup.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 const DETECTORS: readonly Detector[] = [
@@ -61,14 +62,14 @@ const DETECTORS: readonly Detector[] = [
   joinService,
   sharedAddress,
   stuckPods,
-  namedCause,
   failedConnections,
   sickMembers,
   strayRaftPeer,
   mixedPeerIds,
   refusedJoins,
   deadNameReturns,
-  failedWork,
+  loggedCauses,
+  loggedEffects,
   loneAlertmanager,
 ];
 
@@ -97,9 +98,9 @@ function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): G
   for (const log of all.evidence.logs)
     for (const found of inLog?.(log, all) ?? []) {
       const program = programOfLog(log, all.pools);
-      yield complete(found, program === "serf" ? mainProgram(all) : program, all);
+      yield complete(found, program === "serf" ? all.program : program, all);
     }
-  for (const found of inAll?.(all) ?? []) yield complete(found, mainProgram(all), all);
+  for (const found of inAll?.(all) ?? []) yield complete(found, all.program, all);
 }
 
 /** A loose list may have rows of several agents, and a catalog has nodes that aren't members. */
@@ -118,9 +119,10 @@ function complete(found: Detection, ofSource: ProductId, all: Pools): Report {
     sinceMs = firstSeen(members),
   } = found;
   return {
-    ...placeOf(all),
+    platform: all.platform,
+    namespace: all.namespace,
     ...found,
-    program: program === "ring" ? ringProduct(all) : program,
+    program: program === "ring" ? ringProduct(all.evidence) : program,
     evidence: found.evidence.filter((line) => line !== ""),
     checks: certainty === "certain" ? [] : checks.map((check) => checkFor(program, kind, check)),
     members,

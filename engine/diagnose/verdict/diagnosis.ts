@@ -4,23 +4,23 @@ import type { StartFile } from "../../protocol/products/dataFolder.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
+import { isInLane, type Lane } from "../census/sides.ts";
 import { joinEvidence, type Evidence, type LoggedWarning, type TextLine } from "../evidence/evidence.ts";
 import { isPresent } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
-import { joinSummaries } from "../input/messageGroups.ts";
 import { readPaste } from "../input/paste.ts";
 import { judgeText } from "./allClear.ts";
-import { examine } from "./examine.ts";
-import type { Gap, ReadText } from "./gaps.ts";
 import { memberKey } from "./comparison.ts";
+import { examine } from "./examine.ts";
+import { openFailures } from "./failures.ts";
 import { surestMerge, type Finding } from "./finding.ts";
-import { isInLane, type Lane } from "../census/sides.ts";
+import type { Gap, ReadText } from "./gaps.ts";
 import { History } from "./history.ts";
 import { nextStart, type NextStart } from "./nextStart.ts";
 import { notesOn, unknownsOf, type Note, type Unknown } from "./notes.ts";
 import { censusesOf, type PoolCensus } from "./poolCensus.ts";
-import { isMemberList, mainProgram, type Pools } from "./pools.ts";
-import { openFailures, weighMessages } from "./warnings.ts";
+import { isMemberList, type Pools } from "./pools.ts";
+import { weighMessages } from "./warnings.ts";
 
 export type { ReadText };
 
@@ -67,10 +67,9 @@ export function diagnoseRead(
   startFiles: readonly StartFile[] = [],
 ): Diagnosis {
   const evidence = joinEvidence(texts.map((text) => text.evidence));
-  const messages = joinSummaries(texts.map((text) => text.messages));
   const history = new History(texts, evidence);
-  const warnings = weighMessages(messages.groups, history);
-  const failures = [...evidence.failures, ...openFailures(texts, history)];
+  const warnings = weighMessages(texts, history);
+  const failures = [...evidence.failures, ...texts.flatMap((text) => openFailures(text, history, evidence))];
   const logs = history.logs();
   const examination = examine({ ...evidence, logs, warnings, failures }, lanes);
   const { all: pools, findings } = examination;
@@ -80,7 +79,7 @@ export function diagnoseRead(
   return {
     ...judgeText({ ...pools, texts, censuses, history }, examination, start),
     nextStart: start,
-    program: mainProgram(pools),
+    program: pools.program,
     findings,
     censuses,
     sides: sidesOf(pools, findings),

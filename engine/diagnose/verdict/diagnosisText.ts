@@ -12,22 +12,24 @@ import {
   type Row,
 } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
-import { PIPE, toTerminal } from "../../base/terminal.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { PIPE, toTerminal } from "../../base/terminal.ts";
 import type { CensusView } from "../../view/census.ts";
 import { isMerge, titleOf } from "../../view/findingKinds.ts";
-import { fromPublicKind } from "../../view/publicNames.ts";
-import type { FindingRow } from "../../view/view.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
-import type { Diagnosis } from "./diagnosis.ts";
-import { quoted, surestMerge, type Finding } from "./finding.ts";
-import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
+import { fromPublicKind } from "../../view/publicNames.ts";
 import { hasReason } from "../../view/verdict.ts";
+import type { FindingRow } from "../../view/view.ts";
+import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
+import type { Diagnosis } from "./diagnosis.ts";
+import { wordsOf } from "./effects.ts";
+import { quoted, QUOTES_MAX, surestMerge, type Finding } from "./finding.ts";
+import type { Gap } from "./gaps.ts";
+import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
+import { REPEATED_MIN } from "./history.ts";
 import { stepWithoutFinding } from "./steps.ts";
-import { REPEATED_MIN } from "./warnings.ts";
 
 export function findingTitle({
   kind,
@@ -127,41 +129,46 @@ function withoutFinding(diagnosis: Diagnosis): Block[] {
     ];
   }
   if (reason === undefined) return [];
-  const majorGaps = gaps.filter(({ isExcerpt }) => isExcerpt !== true);
-  const gap = majorGaps[0] ?? gaps[0];
+
+  const [gap, ...others] = gapsToShow(gaps);
   const what = gap?.what ?? reason.sentence;
   const isFailed = reason.kind === "failed";
-  const also = majorGaps.slice(1, 1 + OTHERS_MAX).map((other) => other.what);
+  const also = others.slice(0, OTHERS_MAX).map((other) => other.what);
   if (isFailed && gap !== undefined) also.unshift(gap.what);
-  const doubt = gap?.evidence ? msg`In the log: ${what}` : msg`Can't tell: ${what}`;
+  const doubt = gap?.kind === "warning" ? msg`In the log: ${what}` : msg`Can't tell: ${what}`;
   return [
     title(isFailed ? reason.sentence : doubt),
     rows([
-      [t`Why`, gap?.evidence ?? whatWasRead(diagnosis)],
+      [t`Why`, ...(gap?.quotes ?? [whatWasRead(diagnosis)])],
       [t`Do first`, gap?.todo ?? ""],
-      [t`Also`, ...also],
+      [t`Also`, ...also, ...others.flatMap(({ quotes = [] }) => quotes)],
       [t`Earlier`, pastTrouble(diagnosis)],
     ]),
   ];
+}
+
+/** That a log is an excerpt is worth saying only if nothing else is open. */
+function gapsToShow(gaps: readonly Gap[]): readonly Gap[] {
+  const major = gaps.filter(({ kind }) => kind !== "excerpt");
+  return major.length > 0 ? major : gaps.slice(0, 1);
 }
 
 /** Describes the most frequent warning that has ended. Ignores rare ones, since every start logs a few. */
 function pastTrouble({ warnings }: Diagnosis): Message {
   const [past] = warnings.filter(({ end }) => end !== undefined).sort((a, b) => b.count - a.count);
   if (past?.end === undefined || past.count < REPEATED_MIN) return "";
-  const { from, line, text } = past.first;
-  const words = text.replace(/:? [\w-]+=.*/, "");
-  return msg`"${words}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
+  const { from, line } = past.first;
+  return msg`"${wordsOf(past)}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
 }
 
 function details(diagnosis: Diagnosis): Block[] {
   const { notes, gaps, unknowns, warnings, censuses, program } = diagnosis;
   const questions = new Set(censuses.map((census) => census.question?.sentence));
-  const missing = gaps.flatMap(({ what, evidence }) => (questions.has(what) || evidence ? [] : [what]));
+  const missing = gaps.flatMap(({ kind, what }) => (questions.has(what) || kind === "warning" ? [] : [what]));
   const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check, program)}.`);
   const logged = warnings.slice(0, WARNINGS_MAX).map(({ first, count, means, end }) => {
-    if (end !== undefined) return msg`${quoted(first, count)} (ended when ${end})`;
-    return quoted({ ...first, text: textOf(means) || first.text }, count);
+    if (end !== undefined) return msg`${quoted({ first, count })} (ended when ${end})`;
+    return quoted({ first: { ...first, text: textOf(means) || first.text }, count });
   });
   return [
     ...censusSection(diagnosis),
@@ -267,7 +274,8 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
       plan,
     );
   }
-  const asks = gaps.map(({ ask }) => ask);
+  const [first] = gapsToShow(gaps);
+  const asks = first?.kind === "warning" ? [first.ask] : gaps.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
   if (hasReason(verdict, "merge", "problem", "doubt") || ask === undefined) return [];
@@ -284,6 +292,7 @@ function findingBlocks(finding: Finding, confirm: readonly string[], isVerbose: 
   const open = checks.filter(
     (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
   );
+  const shown = finding.isEffect ? QUOTES_MAX : 1;
   const confirmations = [
     ...(certainty === "certain" ? [] : confirm.map(unbroken)),
     ...open.map((check) => capital(t`${checkText(check, program)}.`).replace(/\.\.$/, ".")),
@@ -291,7 +300,7 @@ function findingBlocks(finding: Finding, confirm: readonly string[], isVerbose: 
   return [
     title(findingTitle(finding)),
     rows([
-      [t`Why`, ...evidence.slice(0, isVerbose ? Infinity : 1)],
+      [t`Why`, ...evidence.slice(0, isVerbose ? Infinity : shown)],
       [t`Do first`, finding.firstStep],
       [t`Confirm`, ...confirmations.slice(0, isVerbose ? Infinity : 1)],
     ]),

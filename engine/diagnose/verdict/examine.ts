@@ -1,8 +1,8 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
 import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
-import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
 import type { ServerSummary } from "../../view/servers.ts";
+import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -12,7 +12,7 @@ import { allServers, summaryOf } from "../health/servers.ts";
 import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
-import { mainProgram, poolsOf, unlistedFailures, type Pools } from "./pools.ts";
+import { poolsOf, unlistedFailures, type Pools } from "./pools.ts";
 
 export interface Examination {
   readonly all: Pools;
@@ -49,10 +49,10 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
       ],
       shown,
       seen: {
-        kind: poolKindOf(mainProgram(all)),
+        kind: poolKindOf(all.program),
         poolTypes: all.pools.map(({ poolType }) => poolType),
         servers,
-        isAnonymous: mainProgram(all) === "alertmanager" && lanes.length + evidence.pods.length === 0,
+        isAnonymous: all.program === "alertmanager" && lanes.length + evidence.pods.length === 0,
         hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
         hasLogs: evidence.logs.length > 0,
       },
@@ -66,7 +66,7 @@ function serverSummaries(all: Pools): ServerSummary[] {
   const servers =
     evidence.signals.length > 0
       ? evidence.signals.flatMap(allServers)
-      : allServers({ kind: poolKindOf(mainProgram(all)), signals: statesOf(pools, evidence) });
+      : allServers({ kind: poolKindOf(all.program), signals: statesOf(pools, evidence) });
   return servers.filter(({ size, raft }) => size > 0 || raft !== undefined).map(summaryOf);
 }
 

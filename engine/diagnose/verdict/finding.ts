@@ -1,6 +1,6 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
 import { escapeControlChars } from "../../base/controlChars.ts";
-import { listed, mapArguments, msg, type Message, type Sentence } from "../../base/message.ts";
+import { mapArguments, msg, type Message, type Sentence } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import {
   CERTAINTIES,
@@ -13,15 +13,15 @@ import {
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { FindingRow, RaftPeer } from "../../view/view.ts";
-import type { RaftConfiguration, TextLine } from "../evidence/evidence.ts";
+import type { LoggedWarning, RaftConfiguration } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
+import type { AgentLog, RepeatedLine } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
-import type { AgentLog } from "../evidence/logFact.ts";
 import type { RingPage } from "../evidence/pods.ts";
-import type { Pool, Pools } from "./pools.ts";
 import { checksText, type Confirmation } from "./checks.ts";
+import type { Pool, Pools } from "./pools.ts";
 
-export interface Finding {
+export interface Finding extends Pick<Facts, "isEffect"> {
   /** The same finding always gets the same id, even from other evidence. */
   readonly id: string;
   readonly kind: FindingKind;
@@ -53,9 +53,8 @@ export interface Situation extends Facts {
   readonly others?: Message;
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
-  /** The host, range or datacenter that the step leads to, its port, and the namespace in Kubernetes. */
+  /** The host, range or datacenter that the step leads to, and the namespace in Kubernetes. */
   readonly host?: string;
-  readonly port?: number;
   readonly purpose?: Failure["purpose"];
   readonly ringPage?: Failure["ringPage"];
   readonly namespace?: string | undefined;
@@ -111,35 +110,31 @@ export function merge(kind: MergeKind, ...sides: readonly string[]): Pick<Findin
   return { id: `mix/${KIND_LETTERS[kind]}/${[...sides].sort().join("/")}`, kind };
 }
 
-export function quoted({ from, line, text }: TextLine, count: number): Message {
-  return count === 1
-    ? msg`${from}, line ${line}: ${text}`
-    : msg`${from}, line ${line} (${count} times): ${text}`;
+/** How many log lines an answer quotes. */
+export const QUOTES_MAX = 3;
+
+export function quoted({ first: { from, line, text }, count, lastTime }: RepeatedLine): Message {
+  if (lastTime === undefined)
+    return count === 1
+      ? msg`${from}, line ${line}: ${text}`
+      : msg`${from}, line ${line} (${count} times): ${text}`;
+  return msg`${from}, line ${line} (${count}{once,|# times, last} at ${lastTime}): ${text}`;
 }
 
-/** Undefined without failures. A line is certain, but its cause is only likely. */
-export function aboutFailures(
-  kind: FindingKind,
-  failures: readonly Failure[],
-  sentenceFor: (first: Failure, hosts: Message) => Message,
-  mayBe?: Facts["mayBe"],
-): Detection | undefined {
-  const [first] = failures;
-  if (first === undefined) return undefined;
-  const hosts = listed([...new Set(failures.map(({ to }) => to))]);
-  const evidence = failures.slice(0, 3).map((failure) => quoted(failure.first, failure.count));
-  const { to: host, port, purpose, ringPage } = first;
+export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detection, "sentence" | "evidence"> {
+  const { to: host, port, purpose, ringPage } = failure;
+  return { id: `${kind}/${host}`, kind, certainty: "likely", host, port, purpose, ringPage };
+}
+
+export function aboutWarning(warning: LoggedWarning): Detection {
+  const { id, means: sentence, todo } = warning;
   return {
-    id: `${kind}/${host}`,
-    kind,
+    id: `log/${id}`,
+    kind: "loggedError",
     certainty: "likely",
-    sentence: sentenceFor(first, hosts),
-    evidence,
-    host,
-    port,
-    purpose,
-    ringPage,
-    mayBe,
+    sentence,
+    evidence: [quoted(warning)],
+    todo,
   };
 }
 

@@ -60,13 +60,10 @@ export function leadsToCut(report: Report): boolean {
 }
 
 function supersedes(winner: Report, loser: Report): boolean {
-  // Prefer the finding from lists or Raft's peers: it names the servers, while a log only shows the trouble.
-  if (winner.kind === loser.kind && winner.isOfMembers !== loser.isOfMembers)
-    return winner.isOfMembers === true;
-  if (ROWS[loser.kind].isLastResort === true) return ROWS[winner.kind].isLayer !== true;
   return (ROWS[winner.kind].supersedes ?? []).some(
-    ({ kinds, atLeast = "possible", atMost = "certain" }) =>
+    ({ kinds, onlyEffects, atLeast = "possible", atMost = "certain" }) =>
       kinds.includes(loser.kind) &&
+      (!onlyEffects || (loser.isEffect && !winner.isEffect)) &&
       compareCertainty(winner, { certainty: atLeast }) <= 0 &&
       compareCertainty(loser, { certainty: atMost }) >= 0,
   );

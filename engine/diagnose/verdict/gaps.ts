@@ -4,37 +4,37 @@ import { PRODUCTS } from "../../base/products.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { hostOf } from "../../view/ring.ts";
 import { environmentOf } from "../census/names.ts";
+import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { Coverage, TextLine } from "../evidence/evidence.ts";
+import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { isOutOfRing } from "../evidence/pods.ts";
 import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
+import { ASK, askFor, askMembers, type Ask } from "./checks.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";
-import { areInOneLane, isInLane } from "../census/sides.ts";
 import type { History } from "./history.ts";
 import type { PoolCensus } from "./poolCensus.ts";
-import {
-  grouped,
-  hasOwnList,
-  isComplete,
-  mainProgram,
-  unlistedFailures,
-  type Pool,
-  type Pools,
-} from "./pools.ts";
-import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
-import { ASK, askFor, askMembers, type Ask } from "./checks.ts";
+import { grouped, hasOwnList, isComplete, unlistedFailures, type Pool, type Pools } from "./pools.ts";
 import { namesOf } from "./words.ts";
+
+export type GapKind =
+  | "unread" //       a line or a text wasn't understood
+  | "incomplete" //   a list is missing, or lacks members
+  | "excerpt" //      a log doesn't show every member; all other kinds matter more
+  | "unfinished" //   a log ends before a join, an election or a suspicion does
+  | "warning" //      a logged warning may still apply
+  | "mismatch" //     lists, peers, pods or lanes disagree
+  | "question"; //    only the user knows whether these members belong together
 
 /** Why there is no all-clear, and the command that may settle it. */
 export interface Gap {
+  readonly kind: GapKind;
   readonly what: Message;
   readonly ask: Ask;
-  /** The line that it is about, and what the catalog says to do. */
-  readonly evidence?: Message;
+  /** The log lines that it is about, and what to do if one names its cause. */
+  readonly quotes?: readonly Message[];
   readonly todo?: Message;
-  /** Set if the text merely doesn't show every member. Other gaps are more important. */
-  readonly isExcerpt?: true;
 }
 
 /** A text that was read, with its name for people, such as the file's. */
@@ -54,7 +54,7 @@ export interface Case extends Pools {
 export function* unreadLines(given: Case): Generator<Gap> {
   const { evidence, lanes, texts } = given;
   const { lists, raft, logs } = evidence;
-  const ask = askFor(mainProgram(given));
+  const ask = askFor(given.program);
   // Without its address, a member can't be placed in a range.
   const isByRange = lanes.some(({ ranges }) => ranges.length > 0);
   const masked = isByRange ? lists.flatMap(({ members }) => members.filter(({ ip }) => ip === "")) : [];
@@ -67,7 +67,7 @@ export function* unreadLines(given: Case): Generator<Gap> {
   ];
   yield* gaps.length > 0 ? gaps : unreadGap(linesWithUnknownAddress(given), ask.members);
   for (const { name } of texts.filter(({ isCutOff }) => isCutOff))
-    yield { what: tooLong(name), ask: ask.members };
+    yield { kind: "unread", what: tooLong(name), ask: ask.members };
   // Logs, metrics and the pages of single rings only add to a ring's member list.
   const hasRingMembers = lists.some(({ ring }) => ring === "members");
   const showsPool = ({ evidence: own, isArchive }: ReadText): boolean =>
@@ -77,9 +77,9 @@ export function* unreadLines(given: Case): Generator<Gap> {
     (hasRingMembers && (own.stores.length > 0 || own.logs.some(({ product }) => product === "ring")));
   for (const { name } of texts.filter((text) => !text.isCutOff && !showsPool(text)))
     yield {
+      kind: "excerpt",
       what: msg`Nothing in ${name} shows the members of a pool.`,
       ask: ask.members,
-      isExcerpt: true,
     };
 }
 
@@ -121,20 +121,20 @@ export function unreadGap([first, ...others]: readonly TextLine[], ask: Ask): Ga
     others.length === 0
       ? msg`${from}, line ${line} may name a member, but was not read completely: "${text}".`
       : msg`${from}, line ${line} may name a member, but was not read completely, like ${others.length}{one other|# others}: "${text}".`;
-  return [{ what, ask }];
+  return [{ kind: "unread", what, ask }];
 }
 
 /** `consul debug` lists only the WAN pool, and an agent's own state has only numbers. */
 export function* missingList(given: Case): Generator<Gap> {
   const name = given.texts.find(({ isArchive }) => isArchive)?.name ?? unlistedFailures(given)?.from;
   if (name === undefined || hasOwnList(given)) return;
-  const program = mainProgram(given);
+  const { program } = given;
   const count = given.evidence.counts.find(({ poolType }) => poolType === "lan");
   const what = joinMessages([
     msg`${name} doesn't list the members of the ${PRODUCTS[program].clusterNoun}.`,
     count?.failed === 0 ? msg`The agent counts ${count.members}{only itself|#, and none has failed}.` : "",
   ]);
-  yield { what, ask: askFor(program).members };
+  yield { kind: "incomplete", what, ask: askFor(program).members };
 }
 
 /** Ring instances that are inactive or not in the pool. A ring's page shows crashed ones as active for minutes. */
@@ -148,6 +148,7 @@ export function* idleInstances({ pools }: Case): Generator<Gap> {
     const idle = ring === "instances" ? present.filter(isIdle) : [];
     if (idle.length > 0)
       yield {
+        kind: "mismatch",
         what: msg`${from}: ${namesOf(idle)} ${idle.length}{is|are} in the ring, but not active or not in the pool. Writes may fail.`,
         ask: { command: "lanekeeper check-pool --kube NAMESPACE", where: "" },
       };
@@ -157,10 +158,11 @@ export function* idleInstances({ pools }: Case): Generator<Gap> {
 /** Lists that are known to lack members, or to hide their addresses. */
 export function* incompleteLists(given: Case): Generator<Gap> {
   const { pools, evidence } = given;
-  const ask = askFor(mainProgram(given)).members;
+  const ask = askFor(given.program).members;
   if (!pools.some(({ ring }) => ring === "members"))
     for (const { from } of pools.filter(({ ring }) => ring === "instances"))
       yield {
+        kind: "incomplete",
         what: msg`${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
         ask: askMembers("ring"),
       };
@@ -171,6 +173,7 @@ export function* incompleteLists(given: Case): Generator<Gap> {
     const most = Math.max(...lists.map(({ members }) => members.length));
     if (lists.length > 0 && most < all)
       yield {
+        kind: "incomplete",
         what: msg`${from}: the agent knows ${all} members, but lists ${most}. ACLs may hide the others from this token.`,
         ask: ASK.allMembers,
       };
@@ -178,12 +181,14 @@ export function* incompleteLists(given: Case): Generator<Gap> {
   const serverless = pools.filter(lacksServers).map(({ from }) => from);
   if (serverless.length > 0)
     yield {
+      kind: "incomplete",
       what: msg`No servers are in ${listed(serverless)}, but every datacenter has some. ACLs may hide them, and other members too.`,
       ask: ASK.allMembers,
     };
   const filtered = pools.filter(({ isPartial, coverage }) => isPartial && coverage.unread.length === 0);
   if (filtered.length > 0)
     yield {
+      kind: "incomplete",
       what: msg`Filtered or incomplete: ${listed(filtered.map(({ from }) => from))}. Members that are missing there may still be in the pool.`,
       ask,
     };
@@ -191,6 +196,7 @@ export function* incompleteLists(given: Case): Generator<Gap> {
     for (const [address, members] of grouped(present, maskedAddressOf))
       if (members.length > 1)
         yield {
+          kind: "incomplete",
           what: msg`${from}: ${namesOf(members)} are all shown at ${address}. They may advertise one address.`,
           ask,
         };
@@ -217,7 +223,7 @@ export function unexplainedDifferences(given: Case): Gap[] {
   );
   for (const [pool, other] of pairs) {
     const what = areInOneLane(given.lanes, pool.present) ? undefined : differenceBetween(pool, other);
-    if (what !== undefined) return [{ what, ask: ASK.collect }];
+    if (what !== undefined) return [{ kind: "mismatch", what, ask: ASK.collect }];
   }
   return [];
 }
@@ -252,6 +258,7 @@ export function* serversOutsideWan({ pools }: Case): Generator<Gap> {
       );
       if (outside.length === 0 || outside.length === servers.length) continue;
       yield {
+        kind: "mismatch",
         what: msg`${lan.from} lists ${namesOf(outside)} among the servers, but the WAN pool (${wan.from}) doesn't. Such a server has just started, or can't reach the others' WAN port.`,
         ask: { command: "consul members -wan", where: msg`on every server` },
       };

@@ -2,14 +2,14 @@
 import { either, msg } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { areInOneLane, isInLane, peerPlace, type Placed } from "../census/sides.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { isPeer } from "../evidence/raft.ts";
+import { askFor, type Ask } from "./checks.ts";
 import type { Case, Gap, ReadText } from "./gaps.ts";
-import { areInOneLane, isInLane, peerPlace, type Placed } from "../census/sides.ts";
 import { grouped, type Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
-import { askFor, type Ask } from "./checks.ts";
 import { namesOf } from "./words.ts";
 
 /** The command that diagnoses the same texts with these lanes. */
@@ -30,6 +30,7 @@ export const ONE_POOL = "*";
 export function openQuestions({ censuses, texts }: Case): Gap[] {
   const questions = new Map(censuses.flatMap(({ question }) => (question ? [[question.id, question]] : [])));
   return [...questions.values()].map(({ sentence, sides }) => ({
+    kind: "question",
     what: sentence,
     ask: askWithLanes(sides, texts),
   }));
@@ -51,6 +52,7 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
         !areOneRelease(members)
       )
         yield {
+          kind: "question",
           what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
           ask: canRaftTell ? askFor(pool.program).raft : askWithLanes([ONE_POOL], texts),
         };
@@ -60,6 +62,7 @@ export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }:
       const outside = servers.filter((server) => !evidence.raft.some((raft) => isPeer(server, raft)));
       if (outside.length > 0 && outside.length < servers.length)
         yield {
+          kind: "mismatch",
           what: msg`${pool.from} lists ${namesOf(outside)} among the servers, but Raft doesn't. Such a server has just joined, or has a Raft of its own.`,
           ask: { ...askFor(pool.program).raft, where: msg`on every server` },
         };
@@ -88,6 +91,7 @@ export function* emptyLanes({ censuses, lanes, pools, evidence, texts }: Case): 
     );
     if (gone !== undefined)
       yield {
+        kind: "mismatch",
         what: msg`${from} lists members of lane ${gone.name} as failed. They rejoin as soon as they can be reached.`,
         ask: askFor(pools[0]?.program ?? "consul").members,
       };
@@ -109,6 +113,7 @@ export function* emptyLanes({ censuses, lanes, pools, evidence, texts }: Case): 
   if (empty.length === 0 || outside.length === 0) return;
   const groups = (censuses[0]?.groups ?? []).flatMap(({ selector }) => selector || []);
   yield {
+    kind: "mismatch",
     what: msg`No member is in lane ${either(empty.map(({ name }) => name))}, and ${namesOf(outside.map(({ name, ip }) => ({ name: name || ip })))} ${outside.length}{is|are} in no lane.`,
     ask: askWithLanes(groups.length > 1 ? groups : [ONE_POOL], texts),
   };

@@ -95,8 +95,6 @@ export const HEALTH_STEPS = {
   holdFirstElection: ({ port = 0 }) =>
     msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them. If it isn't, start its old servers with their data. Don't use peers.json.`,
   correctPeers: msg`If another server has a leader, join that one. Otherwise run \`lanekeeper peers-json\` with the URL of each server: it prints a correct peers.json. Don't delete any data.`,
-  startOrRemovePeer: (situation) =>
-    msg`It is a Raft peer. If it should run, start it, and open TCP port ${situation.port ?? 0} to it. If it is gone for good, remove it: ${removePeer(situation)}.`,
   restoreAddresses: msg`Give the servers their old addresses back, and delete no data. If they must stay at the new ones, ${RECOVERY}`,
   awaitAddresses: ({ port = 0 }) =>
     msg`Wait a minute: Consul follows servers that have moved, and may already have a leader, which \`consul info\` shows. If it has none then, open TCP port ${port} between the servers. Don't delete any data.`,

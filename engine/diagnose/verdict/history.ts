@@ -1,15 +1,15 @@
 /**
  * A log is a history, and the answer is about its end. Only this file decides whether a logged trouble is over.
  *
- * Invariant: a trouble must have ended in every log that has it, and for every peer that it names.
+ * Invariant: a trouble must have ended in every run that has it, and for every peer that it names.
  */
-import { memoize } from "../../base/collections.ts";
+import { addTo, memoize } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { startOfPeer } from "../../view/ring.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { TurnKind } from "../catalog/turns.ts";
-import type { Evidence, RaftConfiguration } from "../evidence/evidence.ts";
+import type { Evidence } from "../evidence/evidence.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import {
   factsOf,
@@ -29,6 +29,8 @@ interface AgentRun extends Run {
   /** The latest time in it, and the earliest that was kept; NaN without times. */
   readonly endMs: number;
   readonly beginMs: number;
+  /** Troubles are logged as warnings, but their ends at INFO. A log without that level can't show an end. */
+  readonly hasInfo: boolean;
 }
 
 /** The last time that a run has a trouble with one peer. */
@@ -37,6 +39,25 @@ interface Sighting extends Latest {
   readonly peer: string;
 }
 
+/** How one kind of message went on in one text. */
+export interface Course {
+  /** What ended it, such as "a leader was elected"; undefined while it is open. */
+  readonly end: Message | undefined;
+  /** How many of its lines are open, and how many of those are known to go on up to the end of their log. */
+  readonly count: number;
+  readonly countAtEnd: number;
+  readonly lastTime: string | undefined;
+  /** The logs in which it is open. */
+  readonly logs: readonly AgentLog[];
+}
+
+/** A message repeats once it occurs this many times. */
+export const REPEATED_MIN = 3;
+
+/** Agents retry a join or a sync at least this often, ms. */
+const RETRY_MS = 60_000;
+/** An agent that an error stops logs its last line within this time, ms. */
+const SHUTDOWN_MS = 10_000;
 /** A call that still failed would be logged again within this time, ms. */
 const QUIET_MS = 300_000;
 /** The longest that Raft waits for a leader, or between two calls to a peer, ms. */
@@ -52,7 +73,7 @@ export class History {
   private readonly startsByIp: ReadonlyMap<string, number | undefined>;
 
   constructor(
-    private readonly texts: readonly Paste[],
+    texts: readonly Paste[],
     private readonly evidence: Evidence,
   ) {
     const { lists, raft } = evidence;
@@ -66,32 +87,42 @@ export class History {
     ];
   }
 
-  /**
-   * What ended the messages or failures with this key; undefined while they are open in any of the texts.
-   * The ending is from the first text that has them, because that is the text that gets quoted.
-   */
-  endOf(key: string, endings: readonly Ending[], texts = this.texts): Message | undefined {
-    if (texts.some(({ messages }) => messages.count > 0 && messages.runs.length === 0)) return undefined;
+  /** Follows the messages or failures with this key. Each of the `endings` ends them, and so does a restart. */
+  courseOf(text: Paste, key: string, endings: readonly Ending[]): Course {
+    const sightings = sightingsIn(text).get(key);
+    // A text that is too varied to keep its runs shows no end.
+    if (sightings === undefined)
+      return { end: undefined, count: Infinity, countAtEnd: 0, lastTime: undefined, logs: [] };
+
+    const open: Sighting[] = [];
     let end: Message | undefined;
-    for (const run of [...texts].reverse().flatMap(runsOf))
-      for (const [peer, moment] of run.latest.get(key) ?? []) {
-        if (key === "raft-log-rejected" && isStranger(run, peer)) return undefined;
-        const ending = endings.find((each) => this.hasEnded(each, { ...moment, run, peer }));
-        if (ending === undefined) return undefined;
-        end = this.describe(ending, run);
-      }
-    return end;
+    for (const seen of sightings) {
+      const ending = [...endings, "start" as const].find((each) => this.hasEnded(each, seen));
+      if (ending === undefined || (key === "raft-log-rejected" && isStranger(seen))) open.push(seen);
+      else end = this.describe(ending, seen.run);
+    }
+
+    return {
+      end: open.length === 0 ? end : undefined,
+      count: countOf(open),
+      countAtEnd: countOf(open.filter(goesOn)),
+      lastTime: sightings.reduce((last, seen) => (isAfter(seen, last) ? seen : last)).time,
+      logs: open.flatMap(({ run }) => run.log ?? []),
+    };
   }
 
   /** The logs, without what a later start of their agent has replaced. No restart undoes a merge of Raft. */
   logs(): AgentLog[] {
     const { logs, lists } = this.evidence;
     const outdated = new Set(this.runs.filter((run) => this.wasRestarted(run)).map(({ log }) => log));
-    if (outdated.size === 0) return [...logs];
+    const withoutInfo = new Set(this.runs.filter(({ hasInfo }) => !hasInfo).map(({ log }) => log));
     const events = logs.filter((log) => !outdated.has(log)).flatMap(memberEvents);
     const current = new Set([...events, ...lists.flatMap(({ members }) => members)].map(({ name }) => name));
     return logs.map((log) => {
+      if (withoutInfo.has(log) && memberEvents(log).length === 0 && !outdated.has(log))
+        return withoutEffects(log);
       if (!outdated.has(log)) return log;
+
       const isRemoved = (name: string): boolean =>
         !hasRaft(log.product) && !current.has(name) && lastEventOf(log, name)?.kind === "memberForced";
       const facts = log.facts.filter((fact) =>
@@ -107,39 +138,6 @@ export class History {
     if (run === undefined) return false;
     return this.listedLeader(run) !== undefined || this.shows({ ...moment, run }, "served");
   }
-
-  /**
-   * Whether a leader's restart may explain the messages or failures with this key. A log of warnings has neither
-   * its return nor the election. The lists do, but they have no time, so this is a doubt and not an ending.
-   */
-  mayBeOver(key: string, texts = this.texts): boolean {
-    const runs = texts.flatMap(runsOf).filter(({ latest }) => latest.has(key));
-    const isExplained = (run: AgentRun): boolean => {
-      const former = this.formerLeaders(run);
-      const peers = [...(run.latest.get(key)?.keys() ?? [])];
-      return former.length > 0 && peers.every((peer) => peer === "" || former.includes(peer));
-    };
-    return runs.length > 0 && runs.every(isExplained);
-  }
-
-  /** The addresses of leaders that a log without member events has lost, and that the lists show as followers. */
-  private readonly formerLeaders = memoize(({ log }: AgentRun): string[] => {
-    if (log === undefined || memberEvents(log).length > 0) return [];
-
-    const { lists, raft } = this.evidence;
-    const states = (ip: string) =>
-      lists.flatMap(({ members }) => members.filter((member) => member.ip === ip).map(({ state }) => state));
-    const runs = (ip: string): boolean =>
-      states(ip).length > 0 && states(ip).every((state) => state === "alive");
-    const follows = (ip: string, { peers }: RaftConfiguration): boolean =>
-      peers.some(({ leader }) => leader) &&
-      peers.some(({ address, leader }) => ipOf(address) === ip && !leader);
-
-    const lost = factsOf(log, "leaderUntracked").map(({ leader }) => ipOf(leader));
-    return [...new Set(lost)].filter(
-      (ip) => raft.length > 0 && raft.every((each) => follows(ip, each)) && runs(ip),
-    );
-  });
 
   private hasEnded(ending: Ending, seen: Sighting): boolean {
     const { run, peer } = seen;
@@ -180,8 +178,12 @@ export class History {
         return this.shows(seen, "promoted", peer);
       case "otherLeader":
         return !isDown && !this.shows(seen, "won") && this.hasEnded("election", seen);
+      case "warmUp":
+        return seen.count < REPEATED_MIN && (this.shows(seen, "elected") || this.shows(seen, "served"));
+      case "once":
+        return run.hasInfo && seen.count < REPEATED_MIN && silenceAfter(seen) > SHUTDOWN_MS;
       case "quiet":
-        return !isDown && run.endMs - (seen.atMs ?? NaN) >= QUIET_MS;
+        return run.hasInfo && !isDown && silenceAfter(seen) >= QUIET_MS;
     }
   }
 
@@ -253,17 +255,59 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   replication: msg`the server caught up or was removed`,
   promotion: msg`that server became a voter`,
   otherLeader: msg`another server took the lead`,
+  warmUp: msg`the servers were ready`,
+  once: msg`the agent went on without repeating it`,
   quiet: msg`the log went on for 5 minutes without it`,
 };
 
 const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
   const logs = new Map(evidence.logs.map((log) => [log.run, log]));
+  const infoKeys = new Set(
+    messages.groups.flatMap(({ key, first }) => (/^(?:INFO|DEBUG|TRACE)/.test(first.level) ? key : [])),
+  );
   return messages.runs.map((run) => {
+    const hasInfo = [...run.latest.keys()].some((key) => infoKeys.has(key));
     const moments = [...run.latest.values()].flatMap((peers) => [...peers.values()]);
     const times = moments.flatMap(({ atMs }) => atMs ?? []).sort((a, b) => a - b);
-    return { ...run, log: logs.get(run.number), beginMs: times[0] ?? NaN, endMs: times.at(-1) ?? NaN };
+    return {
+      ...run,
+      hasInfo,
+      log: logs.get(run.number),
+      beginMs: times[0] ?? NaN,
+      endMs: times.at(-1) ?? NaN,
+    };
   });
 });
+
+const sightingsIn = memoize((text: Paste): ReadonlyMap<string, Sighting[]> => {
+  const byKey = new Map<string, Sighting[]>();
+  for (const run of runsOf(text))
+    for (const [key, peers] of run.latest)
+      for (const [peer, latest] of peers) addTo(byKey, key, { ...latest, run, peer });
+  return byKey;
+});
+
+/** Whether the log ends before the next such line was due. Without times, any line may be the latest. */
+function goesOn(seen: Sighting): boolean {
+  const { run, lastedMs, count } = seen;
+  const intervalMs = lastedMs / Math.max(1, count - 1);
+  const isOverdue = silenceAfter(seen) > Math.max(RETRY_MS, 2 * intervalMs);
+  return run.hasInfo && !isOverdue;
+}
+
+/** How long the log goes on after the line; NaN without times. */
+function silenceAfter({ run, atMs = NaN }: Sighting): number {
+  return run.endMs - atMs;
+}
+
+function countOf(sightings: readonly Sighting[]): number {
+  return sightings.reduce((sum, { count }) => sum + count, 0);
+}
+
+/** Drops missed probes and suspicions, which may be long over. A wrong key is a cause, and stays. */
+function withoutEffects(log: AgentLog): AgentLog {
+  return { ...log, symptoms: log.symptoms?.filter(({ kind }) => kind === "undecryptable") ?? [] };
+}
 
 function nameOf({ log }: AgentRun): string {
   return log === undefined ? "" : ownName(log);
@@ -303,6 +347,6 @@ function wasRemoved({ run, peer, atMs = NaN }: Sighting): boolean {
 }
 
 /** Whether the peer came from another cluster. Catching up is then no recovery: it has lost its own data. */
-function isStranger({ log }: AgentRun, peer: string): boolean {
+function isStranger({ run: { log }, peer }: Sighting): boolean {
   return log !== undefined && strangersWithHistory(log).some(({ address }) => ipOf(address) === peer);
 }

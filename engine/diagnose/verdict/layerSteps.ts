@@ -9,7 +9,6 @@ import {
   type ProductId,
 } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { roleOfPort } from "../evidence/failure.ts";
 import { isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "./checks.ts";
 import type { Situation, StepWords } from "./finding.ts";
@@ -56,11 +55,6 @@ export function ownAddress(program: ProductId, port = 0): Message {
   return msg`On that member, set ${setting(program, "advertise", port)} to an address that the others can reach (in a container: the host's). Then restart it.`;
 }
 
-function portOf({ program, port = 0 }: Situation): Message {
-  const isBoth = !PRODUCTS[program].isTcpOnly && roleOfPort(port) !== "rpc";
-  return isBoth ? msg`port ${port} (TCP and UDP)` : msg`port ${port} (TCP)`;
-}
-
 /** `POD.SERVICE.NAMESPACE.svc…`, `POD-0.SERVICE`, or `SERVICE`. */
 const SERVICE = /^(?:[\w-]+\.)?([\w-]+)\.([\w-]+)\.svc\b|^(?:[\w-]+-\d+\.)?([\w-]+)$/;
 
@@ -73,10 +67,6 @@ function checkService(situation: Situation): Message {
     SERVICE.exec(situation.host ?? "") ?? [];
   if (service === undefined) return checkName(situation);
   return msg`Run \`kubectl -n ${namespace} get endpoints ${service}\`. A headless Service lists only ready pods: start them, correct its selector, or set \`publishNotReadyAddresses: true\`.`;
-}
-
-function podAt({ host = "" }: Situation): string {
-  return `kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(host)}`;
 }
 
 function readPeers(program: ProductId): Message {
@@ -102,41 +92,25 @@ export const LAYER_STEPS = {
       : msg`Use port ${gossipPort} in ${setting(program, "join")}.`;
   },
   exposePorts: msg`That looks like a pod's address. Set \`server.exposeGossipAndRPCPorts: true\` in the chart, or route the pods' network to this host.`,
-  findPods: (situation) =>
-    msg`In Kubernetes, run \`${podAt(situation)}\`. If no pod is there, the address is outdated, or a member advertises the wrong one. If one runs, check that NetworkPolicies and the nodes' firewalls allow ${portOf(situation)}.`,
-  checkSidecar: (situation) =>
-    msg`In Kubernetes, run \`${podAt(situation)}\`. If that pod has a sidecar (Istio, Linkerd), take port ${situation.port ?? 0} out of the mesh, or put the pod in a headless Service.`,
-  publishPort: (situation) =>
-    msg`Check with \`docker ps\` that a container runs at ${situation.host ?? ""}. Across hosts, publish ${portOf(situation)}, and set ${setting(situation.program, "advertise", situation.port)} to the host's address.`,
-  checkThisHost: (situation) =>
-    msg`If no member is there any more, the addresses are outdated. Otherwise look at this host: \`ip route get ${quoteIfNeeded(situation.host ?? "")}\` must show ${setting(situation.program, "bind")} as the source, and its firewall must allow ${portOf(situation)}.`,
-  openPort: (situation) =>
-    msg`If no member is there any more, the address is outdated. Otherwise open ${portOf(situation)} to it, or correct ${setting(situation.program, "advertise", situation.port)} there.`,
-  checkBothEnds: ({ host = "" }) =>
-    msg`Check that ${host} still runs, and the CPU and disk load there and here. If they are fine, look for a new firewall rule, a proxy, or a smaller MTU between the two.`,
-  startAgent: ({ program, host = "", port = 0 }) =>
-    msg`On ${host}, run \`ss -ltnp 'sport = :${port}'\`. Start the agent, or set ${setting(program, "bind")} to that address.`,
+  findPods: ({ host = "" }) =>
+    msg`In Kubernetes, run \`kubectl get pods -A -o wide | grep -wF ${quoteIfNeeded(host)}\`. It shows whether a pod has that address now.`,
+  testPort: ({ host = "", port = 0 }) =>
+    msg`Run \`nc -vz -w 3 ${quoteIfNeeded(host)} ${port}\` where this agent runs. It shows whether the port answers now.`,
   correctJoin: ({ program, host = "" }) =>
     msg`Check ${setting(program, "join")}, and each name there with \`getent hosts NAME\` where the agent runs. If ${host} is meant, start the agent there or forward the port.`,
   checkCertificate: msg`Compare the TLS settings and clocks of both ends. \`openssl x509 -noout -text -in FILE\` shows a certificate's dates, names and issuer.`,
   readOtherLog: ({ host = "" }) =>
-    msg`Read the log of ${host} for the same time. It has the reason: often another gossip key, TLS, or a limit of connections.`,
-  checkJoinList: ({ program }) =>
-    msg`Check that ${setting(program, "join")} names a running member. The lines about the join after the agent's start have the reason.`,
+    msg`Read the log of ${host} for the same time. The end that cuts a connection logs why.`,
   reopenRpc: ({ program, port = 0 }) =>
     msg`${readPeers(program)} Open port ${port} between those that run. If none has a leader, start the others again. Don't force-leave or delete any data. If they are gone for good or have moved, ${RECOVERY}`,
   readPeers: ({ program }) =>
-    msg`${readPeers(program)} If none has a leader, start the peers that are down. If a server doesn't list itself, it must join the others. Don't delete any data.`,
+    msg`${readPeers(program)} That shows whether the others have a leader, and who votes. Don't delete any data.`,
   readRing: ({ program, ringPage }) =>
-    msg`Open the page ${ringPage ?? ingestersPage(program)}. Start unhealthy instances again; forget one only if it is gone for good. If instances are missing, compare /memberlist, \`join_members\`, and \`replication_factor\` with the replicas.`,
-  readMembers: ({ ringPage }) =>
-    ringPage !== undefined
-      ? msg`Check that the component of the ring ${ringPage} is enabled and runs. If it does, it must be on this member's page /memberlist: check \`join_members\` and port 7946.`
-      : msg`If an ingester is starting, wait until it is ready. Otherwise open this member's page /memberlist. If that lists no ingester, the join fails: check that \`join_members\` leads to them, and that no firewall or service mesh is in the way of port 7946.`,
-  checkPort: ({ program, port = 0 }) =>
-    msg`Gossip is on port ${PRODUCTS[program].gossipPort} by default: check the port in ${setting(program, "join")}. If ${port} is right, start the members there.`,
+    msg`Open the page ${ringPage ?? ingestersPage(program)}. It shows which instances this member sees, and which are healthy.`,
+  readMembers: ({ program }) =>
+    msg`Run \`${askFor(program).members.command}\` for this agent. It shows which members the agent sees now.`,
   findCaller: ({ program }) =>
-    msg`If it is misspelled or was removed, correct that client. Otherwise look for its servers in \`${program === "consul" ? `${askFor(program).members.command} -wan` : askFor(program).members.command}\`.`,
+    msg`Run \`${askFor(program).members.command}${program === "consul" ? " -wan" : ""}\`. It shows whether the name that a client asks for has servers.`,
   chooseStore: msg`This member looks for a ring in Consul. Set \`kvstore.store: memberlist\` for each ring, or correct Consul's address.`,
   startConsul: ({ host = "", port = 0 }) =>
     msg`Start Consul's agent on ${host}, port ${port}, or correct \`consul { address }\` in Nomad's config. Without Consul, list Nomad's servers in \`server_join\`.`,

@@ -6,7 +6,7 @@ import { isLoopback, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
-import type { LoggedWarning } from "../evidence/evidence.ts";
+import { areInOneLane } from "../census/sides.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import {
   BURST_MS,
@@ -20,54 +20,13 @@ import {
   STARTING_MS,
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
-import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
-import { quoted } from "./finding.ts";
-import { unreadGap, type Case, type Gap } from "./gaps.ts";
-import { areInOneLane } from "../census/sides.ts";
-import { grouped, mainProgram, programOfLog } from "./pools.ts";
+import type { MessageGroup } from "../input/messageGroups.ts";
 import { askFor } from "./checks.ts";
-import { errorIn, REPEATED_MIN } from "./warnings.ts";
+import { unreadGap, type Case, type Gap } from "./gaps.ts";
+import { REPEATED_MIN } from "./history.ts";
+import { grouped } from "./pools.ts";
+import { programOfLog } from "./setup.ts";
 import { namesOf } from "./words.ts";
-
-/** Warnings in the logs that nothing shows to be harmless or over. */
-export function unexplainedWarnings(given: Case): Gap[] {
-  return given.evidence.warnings
-    .filter(({ severity }) => severity !== "notice")
-    .slice(0, 1)
-    .map((warning) => aboutWarning(warning, given));
-}
-
-function aboutWarning({ first, count, means, todo }: LoggedWarning, given: Case): Gap {
-  const { members, raft } = askFor(mainProgram(given));
-  return {
-    what: means === "" ? msg`Lanekeeper doesn't know this warning.` : means,
-    evidence: quoted(first, count),
-    todo,
-    ask: given.pools.length > 0 && /raft|leader/i.test(first.text) ? raft : members,
-  };
-}
-
-/** When the only gaps are that the logs are excerpts, reports their worst line, or that no line shows trouble. */
-export function shownByExcerpt(given: Case, gaps: readonly Gap[]): Gap[] {
-  const { warnings, logs } = given.evidence;
-  const [first] = gaps;
-  if (first === undefined || !gaps.every(({ isExcerpt }) => isExcerpt)) return [];
-  const open = warnings.find(({ end }) => end === undefined);
-  if (open !== undefined) return [aboutWarning(open, given)];
-  const groups = given.texts.flatMap(({ messages }) => messages.groups);
-  const other = groups.find((group) => group.match === undefined && WARNING_LEVEL.test(group.first.level));
-  if (other?.lines[0] !== undefined) {
-    const evidence = quoted({ ...other.lines[0], text: errorIn(other) }, other.count);
-    return [{ what: msg`Lanekeeper doesn't know this warning.`, ask: first.ask, evidence }];
-  }
-  const isQuiet =
-    groups.some((group) => group.isAboutPool && isHarmless(group)) &&
-    groups.every(({ match, first: { level } }) => match !== undefined || level !== "") &&
-    logs.every(({ symptoms = [] }) => symptoms.every(({ kind }) => kind === "joined"));
-  const what = msg`Gossip shows no trouble in these lines, but they don't show the whole pool.`;
-  const todo = msg`If requests fail, look at TLS, ACLs, storage, and the client's settings.`;
-  return isQuiet ? [{ what, ask: first.ask, todo }] : [];
-}
 
 /** A log that ends during a join or an election doesn't show how that went. */
 export function* unfinishedStarts(given: Case): Generator<Gap> {
@@ -77,6 +36,7 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
     const join = factsOf(log, "joinStarted", "joinSucceeded", "joinFailed", "memberJoined").at(-1);
     if (join?.kind === "joinStarted" && pools.length === 0)
       yield {
+        kind: "unfinished",
         what: msg`${log.from} ends before it shows whether the join in line ${join.line} worked.`,
         ask: ask.members,
       };
@@ -84,6 +44,7 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
     const endsWithoutLeader = state?.kind === "raftFollows" && state.leader === "";
     if (endsWithoutLeader && evidence.raft.length === 0 && !history.hasLeaderAfter(log, state))
       yield {
+        kind: "unfinished",
         what: msg`${log.from} doesn't show that this server found a leader after line ${state.line}.`,
         ask: ask.raft,
       };
@@ -92,10 +53,11 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
 
 export function* gapsInLogs(given: Case): Generator<Gap> {
   const { pools, lanes, evidence } = given;
-  const ask = askFor(mainProgram(given));
+  const ask = askFor(given.program);
   const shortened = evidence.logs.find(({ isShortened }) => isShortened);
   if (shortened !== undefined)
     yield {
+      kind: "unread",
       what: msg`${shortened.from} has too many starts, hosts, or member events. Only the first and the last were compared.`,
       ask: {
         command: `${ask.log.command} --since -1h`,
@@ -104,7 +66,7 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
     };
   for (const log of evidence.logs) {
     const what = areInOneLane(lanes, memberEvents(log)) ? undefined : unclearMassJoin(log);
-    if (what !== undefined) yield { what, ask: askFor(programOfLog(log, pools)).raft };
+    if (what !== undefined) yield { kind: "question", what, ask: askFor(programOfLog(log, pools)).raft };
   }
   // A whole list shows who is there now. Logs alone have to show more.
   if (pools.some(({ isPartial }) => !isPartial)) return;
@@ -116,6 +78,7 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
   for (const [ip, same] of grouped(ownJoins, (self) => (isLoopback(self.ip) ? "" : self.ip)))
     if (same.some(({ name }) => name !== same[0]?.name))
       yield {
+        kind: "mismatch",
         what: msg`${namesOf(same)} advertise one address, ${ip}. That works only on one host.`,
         ask: ask.members,
       };
@@ -127,8 +90,8 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
       ? msg`Filtered or incomplete: ${from}. Members that are missing there may still be in the pool.`
       : unaccountedMember(from, logs);
     const networks = lanes.length > 0 ? undefined : unclearNetworks(from, logs);
-    if (unaccounted !== undefined) yield { what: unaccounted, ask: ask.members, isExcerpt: true };
-    else if (networks !== undefined) yield { what: networks, ask: ask.members };
+    if (unaccounted !== undefined) yield { kind: "excerpt", what: unaccounted, ask: ask.members };
+    else if (networks !== undefined) yield { kind: "question", what: networks, ask: ask.members };
   }
 }
 
@@ -138,8 +101,9 @@ function* failedServers(given: Case): Generator<Gap> {
   const clients = new Set(logs.flatMap(knownClients));
   if (failedAtEnd(logs).some((name) => !clients.has(name)))
     yield {
+      kind: "incomplete",
       what: msg`The log doesn't show whether enough servers are left for a quorum.`,
-      ask: askFor(mainProgram(given)).members,
+      ask: askFor(given.program).members,
     };
 }
 
@@ -154,14 +118,16 @@ function knownClients(log: AgentLog): string[] {
 
 /** Agents don't log that a suspect has answered, so only a failure or a quiet time settles repeated suspicions. */
 function* openSuspicions(given: Case): Generator<Gap> {
-  for (const { key, match, count, members } of given.texts.flatMap(({ messages }) => messages.groups)) {
-    if (match?.of.id !== "suspect" || count < REPEATED_MIN) continue;
-    if (given.history.endOf(key, ["departure", "quiet", "start"]) !== undefined) continue;
-    yield {
-      what: msg`${listed(members)} missed ${count} probes, and the log doesn't show how that ended.`,
-      ask: askFor(mainProgram(given)).members,
-    };
-  }
+  for (const text of given.texts)
+    for (const { key, match, count, members } of text.messages.groups) {
+      if (match?.of.id !== "suspect" || count < REPEATED_MIN) continue;
+      if (given.history.courseOf(text, key, ["departure", "quiet"]).end !== undefined) continue;
+      yield {
+        kind: "unfinished",
+        what: msg`${listed(members)} missed ${count} probes, and the log doesn't show how that ended.`,
+        ask: askFor(given.program).members,
+      };
+    }
 }
 
 /** A line that ends after its time, its level or its logger. */

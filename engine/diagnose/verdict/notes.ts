@@ -1,13 +1,13 @@
 /** What a diagnosis mentions besides its answer: harmless facts, and what else could be checked. */
 import { listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import type { Refusal } from "../evidence/logFact.ts";
-import { factsOf } from "../evidence/memberEvents.ts";
 import { isMerge } from "../../view/findingKinds.ts";
-import type { Finding } from "./finding.ts";
-import { byDatacenter, grouped, mainProgram, mayHide, type Pools } from "./pools.ts";
+import type { Refusal } from "../evidence/logFact.ts";
 import { isServer } from "../evidence/member.ts";
+import { factsOf } from "../evidence/memberEvents.ts";
 import { askFor, checkText, inWords, type Confirmation } from "./checks.ts";
+import type { Finding } from "./finding.ts";
+import { byDatacenter, grouped, mayHide, type Pools } from "./pools.ts";
 import { namedAll } from "./words.ts";
 
 export interface Note {
@@ -65,7 +65,7 @@ const DETAILS = [
 /** The most useful first. */
 export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator<Unknown> {
   const { pools, lanes, evidence } = all;
-  const program = mainProgram(all);
+  const { program } = all;
   if (pools.length === 0)
     yield {
       what: msg`No member list was given, so the current members are unknown.`,

@@ -1,8 +1,8 @@
 /** Reports pod lists that prove nothing, because no member list of a pool in those pods was given. */
 import { msg } from "../../base/message.ts";
 import { membersPath, proxyPath, type Pod } from "../evidence/pods.ts";
-import type { Case, Gap } from "./gaps.ts";
 import { askFor, type Ask } from "./checks.ts";
+import type { Case, Gap } from "./gaps.ts";
 
 export function* unusedPods({ texts, pools }: Case): Generator<Gap> {
   if (pools.some(({ members }) => members.some(({ release = "" }) => release !== ""))) return;
@@ -13,6 +13,7 @@ export function* unusedPods({ texts, pools }: Case): Generator<Gap> {
       .flatMap((list) => list.pods)
       .find(({ agent, isReady }) => isReady && agent !== undefined);
     yield {
+      kind: "incomplete",
       what:
         pools.length === 0
           ? msg`${name} lists pods, but not the members of their pools.`

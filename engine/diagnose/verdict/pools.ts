@@ -1,23 +1,13 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { flattened, groupBy, memoize } from "../../base/collections.ts";
-import {
-  familyOf,
-  hasRaft,
-  isWanPool,
-  productNamed,
-  PRODUCTS,
-  type Product,
-  type ProductId,
-} from "../../base/products.ts";
-import type { Facts } from "../../view/findingKinds.ts";
-import { isAlertmanager, isNamedAtStart, RING_SYSTEMS, startOfPeer, systemOfName } from "../../view/ring.ts";
+import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
+import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
+import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
 import type { Evidence, MemberCount, MemberList } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, isWanSelf, type Member } from "../evidence/member.ts";
-import type { AgentLog } from "../evidence/logFact.ts";
-import { isOfNomad } from "../evidence/raft.ts";
-import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
+import { setupOf, type Setup } from "./setup.ts";
 
 /** One member list. Its names decide whether it is a LAN or a WAN pool, since the port may mislead. */
 export interface Pool extends Omit<MemberList, "poolType"> {
@@ -33,7 +23,7 @@ export interface Pool extends Omit<MemberList, "poolType"> {
   readonly reused?: readonly ReusedAddress[];
 }
 
-export interface Pools {
+export interface Pools extends Setup {
   readonly evidence: Evidence;
   readonly pools: readonly Pool[];
   readonly lanes: readonly Lane[];
@@ -42,7 +32,12 @@ export interface Pools {
 export function poolsOf(evidence: Evidence, lanes: readonly Lane[]): Pools {
   const pools = evidence.lists.map((list) => withReleases(toPool(list), evidence));
   const members = flattened(pools, (pool) => pool.members);
-  return { evidence, lanes: withOthers(lanes.map((lane) => laneAmong(lane, members))), pools };
+  return {
+    ...setupOf(evidence, pools),
+    evidence,
+    lanes: withOthers(lanes.map((lane) => laneAmong(lane, members))),
+    pools,
+  };
 }
 
 function withReleases(pool: Pool, { pods }: Evidence): Pool {
@@ -110,66 +105,6 @@ export function unlistedFailures(all: Pools): MemberCount | undefined {
 /** Whether the program keeps pools apart by a cluster label: Loki, Mimir, Tempo, and also Alertmanager. */
 export function isRing({ program }: Pick<Pool, "program">): boolean {
   return PRODUCTS[program].settings.label !== undefined;
-}
-
-/** Bare lines of memberlist look like Serf's. Beside the lists of a ring, they are that ring's. */
-export function programOfLog({ product, program, facts }: AgentLog, pools: readonly Pool[]): ProductId {
-  if (facts.some((fact) => "name" in fact && startOfPeer(fact.name) !== undefined)) return "alertmanager";
-  if (hasRaft(product)) return product;
-  const isBesideRing = product === "serf" && pools.every((pool) => pool.program !== pool.product);
-  return program ?? (isBesideRing ? pools[0]?.program : undefined) ?? product;
-}
-
-/** Where the evidence shows several programs, the first of these counts. */
-const PROGRAMS = [
-  "consul",
-  "nomad",
-  "swarm",
-  "metallb",
-  "alertmanager",
-  "ring",
-  "serfOrRing",
-  "serf",
-] as const;
-
-/** The program that the evidence as a whole is about. */
-export const mainProgram = memoize(({ pools, evidence }: Pools): ProductId => {
-  const { logs, warnings, raft, stores, clues } = evidence;
-  const hinted =
-    PROGRAMS.find((program) => clues.some((clue) => clue.program && familyOf(clue.program) === program)) ??
-    (warnings.some(({ isOfConsul }) => isOfConsul) ? "consul" : "memberlist");
-  // Any program may write the lines of Serf's and Raft's libraries, which look like Consul's.
-  const isVague = (program: ProductId): boolean =>
-    program === "serf" || (program === "consul" && (hinted === "nomad" || hinted === "memberlist"));
-  const ofLogs = [...logs.map((log) => programOfLog(log, pools)), ...warnings.map(({ product }) => product)];
-  const seen = new Set<ProductId>([
-    ...pools.flatMap(({ program, members }) => (members.length > 0 ? [program] : [])),
-    ...ofLogs.filter((program) => !isVague(program)),
-    ...raft.map((configuration) => (isOfNomad(configuration) ? "nomad" : "consul")),
-    ...stores.map((store) => (isAlertmanager([store]) ? "alertmanager" : "ring")),
-  ]);
-  return PROGRAMS.find((program) => seen.has(program)) ?? hinted;
-});
-
-/** Loki, Mimir or Tempo, if all the evidence points to the same one. */
-export const ringProduct = memoize(({ pools, evidence: { stores, clues } }: Pools): ProductId => {
-  const members = pools.flatMap((pool) => pool.members);
-  const named = new Set([
-    ...members.map(({ name, system }) => system || systemOfName(name)),
-    ...stores.map(({ system }) => system),
-    ...clues.map(({ program = "" }) => program),
-  ]);
-  return productNamed(...RING_SYSTEMS.filter((system) => named.has(system)));
-});
-
-/** Where the main program runs. Rings and MetalLB are in Kubernetes, unless the text shows something else. */
-export function placeOf(all: Pools): Pick<Facts, "platform"> & { readonly namespace: string | undefined } {
-  const { pods, clues } = all.evidence;
-  const shown = pods.length > 0 ? "kubernetes" : clues.find(({ platform }) => platform)?.platform;
-  return {
-    platform: shown ?? (["ring", "metallb"].includes(mainProgram(all)) ? "kubernetes" : "unknown"),
-    namespace: clues.find(({ namespace }) => namespace)?.namespace,
-  };
 }
 
 /**

@@ -5,8 +5,8 @@
 import { joinMessages, msg, type Message, type Sentence } from "../../base/message.ts";
 import { hasRaft, NOMAD, PRODUCTS, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import type { FirstStep } from "../../view/findingKinds.ts";
 import { CLI } from "../../view/commandWords.ts";
+import type { FirstStep } from "../../view/findingKinds.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { membersPath, type RingPage } from "../evidence/pods.ts";
 import { askFor, listPeers } from "./checks.ts";
@@ -134,6 +134,18 @@ export const FIRST = {
   readLogLine: ({ todo = "" }) => todo,
   askKeepers: msg`Find the agents that still list this name. Force-leave it on each of them, a few names at a time. If an agent stays down, delete its serf/local.snapshot.`,
 } as const satisfies Readonly<Record<FirstStep, StepWords>>;
+
+/** No finding has these steps any more, but the schema still accepts the JSON of earlier releases. */
+export const FORMER_STEPS = [
+  "checkBothEnds",
+  "checkJoinList",
+  "checkPort",
+  "checkSidecar",
+  "checkThisHost",
+  "openPort",
+  "publishPort",
+  "startAgent",
+];
 
 /** JSON has one released name for all steps about health. */
 export function toPublicStep(step: string): string {

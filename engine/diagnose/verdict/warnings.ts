@@ -1,164 +1,180 @@
 /** Weighs the messages of logs: which need a person, which rule out an all-clear, and which are over. */
-import { joinMessages, msg } from "../../base/message.ts";
-import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
+import { joinMessages } from "../../base/message.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import { CALL_ENDINGS, type Cause, type Ending } from "../catalog/entry.ts";
+import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
-import { roleOf, type Failure } from "../evidence/failure.ts";
-import { OF_CONNECTION, upTo, type LoggedFailure } from "../input/failures.ts";
+import { isEffect, OF_CONNECTION } from "../evidence/failure.ts";
+import { inOneLine, upTo } from "../input/failures.ts";
 import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
+import { endingsOfRestart } from "./failures.ts";
 import { adviceFor } from "./fillIn.ts";
-import type { History } from "./history.ts";
+import { REPEATED_MIN, type Course, type History } from "./history.ts";
 
-/** A message that is harmless on its own counts as a warning once it occurs this many times. */
-export const REPEATED_MIN = 3;
+type Severity = LoggedWarning["severity"];
+
+/** One warning for each kind of message, from the text in which it is worst. The worst comes first. */
+export function weighMessages(texts: readonly Paste[], history: History): LoggedWarning[] {
+  const all = texts.flatMap((text) =>
+    text.messages.groups.flatMap((group) => weigh(group, text, history) ?? []),
+  );
+
+  const byKey = new Map<string, LoggedWarning>();
+  for (const warning of all.sort(worstFirst)) {
+    const worst = byKey.get(warning.key);
+    byKey.set(warning.key, worst === undefined ? warning : { ...worst, count: worst.count + warning.count });
+  }
+  return [...byKey.values()];
+}
+
+const SEVERITIES: readonly Severity[] = ["error", "warning", "notice"];
+
+function worstFirst(a: LoggedWarning, b: LoggedWarning): number {
+  return (
+    SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
+    Number(b.end === undefined) - Number(a.end === undefined) ||
+    Number(b.shows === "cause") - Number(a.shows === "cause") ||
+    // A message with a reason in it says more than a bare one.
+    Number(b.topic !== b.key) - Number(a.topic !== a.key) ||
+    b.count - a.count ||
+    compareNames(a.key, b.key)
+  );
+}
+
+function weigh(group: MessageGroup, text: Paste, history: History): LoggedWarning | undefined {
+  const {
+    key,
+    match,
+    count,
+    lines: [first],
+  } = group;
+  if (first === undefined || (isHarmless(group) && group.causes.length === 0)) return undefined;
+
+  const course = history.courseOf(text, key, endingsOf(group));
+  const severity =
+    match === undefined && group.causes.length === 0 ? severityOfUnknown(group) : severityOf(group, course);
+  if (severity === undefined) return undefined;
+
+  const { end, lastTime } = course;
+  const { entry, causes } = adviceFor(group);
+  const advice = causes.find(({ of }) => isLasting(of)) ?? entry ?? causes[0];
+  const reason = lastingCause(group) ?? group.causes[0]?.of;
+  const error = reason === undefined ? match?.of.fails?.(match.names)?.error : reason.fails;
+  const shows = causeOrEffect(group);
+  return {
+    id: match?.of.id ?? "",
+    key,
+    topic: error ?? reason?.id ?? key,
+    severity: end === undefined ? severity : "notice",
+    shows,
+    isFailure: error !== undefined && group.hasFailure,
+    level: group.first.level,
+    product: group.first.product,
+    isOfConsul: match?.of.saidBy === "Consul",
+    first: { ...first, text: errorIn(group) },
+    count,
+    lastTime,
+    end,
+    means: joinMessages([advice?.means ?? "", advice === entry ? (causes[0]?.means ?? "") : ""]),
+    todo: end === undefined && needsFix(group) ? (advice?.todo ?? "") : "",
+  };
+}
+
+/** The first message with its fields, or only its part that names a lasting cause. */
+export function errorIn(group: MessageGroup): string {
+  const { text, more } = group.first;
+  const words = causeOrEffect(group) === "cause" ? lastingCause(group)?.words : undefined;
+  const line = [text, ...more].find((each) => words?.test(each));
+  return words === undefined || line === undefined ? inOneLine([text, ...more]) : upTo(words, line);
+}
+
+function causeOrEffect({ match, causes }: MessageGroup): LoggedWarning["shows"] {
+  // The reason decides: "RPC failed: ACL not found" names a cause, and "RPC failed: i/o timeout" doesn't.
+  if (causes.some(({ of }) => !isEffect(of.fails) && of.endedBy === undefined)) return "cause";
+  if (causes.length > 0) return "effect";
+  if (match === undefined) return undefined;
+
+  // A failed call, a missed probe, or anything else that can end by itself.
+  const { of } = match;
+  return (of.isEffect ?? of.call ?? of.fails ?? of.endedBy ?? symptomOf(match)) ? "effect" : "cause";
+}
+
+/** Whether it names a cause that won't pass by itself. One "failed to sync: ACL not found" is part of a start. */
+function needsFix(group: MessageGroup): boolean {
+  const mayPass =
+    lastingCause(group) === undefined && group.count < REPEATED_MIN && endingsOf(group).length > 0;
+  return causeOrEffect(group) === "cause" && !mayPass;
+}
 
 /** At any level, a line that the catalog doesn't know may be about a failed join or a missing leader. */
 const OUTAGE =
   /\b(?:fail\w*|couldn't|cannot|can't|unable|error|lost|no)\b.{0,20}\b(?:join(?:ing)?|leader|quorum)\b(?!:? ?[=-])/i;
 
-const SEVERITIES: readonly LoggedWarning["severity"][] = ["error", "warning", "notice"];
-
-/** The most severe first; of equally severe ones, those with a lasting cause. */
-export function weighMessages(groups: readonly MessageGroup[], history: History): LoggedWarning[] {
-  return [...groups]
-    .sort((a, b) => Number(hasLastingCause(b)) - Number(hasLastingCause(a)))
-    .flatMap((group) => {
-      const severity = severityOf(group);
-      const [first] = group.lines;
-      if (severity === undefined || first === undefined) return [];
-      const { entry, causes } = adviceFor(group);
-      const end = history.endOf(group.key, [...endingsOf(group), ...callEndingsOf(group), "start"]);
-      const lastingCause = causes.find(({ of }) => of.isPassing !== true);
-      const advice = lastingCause ?? entry ?? causes[0];
-      const passingCause = advice === entry ? causes[0] : undefined;
-      const warning = {
-        id: group.match?.of.id ?? "",
-        key: group.key,
-        severity: end === undefined ? severity : "notice",
-        end,
-        product: group.first.product,
-        isOfConsul: group.match?.of.saidBy === "Consul",
-        first: { ...first, text: errorIn(group) },
-        count: group.count,
-        means: joinMessages([advice?.means ?? "", passingCause?.means ?? ""]),
-        todo: end === undefined ? (advice?.todo ?? "") : "",
-        shows: causeOrEffect(group),
-      } as const;
-      return lastingCause === undefined ? withDoubt(warning, history) : warning;
-    })
-    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+/** Any unknown error rules out an all-clear. An unknown warning does so only if it is about the pool. */
+function severityOfUnknown({
+  first: { level, text, more },
+  isAboutPool,
+}: MessageGroup): Severity | undefined {
+  const isSerious = WARNING_LEVEL.test(level) && (isAboutPool || !level.startsWith("WARN"));
+  return isSerious || OUTAGE.test([text, ...more].join(" ")) ? "warning" : undefined;
 }
 
-/** The first message, or its part that names a lasting cause. The error may stand in a field of its own. */
-export function errorIn({ causes, first: { text, more } }: MessageGroup): string {
-  const words = causes.find(({ of }) => of.isPassing !== true)?.of.words;
-  const line = [text, ...more].find((each) => words?.test(each));
-  if (words !== undefined && line !== undefined) return upTo(words, line);
-  return more[0] === undefined ? text : `${text}: ${upTo(/$/, more[0])}`;
-}
+function severityOf(group: MessageGroup, course: Course): Severity | undefined {
+  const {
+    match,
+    causes,
+    isAboutPool,
+    first: { level },
+  } = group;
+  const hasLastingCause = lastingCause(group) !== undefined;
+  const needsAction = hasLastingCause || match?.of.weight === "act";
+  const mildest = needsAction || causes.length > 0 ? "notice" : undefined;
 
-function hasLastingCause({ causes }: MessageGroup): boolean {
-  return causes.some(({ of }) => of.isPassing !== true);
-}
-
-function needsAction(group: MessageGroup): boolean {
-  return group.match?.of.weight === "act" || hasLastingCause(group);
-}
-
-/** An effect that may be over still rules out an all-clear, but is no finding. */
-function withDoubt(warning: LoggedWarning, history: History): LoggedWarning {
-  if (warning.severity === "notice" || warning.shows !== "effect" || !history.mayBeOver(warning.key))
-    return warning;
-
-  return {
-    ...warning,
-    severity: "warning",
-    means: msg`This server lost its leader. The lists show that leader running as a follower of another one.`,
-    todo: msg`Check that the lists are newer than the log, that all their servers are yours, and that the warnings have stopped.`,
-  };
-}
-
-function severityOf(group: MessageGroup): LoggedWarning["severity"] | undefined {
-  if (isHarmless(group) && group.causes.length === 0) return undefined;
-  const { match, first } = group;
   // People quote errors without their level, and memberlist logs why a join failed at the debug level.
-  const mayIgnoreLevel = match !== undefined || first.level === "";
-  const isWarning = WARNING_LEVEL.test(first.level) || (mayIgnoreLevel && hasLastingCause(group));
-  return isWarning ? severityOfWarning(group) : severityByContent(group);
-}
+  const isWarning = WARNING_LEVEL.test(level) || (hasLastingCause && (match !== undefined || level === ""));
 
-function severityOfWarning(group: MessageGroup): LoggedWarning["severity"] | undefined {
-  const { match, first, count, isAboutPool } = group;
-  // An excerpt may end before the start or the election does.
-  const mayPass = count < REPEATED_MIN && !hasLastingCause(group) && endingsOf(group).length > 0;
-  if (needsAction(group)) return mayPass || match?.of.mayBeHarmless === true ? "warning" : "error";
-  if (match === undefined) return isAboutPool ? "warning" : severityByContent(group);
-  // Raft notices a connection that an outage broke up to a minute after the outage.
-  const isMild = first.level.startsWith("WARN") || (match.of.saidBy === "Raft" && match.of.call === "broken");
-  if (isMild && count < REPEATED_MIN) return severityByContent(group);
+  // "no space left on device" counts at once, and "failed to heartbeat" only if it goes on.
+  if (isWarning && needsAction) {
+    const isCurrent = needsFix(group) || course.countAtEnd >= REPEATED_MIN;
+    return isCurrent && match?.of.mayBeHarmless !== true ? "error" : "warning";
+  }
+
+  if (level === "" && (needsAction || (isAboutPool && causes.length > 0))) return "warning";
+  if (match === undefined) return severityOfUnknown(group) ?? mildest;
+  if (!isWarning) return mildest;
+
+  // One "Refuting a suspect message" is normal. So is a broken connection that Raft notices long after an outage.
+  const isMild = level.startsWith("WARN") || (match.of.saidBy === "Raft" && match.of.call === "broken");
+  const count = course.end === undefined ? course.count : group.count;
+  if (isMild && count < REPEATED_MIN) return mildest;
   return isAboutPool ? "warning" : "notice";
 }
 
-/** For a message whose level is no reason to report it. */
-function severityByContent(group: MessageGroup): LoggedWarning["severity"] | undefined {
-  const { match, causes, first, isAboutPool } = group;
-  const isPoolError = isAboutPool && causes.length > 0;
-  if (first.level === "" && (needsAction(group) || isPoolError)) return "warning";
-  if (match === undefined && OUTAGE.test([first.text, ...first.more].join(" "))) return "warning";
-  return needsAction(group) || causes.length > 0 ? "notice" : undefined;
-}
-
-function causeOrEffect(group: MessageGroup): LoggedWarning["shows"] {
-  const { match, causes } = group;
-  if (hasLastingCause(group))
-    return causes.some(({ of }) => of.isPassing !== true && of.fails) ? "effect" : "cause";
-  return [match, ...causes].some((each) => each?.of.fails) || endingsOf(group).length > 0
-    ? "effect"
-    : undefined;
-}
-
-function endingsOf({ match, causes }: MessageGroup): Ending[] {
+function endingsOf({ match, causes, isAboutPool }: MessageGroup): Ending[] {
+  const call = match?.of.call;
   const endings = [match, ...causes].flatMap((each) => each?.of.endedBy ?? []);
+
   // A write shows that this agent has a leader, but not that another server has.
-  return endings.includes("election") && match?.of.call !== "raft" ? [...endings, "write"] : endings;
-}
+  if (endings.includes("election") && call !== "raft") endings.push("write");
 
-/** The events that end a failed call. Connection errors only: a peer's return fixes no certificate, token or leader. */
-function callEndingsOf({ match, causes }: MessageGroup): readonly Ending[] {
+  // A peer's return ends "connection refused", but fixes no certificate, token or leader.
   const isOfConnection = causes.every(({ of }) => of.fails !== undefined && OF_CONNECTION.includes(of.fails));
-  if (!isOfConnection) return [];
-  const ofRestart = causes.flatMap(({ of }) => endingsOfRestart(of.fails));
-  if (match === undefined) return causes.length > 0 ? ["return", ...ofRestart] : [];
-  return match.of.call === undefined ? [] : [...CALL_ENDINGS[match.of.call], ...ofRestart];
+  if (isOfConnection && call !== undefined) endings.push(...CALL_ENDINGS[call]);
+  if (isOfConnection && match === undefined && causes.length > 0) endings.push("return");
+  if (causes.length === 1 || isOfConnection)
+    endings.push(...causes.flatMap(({ of }) => endingsOfRestart(of.fails)));
+
+  // An unknown error about something else, such as a disk, counts only near the log's end.
+  if (match === undefined && !isAboutPool && !causes.some(({ of }) => isLasting(of)))
+    endings.push("quiet", "once");
+  return endings;
 }
 
-/** A peer that restarts within seconds refuses or cuts a call, but never fails or joins. */
-function endingsOfRestart(error: Failure["error"] | undefined): Ending[] {
-  return error === "refused" || error === "cut" ? ["update"] : [];
+function lastingCause({ causes }: MessageGroup): Cause | undefined {
+  return causes.map(({ of }) => of).find(isLasting);
 }
 
-/** The failures that the logs don't show to be over, the most frequent first. */
-export function openFailures(texts: readonly Paste[], history: History): Failure[] {
-  const isOpen = (failure: LoggedFailure, text: Paste): boolean =>
-    history.endOf(failure.key, [...endingsOfFailure(failure), "leave", "start"], [text]) === undefined;
-  const mayBeOver = ({ key, error }: LoggedFailure, text: Paste): boolean =>
-    (error === "noLeader" || OF_CONNECTION.includes(error)) && history.mayBeOver(key, [text]);
-
-  return texts
-    .flatMap((text) =>
-      text.messages.failures.filter((failure) => isOpen(failure, text) && !mayBeOver(failure, text)),
-    )
-    .sort((a, b) => b.count - a.count);
-}
-
-function endingsOfFailure(failure: Failure): readonly Ending[] {
-  const { error, purpose, to } = failure;
-  // A join also succeeds if the only name that resolves is the agent's own.
-  if (error === "noName") return purpose === "join" ? ["member"] : ["member", "quiet"];
-  if (purpose === "discovery") return ["join", "quiet"];
-  if (purpose === "join" || error === "notJoined") return ["join", "return"];
-  if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap", "quiet"];
-  if (!OF_CONNECTION.includes(error)) return to === "" ? ["quiet"] : ["return", "quiet"];
-  if (roleOf(failure) !== "rpc") return CALL_ENDINGS.gossip;
-  return [...CALL_ENDINGS[error === "cut" ? "broken" : "raft"], ...endingsOfRestart(error)];
+function isLasting({ isPassing }: Cause): boolean {
+  return isPassing !== true;
 }

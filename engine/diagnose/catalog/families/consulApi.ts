@@ -25,6 +25,7 @@ export const CONSUL_API = family("Consul", [
     line: /^(?:http: )?Request error: method=(?<method>\S+) url=(?<url>\S+) from=(?<from>\S+)(?: error=.+)?$/,
     example: 'Request error: method=GET url=/v1/catalog/nodes from=127.0.0.1:59562 error="No cluster leader"',
     weight: "watch",
+    isEffect: true,
     means: "{from} sent a request to the HTTP API ({method} {url}) and got an error.",
     todo: "Check the reason in the line.",
     source: "consul agent/http.go, wrap",

@@ -51,6 +51,7 @@ export const CONSUL_JOINS = family("Consul", [
     line: /^(?:AutoEncrypt\.Sign RPC failed: .+|No servers successfully responded to the auto-encrypt request)$/,
     example: "No servers successfully responded to the auto-encrypt request",
     weight: "act",
+    isEffect: true,
     means:
       "Before it joins, this client asks a server in its join list for a certificate. No server gave it one.",
     todo: "Check the reason. With “No path to datacenter”, the servers are in another datacenter than the client's `datacenter` setting.",
@@ -156,6 +157,7 @@ export const CONSUL_JOINS = family("Consul", [
     example:
       'pinging server failed: server="web-3 (Addr: tcp/10.1.0.3:8300) (DC: dc1)" error="rpc error making call: stream closed"',
     weight: "watch",
+    isEffect: true,
     means: "{server} is in the list but didn't answer on its RPC port (8300).",
     todo: "If there are many such lines, port 8300 is blocked while gossip still passes.",
     source: "consul agent/router/manager.go, RebalanceServers",

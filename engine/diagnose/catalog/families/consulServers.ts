@@ -101,6 +101,7 @@ export const CONSUL_SERVERS = family("Consul", [
     example:
       'failed to reconcile member: member="{web-3 10.1.0.3 8301 map[role:consul]}" error="leadership lost"',
     weight: "act",
+    isEffect: true,
     means: "The leader couldn't update the catalog and Raft to match what gossip reports about a member.",
     todo: "Check the error. The leader tries again every minute. If it just lost leadership, this is only a consequence.",
     source: "consul agent/consul/leader.go, reconcile",
@@ -206,6 +207,7 @@ export const CONSUL_SERVERS = family("Consul", [
     line: /^(?:consul: )?failed to (?<what>add|remove) (?:raft (?:(?:non-)?voting )?peer|raft server|server)(?:: (?<rest>.+))?$/,
     example: 'failed to add raft peer: error="leadership lost while committing log"',
     weight: "act",
+    isEffect: true,
     means: "The leader couldn't {what} a Raft peer: {rest}.",
     todo: "Check the error. “Leadership lost” after servers of another cluster were added means that their Raft won. {copyRaft} Then follow the runbook.",
     source: "consul agent/consul/leader.go, joinConsulServer and removeConsulServer",
@@ -280,7 +282,8 @@ export const CONSUL_SERVERS = family("Consul", [
     example: "Failed to reconcile current state with the desired state",
     weight: "watch",
     call: "raft",
-    means: "The leader couldn't update Raft peers to match the servers that it sees: {reason}.",
+    means:
+      "The leader couldn't update Raft peers to match the servers that it sees: {reason|it gave no reason}.",
     todo: "Nothing right after an election. If it repeats, check the Raft lines around it.",
     source: "raft-autopilot run.go, run",
   },
@@ -303,9 +306,11 @@ export const CONSUL_SERVERS = family("Consul", [
     todo: "If it belongs to another cluster, the merge has reached Raft. {saveRaft}",
     source: "consul agent/consul/autopilot; raft-autopilot reconcile.go",
     fact: (_, message) => {
-      const [, id, address = ""] =
-        /(?:ID: "?|\bid=)([\w.:-]+)"? (?:Address: "?|address=)([\w.:[\]-]+)/.exec(message) ?? [];
-      return id === undefined ? undefined : { kind: "raftPeerPromoted", id, address };
+      const id = /(?:ID: "?|\bid=)([\w.:-]+)/.exec(message)?.[1];
+      const address = /(?:Address: "?|address=)([\w.:[\]-]+)/.exec(message)?.[1];
+      return id === undefined || address === undefined
+        ? undefined
+        : { kind: "raftPeerPromoted", id, address };
     },
   },
   {

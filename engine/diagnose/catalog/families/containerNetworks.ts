@@ -69,6 +69,7 @@ export const CONTAINER_NETWORKS = family("Docker", [
     example: "partial join",
     saidBy: "MetalLB or Alertmanager",
     weight: "act",
+    isEffect: true,
     means:
       "This speaker of MetalLB didn't reach all others. Speakers that don't see each other may announce the same address.",
     todo: "Open port 7946 for UDP and TCP between the nodes. If the memberlist secret was changed, restart all speakers.",

@@ -7,6 +7,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     line: /^lost contact with Nomad quorum, falling back to Consul for server list$/,
     example: "lost contact with Nomad quorum, falling back to Consul for server list",
     weight: "act",
+    isEffect: true,
     means:
       "This server knows no leader, so it asks Consul for the service `nomad`, also in other datacenters. It joins all servers that it finds, whatever cluster they belong to.",
     todo: "If clusters share a Consul, or their Consuls are federated, set `server_auto_join = false` in the block `consul`, and join with `server_join`.",
@@ -104,6 +105,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     example:
       'error heartbeating. retrying: error="failed to update status: rpc error: Permission denied" period=1.19s',
     weight: "act",
+    isEffect: true,
     means:
       "The servers no longer know this client, or refuse its identity. Its jobs keep running, but no server manages them.",
     todo: "Check whether a merge with another cluster of this region replaced the servers' state. {copyRaft} The servers know this client again once their own data is restored. The runbook of `lanekeeper unmix plan` has the commands.",
@@ -218,6 +220,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     line: /^(?:worker: )?failed to dequeue evaluation: .+$/,
     example: 'failed to dequeue evaluation: worker_id=490dba73 error="No cluster leader"',
     weight: "watch",
+    isEffect: true,
     means: "A scheduler of this server got no work from the leader. This is a consequence, not the cause.",
     todo: "Find out why there is no leader, or why this server can't reach it.",
     source: "nomad nomad/worker.go, dequeueEvaluation",
@@ -228,6 +231,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     example:
       'error performing RPC to server: error="rpc error: No cluster leader" rpc=Node.Register server=10.1.0.3:4647',
     weight: "act",
+    isEffect: true,
     means:
       "A Nomad client sent a request to a server and got an error. It tries the next server that it knows.",
     todo: "Check the reason. Clients don't gossip. They know servers from `servers`, `server_join`, Consul, or an earlier answer.",

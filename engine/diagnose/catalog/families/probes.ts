@@ -32,6 +32,7 @@ export const PROBES = family("memberlist", [
     line: /^memberlist: Marking (?<member>.+) as failed, suspect timeout reached(?: \((?<confirmed>\d+ peer confirmations)\))?$/,
     example: "memberlist: Marking web-3 as failed, suspect timeout reached (2 peer confirmations)",
     weight: "act",
+    isEffect: true,
     means:
       "{member} didn't refute in time, so this agent marks it as failed. The more members confirm a suspicion, the shorter that time is.",
     todo: "Check {member} and the network to it.",
@@ -78,6 +79,7 @@ export const PROBES = family("memberlist", [
     example:
       "memberlist: Was able to connect to web-3 over TCP but UDP probes failed, network may be misconfigured",
     weight: "act",
+    endedBy: ["return", "update"],
     means:
       "{member} answers on a new TCP connection but misses pings, so it isn't suspected. Its gossip arrives late, by push/pull only.",
     todo: "{letPingsPass}",

@@ -54,6 +54,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     line: /^WriteTo failed$/,
     example: "WriteTo failed",
     weight: "watch",
+    isEffect: true,
     means:
       "A gossip packet didn't reach its member. These systems send packets over TCP, so memberlist doesn't notice the error. It suspects the member only when its probes fail.",
     todo: "Check `addr` and `err`. If the address no longer belongs to this system, a failed member is still listed.",

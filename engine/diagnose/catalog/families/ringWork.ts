@@ -62,6 +62,7 @@ export const RING_WORK = family("Loki, Tempo or Mimir", [
     line: /^error processing request$/,
     example: "error processing request",
     weight: "watch",
+    isEffect: true,
     means: "A query failed and may be tried again.",
     todo: "Check the reason in `err`. If it names the ring, look at the page {ringPage}.",
     source: "grafana/loki pkg/querier/queryrange/queryrangebase/retry.go",

@@ -79,6 +79,7 @@ export const STREAMS = family("memberlist", [
     example:
       "memberlist: failed to receive: Encryption is configured but remote state is not encrypted from=10.1.0.3:41678",
     weight: "act",
+    isEffect: true,
     means: "This agent couldn't read a TCP connection from {from|another host}: {reason}.",
     todo: "Check the reason. If it is only an end of file (EOF), it is often a health check or a port scan that doesn't speak gossip.",
     source: "memberlist net.go, handleConn",

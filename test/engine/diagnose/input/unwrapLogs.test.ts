@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { repeating } from "../verdict/answer.ts";
 
 const MESSAGES = {
   logfmt:
@@ -12,7 +13,9 @@ const MESSAGES = {
 };
 
 function answerTo(text: string): string[] {
-  return diagnose([{ name: "a.log", text }]).findings.map(({ sentence }) => textOf(sentence));
+  return diagnose([{ name: "a.log", text: repeating(text).join("\n") }]).findings.map(({ sentence }) =>
+    textOf(sentence),
+  );
 }
 
 it.each(Object.entries(MESSAGES))("%s has one answer, at whichever word it is wrapped", (_, text) => {

@@ -141,7 +141,9 @@ it("an election that the log shows to be over rules out nothing, and one that go
   );
   const elected = line(4, "[INFO]  agent.server: New leader elected: payload=ash1");
   expect(answerTo([HEALTHY_LIST, ...timeouts, elected].join("\n"))).toBe("apart");
-  expect(answerTo([HEALTHY_LIST, ...timeouts].join("\n"))).toBe("problem");
+  expect(answerTo([HEALTHY_LIST, ...timeouts].join("\n"))).toBe("unknown");
+  const synced = line(0, "[INFO]  agent: Synced node info");
+  expect(answerTo([HEALTHY_LIST, synced, ...timeouts].join("\n"))).toBe("problem");
 });
 
 it.each([

@@ -18,3 +18,8 @@ export function answerTo(text: string): string {
   const { verdict, censuses } = diagnose([{ name: "paste", text }]);
   return verdict === "unknown" && censuses.some(({ question }) => question) ? "question" : verdict;
 }
+
+/** A log at the level INFO in which these lines repeat up to its end. */
+export function repeating(...lines: string[]): string[] {
+  return ["[INFO] signal received", ...lines, ...lines, ...lines];
+}

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { LINES_MAX } from "../../../../engine/diagnose/input/decode.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { inOneWord } from "./answer.ts";
+import { inOneWord, repeating } from "./answer.ts";
 
 const diagnosed = (text: string) => inOneWord(diagnose([{ name: "paste", text }]));
 
@@ -28,7 +28,9 @@ it.each([
   ],
   [
     "a message whose closing quote is missing",
-    String.raw`level=warn caller=logging.go:86 msg="GET /api (500) Response: \"empty ring\" ws: false; Acc`,
+    repeating(
+      String.raw`level=warn caller=logging.go:86 msg="GET /api (500) Response: \"empty ring\" ws: false; Acc`,
+    ).join("\n"),
     ["ringUnusable likely"],
   ],
   [
@@ -36,11 +38,7 @@ it.each([
     "[DEBUG] memberlist: Failed to join 10.1.0.2: received invalid msgType (72), expected pushPullMsg (6) from=10.1.0.2:9093",
     ["loggedError likely"],
   ],
-  [
-    "a passing one",
-    "[DEBUG] memberlist: Failed to join 10.1.0.2: dial tcp 10.1.0.2:7946: i/o timeout",
-    ["noAnswer likely"],
-  ],
+  ["a passing one", "[DEBUG] memberlist: Failed to join 10.1.0.2: dial tcp 10.1.0.2:7946: i/o timeout", []],
 ])("%s", (_, text, findings) => {
   expect(diagnosed(text).findings.map(({ kind, certainty }) => `${kind} ${certainty}`)).toEqual(findings);
 });

@@ -127,8 +127,8 @@ describe("a quorum that was lost and recovered", () => {
 it("tells how a trouble ended in the log that it names", () => {
   const leader = captured("nomad-promoted-again/prod-server-1.log");
   const formerLeader = captured("nomad-promoted-again/prod-server-2.log");
-  expect(diagnosisText(diagnosisOf(leader, formerLeader))).toMatch(/Earlier .*0\.log.*the server caught up/);
-  expect(diagnosisText(diagnosisOf(formerLeader, leader))).not.toMatch(/Earlier .*the server caught up/);
+  expect(diagnosisText(diagnosisOf(leader, formerLeader))).toMatch(/Earlier .*1\.log.*another server took/);
+  expect(diagnosisText(diagnosisOf(formerLeader, leader))).toMatch(/Earlier .*0\.log.*another server took/);
 });
 
 it("isn't certain of blocked UDP from logs, which don't show its end", () => {
@@ -139,6 +139,6 @@ it("isn't certain of blocked UDP from logs, which don't show its end", () => {
 });
 
 it("raises no alarm over calls that the restart of another datacenter's servers cut", () => {
-  expect(outcomeOf(captured("consul-restarted/west-server-1.log", 85))).toBe("trouble");
+  expect(outcomeOf(captured("consul-restarted/west-server-1.log", 85))).toBe("unknown");
   expect(diagnosisOf(captured("consul-restarted/west-server-1.log")).findings).toEqual([]);
 });

@@ -7,8 +7,9 @@ import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText
 import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
-import { FINDING_KINDS, KINDS, type FindingKind } from "../../../../engine/view/findingKinds.ts";
+import type { FindingKind } from "../../../../engine/view/findingKinds.ts";
 import { memberlistPage, ringPage } from "../../../support/pods.ts";
+import { repeating } from "./answer.ts";
 
 const at = (minute: number, text: string): string => `2026-03-01T09:0${minute}:00.000Z ${text}`;
 const SERF = "[INFO]  agent.server.serf.lan: serf:";
@@ -39,29 +40,34 @@ const info = (leader: string): string[] => [
 const diagnosed = (lines: readonly string[]) => diagnose([{ name: "log", text: lines.join("\n") }]);
 
 it.each([
-  ["one target", [timeout(2)], ["noAnswer"]],
-  ["all targets", [2, 3, 4].map(timeout), ["cutOffHost"]],
-  ["a target that came back", [timeout(2), at(2, `${SERF} EventMemberJoin: n2 10.1.0.2`)], []],
-  ["a target that has left", [at(0, `${SERF} EventMemberLeave: n2 10.1.0.2`), timeout(2)], []],
+  ["one timeout", [timeout(2)], []],
+  ["one target", repeating(timeout(2)), ["noAnswer"]],
+  ["all targets", repeating(...[2, 3, 4].map(timeout)), ["cutOffHost"]],
+  ["a target that came back", [...repeating(timeout(2)), at(2, `${SERF} EventMemberJoin: n2 10.1.0.2`)], []],
+  ["a target that has left", [at(0, `${SERF} EventMemberLeave: n2 10.1.0.2`), ...repeating(timeout(2))], []],
   [
     "a target that left, came back, and then doesn't answer",
     [
       at(0, `${SERF} EventMemberLeave: n2 10.1.0.2`),
       at(0, `${SERF} EventMemberJoin: n2 10.1.0.2`),
-      timeout(2),
+      ...repeating(timeout(2)),
     ],
     ["noAnswer"],
   ],
   ["a server without a leader's address", info(""), ["noLeader"]],
   ["a leader whose address was masked", info("REDACTED"), []],
-  ["a failure that passed", [timeout(2), at(9, "[INFO]  agent: Synced node info")], []],
+  ["a failure that passed", [...repeating(timeout(2)), at(9, "[INFO]  agent: Synced node info")], []],
   [
     "an empty address, which is no name",
-    [at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)],
+    repeating(at(1, `${MEMBERLIST} Failed to send indirect ping: lookup <nil>: no such host`)),
     ["loggedError"],
   ],
-  ["voters that don't answer", [ELECTION, VOTE], ["noLeader"]],
-  ["a vote that doesn't arrive, which only a server without a leader asks for", [VOTE], ["noLeader"]],
+  ["voters that don't answer", repeating(ELECTION, VOTE), ["noLeader", "noAnswer"]],
+  [
+    "a vote that doesn't arrive, which only a server without a leader asks for",
+    repeating(VOTE),
+    ["noLeader", "noAnswer"],
+  ],
   [
     "a command that doesn't reach its API",
     [
@@ -69,7 +75,7 @@ it.each([
     ],
     ["apiUnreachable"],
   ],
-  ["an effect before its cause", [ELECTION, UNRESOLVED], ["unresolvedName", "noLeader"]],
+  ["an effect before its cause", [...repeating(ELECTION), UNRESOLVED], ["unresolvedName", "noLeader"]],
   [
     "a join that reached only a part",
     [UNRESOLVED, at(2, "[INFO]  agent: (LAN) joined: number_of_nodes=1")],
@@ -80,22 +86,18 @@ it.each([
     [UNRESOLVED.replace("no such host", "read udp 10.1.0.1:4000->10.0.0.2:53: i/o timeout")],
     ["resolverDown"],
   ],
-  [
-    "a join of the RPC port",
-    [at(1, `${MEMBERLIST} Failed to join 10.1.0.2:8300: EOF`)],
-    ["wrongPort", "connectionCut"],
-  ],
+  ["a join of the RPC port", [at(1, `${MEMBERLIST} Failed to join 10.1.0.2:8300: EOF`)], ["wrongPort"]],
   [
     "a client of Nomad that takes the HTTP port for its server's",
     [at(1, "[ERROR] client: RPC failed to server 10.1.0.2:4646: rpc error: EOF")],
-    ["wrongPort", "connectionCut"],
+    ["wrongPort"],
   ],
   [
     "a ping from a member that advertises no address",
     [at(1, `${MEMBERLIST} Got ping for unexpected node 'n2' from=0.0.0.0:8301`)],
     ["loggedError"],
   ],
-  ["no leader in a log and among Raft's peers", [ELECTION, ...FOLLOWERS], ["noLeader"]],
+  ["no leader in a log and among Raft's peers", [...repeating(ELECTION), ...FOLLOWERS], ["noLeader"]],
   [
     "a health check",
     [at(1, '[WARN]  agent: Check socket connection failed: error="dial tcp 10.1.0.2:5432: i/o timeout"')],
@@ -106,10 +108,10 @@ it.each([
 });
 
 it("says what is wrong, why, and what to do in three lines, and the rest only when asked", () => {
-  const diagnosis = diagnosed([timeout(2)]);
+  const diagnosis = diagnosed(repeating(timeout(2)));
   const text = diagnosisText(diagnosis);
   expect(text).toMatch(
-    /^No answer \(likely\): .*10\.1\.0\.2.*\n {2}Why +log, line 1: .*\n {2}Do first .*8301.*\n$/,
+    /^No answer \(likely\): .*10\.1\.0\.2.*\n {2}Why +log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n {2}Do first .*8301.*\n$/,
   );
   expect(diagnosisText(diagnosis, [], undefined, true)).toContain(`${text}\nIn the log`);
 });
@@ -128,13 +130,29 @@ it.each(["<nil>", "?1f"])(
 
 it("quotes no secret that stands beside an error", () => {
   const line = at(1, '[ERROR] agent: Request error: url=/v1/kv?token=Zq7MadeUp9x error="No cluster leader"');
-  const text = diagnosisText(diagnosed([line]));
+  const text = diagnosisText(diagnosed(repeating(line)));
   expect([text.startsWith("No leader"), text.includes("Zq7MadeUp9x")]).toEqual([true, false]);
 });
 
-const LAYERS = FINDING_KINDS.filter((kind): kind is FindingKind => kind in KINDS).filter(
-  (kind) => "isLayer" in KINDS[kind],
-);
+const LAYERS: readonly FindingKind[] = [
+  "noLeader",
+  "alone",
+  "podStuck",
+  "unresolvedName",
+  "resolverDown",
+  "boundToLoopback",
+  "wrongPort",
+  "otherNetwork",
+  "cutOffHost",
+  "noAnswer",
+  "nothingListens",
+  "certificate",
+  "loggedError",
+  "connectionCut",
+  "joinFailed",
+  "noPath",
+  "apiUnreachable",
+];
 
 it.each([
   ["consul", /nomad|server_join|join_members/i],
@@ -142,15 +160,18 @@ it.each([
   ["alertmanager", /consul|nomad|serf|_addr|join_members/i],
   ["memberlist", /consul|nomad|serf|_addr|_join|join_members/i],
 ] as const)("%s gets no setting or command of another product", (program, foreign) => {
-  const kinds = [
-    ...LAYERS.filter((kind) => kind !== "ringUnusable"),
-    "quorumLost",
-    "sharedAddress",
-    "one-sided",
-  ] as const;
+  const kinds = [...LAYERS, "quorumLost", "sharedAddress", "one-sided"] as const;
   const steps = kinds.flatMap((kind) =>
     (["kubernetes", "docker", "unknown"] as const).map((platform) =>
-      textOf(chooseStep({ kind, program, platform, certainty: "likely" }).firstStep),
+      textOf(
+        chooseStep({
+          kind,
+          program,
+          platform,
+          certainty: "likely",
+          ...(kind === "joinFailed" && { isEffect: true }),
+        }).firstStep,
+      ),
     ),
   );
   expect(steps.filter((step) => foreign.test(step))).toEqual([]);
@@ -183,7 +204,7 @@ it.each([
   ["Starting Alertmanager", "`--cluster.advertise-address`", NO_PRIVATE_IP],
 ])("after `%s`, both `diagnose` and `explain` name %s", (first, fact, error) => {
   const log = ringLog(first, error);
-  expect(textOf(diagnosed(log).findings[0]?.firstStep ?? "")).toContain(fact);
+  expect(textOf(diagnosed(repeating(...log)).findings[0]?.firstStep ?? "")).toContain(fact);
   expect(textOf(explain(log.join("\n")).explained[1]?.causes[0]?.todo ?? "")).toContain(fact);
 });
 
@@ -204,12 +225,14 @@ it.each([
 
 it.each([
   ["10.0.7.15", "203.0.113.45", "correctJoin"],
-  ["172.17.0.2", "10.1.0.2", "publishPort"],
-  ["198.51.100.7", "203.0.113.45", "startAgent"],
+  ["172.17.0.2", "10.1.0.2", "testPort"],
+  ["198.51.100.7", "203.0.113.45", "testPort"],
 ])("an agent at %s whose join of %s is refused gets the step %s", (own, target, step) => {
   const { findings } = diagnosed([
     at(0, `${SERF} EventMemberJoin: n1 ${own}`),
-    at(1, `${MEMBERLIST} Failed to join ${target}: dial tcp ${target}:8301: connect: connection refused`),
+    ...repeating(
+      at(1, `${MEMBERLIST} Failed to join ${target}: dial tcp ${target}:8301: connect: connection refused`),
+    ),
   ]);
   expect(findings.map((finding) => finding.step)).toEqual([step]);
 });
@@ -244,12 +267,9 @@ it.each([
   expect(diagnosed([`2026/03/01 09:01:00 [ERR] ${message}`]).program).toBe(program);
 });
 
-it.each([
-  ["8301", "startAgent"],
-  ["9000", "checkPort"],
-])("a join of port %s that is refused gets the step %s", (port, step) => {
+it.each(["8301", "9000"])("a refused join of port %s gets a test, and no guess", (port) => {
   const line = `${MEMBERLIST} Failed to join 10.1.0.2:${port}: dial tcp 10.1.0.2:${port}: connect: connection refused`;
-  expect(diagnosed([at(1, line)]).findings.map((finding) => finding.step)).toEqual([step]);
+  expect(diagnosed(repeating(at(1, line))).findings.map(({ step }) => step)).toEqual(["testPort"]);
 });
 
 it("quotes the field that has the cause, behind the name of a pod", () => {
@@ -314,7 +334,10 @@ it.each([
 });
 
 it("puts a cause that a line names before the connections that fail", () => {
-  const { findings } = diagnosed([timeout(2), "listen udp 10.1.0.1:8301: bind: address already in use"]);
+  const { findings } = diagnosed([
+    ...repeating(timeout(2)),
+    "listen udp 10.1.0.1:8301: bind: address already in use",
+  ]);
   expect(findings.map(({ kind }) => kind)).toEqual(["loggedError", "noAnswer"]);
 });
 
@@ -335,12 +358,6 @@ it.each([
   const instances = [0, 1, 2].map((n) => `mimir-ingester-${n} 10.1.0.1${n} ${row.state}`);
   const pages = [memberlistPage(instances.slice(0, row.inPool)), ringPage(instances)];
   expect(diagnosed(pages).verdict.outcome).toBe(row.outcome);
-});
-
-it("advises opening a port only if a connection to it failed", () => {
-  const late = timeout(2).replace("dial tcp ", "read tcp 10.1.0.1:40112->");
-  expect(diagnosed([late]).findings).toMatchObject([{ step: "checkBothEnds" }]);
-  expect(diagnosed([late, timeout(2)]).findings).toMatchObject([{ step: "openPort" }]);
 });
 
 it("gives no all-clear for an excerpt that ends with a failed member, unless a later file has it back", () => {

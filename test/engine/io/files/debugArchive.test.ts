@@ -134,6 +134,6 @@ it("one server's join doesn't end the failed join of another", async () => {
   for (const text of await bothForms(files)) {
     const key =
       text.messages.groups.find(({ first }) => first.level === "WARN")?.key ?? expect.fail("no warning");
-    expect(new History([text], text.evidence).endOf(key, ["join"])).toBeUndefined();
+    expect(new History([text], text.evidence).courseOf(text, key, ["join"]).end).toBeUndefined();
   }
 });

@@ -1,0 +1,78 @@
+/** Decides for each logged failure whether it is over, still goes on, or can't be judged. */
+import { groupBy } from "../../base/collections.ts";
+import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
+import type { Evidence } from "../evidence/evidence.ts";
+import { OF_CONNECTION, roleOf, type Failure } from "../evidence/failure.ts";
+import type { AgentLog } from "../evidence/logFact.ts";
+import { isPresent, isServer } from "../evidence/member.ts";
+import { ownName } from "../evidence/memberEvents.ts";
+import { ipOf } from "../evidence/raft.ts";
+import type { LoggedFailure } from "../input/failures.ts";
+import type { Paste } from "../input/paste.ts";
+import { REPEATED_MIN, type History } from "./history.ts";
+
+/** The failures that this text doesn't show to be over. */
+export function openFailures(text: Paste, history: History, evidence: Evidence): Failure[] {
+  const open = text.messages.failures.flatMap((failure) => {
+    const course = history.courseOf(text, failure.key, [...endingsOf(failure), "leave"]);
+    return course.end === undefined ? [{ failure, course }] : [];
+  });
+
+  // Timeouts to three hosts, one each, are as much a repetition as three to one host.
+  return [...groupBy(open, ({ failure }) => failure.error).values()].flatMap((alike) => {
+    const repeats = alike.reduce((sum, { course }) => sum + course.countAtEnd, 0);
+
+    return alike.map(({ failure, course: { countAtEnd, lastTime, logs } }): Failure => {
+      const isDenied = logs.length > 0 && logs.every((log) => isContradicted(failure, log, evidence));
+      const isLasting = countAtEnd > 0 && repeats >= REPEATED_MIN && !isDenied;
+      return { ...failure, lastTime, isCurrent: failure.isCurrent || isLasting };
+    });
+  });
+}
+
+/** Only a list that speaks for this very agent counts: the others may have a leader that it can't reach. */
+function isContradicted({ error }: Failure, log: AgentLog, { raft, lists }: Evidence): boolean {
+  const name = ownName(log);
+  const isWriter = (other = ""): boolean => other !== "" && [name, log.reporter, log.ip].includes(other);
+
+  // kv-1 logs "No cluster leader", but its own peers have a leader, or kv-1 is the leader.
+  if (error === "noLeader" || error === "noPeers")
+    return raft.some(({ peers, reporter }) => {
+      const leader = peers.find((peer) => peer.leader);
+      return leader !== undefined && [reporter, leader.node, ipOf(leader.address)].some(isWriter);
+    });
+
+  // web-1 logs "No known Consul servers", but its own list has a running server.
+  if (error === "notJoined")
+    return lists.some(
+      ({ reporter, members }) =>
+        isWriter(reporter) && members.some((one) => isServer(one) && isPresent(one) && !isWriter(one.name)),
+    );
+
+  return false;
+}
+
+function endingsOf(failure: LoggedFailure): readonly Ending[] {
+  const { error, purpose, to } = failure;
+
+  // A join also succeeds if the only name that resolves is the agent's own.
+  if (error === "noName") return purpose === "join" ? ["member"] : ["member", "quiet"];
+  if (purpose === "discovery") return ["join", "quiet"];
+  if (purpose === "join" || error === "notJoined") return ["join", "return"];
+  if (error === "noPeers" || error === "noLeader") return ["election", "write", "bootstrap", "quiet"];
+
+  const ofRestart = endingsOfRestart(error);
+  if (!OF_CONNECTION.includes(error))
+    return to === "" ? ["quiet", ...ofRestart] : ["return", "quiet", ...ofRestart];
+  if (roleOf(failure) !== "rpc") return CALL_ENDINGS.gossip;
+  return [...CALL_ENDINGS[error === "cut" ? "broken" : "raft"], ...ofRestart];
+}
+
+/** What ends the errors that a server causes by restarting. */
+export function endingsOfRestart(error: Failure["error"] | undefined): Ending[] {
+  // One that is back within seconds never fails or joins.
+  if (error === "refused" || error === "cut") return ["update"];
+
+  // With `auto_encrypt`, it trusts no client until a leader has sent it Connect's CA.
+  return error === "untrusted" ? ["warmUp"] : [];
+}
