@@ -22,6 +22,8 @@ export interface PoolReading {
   /** Undefined before the first view. */
   readonly view: PoolView | undefined;
   readonly counters: PoolCounters;
+  /** By default the time of the view. */
+  readonly nowMs?: number;
 }
 
 /** At most this many datacenters get their own series. The members of all smaller ones count as `(other)`. */
@@ -79,7 +81,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   ];
 }
 
-function verdictOn({ id, name, view }: PoolReading, all: readonly PoolReading[]): PoolVerdict {
+function verdictOn({ id, name, view, nowMs }: PoolReading, all: readonly PoolReading[]): PoolVerdict {
   if (view === undefined) return poolVerdict(view);
   const sameAs = all.filter(
     (other) =>
@@ -87,7 +89,7 @@ function verdictOn({ id, name, view }: PoolReading, all: readonly PoolReading[])
       other.view !== undefined &&
       areOnePool({ name, view }, { name: other.name, view: other.view }),
   );
-  return poolVerdict(view, { isFailing: !isAnswering(view), sameAs });
+  return poolVerdict(view, { nowMs: nowMs ?? view.atMs, sameAs });
 }
 
 function infoFamily(seen: readonly Seen[]): MetricFamily {

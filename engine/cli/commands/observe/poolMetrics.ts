@@ -54,7 +54,7 @@ export class PoolMetrics {
 
   private families(): MetricFamily[] {
     const readings = this.pools.map(({ name, metered: { counters, view } }) => {
-      return { name, id: name, counters, view };
+      return { name, id: name, counters, view, nowMs: Date.now() };
     });
     return [...poolFamilies(readings, this.withMembers), ...processFamilies()];
   }
