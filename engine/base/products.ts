@@ -129,6 +129,8 @@ interface ServerFiles {
 interface Raft {
   /** The servers' RPC port. */
   readonly port: number;
+  /** Whether a server says in its tags that this port uses TLS. */
+  readonly hasTlsTag: boolean;
   readonly listPeers: Command;
   readonly removePeer: Command;
   /** Followed by `save`, `inspect` or `restore`. */
@@ -191,6 +193,7 @@ export const CONSUL: RaftProduct & { readonly wanPort: number } = {
   files: { subfolder: "", keyring: "serf/local.keyring", serfSnapshot: "serf/local.snapshot" },
   raft: {
     port: 8300,
+    hasTlsTag: true,
     listPeers: "consul operator raft list-peers",
     removePeer: "consul operator raft remove-peer -id=ID",
     snapshot: "consul snapshot",
@@ -248,6 +251,7 @@ export const NOMAD: RaftProduct = {
   },
   raft: {
     port: 4647,
+    hasTlsTag: false,
     listPeers: "nomad operator raft list-peers",
     removePeer: "nomad operator raft remove-peer -peer-id=ID",
     snapshot: "nomad operator snapshot",

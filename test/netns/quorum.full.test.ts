@@ -181,13 +181,13 @@ describe.skipIf(isSkipped).each(["consul", "nomad"] as const)("%s", (product) =>
     expect(printed()).not.toMatch(/healthFound|mixFound/);
   });
 
-  it("claims nothing of servers that require TLS, and tries each at most once", async () => {
+  it("claims nothing of servers that require TLS, and tries at most one of them", async () => {
     const cluster = await start(product, 3, ["tls"]);
     const { code, stdout } = await run(cluster, "check-pool", "--format", "json");
     expect([code, assess({ sources: ["check"], json: stdout }).unchecked[0]]).toEqual([0, "raft"]);
     const refusals = cluster.agents.map(
       ({ name }) => cluster.lab.log(name).match(/non-TLS connection/gi)?.length ?? 0,
     );
-    expect(refusals).toEqual(product === "consul" ? [0, 0, 0] : [1, 1, 1]);
+    expect(refusals.sort((a, b) => a - b)).toEqual(product === "consul" ? [0, 0, 0] : [0, 0, 1]);
   });
 });

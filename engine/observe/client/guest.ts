@@ -489,7 +489,7 @@ export class Guest implements Machine<GuestCommand, GuestEvent> {
         this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "suspect":
-        this.reads.hint(now);
+        this.reads.hint(now, this.rounds.isServer(message.node));
         this.rounds.followUp(message);
         return out.event({ kind: "gossip", from, message });
       case "dead":

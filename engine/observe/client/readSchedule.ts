@@ -146,9 +146,9 @@ export class ReadSchedule {
     this.nextTurnAt = earliest(this.nextTurnAt, since + this.budget.readIntervalMs * bulkScale(this.members));
   }
 
-  /** A suspicion is running, or may begin. */
-  hint(now: Instant): void {
-    this.hintedUntil = now + HINT_MS;
+  /** A suspicion is running, or may begin. In a large pool some client always has one, so only a server's counts. */
+  hint(now: Instant, isOfServer = false): void {
+    if (isOfServer || readScale(this.members) === 1) this.hintedUntil = now + HINT_MS;
   }
 
   stop(): void {
@@ -198,13 +198,13 @@ export class ReadSchedule {
   }
 
   /** Records a ping's result. Only the first miss in a row is a hint, or an unreachable member would hint forever. */
-  pinged(now: Instant, { text }: Endpoint, isAnswered: boolean): void {
+  pinged(now: Instant, { text }: Endpoint, isAnswered: boolean, isServer = false): void {
     const one = this.asked.get(text);
     if (one === undefined) return;
     if (isAnswered) {
       this.lastResponder = one;
       one.answeredPingAt = now;
-    } else if (one.missedPings === 0 && one.isPresent) this.hint(now);
+    } else if (one.missedPings === 0 && one.isPresent) this.hint(now, isServer);
     one.missedPings = isAnswered ? 0 : one.missedPings + 1;
   }
 

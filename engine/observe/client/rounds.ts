@@ -7,6 +7,8 @@ import type { Random } from "../../base/random.ts";
 import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import { hostOf } from "../../view/ring.ts";
+import { agentFacts } from "../../protocol/products/agentFacts.ts";
+import { decodeTags } from "../../protocol/serf/tags.ts";
 import type { ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { FollowUps, type Target } from "./followUps.ts";
@@ -20,6 +22,8 @@ export class Rounds {
   readonly followUps = new FollowUps();
   private targets: Target[] = [];
   private nextTarget = 0;
+  /** The last answer. Tags are decoded only for the few members that are in doubt. */
+  private rows: PushPullColumns | undefined;
   /**
    * The addresses of all members in the last answer, including dead ones, and of members behind a partition.
    */
@@ -73,7 +77,12 @@ export class Rounds {
 
   missedPing(now: Instant, target: Target): void {
     if (this.targetAt(target.endpoint)?.name === target.name) this.followUps.add(target, "missed");
-    this.reads.pinged(now, target.endpoint, false);
+    this.reads.pinged(now, target.endpoint, false, this.isServer(target.name));
+  }
+
+  isServer(name: string): boolean {
+    const row = this.rows?.names.indexOf(name) ?? -1;
+    return this.rows !== undefined && row >= 0 && isServerAt(this.rows, row);
   }
 
   /** The alive member at an endpoint. */
@@ -134,7 +143,7 @@ export class Rounds {
         continue;
       }
       listed.set(text, state);
-      if (state === "suspect") this.reads.hint(now);
+      if (state === "suspect") this.reads.hint(now, isServerAt(rows, row));
       const endpoint = this.transport.admit(address);
       if (!(endpoint instanceof Endpoint)) continue;
       const isBack = this.addresses.size > 0 && !before.has(name);
@@ -153,6 +162,7 @@ export class Rounds {
     this.reads.learn(rows.count, listed);
     for (const [name, address] of forgotten)
       if (this.reads.at(formatAddress(address)) !== undefined) addresses.set(name, address);
+    this.rows = rows;
     this.addresses = addresses;
     this.targets = inOrderOf(this.targets, targets);
     // A member that came back and can't be reached fails again at once, before pings have shown why.
@@ -170,6 +180,11 @@ export class Rounds {
       if (a !== undefined && b !== undefined) [this.targets[i], this.targets[j]] = [b, a];
     }
   }
+}
+
+function isServerAt(rows: PushPullColumns, row: number): boolean {
+  const tags = decodeTags(rows.meta(row));
+  return tags.ok && agentFacts(Object.fromEntries(tags.value)).role === "server";
 }
 
 /** Sorts `targets` as they were in `before`, so that a round of pings goes on and skips no member. */

@@ -2,13 +2,14 @@
  * Asks the servers of a pool who leads, in rounds, on one connection each to their RPC ports. A sans-I/O machine.
  *
  * Invariants: a server is asked only at the address that it advertises, and only if its gossip port may be
- * contacted. No plain text goes to a server that is tagged for TLS, or that has refused a call.
+ * contacted. No plain text goes to a server that is tagged for TLS, or that has refused a call. Where no tag
+ * tells, one server is tried for its whole cluster, because each refusal leaves a warning in a log.
  */
 import { concatBytes, EMPTY_BYTES } from "../../base/bytes.ts";
 import type { Input, Machine, Outbox, StreamId } from "../../base/machine.ts";
 import { raftProductOf } from "../../base/products.ts";
 import type { Instant } from "../../base/time.ts";
-import { isPresent, isServer, isWanSelf, type Member } from "../../diagnose/evidence/member.ts";
+import { clusterName, isPresent, isServer, isWanSelf, type Member } from "../../diagnose/evidence/member.ts";
 import { rpcAddressOf } from "../../diagnose/evidence/raft.ts";
 import { decodeStatus, encodeStatusCalls, RPC_START } from "../../protocol/products/statusCalls.ts";
 import { Endpoint, type GuestTransport } from "./guestTransport.ts";
@@ -20,6 +21,8 @@ const ROUND_MS = 2_000;
 const HURRIED_ROUND_MS = 500;
 /** A connection is given up after this time without an answer, ms. */
 const SILENT_MS_MAX = 10_000;
+/** How long the other servers wait for the one that is tried, ms. It may be frozen. */
+const TRIAL_MS = 1_000;
 const SERVERS_MAX = 64;
 
 export interface Suspicion {
@@ -29,19 +32,21 @@ export interface Suspicion {
 
 interface Connection {
   readonly server: Member;
-  state: "opening" | "open" | "hasAnswered";
+  state: "opening" | "open" | "called" | "hasAnswered";
   /** Undefined while no call is open. */
   askedAt: Instant | undefined;
   received: Uint8Array;
 }
 
 export class ServerPoll implements Machine<Suspicion, never> {
-  deadline: Instant = 0;
+  private nextRoundAt: Instant = 0;
   private readonly connections = new Map<StreamId, Connection>();
   /** RPC addresses of servers that refused a call. */
   private readonly refusing = new Set<string>();
   /** RPC addresses that accept connections but don't read, like a frozen process. A close there isn't a refusal. */
   private readonly frozen = new Set<string>();
+  /** By cluster: until when its first call is on trial, or whether that call was refused. */
+  private readonly trials = new Map<string, Instant | "refused" | "over">();
   private serverNames: readonly string[] = [];
   private reports: RaftReport[] = [];
   private startedAt: Instant = -Infinity;
@@ -54,10 +59,18 @@ export class ServerPoll implements Machine<Suspicion, never> {
     private readonly onRound: (reports: readonly RaftReport[], now: Instant) => void,
   ) {}
 
+  get deadline(): Instant {
+    return Math.min(
+      this.nextRoundAt,
+      ...[...this.trials.values()].filter((trial) => typeof trial === "number"),
+    );
+  }
+
   step(now: Instant, input: Input<Suspicion>, out: Outbox<never>): void {
     if ("stream" in input) this.handleStream(input, out);
     if (input.kind === "command") return this.hurry(input.command);
-    if (now >= this.deadline) {
+    this.makeFirstCalls(now, out);
+    if (now >= this.nextRoundAt) {
       this.endRound(now);
       this.startRound(now, out);
     }
@@ -67,13 +80,13 @@ export class ServerPoll implements Machine<Suspicion, never> {
 
   private hurry({ suspect }: Suspicion): void {
     if (!this.isRoundOpen && this.serverNames.includes(suspect))
-      this.deadline = this.startedAt + HURRIED_ROUND_MS;
+      this.nextRoundAt = this.startedAt + HURRIED_ROUND_MS;
   }
 
   private startRound(now: Instant, out: Outbox<never>): void {
     this.isRoundOpen = true;
     this.startedAt = now;
-    this.deadline = now + ROUND_MS;
+    this.nextRoundAt = now + ROUND_MS;
     const servers = this.listMembers()
       .filter((member) => this.mayAsk(member))
       .slice(0, SERVERS_MAX);
@@ -99,6 +112,28 @@ export class ServerPoll implements Machine<Suspicion, never> {
     }
   }
 
+  private makeFirstCalls(now: Instant, out: Outbox<never>): void {
+    for (const [cluster, trial] of this.trials)
+      if (typeof trial === "number" && now >= trial) this.trials.set(cluster, "over");
+
+    for (const [stream, connection] of this.connections) {
+      const cluster = clusterName(connection.server);
+      const trial = this.trials.get(cluster);
+      if (trial === "refused") this.close(stream, out);
+      if (trial === "refused" || typeof trial === "number" || connection.state !== "open") continue;
+
+      const { program, raft } = raftProductOf(connection.server.agent.product);
+      if (trial === undefined && !raft.hasTlsTag) this.trials.set(cluster, now + TRIAL_MS);
+      connection.state = "called";
+      this.write(stream, Uint8Array.of(RPC_START[program], ...encodeStatusCalls()), out);
+    }
+  }
+
+  private endTrial(server: Member, result: "refused" | "over"): void {
+    if (typeof this.trials.get(clusterName(server)) === "number")
+      this.trials.set(clusterName(server), result);
+  }
+
   private endRound(now: Instant): void {
     if (!this.isRoundOpen) return;
     this.isRoundOpen = false;
@@ -113,6 +148,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
   private mayAsk(member: Member): boolean {
     if (!isServer(member) || !isPresent(member) || isWanSelf(member)) return false;
     if (member.agent.usesTls === true || this.refusing.has(rpcAddressOf(member))) return false;
+    if (this.trials.get(clusterName(member)) === "refused") return false;
     return this.transport.admit(member) instanceof Endpoint;
   }
 
@@ -122,11 +158,9 @@ export class ServerPoll implements Machine<Suspicion, never> {
     if (connection === undefined) return;
     const { server, state } = connection;
     switch (input.kind) {
-      case "streamOpened": {
+      case "streamOpened":
         connection.state = "open";
-        const start = RPC_START[raftProductOf(server.agent.product).program];
-        return this.write(stream, Uint8Array.of(start, ...encodeStatusCalls()), out);
-      }
+        return;
       case "streamData":
         connection.received = concatBytes([connection.received, input.bytes]);
         return this.readAnswer(stream, connection, out);
@@ -134,8 +168,9 @@ export class ServerPoll implements Machine<Suspicion, never> {
         this.connections.delete(stream);
         const wasFrozen = this.frozen.delete(rpcAddressOf(server));
         // A tunnel opens the stream before it knows whether the address can be reached.
-        if (state === "open" && input.reason !== "unreachable" && !wasFrozen)
-          this.refusing.add(rpcAddressOf(server));
+        if (state !== "called" || input.reason === "unreachable" || wasFrozen) return;
+        this.refusing.add(rpcAddressOf(server));
+        this.endTrial(server, "refused");
       }
     }
   }
@@ -144,6 +179,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
     const reporter = rpcAddressOf(connection.server);
     const status = decodeStatus(connection.received);
     if (status === "incomplete") return;
+    this.endTrial(connection.server, "over");
     if (status === "refused" || connection.askedAt === undefined) {
       this.refusing.add(reporter);
       return this.close(stream, out);

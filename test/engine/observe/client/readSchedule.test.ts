@@ -15,7 +15,7 @@ class Pool {
   readonly schedule: ReadSchedule;
   /** Reads of these members fail. */
   readonly down = new Set<string>();
-  /** Every list shows a suspicion. */
+  /** Every list shows a suspicion of a server. */
   isFlapping = false;
   now = 0;
 
@@ -46,7 +46,7 @@ class Pool {
       schedule.ended(this.now, read, this.listBytes);
       schedule.answered(read.endpoint, this.listBytes);
       schedule.learn(this.members, this.listed);
-      if (this.isFlapping) schedule.hint(this.now);
+      if (this.isFlapping) schedule.hint(this.now, true);
     }
     this.now = untilMs;
     return this;

@@ -1,10 +1,11 @@
 /** Which members a guest goes on asking although others list them as dead. */
-import { expect, it } from "vitest";
+import { assert, expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { guestBudget } from "../../../../engine/observe/client/budget.ts";
 import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { ReadSchedule } from "../../../../engine/observe/client/readSchedule.ts";
 import { Rounds } from "../../../../engine/observe/client/rounds.ts";
+import { encodeTags } from "../../../../engine/protocol/serf/tags.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";
 import { encodePushPull } from "../../../../engine/protocol/wire/pushPull.ts";
 import {
@@ -16,10 +17,13 @@ const SEED = { ip: "10.1.0.1", port: 7946 };
 const OTHER = { ip: "10.2.0.1", port: 7946 };
 const IN_TURN = { isExtra: false, expectedBytes: 0 };
 
-function answer(states: Readonly<Record<string, PushPullNode["state"]>>): PushPullColumns {
+function answer(
+  states: Readonly<Record<string, PushPullNode["state"]>>,
+  meta: Uint8Array = new Uint8Array(0),
+): PushPullColumns {
   const nodes = Object.entries(states).map(([name, state]): PushPullNode => {
     const place = name === "a" ? SEED : OTHER;
-    return { name, ...place, state, meta: new Uint8Array(0), incarnation: 1, versions: [1, 5, 2, 2, 5, 4] };
+    return { name, ...place, state, meta, incarnation: 1, versions: [1, 5, 2, 2, 5, 4] };
   });
   const rows = decodePushPullColumns(
     encodePushPull({ kind: "pushPull", join: false, nodes, userState: new Uint8Array(0) }),
@@ -87,3 +91,20 @@ it.each(["gossip", "a list"])(
     expect(asked(reads, 10)).toEqual(["10.1.0.1:7946", "10.1.0.1:7946"]);
   },
 );
+
+it.each([
+  [10, "node", true],
+  [300, "node", false],
+  [300, "consul", true],
+])("among %i members, a suspect with the role %s brings an extra read: %s", (size, role, isExtra) => {
+  const reads = new ReadSchedule(guestBudget(5_000));
+  const rounds = new Rounds(new GuestTransport({ label: "" }, [SEED], []), reads, SEED, new SeededRandom(1));
+  const meta = encodeTags(Object.entries({ role, dc: "dc1", port: "8300", vsn: "2", build: "1.8.7:" }));
+  assert(meta.ok);
+  const others = Object.fromEntries(Array.from({ length: size }, (_, at) => [`m${at}`, "alive" as const]));
+
+  for (const b of ["alive", "suspect"] as const)
+    rounds.learn(0, answer({ ...others, a: "alive", b }, meta.value));
+  expect(reads.next(1_000, () => true)?.isExtra === true).toBe(isExtra);
+  expect(rounds.isServer("b")).toBe(role === "consul");
+});

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { formatAddress } from "../../../../engine/base/address.ts";
 import type { Input, Outbox } from "../../../../engine/base/machine.ts";
 import type { Member } from "../../../../engine/diagnose/evidence/member.ts";
@@ -123,6 +123,33 @@ it.each<[string, Input<never>]>([
   step(input);
   wait(600_000);
   expect([dialed.length, rounds.flat()]).toEqual([1, []]);
+});
+
+describe("Nomad's servers, which have no tag for TLS,", () => {
+  function opened() {
+    const tags = { role: "nomad", region: "eu", port: "4647" };
+    const polled = poll(
+      [1, 2, 3].map((at) => server(`s${at}.eu`, `10.1.0.${at}`, "dc1", { tags })),
+      ["10.1.0.0/24"],
+    );
+    for (const stream of [1, 2, 3]) polled.open(stream);
+    return polled;
+  }
+
+  it("get no call after the first of them has refused one", () => {
+    const { dialed, written, rounds, step, wait } = opened();
+    step({ kind: "streamClosed", stream: 1, reason: "ended" });
+    expect(rounds).toEqual([[]]);
+    wait(600_000);
+    expect([dialed.length, written.length]).toEqual([3, 1]);
+  });
+
+  it.each(["answers", "is frozen"])("are all asked in the first round if the first %s", (what) => {
+    const { written, rounds, answer, wait } = opened();
+    if (what === "answers") answer();
+    else wait(1_000);
+    expect([written.length, rounds]).toEqual([3, []]);
+  });
 });
 
 it("asks again after a server was frozen and then killed", () => {
