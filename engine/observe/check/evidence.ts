@@ -27,7 +27,7 @@ export function evidenceOf(results: Results): Evidence {
       isLoose: false,
       ...(kind === "ring" || rings !== undefined ? { ring: "members" } : {}),
       beganAs: "",
-      members: [...members.values()],
+      members: [...members.values(), ...results.newcomers],
       coverage: ALL_READ,
     })),
     stores: distinct.flatMap(({ from, rings }) =>

@@ -78,19 +78,26 @@ export function doListsDiffer(lists: readonly MemberList[]): boolean {
   return lists.some(({ members }) => names.some((name) => !members.has(name)));
 }
 
-/**
- * Each of the `first` lists as it was last read. Members that only the `later` readings have are left out:
- * they have just joined, and would make the lists of a growing pool differ forever.
- */
-export function latestLists(first: readonly MemberList[], later: readonly MemberList[]): MemberList[] {
-  const wasListed = (name: string): boolean => first.some(({ members }) => members.has(name));
+export interface LatestLists {
+  readonly lists: readonly MemberList[];
+  /** Members that only a later reading has. In `lists`, they would make those of a growing pool differ forever. */
+  readonly newcomers: readonly KnownMember[];
+}
 
-  return first.map((list) => {
-    const latest = later.filter(({ from }) => from === list.from).at(-1);
+/** Each of the `first` lists as it was last read. */
+export function latestLists(first: readonly MemberList[], later: readonly MemberList[]): LatestLists {
+  const wasListed = (name: string): boolean => first.some(({ members }) => members.has(name));
+  const latestOf = new Map(later.map((list) => [list.from, list]));
+
+  const lists = first.map((list): MemberList => {
+    const latest = latestOf.get(list.from);
     if (latest === undefined) return list;
     const members = new Map([...latest.members].filter(([name]) => wasListed(name)));
     return { ...latest, members, isSettled: true };
   });
+
+  const newcomers = combineLists([...latestOf.values()], new Map()).filter(({ name }) => !wasListed(name));
+  return { lists, newcomers };
 }
 
 /**

@@ -45,6 +45,8 @@ function listsIn(exchanges: readonly Exchange[]): MemberList[] {
 
 export class Results {
   readonly lists: readonly MemberList[];
+  /** They joined during the check, so no list counts as lacking them. */
+  readonly newcomers: readonly KnownMember[];
   /** Without those that left. */
   readonly members: readonly KnownMember[];
   readonly left: readonly KnownMember[];
@@ -60,11 +62,14 @@ export class Results {
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
     const isRepeated = ({ request }: Exchange): boolean => "againAt" in request;
-    this.lists = latestLists(
+    const { lists, newcomers } = latestLists(
       listsIn(exchanges.filter((exchange) => !isRepeated(exchange))),
       listsIn(exchanges.filter(isRepeated)),
     );
-    const listed = combineLists(this.lists, target.lastSeen ?? new Map());
+    this.lists = lists;
+    this.newcomers = newcomers;
+
+    const listed = [...combineLists(lists, target.lastSeen ?? new Map()), ...newcomers];
     this.members = listed.filter(({ state }) => state !== "left");
     this.left = listed.filter(({ state }) => state === "left");
     this.kind = transport.isRing ? "ring" : (this.lists[0]?.kind ?? "serf");

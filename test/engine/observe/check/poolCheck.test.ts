@@ -457,3 +457,11 @@ it("can't tell if lists differ and weren't read again", () => {
   expect(report).toMatchObject({ verdict: "unknown", findings: [] });
   expect(gapsOf(report)).toContain("The member lists differ");
 });
+
+it("examines a member that only the second reading has", () => {
+  const scene = withRefusedMember();
+  const before = scene.cluster.agents.length;
+  scene.runtime.after(4_000, () => scene.addClient());
+
+  expect(scene.check().poolSize).toBe(before + 1);
+});
