@@ -5,6 +5,7 @@ import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { isSameServer, leaderOf, peerName } from "../evidence/raft.ts";
 import {
+  hasOneLeaderEach,
   isListedTogether,
   isShared,
   soleSide,
@@ -47,16 +48,14 @@ export function stateBetween(sides: Sides, raft: readonly RaftConfiguration[]): 
 
 /** Whether there is a list for every server, and each shows a Raft that one side has to itself. */
 export function hasOwnLeaders(sides: Sides, raft: readonly RaftConfiguration[]): boolean {
-  const soleSides = raft.map((each) =>
-    each.coverage.unread.length === 0 ? soleSide(onSides(each, sides)) : undefined,
-  );
-  if (soleSides.includes(undefined) || silentServers(sides, raft).length > 0) return false;
+  const placed = raft.map((each) => ({ raft: onSides(each, sides), leader: leaderOf(each) }));
+  const isAllRead = raft.every(({ coverage }) => coverage.unread.length === 0);
+  if (!isAllRead || silentServers(sides, raft).length > 0 || !hasOneLeaderEach(placed)) return false;
 
   // A pasted list doesn't say whose it is. But a server that follows the other side leaves its own side one short.
   return KEYS.every((key) => {
     const servers = new Set(sides[key].filter(mayBePeer).map(({ name }) => name));
-    const lists = raft.filter((_, at) => soleSides[at] === key);
-    return lists.length >= servers.size && new Set(lists.map(leaderOf)).size === 1;
+    return placed.filter((each) => soleSide(each.raft) === key).length >= servers.size;
   });
 }
 

@@ -67,6 +67,17 @@ export function soleSide(raft: PlacedRaft): SideKey | undefined {
   return raft.peers.every(({ group }) => group === "a" || group === "b") ? side : undefined;
 }
 
+/** Whether every list shows a Raft that one side has to itself, and the lists of each side name one leader. */
+export function hasOneLeaderEach(rafts: readonly { raft: PlacedRaft; leader: unknown }[]): boolean {
+  const leaders = { a: new Set(), b: new Set() };
+  for (const { raft, leader } of rafts) {
+    const side = soleSide(raft);
+    if (side === undefined) return false;
+    leaders[side].add(leader);
+  }
+  return leaders.a.size === 1 && leaders.b.size === 1;
+}
+
 /** Whether any list names servers of both sides, with or without a vote. */
 export function isListedTogether(state: RaftState): boolean {
   return state === "merged" || state === "undecided";

@@ -3,7 +3,7 @@
  * that list each other's servers must show that twice.
  */
 import { msg } from "../../base/message.ts";
-import { BETWEEN_RAFT_READINGS_MS, soleSide } from "../../diagnose/census/raftState.ts";
+import { BETWEEN_RAFT_READINGS_MS, hasOneLeaderEach, soleSide } from "../../diagnose/census/raftState.ts";
 import { isShortCure, type CaseMember } from "./case.ts";
 import { memberNames } from "./checks.ts";
 import type { Journal, OwnLeader } from "./journal.ts";
@@ -74,6 +74,13 @@ export function secondReading(context: Context): Check | undefined {
   };
 }
 
+/** Whether every server showed its peers, and in no list both sides take part. A side may only be holding an election. */
+export function mayBeTwoRafts(context: Context): boolean {
+  const readings = newestReadings(context);
+  const isAllRead = readings.length > 0 && readings.every(({ peers }) => peers.length > 0);
+  return isAllRead && stateOfReadings(context.journal.case, readings) !== "merged";
+}
+
 /** Whether the runbook is still to find out whose Raft it is: no side was chosen to stay, and nothing is blocked. */
 function isRaftInQuestion({ case: { kind }, verified, survivor }: Journal): boolean {
   return kind === "raft" && (verified.isolate ?? verified.survivor ?? survivor) === undefined;
@@ -91,9 +98,11 @@ function withOwnLeaders(context: Context): Reading[] | undefined {
   const servers = isShortCure(journal.case) ? runningServers(journal) : serversOf(context);
   if (!servers.every(({ id }) => readings.some(({ server }) => server === id))) return undefined;
 
-  const leaders = new Set(readings.map((reading) => ownLeader(journal, reading)));
-  const sides = new Set([...leaders].map((id = -1) => journal.case.members[id]?.side));
-  return !sides.has(undefined) && sides.size === 2 ? readings : undefined;
+  const rafts = readings.map((reading) => ({
+    raft: placedReading(journal.case, reading),
+    leader: ownLeader(journal, reading),
+  }));
+  return hasOneLeaderEach(rafts) ? readings : undefined;
 }
 
 function ownLeader(journal: Journal, reading: Reading): number | undefined {

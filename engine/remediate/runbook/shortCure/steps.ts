@@ -17,10 +17,17 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
-import { confirmationCheck, type Check, type CureTask, type Runbook, type Step } from "../step.ts";
+import {
+  confirmationCheck,
+  type Check,
+  type Context,
+  type CureTask,
+  type Runbook,
+  type Step,
+} from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
-import { secondReading } from "../twoRafts.ts";
+import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
 import { cureCommands, SAVE_LINE } from "./commands.ts";
 import { decide } from "./decision.ts";
 import {
@@ -166,11 +173,11 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
 
     const decision = decide(journal, reports);
     if (!decision.ok) return failing([decision.error]);
-    const { stays, datacenters } = decision.value;
-    if (datacenters.length === 0 || hasStatement(journal, "survivor"))
-      return { isDone: true, progress: msg`${names[stays]} stays`, missing: [] };
-    const question = msg`${names[otherSide(stays)]} has to leave, and its new gossip key will cut it off from ${listed(datacenters)}. Confirm that only ${names[stays]} is meant to be federated there. If not, use the firewall.`;
-    return { ...confirmationCheck(false, question), isStopped: true };
+
+    const questions = questionsBeforeLeaving(context, decision.value);
+    if (questions.length === 0 || hasStatement(journal, "survivor"))
+      return { isDone: true, progress: msg`${names[decision.value.stays]} stays`, missing: [] };
+    return { ...confirmationCheck(false, joinMessages(questions)), isStopped: true };
   },
   record: ({ journal }) => {
     const decision = decide(journal, reportsOf(journal, "save"));
@@ -178,6 +185,26 @@ const save = ({ names, poolKind }: RunbookCase): Step => ({
     return { decision: decision.value, reports: [], case: { ...journal.case, certainty: "certain" } };
   },
 });
+
+/** What the reports can't settle, so that the user has to before a side is stopped. */
+function questionsBeforeLeaving(
+  context: Context,
+  { stays, datacenters, isOverwritten }: Decision,
+): Message[] {
+  const { names } = context.journal.case;
+  const leaving = names[otherSide(stays)];
+  const questions: Message[] = [];
+
+  if (!isOverwritten && mayBeTwoRafts(context))
+    questions.push(
+      msg`${leaving} shows no leader, but nothing shows that Raft is shared. Wait two minutes, and run cure.sh again on every server. Confirm only if it still has none: then it has to stop.`,
+    );
+  if (datacenters.length > 0)
+    questions.push(
+      msg`${leaving} has to leave, and its new gossip key will cut it off from ${listed(datacenters)}. Confirm that only ${names[stays]} is meant to be federated there. If not, use the firewall.`,
+    );
+  return questions;
+}
 
 // Stays English: it is a command. With -x, it skips what is mounted into the tasks' folders.
 const COPY_DISKS = 'cp -ax "${DATA_DIR:?}/alloc" "$DATA_DIR/alloc.copy-$(date +%s)"';

@@ -173,3 +173,11 @@ describe("the runbook for pools, after two readings", () => {
     ).toHaveProperty("raftPeers");
   });
 });
+
+it("stops no side that was only holding an election when it was read", () => {
+  const after = RUNBOOKS["the short cure"];
+  const election: Round = [OF_A, { ...OF_B, leader: "" }];
+
+  expect(after(caseOf(), election).decision).toBeUndefined();
+  expect(after(caseOf(), election, [OF_A, OF_B], [OF_A, OF_B]).case.kind).toBe("pools");
+});
