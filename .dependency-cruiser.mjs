@@ -34,7 +34,7 @@ const LAYERS = [
 const INNER_LAYERS = {
   protocol: ["wire", "swim", "serf", "products"],
   diagnose: ["evidence", "catalog", "input", "census", "verdict|detectors|health", "explain"],
-  observe: ["client", "check", "recording", "metrics"],
+  observe: ["client", "cluster", "check", "recording", "metrics"],
   remediate: ["firewall", "runbook"],
   simulate: ["world", "experiments", "rehearse", "testCluster"],
 };

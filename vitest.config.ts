@@ -68,6 +68,11 @@ export default defineConfig({
           ...env,
           // What a test confirms stays out of the developer's home.
           XDG_STATE_HOME: path.resolve("out/state"),
+          // No test asks the developer's own agents.
+          ...Object.fromEntries(
+            ["CONSUL_HTTP_ADDR", "NOMAD_ADDR", "SERF_RPC_ADDR"].map((name) => [name, ""]),
+          ),
+          LANEKEEPER_NO_LOCAL_AGENT: "1",
           // Reading these can take Node longer than a command takes. Only the full run downloads anything.
           ...(!isFull && { NODE_EXTRA_CA_CERTS: "" }),
         },

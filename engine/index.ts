@@ -37,12 +37,10 @@ export type {
   RecordingRequest,
 } from "./observe/recording/recordingProtocol.ts";
 export { MEMBER_NAME, refusalOfPool } from "./observe/client/admission.ts";
-export { contactable, coveringRanges, missingRanges } from "./observe/client/ranges.ts";
-export { isRemembered, memoryOf } from "./observe/client/poolMemory.ts";
+export { coveringRanges, missingRanges } from "./observe/client/ranges.ts";
+export { memoryOf } from "./observe/client/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
 export type { Confirmation } from "./diagnose/verdict/checks.ts";
-export { waitsForUser } from "./observe/client/problems.ts";
-export { areOnePool } from "./diagnose/verdict/onePool.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
 export type { Journal } from "./remediate/runbook/journal.ts";
@@ -66,7 +64,7 @@ export {
 } from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
 export type { EventLog, PoolEvent } from "./view/event.ts";
-export { foreignDatacenters, isForeign, isInFinding, roleOf, troubleOf } from "./view/role.ts";
+export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
 export { isAnswering } from "./view/poolVerdict.ts";
@@ -77,9 +75,22 @@ export type { KeyringAnswer } from "./view/keyring.ts";
 export type * from "./view/cluster.ts";
 export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
-export { areLinked, lanAddressesOf, wanAddressesOf } from "./view/federation.ts";
-export { isApiOf, listsAgentOf, raftFor } from "./view/sameCluster.ts";
-export { ownDatacenter } from "./view/datacenters.ts";
+export type { SharedRaft } from "./view/sameCluster.ts";
+export {
+  meantIn,
+  rangesLeftOut,
+  testClusterOf,
+  type ObservedCluster,
+} from "./observe/cluster/clusterFinder.ts";
+export { ClusterWatch, dependenceOf } from "./observe/cluster/clusterWatch.ts";
+export {
+  isNamed,
+  namedId,
+  type PoolAddress,
+  type Session,
+  type SessionHost,
+  type SessionRole,
+} from "./observe/cluster/session.ts";
 export { byProminence, hasOutage } from "./view/clusterVerdict.ts";
 export { WholeCluster, type Place } from "./view/wholeCluster.ts";
 export { isRingView } from "./view/ring.ts";

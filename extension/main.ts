@@ -10,7 +10,6 @@ import { registerLinting } from "./linting/registerLinting.ts";
 import { registerCommands } from "./log.ts";
 import { registerNotices } from "./notifications.ts";
 import { registerLastSession } from "./pools/lastSession.ts";
-import { registerSharedRaft } from "./pools/sharedRaft.ts";
 import { registerRecordingEditor } from "./recording/recordings.ts";
 import { registerLinks } from "./registerLinks.ts";
 import { createServices } from "./services.ts";
@@ -43,7 +42,6 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerRunbookNotices(services, dashboards),
     registerRuleLenses(services.ruleSets),
     registerLastSession(services),
-    registerSharedRaft(services),
     registerExplain(services.reports),
     registerLinks(services, dashboards),
     registerAssistant(services),

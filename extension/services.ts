@@ -44,7 +44,7 @@ export function createServices(context: vscode.ExtensionContext) {
         vscode.Uri.joinPath(context.globalStorageUri, "lanekeeper-demo").fsPath,
     ),
     globalState: new StoredState(context.globalState, warn),
-    statuses: own(new PoolStatuses(sessions)),
+    statuses: own(new PoolStatuses(sessions, () => runbooks.raftSessions())),
     histories: new PoolHistories(() => readSettings().historyBytesMax),
     recordings: {
       running: own(new RunningRecordings(startThread)),

@@ -25,7 +25,7 @@ export class RenamedOption extends Option {
   }
 }
 
-const DEFAULT_POOL = "(default: CONSUL_HTTP_ADDR, NOMAD_ADDR or SERF_RPC_ADDR)";
+const DEFAULT_POOL = "(default: CONSUL_HTTP_ADDR, NOMAD_ADDR, SERF_RPC_ADDR, or the local agent)";
 export const POOL_FORMS = `HOST:PORT of a member's gossip port, the URL of an HTTP API, or rpc://HOST:PORT of a Serf agent ${DEFAULT_POOL}`;
 export const SAME_AS_FROM = `the same as --from ${DEFAULT_POOL}`;
 

@@ -107,8 +107,11 @@ export function problemText(problem: PoolProblem): string {
 }
 
 /** What happened, and what to do about it, each as a sentence. */
-export function describeProblem(problem: PoolProblem): Pick<PoolProblem, "message" | "advice"> {
+export function describeProblem(
+  problem: PoolProblem,
+  ownHints: typeof HINTS = {},
+): Pick<PoolProblem, "message" | "advice"> {
   const { kind, message } = problem;
   const advice = adviceWithFlags(problem);
-  return { message, advice: joinMessages([advice, HINTS[kind] ?? ""]) };
+  return { message, advice: joinMessages([advice, ownHints[kind] ?? HINTS[kind] ?? ""]) };
 }

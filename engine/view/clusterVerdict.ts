@@ -1,12 +1,13 @@
 /** A cluster's overall verdict, from its combined member list and each pool's findings and gaps. */
-import { joinMessages, listed, msg } from "../base/message.ts";
+import { joinMessages, listed, msg, type Message } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
 import { isMerge, isOutage } from "./findingKinds.ts";
 import { isInPool } from "./memberStates.ts";
-import { poolVerdict, seenIn, leadershipIn, type PoolVerdict } from "./poolVerdict.ts";
-import { uncheckedBy, type Unchecked } from "./unchecked.ts";
-import { aboutMembers, compareReasons, outcomeOf, type Ranked, type Reason } from "./verdict.ts";
+import { isRaftOnly, poolVerdict, seenIn, leadershipIn, type PoolVerdict } from "./poolVerdict.ts";
+import { isApiOf } from "./sameCluster.ts";
+import { uncheckedBy, type Seen, type Unchecked } from "./unchecked.ts";
+import { aboutMembers, compareReasons, hasReason, outcomeOf, type Ranked, type Reason } from "./verdict.ts";
 import {
   memberDatacenter,
   memberName,
@@ -21,7 +22,7 @@ export interface JudgedPool {
   /** The verdict on this pool alone, at `nowMs`. */
   readonly verdict: PoolVerdict;
   readonly nowMs: number;
-  /** It no longer answers, or is no longer observed. */
+  /** Its member list is out of date: it gives none any more, or is no longer observed. */
   readonly isStale: boolean;
   /** The ids of the merges and questions that the user has marked as intended. */
   readonly meant: readonly string[];
@@ -47,35 +48,54 @@ export interface JoinedPools {
 /** Combines the pools' verdicts. A pool's finding counts only if it is in `findings`. */
 export function clusterVerdict(cluster: JoinedPools, findings: readonly FindingRow[]): ClusterVerdict {
   const { pools } = cluster;
-  const isAnyCurrent = pools.some(({ isStale }) => !isStale);
   const isMerged = findings.some(isMerge);
   const ofPools = pools
-    .flatMap((pool) => reasonsOfPool(pool, isAnyCurrent))
+    .flatMap((pool) => reasonsOfPool(pool, pools))
     .filter(({ finding }) => finding === undefined || findings.includes(finding))
     // A merge answers the question that another pool asks about the same groups.
     .filter(({ kind, view }) => kind !== "question" || !isMerged || view?.findings.some(isMerge));
   const reasons = [...ofPools, ...reasonsOfMembers(cluster)].sort(compareReasons);
-  const asked = pools.flatMap(({ view }) => view.reporters).filter(({ answeredAtMs }) => answeredAtMs > 0);
+  const answered = pools.flatMap(({ view }) => view.reporters).filter(({ answeredAtMs }) => answeredAtMs > 0);
+  const asked = new Set(answered.map(({ address }) => address));
   return {
     outcome: reasons[0] === undefined ? "well" : outcomeOf(reasons[0]),
     reasons: reasons.sort(byProminence),
     established:
-      ofPools.length > 0 ? undefined : msg`No problem found (${asked.length}{one member|# members} asked).`,
+      ofPools.length > 0 ? undefined : msg`No problem found (${asked.size}{one member|# members} asked).`,
     unchecked: uncheckedIn(cluster),
   };
 }
 
 /** One pool's reasons. `silent` becomes `unheard` while another pool answers, since that pool's data is current. */
-function reasonsOfPool({ view, verdict, isStale }: JudgedPool, isAnyCurrent: boolean): ClusterReason[] {
+function reasonsOfPool(pool: JudgedPool, pools: readonly JudgedPool[]): ClusterReason[] {
+  const { view, verdict } = pool;
+  const isAnyCurrent = !pools.every(isSilent);
+  const hasListByGossip = pools.some(
+    (other) => !other.isStale && other.view.info.attach !== "api" && isApiOf(other.view, view),
+  );
+  // The guest has the members, and gets all that this API says about Raft.
+  if (hasListByGossip && isRaftOnly(view)) return [];
+
   return verdict.reasons
-    .filter(({ kind, names }) => names === undefined && !(isStale && kind === "election"))
+    .filter(({ kind, names }) => names === undefined && !(isSilent(pool) && kind === "election"))
+    .filter(({ kind }) => kind !== "incomplete" || !hasListByGossip)
     .map((reason) => {
       const { kind, finding } = reason;
       if (kind === "silent" && isAnyCurrent)
-        return { view, kind: "unheard", sentence: msg`No member of ${view.info.name} answers.` };
-      const isCurrent = kind === "problem" && !isStale;
+        return { view, kind: "unheard", sentence: unheardSentence(view) };
+      const isCurrent = kind === "problem" && !isSilent(pool);
       return { ...reason, view, isOutage: isCurrent && finding !== undefined && isOutage(finding) };
     });
+}
+
+function isSilent({ verdict }: JudgedPool): boolean {
+  return hasReason(verdict, "silent");
+}
+
+function unheardSentence({ info, reporters: [asked] }: PoolView): Message {
+  return info.attach === "api" && asked !== undefined
+    ? msg`${asked.address} gives no list of ${info.name}.`
+    : msg`No member of ${info.name} answers.`;
 }
 
 function reasonsOfMembers({ pools: [own], view, offWan }: JoinedPools): ClusterReason[] {
@@ -86,9 +106,10 @@ function reasonsOfMembers({ pools: [own], view, offWan }: JoinedPools): ClusterR
   return [...reasons.filter(({ names }) => names !== undefined), ...aboutMembers("offWan", off, sentence)];
 }
 
-function uncheckedIn({ pools, view }: JoinedPools): Unchecked {
+/** `more` is what a check has seen besides. */
+export function uncheckedIn({ pools, view }: JoinedPools, more: Partial<Seen> = {}): Unchecked {
   const lans = pools.map((pool) => pool.view).filter(({ info }) => info.poolType === "lan");
-  const seen = { ...seenIn(view), poolTypes: pools.map((pool) => pool.view.info.poolType) };
+  const seen = { ...seenIn(view), ...more, poolTypes: pools.map((pool) => pool.view.info.poolType) };
   if (lans.length === 0 || !hasWanPool(seen.kind)) return uncheckedBy(seen);
   const local = lans.map(ownDatacenter);
   const remote = datacentersInWan(pools).filter((name) => !local.includes(name));

@@ -7,7 +7,7 @@ import { isInPool } from "./memberStates.ts";
 import { roleOf } from "./role.ts";
 import { memberRow, type MemberId, type MemberRow, type PoolView } from "./view.ts";
 
-function serversOf(view: PoolView): MemberRow[] {
+export function serversOf(view: PoolView): MemberRow[] {
   const ids: MemberId[] = [];
   for (let id = 0; id < view.count; id += 1) if (roleOf(view, id) === "server") ids.push(id);
   return ids.map((id) => memberRow(view, id));
@@ -39,7 +39,7 @@ export function wanAddressesOf(view: PoolView): Address[] {
 }
 
 /** Limited because each observed pool costs a thread and a guest's traffic. */
-const DATACENTERS_MAX = 20;
+export const DATACENTERS_MAX = 20;
 
 /**
  * Guesses the servers' LAN gossip addresses for each datacenter except that of `lan`. The WAN pool doesn't list them,

@@ -10,7 +10,8 @@ import type { Origin } from "./columns.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
-import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView, ReportedRaft } from "./view.ts";
+import type { SharedRaft } from "./sameCluster.ts";
+import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView } from "./view.ts";
 import type { AgentMetricsAnswer } from "./vitals.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
@@ -26,11 +27,15 @@ export interface TlsIdentity {
   readonly serverName?: string;
 }
 
+export type TlsFiles = Readonly<Record<"ca" | "clientCertificate" | "clientKey", string | undefined>>;
+
 /** Credentials for an HTTP API, as UTF-8 bytes. */
 export interface HttpLogin {
   /** The product that the token is for; absent if it is for any. */
   readonly product?: RaftKind;
   readonly token?: Uint8Array;
+  /** Where the token came from. It is read again after a refusal. */
+  readonly tokenFile?: string;
   /** `name:password` of HTTP's basic authentication, for a proxy in front of the agent. */
   readonly basicAuth?: Uint8Array;
 }
@@ -53,6 +58,10 @@ export type ApiAccess =
        * The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent.
        */
       readonly partition?: string;
+      /** The region of Nomad that a watch is about; if absent, that of the agent. */
+      readonly region?: string;
+      /** Where `tls` came from. They are read again after a refusal. */
+      readonly tlsFiles?: TlsFiles;
     })
   | { readonly kind: "serfRpc"; readonly authKey?: Uint8Array }
   /** The page /memberlist, or Alertmanager's /api/v2/status, below `url`. */
@@ -110,8 +119,13 @@ export interface AttachRequest {
   readonly keys: readonly Uint8Array[];
   /** Ranges such as `10.1.0.0/16` that the user confirmed. Outside of them, only the seed is contacted. */
   readonly confirmedCidrs: readonly string[];
-  /** Whether a guest also asks the servers who leads, on their RPC ports. */
+  /** Whether the servers are asked who leads: by a guest on their RPC ports, by a watch of an API on its port. */
   readonly asksServers?: boolean | undefined;
+  /**
+   * Set if an API is read for its cluster's health. That adds the other datacenters' leaders and the followers' progress,
+   * and goes on without a member list: in an outage, or `besideGossip`, which has the members.
+   */
+  readonly watch?: "alone" | "besideGossip" | undefined;
   /** The most deltas per second, 1 to 10. */
   readonly updatesPerSecondMax: number;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */
@@ -170,7 +184,7 @@ export type WorkerCommand =
   /** The user has agreed: joins as the last plan says, and watches as a member. */
   | { readonly kind: "join" }
   /** Gives a guest the current Raft reports from all APIs of its cluster. */
-  | { readonly kind: "raft"; readonly raft: readonly ReportedRaft[] }
+  | { readonly kind: "raft"; readonly raft: SharedRaft }
   /** Asks for a snapshot again, after a gap. */
   | { readonly kind: "snapshot" }
   /** Answered by `detached`; the thread ends by itself. */

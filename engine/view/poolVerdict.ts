@@ -106,7 +106,8 @@ export function leadershipIn(view: PoolView): readonly Leadership[] {
 
 function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Reason<never>> {
   const { nowMs = view.atMs, isFailing = false, sameAs = [] } = circumstances;
-  if (isFailing || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity)) yield SILENT;
+  if (!isFailing && isRaftOnly(view)) yield withoutList(view);
+  else if (isFailing || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity)) yield SILENT;
   if (opposingReporters(view, nowMs) !== undefined)
     yield {
       kind: "split",
@@ -127,7 +128,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
       if (kind === "partial") yield { kind: "gap", sentence: message };
   const states = view.columns.state.subarray(0, view.count);
   const has = (state: MemberState): boolean => states.includes(stateCode(state));
-  if (!has("alive") && !has("suspect") && !has("failed"))
+  if (!isRaftOnly(view) && !has("alive") && !has("suspect") && !has("failed"))
     yield { kind: "gap", sentence: msg`No member is alive.` };
   const { stateSinceMs } = view.columns;
   // A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool.
@@ -148,6 +149,18 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     returned,
     msg`${listed(returned)} failed and came back in the last 5 minutes.`,
   );
+}
+
+/** Whether the API gives no member list, while servers still say who leads. */
+export function isRaftOnly({ problems }: Pick<PoolView, "problems">): boolean {
+  return problems.some(({ kind }) => kind === "raftOnly");
+}
+
+/** The servers' word that nobody leads is current, so it must not rank below `silent`. */
+function withoutList(view: PoolView): Reason<never> {
+  const isLeaderless = leadershipIn(view).some(({ leader }) => leader === "");
+  const sentence = view.problems.find(({ kind }) => kind === "raftOnly")?.message ?? "";
+  return { kind: isLeaderless ? "unheard" : "silent", sentence };
 }
 
 /** The members that are alive, but had failed a short while ago. */

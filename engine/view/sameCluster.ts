@@ -2,23 +2,56 @@
  * Whether an agent's API belongs to the cluster of another view. Names prove nothing, since two clusters may both
  * be dc1, and be built with the same names and addresses.
  */
+import { formatAddress } from "../base/address.ts";
+import { PRODUCTS } from "../base/products.ts";
+import { serversOf } from "./federation.ts";
 import { isActive } from "./memberStates.ts";
-import { isAnswering } from "./poolVerdict.ts";
+import { isAnswering, isRaftOnly } from "./poolVerdict.ts";
+import type { RaftAnswer } from "./servers.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "./view.ts";
 
-/** The view's row of the agent whose API is asked: the one with its name, address and node id. */
-function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
-  const self = api.reporters[0]?.member;
-  if (api.info.attach !== "api" || api.info.poolType !== view.info.poolType || self === undefined)
-    return undefined;
-  const agent = memberRow(api, self);
-  const id = findMember(view, agent.name);
-  const row = id === undefined ? undefined : memberRow(view, id);
-  return row?.address === agent.address && row.tags["id"] === agent.tags["id"] ? row : undefined;
+/** What the APIs of a cluster last said about Raft. */
+export interface SharedRaft {
+  /** With IDs and votes, and the time of reading. */
+  readonly configurations: readonly ReportedRaft[];
+  readonly answers: readonly RaftAnswer[];
 }
 
-export function listsAgentOf(view: PoolView, api: PoolView): boolean {
-  return agentIn(view, api) !== undefined;
+/**
+ * The view's row of the agent whose API is asked: the one with its name, address and node id. If the token may not ask
+ * who answers, any server that runs stands for that agent.
+ */
+function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
+  // Nomad has one pool, which its API calls a WAN pool.
+  const isSameType = api.info.poolType === view.info.poolType || PRODUCTS[api.info.kind].onlyServersGossip;
+  if (api.info.attach !== "api" || !isSameType) return undefined;
+  if (api.count === 0) return peerIn(view, api);
+
+  const self = api.reporters[0]?.member;
+  const agents =
+    self === undefined ? serversOf(api).filter(({ state }) => isActive(state)) : [memberRow(api, self)];
+  const rows = agents.flatMap((agent) => {
+    const id = findMember(view, agent.name);
+    const row = id === undefined ? undefined : memberRow(view, id);
+    return row?.address === agent.address && row.tags["id"] === agent.tags["id"] ? row : [];
+  });
+  return rows.find(({ state }) => isActive(state)) ?? rows[0];
+}
+
+/** An API that gives no member list has only addresses to go by: those of Raft's peers, and its own. */
+function peerIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | undefined {
+  return serversOf(view).find(({ state, ip, tags }) => {
+    const rpc = formatAddress({ ip, port: Number(tags["port"]) });
+    const isIn = ({ peers, apiHost }: RaftAnswer): boolean =>
+      peers.length === 0 ? apiHost === ip : peers.some(({ address }) => address === rpc);
+    return isActive(state) && raftAnswers.some(isIn);
+  });
+}
+
+/** Whether the API says who it is, and the view doesn't list that agent. */
+export function isStrangerTo(view: PoolView, api: PoolView): boolean {
+  const isIdentified = api.reporters[0]?.member !== undefined || serversOf(api).length > 0;
+  return isIdentified && agentIn(view, api) === undefined;
 }
 
 /**
@@ -32,13 +65,20 @@ export function isApiOf(view: PoolView, api: PoolView): boolean {
   return isActive(agent.state) || (api.reporters[0]?.answeredAtMs ?? 0) <= agent.stateSinceMs;
 }
 
-/** The Raft reports from the latest answers of the APIs whose agents are active in this pool. */
-export function raftFor(view: PoolView, apis: readonly PoolView[]): ReportedRaft[] {
-  return apis.flatMap((api) => {
+/** The latest answers of the APIs whose agents run in this pool, and of the servers that are asked in their place. */
+export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
+  const configurations: ReportedRaft[] = [];
+  const answers: RaftAnswer[] = [];
+
+  for (const api of apis) {
     const agent = agentIn(view, api);
-    if (agent?.tags["id"] === undefined || !isActive(agent.state) || !isAnswering(api)) return [];
-    return (api.raft ?? [])
-      .filter(({ readAtMs }) => readAtMs >= (api.reporters[0]?.answeredAtMs ?? 0))
-      .map((raft) => ({ ...raft, self: agent.name }));
-  });
+    if (agent?.tags["id"] === undefined) continue;
+    if (isRaftOnly(api) && isApiOf(view, api)) answers.push(...(api.raftAnswers ?? []));
+    if (!isActive(agent.state) || !isAnswering(api)) continue;
+
+    const answeredAtMs = api.reporters[0]?.answeredAtMs ?? 0;
+    configurations.push(...(api.raft ?? []).filter(({ readAtMs }) => readAtMs >= answeredAtMs));
+    answers.push(...(api.raftAnswers ?? []));
+  }
+  return { configurations, answers };
 }

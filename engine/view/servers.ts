@@ -31,7 +31,18 @@ export interface RaftAnswer {
   /** The agent gave another answer less than `SETTLED_MS` ago. */
   readonly isRecent?: boolean;
   /** Autopilot's view of each peer, by address. A peer that has only just become unhealthy is left out. */
-  readonly health?: readonly { readonly address: string; readonly isHealthy: boolean }[] | undefined;
+  readonly health?: readonly PeerHealth[] | undefined;
+  /** The host whose API gave this answer. */
+  readonly apiHost?: string | undefined;
+  /** The other datacenter or region that the agent asked for us. Its peers may have addresses that we don't know. */
+  readonly forwardedTo?: string | undefined;
+}
+
+export interface PeerHealth {
+  readonly address: string;
+  readonly isHealthy: boolean;
+  /** The index at which its log stands still, behind the leader's. */
+  readonly stuckAt?: number;
 }
 
 /** `address` is the one at which the server runs. */

@@ -110,6 +110,17 @@ export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdic
   };
 }
 
+/** The verdict, with what another source of the same cluster has found or missed. */
+export function withReasons(verdict: Verdict, more: readonly Reason[]): Verdict {
+  const reasons = [...verdict.reasons, ...more].sort(compareReasons);
+  return {
+    ...verdict,
+    outcome: reasons[0] === undefined ? "well" : outcomeOf(reasons[0]),
+    reasons,
+    established: more.length === 0 ? verdict.established : undefined,
+  };
+}
+
 function elections({ findings, seen }: Pick<VerdictFacts<Finding>, "findings" | "seen">): Reason<never>[] {
   const leaderless = findings.some(isOutage)
     ? []

@@ -94,8 +94,6 @@ export interface ReportedRaft {
   /** ms since 1970. */
   readonly readAtMs: number;
   readonly peers: readonly RaftPeer[];
-  /** The member that answered. Set only in a guest's view, which gets Raft from the cluster's APIs. */
-  readonly self?: string;
 }
 
 /**
@@ -164,6 +162,10 @@ export interface PoolProblem {
     | "tls"
     | "notAgent"
     | "partial"
+    /** The token may not read Raft's IDs and votes. Leader and peers are known. */
+    | "votersRefused"
+    /** The API gives no member list, but servers still say who leads. */
+    | "raftOnly"
     | "kubectl"
     | "rights"
     | "unlistedPods"

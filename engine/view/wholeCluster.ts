@@ -248,7 +248,7 @@ function judged({ view, ...circumstances }: ObservedPool): JudgedPool {
     view,
     verdict,
     nowMs,
-    isStale: hasReason(verdict, "silent"),
+    isStale: hasReason(verdict, "silent", "unheard"),
     meant: meant.map(({ finding }) => finding),
   };
 }

@@ -1,6 +1,6 @@
 /** The commands for pools and members. From the palette they get no argument, and ask the user instead. */
 import * as vscode from "vscode";
-import { escapeControlChars, keyFingerprint, memberRow } from "../../engine/index.ts";
+import { escapeControlChars, isNamed, keyFingerprint, memberRow } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS, pageOf, PAGES, type Page } from "../../webview/protocol.ts";
 import { PAGE_TITLES } from "../../webview/words.ts";
@@ -12,7 +12,7 @@ import { askText, chooseOne, showStatusMessage } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
-import { isNamed, type KnownPool } from "./pool.ts";
+import { type KnownPool } from "./pool.ts";
 import { choosePool } from "./poolPick.ts";
 import { keyProblem, parseGossipKey, type PoolSecrets } from "./secrets.ts";
 import { detachPool, type Sessions } from "./sessions.ts";

@@ -1,4 +1,5 @@
 /** The command *Observe Pool…* and its aliases. It takes a new address, or a pool that this window knows. */
+import { namedId } from "../../engine/index.ts";
 import * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { ALL_POOLS } from "../../webview/protocol.ts";
@@ -10,7 +11,7 @@ import { workspaceSeeds } from "../observe/sources.ts";
 import type { Services } from "../services.ts";
 import type { PoolsView } from "../trees/views.ts";
 import { confirmRanges } from "../unmix/grantAccess.ts";
-import { namedId, type KnownPool } from "./pool.ts";
+import { type KnownPool } from "./pool.ts";
 import { noPool, type PoolArgument } from "./poolPick.ts";
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {

@@ -3,13 +3,10 @@ import {
   formatAddress,
   formatVia,
   type AttachRequest,
-  type PoolType,
+  type PoolAddress,
   type PoolInfo,
-  type PoolKind,
   type TlsIdentity,
-  type Via,
 } from "../../engine/index.ts";
-import { t } from "../../webview/l10n.ts";
 
 /** An agent's API through which a pool is observed. Files are kept as paths; secrets are in SecretStorage. */
 export type KnownApi =
@@ -25,22 +22,10 @@ export type KnownApi =
   /** Only the user picks such a pool, in *Observe Pool…*: no setting can name one. */
   | { readonly kind: "kubernetes"; readonly context: string; readonly target: string };
 
-/** Kept in the workspace's state; its secrets are in SecretStorage under the same id. */
-export interface KnownPool {
-  readonly id: string;
-  readonly name: string;
-  readonly kind: PoolKind;
-  readonly poolType: PoolType;
-  readonly host: string;
-  readonly port: number;
+/** Kept in the workspace's state; its secrets are in SecretStorage under the same id. No setting can give it a `via`. */
+export interface KnownPool extends PoolAddress {
   readonly label: string;
-  readonly confirmedCidrs: readonly string[];
-  /** If absent, the pool is observed through its gossip port, as a guest. */
   readonly api?: KnownApi;
-  /** What its connections go through. Only the user sets this, in *Observe Pool…*: no setting can. */
-  readonly via?: Via;
-  /** The declared environment. A production pool is never joined. */
-  readonly environment?: PoolInfo["environment"];
 }
 
 type PoolLocation = Pick<KnownPool, "host" | "port" | "api">;
@@ -51,32 +36,6 @@ export function poolId(pool: PoolLocation & Pick<KnownPool, "poolType" | "label"
   const way = pool.api === undefined ? "" : apiPrefix;
   const via = pool.via === undefined ? "" : `${formatVia(pool.via)}/`;
   return `${via}${way}${pool.poolType}/${seedText(pool)}${pool.label === "" ? "" : `/${pool.label}`}`;
-}
-
-/** The WAN pool that is observed along with a LAN pool. It is never stored, and has no secrets or IP ranges of its own. */
-export function wanPoolOf(lan: KnownPool): KnownPool {
-  const name = t`${lan.name.replace(/ LAN$/, "")} WAN`;
-  return { ...lan, id: `wan-of/${lan.id}`, name, kind: "consul", poolType: "wan" };
-}
-
-/** Like `wanPoolOf`, for the LAN pool of another datacenter. */
-export function lanPoolOf(named: KnownPool, datacenter: string): KnownPool {
-  const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
-  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan" };
-}
-
-/** Maps an id from `wanPoolOf` or `lanPoolOf` back to the pool that the user named. Other ids are unchanged. */
-export function namedId(id: string): string {
-  return id.replace(/^(wan-of|lan-of\/[^/]*)\//, "");
-}
-
-export function isNamed({ id }: KnownPool): boolean {
-  return namedId(id) === id;
-}
-
-/** Whether both pools have the same `via`. Behind different bastions, one address may mean different hosts. */
-export function isReachedAlike(a: KnownPool, b: KnownPool): boolean {
-  return (a.via && formatVia(a.via)) === (b.via && formatVia(b.via));
 }
 
 /** `host:port` or the URL, as shown. */
@@ -141,7 +100,10 @@ function apiOf({ api }: KnownPool, { token, tls, socket }: AttachSecrets): Pick<
     return { api: { ...api, socket, ...(token === undefined ? {} : { token }) } };
   if (api.kind === "serfRpc")
     return { api: { kind: "serfRpc", ...(token === undefined ? {} : { authKey: token }) } };
-  return { api: { kind: "consulHttp", url: api.url, tls, ...(token === undefined ? {} : { token }) } };
+  const tlsFiles = { ca: api.caFile, clientCertificate: api.clientCertFile, clientKey: api.clientKeyFile };
+  return {
+    api: { kind: "consulHttp", url: api.url, tls, tlsFiles, ...(token === undefined ? {} : { token }) },
+  };
 }
 
 /** Reads the files at every call, because certificates are renewed; an error names the file. */

@@ -1,7 +1,6 @@
 /** Stores what guests remember of their pools, so that a watch outlasts a reload. No VS Code here. */
 import type { Memento } from "vscode";
-import { memoryOf, type PoolMemory } from "../../engine/index.ts";
-import { namedId } from "./pool.ts";
+import { memoryOf, namedId, type PoolMemory } from "../../engine/index.ts";
 import type { PoolSession } from "./poolSession.ts";
 
 /** Workspace state entry: pairs of pool id and memory, the latest first. */

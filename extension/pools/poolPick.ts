@@ -1,10 +1,11 @@
 /** Chooses the pool for a command: the clicked row's, the focused one, the only one, or the user's pick. */
+import { isNamed, namedId } from "../../engine/index.ts";
 import type * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { NeedsFirst } from "../log.ts";
 import { chooseOne } from "../quickInput.ts";
-import { isNamed, namedId, seedText, type KnownPool } from "./pool.ts";
+import { seedText, type KnownPool } from "./pool.ts";
 
 /** A command's argument that names a pool: a tree's row, or a request of the dashboard. */
 export interface PoolArgument {

@@ -17,6 +17,9 @@ import {
   type PoolQuestions,
   type PoolView,
   type ProbeAnswer,
+  type Session,
+  type SessionRole,
+  type SharedRaft,
   type WireAnswer,
   type WireRequest,
   type WorkerCommand,
@@ -62,12 +65,6 @@ export function startPoolWorker(
   };
 }
 
-/**
- * `member`: Lanekeeper joined the pool, and must leave before detaching. `followed`: the worker belongs to a
- * test cluster or a recording, so the pool cannot be attached again.
- */
-export type SessionRole = "guest" | "member" | "followed";
-
 /** `ended`: its thread is gone, and the last view stays. A `problem` says why there is no current view. */
 type SessionState =
   | { readonly kind: "watching" }
@@ -78,7 +75,7 @@ const NOT_ASKED: ProbeAnswer = { kind: "notAsked", reason: t`the pool isn't bein
 export const NOT_OBSERVED = { kind: "unknown", reason: t`This pool isn't being observed.` } as const;
 const NO_API = { kind: "unknown", reason: t`No agent's API is read for this pool.` } as const;
 
-export class PoolSession {
+export class PoolSession implements Session {
   readonly mirror = new MeteredPool(() => this.worker.send({ kind: "snapshot" }));
   /**
    * How far the pool's clock is ahead of the system's, ms. The system clock may be set back; the pool's never
@@ -133,6 +130,14 @@ export class PoolSession {
     await new Promise<void>((resolve) => {
       const stop = this.onUpdate(() => (stop(), resolve()));
     });
+  }
+
+  shareRaft(raft: SharedRaft): void {
+    this.worker.send({ kind: "raft", raft });
+  }
+
+  end(): Promise<void> {
+    return this.worker.end();
   }
 
   /** Calls the listener with every update until the returned function is called. */

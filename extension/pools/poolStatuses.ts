@@ -3,20 +3,25 @@
  * timer, because a silent pool sends none.
  */
 import * as vscode from "vscode";
-import { byUrgency, poolStatus, type PoolStatus } from "../../engine/index.ts";
-import { federationName } from "../../engine/view/clusterDatacenters.ts";
-import { Refresh } from "../trees/tree.ts";
 import {
-  ClusterFinder,
+  byUrgency,
+  ClusterWatch,
+  dependenceOf,
   meantIn,
+  poolStatus,
   rangesLeftOut,
   testClusterOf,
-  type ObservedCluster,
-} from "./observedClusters.ts";
+  type ObservedCluster as ClusterOf,
+  type PoolStatus,
+  type SessionHost,
+} from "../../engine/index.ts";
+import { federationName } from "../../engine/view/clusterDatacenters.ts";
+import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
-import { FederatedPools } from "./federatedPools.ts";
+
+export type ObservedCluster = ClusterOf<PoolSession>;
 
 /** How often ages are renewed, ms. */
 const LOOK_MS = 5_000;
@@ -24,16 +29,19 @@ const LOOK_MS = 5_000;
 export class PoolStatuses implements vscode.Disposable {
   private statuses: readonly PoolStatus[] = [];
   clusters: readonly ObservedCluster[] = [];
-  private readonly finder = new ClusterFinder();
-  private readonly federatedPools: FederatedPools;
+  private readonly watch: ClusterWatch<PoolSession>;
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
   readonly onChange = this.changes.event;
   private timer: NodeJS.Timeout | undefined;
   private readonly subscriptions: vscode.Disposable;
 
-  constructor(private readonly sessions: Sessions) {
-    this.federatedPools = new FederatedPools(sessions, Date.now);
+  /** `raftReaders` are the APIs that runbooks read. */
+  constructor(
+    private readonly sessions: Sessions,
+    raftReaders: () => readonly PoolSession[],
+  ) {
+    this.watch = new ClusterWatch(hostOf(sessions, raftReaders), Date.now);
     const refresh = new Refresh(() => this.renew());
     this.subscriptions = vscode.Disposable.from(
       refresh,
@@ -63,9 +71,9 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   renew(): void {
-    if (!this.sessions.isClosing) this.federatedPools.renew();
+    if (!this.sessions.isClosing) void this.watch.renew();
     const sessions = this.sessions.list();
-    this.clusters = this.finder.find(sessions, Date.now());
+    this.clusters = this.watch.clusters();
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
       .sort(byUrgency);
@@ -89,14 +97,33 @@ export class PoolStatuses implements vscode.Disposable {
       address,
       isFailing,
       meant: meantIn(session, main),
-      sameAs: isMain ? sameAs : [],
+      sameAs: isMain
+        ? sameAs.map((other) => ({ id: other.id, name: other.name, address: seedText(other) }))
+        : [],
       environment: pool.environment ?? ("unknown" as const),
       partOf: isMain ? undefined : main.pool.id,
       leftOut: rangesLeftOut(session, parts),
-      unread: this.federatedPools.notesOn(session),
+      unread: [...this.watch.unreadOf(session), dependenceOf(session)].flatMap(
+        (note) => note?.sentence ?? [],
+      ),
     };
     return poolStatus(title, whole);
   }
+}
+
+function hostOf(sessions: Sessions, raftReaders: () => readonly PoolSession[]): SessionHost<PoolSession> {
+  return {
+    list: () => sessions.list(),
+    raftReaders,
+    wantsFederation: () => true,
+    observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),
+    memoryOf: (poolId) => sessions.memories.get(poolId),
+    adopt(session) {
+      sessions.adopt(session);
+      // The listeners that were just added have missed the first snapshot.
+      session.worker.send({ kind: "snapshot" });
+    },
+  };
 }
 
 /** The cluster's display name. A name that the user chose is kept. */

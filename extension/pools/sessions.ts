@@ -4,7 +4,9 @@ import {
   edgeOfFinding,
   escapeControlChars,
   fromPublicFields,
+  isNamed,
   mayBeOnePool,
+  namedId,
   toPublicFields,
   type AttachRequest,
   type MeantPool,
@@ -22,15 +24,7 @@ import { cancellable } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { declaredPools } from "./declaredPools.ts";
 import { Logins } from "./logins.ts";
-import {
-  readTlsFiles,
-  createAttachRequest,
-  isNamed,
-  namedId,
-  seedText,
-  type AttachSecrets,
-  type KnownPool,
-} from "./pool.ts";
+import { readTlsFiles, createAttachRequest, seedText, type AttachSecrets, type KnownPool } from "./pool.ts";
 import { PoolMemories } from "./poolMemories.ts";
 import {
   PendingJoin,
@@ -203,7 +197,7 @@ export class Sessions implements vscode.Disposable {
     // Checked after the `await`, so that two calls at the same time get the same session.
     const existing = this.attached.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
-    const session = this.startSession(pool, secrets, continued);
+    const session = this.startSession(pool, { ...this.requestFor(pool, secrets), watch: "alone" }, continued);
     this.adopt(session);
     if (this.originOf(pool.id) === undefined) await this.remember(pool);
     this.log.info(`Attached to ${pool.name} through ${seedText(pool)} (${secretsText(secrets)})`);
@@ -213,10 +207,10 @@ export class Sessions implements vscode.Disposable {
   /** Observes a pool without listing it, using the secrets stored under `secretsId`. The caller ends the session. */
   async observeUnlisted(pool: KnownPool, secretsId: string): Promise<PoolSession> {
     requireNetwork();
-    return this.startSession(pool, await this.secretsOf({ ...pool, id: secretsId }));
+    return this.startSession(pool, this.requestFor(pool, await this.secretsOf({ ...pool, id: secretsId })));
   }
 
-  private startSession(pool: KnownPool, secrets: AttachSecrets, continued?: PoolSession): PoolSession {
+  private startSession(pool: KnownPool, request: AttachRequest, continued?: PoolSession): PoolSession {
     const worker = startPoolWorker(
       this.workerPath,
       (reply) => session.handle(reply),
@@ -224,7 +218,7 @@ export class Sessions implements vscode.Disposable {
     );
     const session = new PoolSession(pool, "guest", worker, continued?.observation);
     session.onTrace = (line) => this.log.info(`${pool.name}: ${escapeControlChars(line)}`);
-    worker.send({ kind: "attach", request: this.requestFor(pool, secrets) });
+    worker.send({ kind: "attach", request });
     return session;
   }
 

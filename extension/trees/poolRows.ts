@@ -5,12 +5,13 @@ import {
   foreignDatacenters,
   hasOutage,
   hasReason,
+  isNamed,
   isRingView,
   isTest,
+  memberName,
   offersRules,
   outcomeOf,
   RANGES_NAMED_MAX,
-  memberName,
   statusText,
   worstText,
   type FindingRow,
@@ -33,7 +34,7 @@ import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
-import { isNamed, seedText, type KnownPool } from "../pools/pool.ts";
+import { seedText, type KnownPool } from "../pools/pool.ts";
 import { memberRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
 import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.ts";

@@ -1,11 +1,11 @@
 /** The side bar's views. Their rows are made in the files beside this one. */
 import * as vscode from "vscode";
-import { compareNames, isTest } from "../../engine/index.ts";
+import { compareNames, isTest, testClusterOf } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COLOURS, CONTEXTS, VIEWS } from "../contributions.ts";
 import { uriOf } from "../linting/linting.ts";
 import { setContext } from "../log.ts";
-import { testClusterOf, type ObservedCluster } from "../pools/observedClusters.ts";
+import type { ObservedCluster } from "../pools/poolStatuses.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { onSettingsChange, readSettings } from "../settings.ts";

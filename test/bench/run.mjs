@@ -11,6 +11,7 @@ import { buildSync } from "esbuild";
 
 const PROGRAMS = [
   "waits",
+  "check",
   "codec",
   "lint",
   "ansible",

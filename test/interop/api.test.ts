@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
-import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
+import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import type { PoolSource } from "../../engine/observe/client/poolSource.ts";
 import { memberRow, type MemberRow, type PoolType, type PoolProblem } from "../../engine/view/view.ts";
 import type { ApiAccess, AttachRequest, TlsIdentity } from "../../engine/view/poolProtocol.ts";
@@ -153,9 +153,10 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
       message: expect.stringMatching(ONE_OF_TWO),
     });
     expect(worded(raft)).toMatchObject({
-      kind: "partial",
-      message: expect.stringContaining(`${LOOPBACK}.3.1:8300`),
+      kind: "votersRefused",
+      message: expect.stringContaining("Permission denied"),
     });
+    expect(pool.snapshot().servers).toMatchObject([{ leader: "srv" }]);
     expect(worded(pool.snapshot().reporters[0]?.partial)).toMatch(ONE_OF_TWO);
   });
 
@@ -174,11 +175,7 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
       poolType: "lan",
       once: true,
     } as const;
-    const code = await observeOnePool(
-      undefined,
-      { ...options, cidr: [], output: "json" },
-      new Promise(() => undefined),
-    );
+    const code = await runObserve([], { ...options, cidr: [], output: "json" }, new Promise(() => undefined));
     out?.mockRestore();
     err?.mockRestore();
     rmSync(folder, { recursive: true });

@@ -1,7 +1,7 @@
 /** Attaching as a member: agents list us, the catalog does not, and we leave without failing. Or joining is refused. */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
-import { observeOnePool } from "../../engine/cli/commands/observe/observe.ts";
+import { runObserve } from "../../engine/cli/commands/observe/observe.ts";
 import { attachMember, planMember, type MemberPlan } from "../../engine/io/network/attach.ts";
 import type { MemberPool } from "../../engine/io/network/memberPool.ts";
 import { memberRow } from "../../engine/view/view.ts";
@@ -135,13 +135,13 @@ describe("from the command line", () => {
       const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
       const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
       const never = new Promise<void>(() => undefined);
-      expect(await observeOnePool(place, options, never)).toBe(2);
+      expect(await runObserve([place], options, never)).toBe(2);
       expect(said.mock.calls.join()).toMatch(
         /the pool lists .* as failed.*run the same command with --yes-join/s,
       );
       expect(await agent.members()).toHaveLength(1);
       const consented = { ...options, yesJoin: "watcher", bind: `${LOOPBACK}.23.9:7946` };
-      expect(await observeOnePool(place, consented, never)).toBe(0);
+      expect(await runObserve([place], consented, never)).toBe(0);
       const shown = JSON.parse(printed.mock.calls.map(([text]) => text).join("")) as {
         members: { name: string }[];
       };

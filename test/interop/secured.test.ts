@@ -37,6 +37,11 @@ const ROUTES = [
 ];
 
 const user = new User();
+const consul = new Security({
+  product: "consul",
+  folder: path.join(user.folder, "consul"),
+  datacenters: ["dc1", "dc2"],
+});
 const agents = new Map<string, RunningAgent>();
 
 afterAll(async () => {
@@ -45,8 +50,7 @@ afterAll(async () => {
 });
 
 describe.skipIf(lacksConsul)("two secured datacenters of Consul", () => {
-  const folder = path.join(user.folder, "consul");
-  const security = new Security({ product: "consul", folder, datacenters: ["dc1", "dc2"] });
+  const security = consul;
   const api = { ip: `${LOOPBACK}.1.1` };
   const client = { name: "cli", ip: `${LOOPBACK}.1.2`, datacenter: "dc1", join: api.ip };
 
@@ -62,6 +66,9 @@ describe.skipIf(lacksConsul)("two secured datacenters of Consul", () => {
     });
     for (const isWan of [false, true])
       await eventually("two members", async () => (await agents.get("srv")?.members(isWan))?.length === 2);
+    await eventually("a leader of dc2", async () =>
+      /:8300"/.test((await security.ask(api, "/v1/status/leader?dc=dc2")).body),
+    );
   });
 
   itIsClosed(security, api.ip, 8301);
@@ -122,6 +129,30 @@ describe.skipIf(lacksNomad)("secured servers of Nomad", () => {
   });
 
   itIsClosed(security, ip, 4648);
+
+  it("give no all-clear for a region that they don't have", async () => {
+    const { code, out } = await user.run("lanekeeper check-pool", {
+      ...security.variables(ip),
+      NOMAD_REGION: "west",
+    });
+    expect([code, out]).toEqual([2, expect.stringContaining("No path to region")]);
+  });
+
+  it.skipIf(lacksConsul)(
+    "are checked beside Consul, each with its own token; other commands don't choose",
+    async () => {
+      const both = { ...security.variables(ip), ...consul.variables(`${LOOPBACK}.1.1`) };
+      const { out } = await user.run("lanekeeper check-pool", both);
+      expect(out).toMatch(/srv leads dc1.*n-1\.global leads global/s);
+      expect(out.match(/Verdict:/g)).toHaveLength(1);
+
+      for (const words of ["peers-json", "force-leave n-1", "unmix plan --a x --b y -o unmix"])
+        expect(await user.run(`lanekeeper ${words}`, both)).toMatchObject({
+          code: 2,
+          err: expect.stringContaining("both"),
+        });
+    },
+  );
 });
 
 function itIsClosed(security: Security, ip: string, gossipPort: number): void {

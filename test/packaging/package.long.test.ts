@@ -28,7 +28,7 @@ function lanekeeper(...words: string[]): { status: number | null; out: string; e
   const run = spawnSync(process.execPath, [path.join(home, "dist/lanekeeper.cjs"), ...words], {
     cwd: folder,
     encoding: "utf8",
-    env: { PATH: process.env["PATH"] ?? "" },
+    env: { PATH: process.env["PATH"] ?? "", LANEKEEPER_NO_LOCAL_AGENT: "1" },
   });
   return { status: run.status, out: run.stdout, err: run.stderr };
 }

@@ -13,7 +13,7 @@ import { runDiagnose } from "../../engine/cli/commands/diagnose.ts";
 import { poolJson } from "../../engine/cli/poolOutput.ts";
 import { systemRandom } from "../../engine/io/clock.ts";
 import { attachPool, guestSecurity } from "../../engine/io/network/attach.ts";
-import { attachRequest } from "../../engine/io/network/attachRequest.ts";
+import { attachRequest } from "../../engine/io/network/clusterAccess.ts";
 import { Driver } from "../../engine/io/network/driver.ts";
 import { SerfAgent } from "../../engine/io/network/serfAgent.ts";
 import { readMemberList } from "../../engine/observe/check/memberList.ts";

@@ -21,8 +21,8 @@ export function serveConsul(dc: string, tokens: unknown[] = []): Promise<string>
   ];
   return serveApi(({ url, headers }, response) => {
     if ("x-consul-token" in headers) tokens.push(headers["x-consul-token"]);
-    response.setHeader("X-Consul-Results-Filtered-By-ACLs", "false");
     if (url === "/v1/agent/members") response.end(JSON.stringify(members));
+    else if (url === "/v1/agent/self") response.end(JSON.stringify({ Config: { NodeName: "n1" } }));
     else response.writeHead(403).end();
   });
 }
@@ -33,8 +33,11 @@ export function runBuilt(
   { env = {}, input = "" }: { readonly env?: NodeJS.ProcessEnv; readonly input?: string } = {},
 ): Promise<{ code: number | null; out: string; err: string }> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, ["dist/lanekeeper.mjs", ...words], { env }, (_, out, err) =>
-      resolve({ code: child.exitCode, out, err }),
+    const child = execFile(
+      process.execPath,
+      ["dist/lanekeeper.mjs", ...words],
+      { env: { LANEKEEPER_NO_LOCAL_AGENT: "1", ...env } },
+      (_, out, err) => resolve({ code: child.exitCode, out, err }),
     );
     child.stdin?.end(input);
   });

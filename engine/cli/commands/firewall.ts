@@ -102,7 +102,7 @@ export function addCommand(program: Command): void {
       "60",
     )
     .action(async (sources: string[], given: Omit<FirewallOptions, "a" | "b"> & Partial<SideOptions>) => {
-      const { a, b, ...options } = withSources(sources, given);
+      const { a, b, ...options } = await withSources(sources, given);
       process.exitCode = await (a === undefined || b === undefined
         ? askForSides(options)
         : firewall({ ...options, a, b }));

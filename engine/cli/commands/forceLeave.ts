@@ -79,7 +79,7 @@ export function addCommand(program: Command): void {
 async function runForceLeave(words: readonly string[], given: ForceLeaveOptions): Promise<number> {
   const isScript = (given.a ?? given.b ?? given.filter) !== undefined;
   const [name, ...sources] = words;
-  if (isScript) return forceLeave(withSources(words, given));
+  if (isScript) return forceLeave(await withSources(words, given));
   // After `force-leave n1 n2`, n2 must not be looked up as a host.
   if (name === undefined || !sources.every((source) => /:|^-$/.test(source) || existsSync(source)))
     return exitWith(
@@ -91,7 +91,7 @@ async function runForceLeave(words: readonly string[], given: ForceLeaveOptions)
       2,
       `--output and --format are for scripts. Leave them out, or use --filter ${quoteIfNeeded(name)}`,
     );
-  return forceLeaveMember(name, withSources(sources, given));
+  return forceLeaveMember(name, await withSources(sources, given));
 }
 
 const FOR_ONE = "`lanekeeper force-leave NAME [SOURCE]`";

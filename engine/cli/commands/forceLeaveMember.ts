@@ -1,5 +1,6 @@
 /** `lanekeeper force-leave NAME`: prints the one command that removes a failed member. */
 import { t } from "../../base/message.ts";
+import { hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
@@ -7,7 +8,7 @@ import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
 import { leaveOne, leavePasted } from "../../remediate/runbook/leaveOne.ts";
 import { PoolWords } from "../input/accessArguments.ts";
-import { readRoster, sourcesOf, type RosterOptions } from "../input/rosterSource.ts";
+import { readRoster, sourcesOf, type RosterOptions, type RosterSource } from "../input/rosterSource.ts";
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
 
@@ -18,6 +19,9 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   if (roster.kind === "ring") return exitWith(1, RING_WAY);
   const member = roster.members.find((each) => each.name === name);
   if (member === undefined) {
+    if (await isInWanPool(name, source.value, options))
+      return forceLeaveMember(name, { ...options, poolType: "wan" });
+
     // Nomad and Consul's WAN pool add the region or datacenter to a name.
     const longer = roster.members.filter((each) => each.name.startsWith(`${name}.`));
     const hint = longer.length === 0 ? failedText(roster) : t`Did you mean ${namesText(longer)}?`;
@@ -45,6 +49,19 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   warn(leave.value.advice);
   process.stdout.write(verbatim(`${leave.value.line}\n`));
   return 0;
+}
+
+/** A server's API has the WAN pool's list too, in which names end with the datacenter. */
+async function isInWanPool(
+  name: string,
+  { roster, view }: RosterSource,
+  options: RosterOptions,
+): Promise<boolean> {
+  const mayBeThere = hasWanPool(roster.kind) && options.poolType === undefined && name.includes(".");
+  if (!mayBeThere || view?.info.attach !== "api") return false;
+
+  const wan = await readRoster({ ...options, poolType: "wan" });
+  return wan.ok && wan.value.roster.members.some((member) => member.name === name);
 }
 
 function failedText({ members, isPartial }: Roster): string {

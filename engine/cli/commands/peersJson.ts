@@ -2,32 +2,36 @@
 import type { Command } from "commander";
 import { t } from "../../base/message.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import { serversIn } from "../../diagnose/health/servers.ts";
+import type { ClusterAccess } from "../../io/network/clusterAccess.ts";
+import type { PoolView } from "../../view/view.ts";
 import { planRecovery, recoveryDocument } from "../../remediate/runbook/peersJson.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
+import { WatchedCluster } from "../input/watchedCluster.ts";
 import { apiOptions, cidrOption, keyFileOption, viaOption } from "../options.ts";
-import { exitWith, streams, terminalOf } from "../terminal.ts";
+import { exitWith, problemText, streams, terminalOf, warn } from "../terminal.ts";
 
 export function addCommand(program: Command): void {
   apiOptions(program.command("peers-json"))
     .argument(
       "[source...]",
-      "a gossip address, the URL of each server that runs, or files with the member list and each server's Raft peers",
+      "the URL of a server, a gossip address, or both; or files with the member list and each server's Raft peers",
     )
     .description(
       "print peers.json for the servers that are left after a lost quorum, and the steps to recover with it",
     )
-    .addOption(cidrOption("with a gossip address: IP ranges of the servers"))
+    .addOption(cidrOption("IP ranges of the servers, which are then asked too"))
     .addOption(viaOption())
     .addOption(keyFileOption())
     .action(async (sources: string[], options: RosterOptions) => {
-      process.exitCode = await printRecovery(withSources(sources, { ...options, askServers: true }));
+      process.exitCode = await printRecovery(await withSources(sources, { ...options, askServers: true }));
     });
 }
 
 async function printRecovery(options: RosterOptions): Promise<number> {
-  const source = await readRoster(options);
+  const source = await readRoster(options, readTogether);
   if (!source.ok) return exitWith(2, source.error);
   const { roster, view, evidence } = source.value;
   const { kind, poolType, members, unread, isPartial = false } = roster;
@@ -39,13 +43,15 @@ async function printRecovery(options: RosterOptions): Promise<number> {
     kind: "states",
     members,
     isComplete,
-    raft: view?.raftAnswers ?? evidence.raft,
+    raft: view?.raftAnswers?.filter(({ forwardedTo }) => forwardedTo === undefined) ?? evidence.raft,
   });
   // A pool of Nomad has the servers of all regions.
-  const servers =
-    clusters.find(({ raft }) => raft?.leader === "") ??
-    clusters.find(({ tolerance }) => tolerance < 0) ??
-    clusters[0];
+  const region = view?.info.attach === "api" && kind === "nomad" ? process.env["NOMAD_REGION"] : undefined;
+  const servers = region
+    ? clusters.find(({ cluster }) => cluster === region)
+    : (clusters.find(({ raft }) => raft?.leader === "") ??
+      clusters.find(({ tolerance }) => tolerance < 0) ??
+      clusters[0]);
   if (!hasRaft(kind) || isWanPool(kind, poolType) || servers === undefined || servers.running.length === 0)
     return exitWith(
       2,
@@ -56,4 +62,22 @@ async function printRecovery(options: RosterOptions): Promise<number> {
   const { stdout } = streams();
   stdout.write(toTerminal(recoveryDocument(kind, recovery.value), terminalOf(stdout)));
   return 0;
+}
+
+/** In an outage of a secured cluster, only gossip may have the members, and only an API the peers. */
+async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], string>> {
+  const cluster = await WatchedCluster.open(access);
+  const parts = cluster.named.flatMap((named) => cluster.partsOf(named));
+  await cluster.end();
+  for (const note of cluster.notes) warn(note);
+
+  const views: PoolView[] = [];
+  for (const session of cluster.named) {
+    const { view, problem = view?.reporters[0]?.problem } = session;
+    // Its guest has its answers.
+    if (parts.includes(session) && view?.count === 0) continue;
+    if (problem !== undefined) return fail(problemText(problem));
+    if (view !== undefined) views.push(view);
+  }
+  return ok(views);
 }

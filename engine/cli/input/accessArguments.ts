@@ -7,7 +7,7 @@ import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
 import type { PoolView } from "../../view/view.ts";
 import { apiOf, type ApiFlags } from "../../io/network/apiAccess.ts";
-import type { PoolAccess } from "../../io/network/attachRequest.ts";
+import type { PoolAccess } from "../../io/network/clusterAccess.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";

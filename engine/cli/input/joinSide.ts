@@ -1,6 +1,6 @@
 /** Asks one side of a join once, as a guest or through its API, for what `checkJoin` needs. Adds nobody. */
 import { fail, ok, type Result } from "../../base/result.ts";
-import type { Message } from "../../base/message.ts";
+import { msg, type Message } from "../../base/message.ts";
 import { leaderIn } from "../../protocol/products/agentFacts.ts";
 import { ViewReader } from "../../diagnose/evidence/fromView.ts";
 import { ApiPool } from "../../io/network/apiPool.ts";
@@ -11,8 +11,10 @@ import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { Environment } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachRequest, type PoolAccess } from "../../io/network/attachRequest.ts";
+import { attachRequest, type PoolAccess } from "../../io/network/clusterAccess.ts";
 import { describeProblem } from "../terminal.ts";
+
+const TLS_HINT = msg`TLS is set by --ca-file, CONSUL_TLS_SERVER_NAME, CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY, or their NOMAD_ forms.`;
 
 export type JoinAccess = Omit<PoolAccess, "http" | "rpc">;
 
@@ -32,7 +34,7 @@ export async function readJoinSide(
   const request = await attachRequest(place, access, environment);
   if (!request.ok) return fail({ isMisuse: true, message: request.error, advice: "" });
   const attached = await attachWithFallback(request.value);
-  if (!attached.ok) return fail({ isMisuse: false, ...describeProblem(attached.error) });
+  if (!attached.ok) return fail({ isMisuse: false, ...describeProblem(attached.error, { tls: TLS_HINT }) });
   const { pool, label } = attached.value;
   try {
     return ok(await describeSide(place, pool, label));
@@ -41,11 +43,9 @@ export async function readJoinSide(
   }
 }
 
-/** Removes tokens and client certificates, so that those of one cluster are never sent to another. */
+/** Removes tokens and logins, which another cluster must never get. A client certificate gives away no secret. */
 export function withoutCredentials(environment: Environment): Environment {
-  return Object.fromEntries(
-    Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$|CLIENT_(?:CERT|KEY)$/.test(name)),
-  );
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !/TOKEN|_AUTH$/.test(name)));
 }
 
 /** Retries without the key or the label, which the user may have given for the other side only. */

@@ -1,25 +1,76 @@
-/** Picks a command's pool: the one in its arguments, or else the one in a variable such as `CONSUL_HTTP_ADDR`. */
-import { apiOf, hasApi, type RepeatedApis } from "../../io/network/apiAccess.ts";
+/** Picks a command's pool: the one in its arguments, else in a variable such as `CONSUL_HTTP_ADDR`, else the local agent. */
+import { once } from "node:events";
+import { connect } from "node:net";
+import { CONSUL, NOMAD } from "../../base/products.ts";
+import { apiOf, hasApi, type ApiFlags, type RepeatedApis } from "../../io/network/apiAccess.ts";
 import { warn } from "../terminal.ts";
 import { withoutLogin } from "./accessArguments.ts";
 
-const VARIABLES = [
-  ["CONSUL_HTTP_ADDR", "http"],
-  ["NOMAD_ADDR", "http"],
-  ["SERF_RPC_ADDR", "rpc"],
+/** An API that the products' own commands would ask. */
+export interface UsualApi {
+  /** Such as `CONSUL_HTTP_ADDR (https://consul:8501)`. */
+  readonly name: string;
+  readonly flags: Pick<ApiFlags, "http" | "rpc">;
+}
+
+type PoolFlags = RepeatedApis & { readonly via?: string | undefined; readonly ring?: boolean };
+
+const LOCAL_AGENTS = [
+  { product: CONSUL, http: true },
+  { product: NOMAD, http: `http://127.0.0.1:${NOMAD.api.ports.http}` },
 ] as const;
 
-/** If nothing names a pool, adds a bare `--http` or `--rpc`, which reads the variables. */
-export function withDefaultPool<Options extends RepeatedApis>(
+/** None if the command names a pool. Two if there is both a Consul and a Nomad. */
+export async function usualApis(pools: readonly string[], options: PoolFlags): Promise<UsualApi[]> {
+  if (pools.length > 0 || hasApi(options)) return [];
+  const valueOf = (variable: string): string => process.env[variable] ?? "";
+  const nameOf = (variable: string): string => `${variable} (${withoutLogin(valueOf(variable))})`;
+
+  // A bare flag reads the variable, and keeps printed commands short.
+  const set = [CONSUL, NOMAD].map(({ api }) => api.addressVariable).filter(valueOf);
+  if (set.length > 0)
+    return set.map((each) => ({ name: nameOf(each), flags: { http: set.length === 1 || valueOf(each) } }));
+  if (valueOf("SERF_RPC_ADDR")) return [{ name: nameOf("SERF_RPC_ADDR"), flags: { rpc: true } }];
+
+  // Our tests set this variable, so that they never ask a contributor's own agent.
+  if (options.via !== undefined || options.ring === true || valueOf("LANEKEEPER_NO_LOCAL_AGENT")) return [];
+  const local: UsualApi[] = [];
+  for (const { product, http } of LOCAL_AGENTS) {
+    const port = product.api.ports.http;
+    if (await isListening(port))
+      local.push({ name: `the local ${product.name} (127.0.0.1:${port})`, flags: { http } });
+  }
+  return local;
+}
+
+/** If nothing names a pool, adds the usual API. It never chooses between two. */
+export async function withDefaultPool<Given extends PoolFlags>(
   pools: readonly string[],
-  options: Options,
-): Options {
-  const [first, second] = VARIABLES.filter(([name]) => process.env[name]);
-  if (pools.length > 0 || hasApi(options) || first === undefined) return options;
-  const [name, flag] = first;
-  // No notice if both HTTP variables are set, because a bare `--http` then refuses to choose.
-  if (second?.[1] !== flag) warn(`using ${name} (${withoutLogin(process.env[name] ?? "")})`);
-  return { ...options, [flag]: true };
+  options: Given,
+): Promise<Given> {
+  const [api, another] = await usualApis(pools, options);
+  if (api === undefined) return options;
+  if (another === undefined) {
+    warn(`using ${api.name}`);
+    return { ...options, ...api.flags };
+  }
+
+  // With both variables set, a bare `--http` is refused with the two ways to choose.
+  if (process.env[CONSUL.api.addressVariable]) return { ...options, http: true };
+  warn(`both ${api.name} and ${another.name} answer`);
+  return options;
+}
+
+async function isListening(port: number): Promise<boolean> {
+  const socket = connect({ host: "127.0.0.1", port, signal: AbortSignal.timeout(1_000) });
+  try {
+    await once(socket, "connect");
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
 }
 
 /** Moves the URLs in `--from` to `--http` and `--rpc`, which is how a runbook remembers them. */

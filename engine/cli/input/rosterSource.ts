@@ -8,7 +8,13 @@ import { examine } from "../../diagnose/verdict/examine.ts";
 import { ownAddresses } from "../../io/network/addresses.ts";
 import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
-import { attachRequest, NAME_A_POOL, type PoolAccess } from "../../io/network/attachRequest.ts";
+import {
+  NAME_A_POOL,
+  parseClusterAccess,
+  requestsOf,
+  type ClusterAccess,
+  type PoolAccess,
+} from "../../io/network/clusterAccess.ts";
 import { readGiven } from "../../io/files/debugArchive.ts";
 import { decodeText, readStream } from "../../io/files/decodeText.ts";
 import { openText } from "../../io/files/readText.ts";
@@ -60,6 +66,9 @@ export interface RosterSource {
   readonly observerIps: readonly string[];
 }
 
+/** Reads a live pool once, in each of the ways that the user gave. */
+export type ViewsReader = (access: ClusterAccess) => Promise<Result<PoolView[], string>>;
+
 export function sourcesOf({ from = [] }: Pick<RosterOptions, "from">): readonly string[] {
   return [from].flat();
 }
@@ -68,24 +77,26 @@ export function sourcesOf({ from = [] }: Pick<RosterOptions, "from">): readonly 
 export function withSources<Options extends RosterOptions>(
   words: readonly string[],
   options: Options,
-): Options {
+): Promise<Options> {
   const from = [...words, ...sourcesOf(options)];
   return withDefaultPool(from, { ...options, from });
 }
 
 /** Several files are read together, as `diagnose` reads them: one may have the members, and another the Raft peers. */
-export async function readRoster(options: RosterOptions): Promise<Result<RosterSource, string>> {
+export async function readRoster(
+  options: RosterOptions,
+  readViews: ViewsReader = askEach,
+): Promise<Result<RosterSource, string>> {
   const sources = sourcesOf(options);
-  const isNamedOneWay = hasApi(options) ? sources.length === 0 : sources.length > 0;
-  if (!isNamedOneWay) return fail(`name one source: a file with a member list; or ${NAME_A_POOL}`);
   const places = sources.filter((from) => from !== "-" && !existsSync(from));
+  const isNamedOneWay = hasApi(options) ? sources.length === places.length : sources.length > 0;
+  if (!isNamedOneWay) return fail(`name one source: a file with a member list; or ${NAME_A_POOL}`);
   // A mistyped file name must not be looked up as a host name.
   const mistyped = places.find(
     (from) => apiOf(from) === undefined && /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from),
   );
   if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
-  if (places.length === sources.length)
-    return places.length > 1 ? readLongest(places, options) : readLive(places[0], options);
+  if (places.length === sources.length) return readLive(places, options, readViews);
   if (places.length > 0)
     return fail(t`there is no file ${listed(places)}. Give either files or a live member`);
   const read = await readFiles(sources);
@@ -144,45 +155,35 @@ function kindOf(
   return ok(kind);
 }
 
-/** Reads several members of one pool. Returns the list that covers all the others, with every member's Raft answers. */
-async function readLongest(
+/** Returns the list that covers all the others, with every member's Raft answers. Joins nothing. */
+async function readLive(
   places: readonly string[],
   options: RosterOptions,
+  readViews: ViewsReader,
 ): Promise<Result<RosterSource, string>> {
-  const read = await Promise.all(places.map((place) => readLive(place, options)));
-  const failure = read.find((each) => !each.ok);
-  if (failure !== undefined) return failure;
-  const sources = read.flatMap((each) => (each.ok ? [each.value] : []));
-  const names = new Set(
-    sources.flatMap(({ roster }) => roster.members.filter(isPresent).map(({ name }) => name)),
-  );
-  const longest = sources.find(
-    ({ roster }) =>
-      new Set(roster.members.flatMap(({ name }) => (names.has(name) ? [name] : []))).size === names.size,
-  );
-  if (longest?.view === undefined)
-    return fail(
-      t`${listed(places)} list different members. Save the list of each, and give these files to --from`,
-    );
-  const view = { ...longest.view, raftAnswers: sources.flatMap((source) => source.view?.raftAnswers ?? []) };
-  return ok({ ...longest, view, roster: rosterOfView(view) });
-}
-
-/** Asks one member once, by gossip at `from` or else by its API; joins nothing. */
-async function readLive(
-  from: string | undefined,
-  options: Omit<RosterOptions, "from">,
-): Promise<Result<RosterSource, string>> {
-  const request = await attachRequest(from, {
+  const access = await parseClusterAccess(places, {
     ...options,
     poolType: options.poolType ?? "lan",
     cidr: options.cidr ?? [],
   });
-  if (!request.ok) return request;
-  const attached = await attachPool(request.value);
-  if (!attached.ok) return fail(problemText(attached.error));
-  const view = attached.value.snapshot();
-  await attached.value.detach();
+  const views = access.ok ? await readViews(access.value) : access;
+  if (!views.ok) return views;
+
+  const lists = views.value.map((view) => ({ view, members: rosterOfView(view).members }));
+  const present = lists.flatMap(({ members }) => members.filter(isPresent));
+  const longest = lists.find(({ members }) => {
+    const names = new Set(members.map(({ name }) => name));
+    return present.every(({ name }) => names.has(name));
+  });
+  if (longest === undefined) {
+    const names = views.value.map(({ info }) => info.name);
+    return fail(
+      t`${listed(names)} list different members. Save the list of each, and give these files to --from`,
+    );
+  }
+
+  const raftAnswers = views.value.flatMap((each) => each.raftAnswers ?? []);
+  const view = lists.length === 1 ? longest.view : { ...longest.view, raftAnswers };
   return ok({
     roster: rosterOfView(view),
     lists: [],
@@ -190,6 +191,17 @@ async function readLive(
     view,
     observerIps: ownAddresses(),
   });
+}
+
+/** Rules and runbooks rest on what each agent says by itself, so nothing is shared between the views. */
+async function askEach(access: ClusterAccess): Promise<Result<PoolView[], string>> {
+  const attached = await Promise.all(requestsOf(access).map((request) => attachPool(request)));
+  const pools = attached.flatMap((each) => (each.ok ? each.value : []));
+  const views = pools.map((pool) => pool.snapshot());
+  await Promise.all(pools.map((pool) => pool.detach()));
+
+  const failure = attached.find((each) => !each.ok);
+  return failure === undefined ? ok(views) : fail(problemText(failure.error));
 }
 
 /** Seen on real agents and in virtual time: gossip alone may miss a member, and the next push/pull tells it. */

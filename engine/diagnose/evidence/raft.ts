@@ -107,7 +107,7 @@ export function configurationsOf({
   const older = raft
     .map(({ reporter, peers }) => ({ from: `Raft (${reporter})`, member: "", peers }))
     .filter(({ from }) => !raftAnswers.some((answer) => answer.from === from));
-  return [...raftAnswers, ...older]
+  return [...raftAnswers.filter(({ forwardedTo }) => forwardedTo === undefined), ...older]
     .filter(({ peers }) => peers.length > 0)
     .map((answer) => ({ ...answer, coverage: ALL_READ }));
 }

@@ -87,8 +87,11 @@ const SENTENCES = {
       ? msg`Raft knows this server as ${entry.id}, not by its node ID, so it holds no election.`
       : msg`Raft has this server at ${entry.address}, but it runs at ${address}.`;
   },
-  portBlocked(_: Servers, { peers, missing, mayHaveLeader }: RaftCluster): Message {
+  portBlocked(_: Servers, { answers, peers, missing, mayHaveLeader }: RaftCluster): Message {
     const names = listed(peers.map(peerName));
+    const forwardedTo = answers[0]?.forwardedTo;
+    if (forwardedTo !== undefined)
+      return msg`${noLeaderSentence(forwardedTo, mayHaveLeader)} Its peers are ${names}. Without a leader, every write there fails.`;
     if (!mayHaveLeader && missing.length > 0)
       return msg`There is no leader among ${names}, so every write fails. Those that run may not all have a vote, or reach each other.`;
     return mayHaveLeader
@@ -113,9 +116,7 @@ export function notFollowing(tally: Tally): Found[] {
         raft.areVotersRead && tolerance === 0
           ? msg`${behind} One more failure would cost the quorum.`
           : behind,
-      evidence: [
-        msg`${names.length}{It knows|They know} no leader, or Autopilot calls ${names.length}{it|them} unhealthy.`,
-      ],
+      evidence: signsOfNotFollowing(raft, names.length),
       toBeCertain: msg`Look again in a minute: a server that has just started needs time to catch up.`,
       port: rpcPort(tally, servers),
     };
@@ -124,6 +125,18 @@ export function notFollowing(tally: Tally): Found[] {
     const sentence = msg`The answers disagree on whether ${raft.leader} leads. An election may be under way.`;
     return { ...found, certainty: "possible", sentence };
   });
+}
+
+function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[] {
+  const { health = [] } = answers.find((answer) => answer.health !== undefined) ?? {};
+  const stuck = health.flatMap(({ address, stuckAt }) =>
+    stuckAt === undefined
+      ? []
+      : msg`The log of ${address} stands still at index ${stuckAt}, behind the leader's.`,
+  );
+  return stuck.length > 0
+    ? stuck
+    : [msg`${count}{It knows|They know} no leader, or Autopilot calls ${count}{it|them} unhealthy.`];
 }
 
 /** A peer that isn't in the pool costs Raft a vote. Only a leader can remove it. */

@@ -72,19 +72,32 @@ export function whyNoLeader({ raft, tolerance, running, down, states }: Servers)
 }
 
 export function serversIn(states: States): Servers[] {
-  if (states.members.length === 0)
-    return [countServers("", [], [], raftClusterOf(states.raft, [], false), states)];
+  if (states.members.length === 0) return [withoutMembers("", states.raft, states)];
   const byName = groupBy(states.members, clusterName);
   const untagged = (byName.get("") ?? []).filter((member) => member.ip === "" && !isPresent(member));
   const clusters = [...byName].filter(([, members]) => members.some(isPresent));
-  return clusters.map(([cluster, members]) => {
-    const answers = states.raft.filter(
-      (answer) => (answer.member === "" && clusters.length === 1) || isAnswerOf(answer, members),
-    );
+
+  const listed = clusters.map(([cluster, members]) => {
+    const own = states.raft
+      .filter(({ forwardedTo }) => forwardedTo === undefined)
+      .filter((answer) => (answer.member === "" && clusters.length === 1) || isAnswerOf(answer, members));
+    const answers = own.length > 0 ? own : states.raft.filter(({ forwardedTo }) => forwardedTo === cluster);
     const servers = [...members.filter((member) => !isClient(member)), ...untagged];
-    const raft = raftClusterOf(answers, servers, states.isComplete);
+    const raft = raftClusterOf(answers, servers, states.isComplete && own.length > 0);
     return countServers(cluster, likelyVoters(members, untagged), untagged, raft, states);
   });
+
+  // A LAN pool has no member of the datacenters that it is federated with.
+  const federated = states.raft.flatMap((answer) => {
+    const { forwardedTo } = answer;
+    const isUnlisted = forwardedTo !== undefined && !listed.some(({ cluster }) => cluster === forwardedTo);
+    return isUnlisted ? withoutMembers(forwardedTo, [answer], states) : [];
+  });
+  return [...listed, ...federated];
+}
+
+function withoutMembers(cluster: string, answers: States["raft"], states: States): Servers {
+  return countServers(cluster, [], [], raftClusterOf(answers, [], false), states);
 }
 
 /** Every server may vote unless its tag denies it, and so may a member without tags that is named like the servers. */

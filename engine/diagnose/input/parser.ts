@@ -1,5 +1,6 @@
 /** The last stage of reading a text: gives each line to the first reader that knows it, and collects the results. */
 import type { Evidence, TextLine } from "../evidence/evidence.ts";
+import { leaderOf } from "../evidence/raft.ts";
 import type { Block, BlockReader } from "./block.ts";
 import { readBanner, readCommand, readHeading, readIgnorable, readLeftOut } from "./commandLine.ts";
 import { isEnvelopeOnly, openEnvelope } from "./envelope.ts";
@@ -54,6 +55,8 @@ export class Parser {
   private readonly unread: TextLine[] = [];
   private unreadCount = 0;
   private offset = 0;
+  /** What the text has of `/v1/status/leader`. A leader that any server names wins. */
+  private leader: string | undefined;
   /** The index of the first line that is not part of a counted message. */
   private uncounted = 0;
 
@@ -77,7 +80,7 @@ export class Parser {
         this.builder.addBlock({ kind: "ignorable", next: at + 1 }, cursor);
         at += 1;
       } else {
-        const block = this.firstBlock(readers, texts, at);
+        const block = this.readLeader(texts, at) ?? this.firstBlock(readers, texts, at);
         if (block === undefined) this.parseUnknownLine(cursor, texts[at] ?? "");
         else this.builder.addBlock(block, cursor);
         this.countBareLine(cursor, block);
@@ -90,14 +93,29 @@ export class Parser {
   }
 
   end(lines: number, isCutOff: boolean): Paste {
+    const { leader } = this;
+    const evidence = this.builder.evidence();
+    const raft = evidence.raft.map((each) =>
+      leader === undefined || leaderOf(each) !== undefined ? each : { ...each, leader },
+    );
     return {
-      evidence: this.builder.evidence(),
+      evidence: { ...evidence, raft },
       messages: this.counter.end(),
       lines,
       unread: this.unread,
       unreadCount: this.unreadCount,
       isCutOff: isCutOff || this.builder.hasMoreLists,
     };
+  }
+
+  /** It completes the answer to `/v1/status/peers`. curl ends it without a line break, so a prompt may follow. */
+  private readLeader(texts: readonly string[], at: number): Block | undefined {
+    if (texts[at - 1]?.includes("/v1/status/leader") !== true) return undefined;
+    const [, leader] = /^"([^"\s]+:\d+|)"/.exec(texts[at] ?? "") ?? [];
+    if (leader === undefined) return undefined;
+
+    this.leader ||= leader;
+    return { kind: "ignorable", next: at + 1 };
   }
 
   private firstBlock(

@@ -1,6 +1,6 @@
 /** Reads the files that hold gossip keys and tokens. No error quotes their content. */
 import { EventEmitter } from "node:events";
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -47,5 +47,15 @@ async function readText(file: string, what: string, bytes: Promise<Buffer>): Pro
     return (error as NodeJS.ErrnoException).code === "ENOENT" && !path.isAbsolute(file)
       ? fail(t`cannot read the ${what} file: there is no such file. Give its path, not the secret itself`)
       : fail(t`cannot read the ${what} file ${file}: ${reasonOf(error)}`);
+  }
+}
+
+/** The present text of a file that was read before. Undefined if it is gone or empty, or was a pipe. */
+export async function readAgain(file: string | undefined): Promise<string | undefined> {
+  if (file === undefined) return undefined;
+  try {
+    return ((await stat(file)).isFile() && decodeText(await readFile(file))) || undefined;
+  } catch {
+    return undefined;
   }
 }

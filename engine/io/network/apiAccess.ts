@@ -1,7 +1,6 @@
 /**
  * Works out how to reach an agent's API, from flags and from the environment variables of the agents' own
- * command lines. The variables count only with `--http` or `--rpc`, and a flag takes precedence over its
- * variable.
+ * command lines. A flag takes precedence over its variable.
  */
 import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
@@ -10,7 +9,7 @@ import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { parseApiUrl, splitLogin } from "../../protocol/products/apiUrl.ts";
-import type { ApiAccess, AttachRequest, HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
+import type { ApiAccess, AttachRequest, HttpLogin, TlsFiles, TlsIdentity } from "../../view/poolProtocol.ts";
 import { readTokenFile } from "../files/secretFiles.ts";
 
 export interface ApiFlags {
@@ -105,18 +104,15 @@ async function consulTarget(
   });
   if (!target.ok) return target;
   const { url, seed, owner } = target.value;
-  const tls = await tlsIdentity(
-    flags,
-    environment,
-    owner ?? (seed.port === NOMAD.api.ports.http ? "nomad" : "consul"),
-  );
+  const product = owner ?? (seed.port === NOMAD.api.ports.http ? "nomad" : "consul");
+  const tls = await tlsIdentity(flags, environment, product);
   if (!tls.ok) return tls;
   const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : owner);
   if (!login.ok) return login;
   // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
   const ownLogin = asked.value.login || ofOwner;
-  const partition = environment["CONSUL_PARTITION"] ?? "";
+  const { CONSUL_PARTITION: partition = "", NOMAD_REGION: region = "" } = environment;
   return ok({
     address: url,
     kind: "consul",
@@ -125,9 +121,11 @@ async function consulTarget(
       kind: "consulHttp",
       url,
       tls: tls.value,
+      ...(url.startsWith("https:") && { tlsFiles: tlsFilesOf(flags, environment, product) }),
       ...login.value,
       ...(ownLogin === "" ? {} : { basicAuth: bytesOf(ownLogin) }),
       ...(partition === "" || owner === "nomad" ? {} : { partition }),
+      ...(region === "" ? {} : { region }),
     },
   });
 }
@@ -158,7 +156,7 @@ interface HttpTarget {
 /** Parses an address by the rules of the product whose variable has the same text or origin. */
 function httpTarget(text: string, environment: Environment): Result<HttpTarget, string> {
   const { CONSUL_HTTP_ADDR: consul = "", NOMAD_ADDR: nomad = "", CONSUL_HTTP_SSL: ssl = "" } = environment;
-  const isSsl = /^(1|t|true)$/i.test(ssl);
+  const isSsl = isTlsForced(environment);
   const isNomadText = text === nomad && text !== consul;
   if (!isNomadText && !isSsl && !/^(0|f|false|)$/i.test(ssl))
     return fail(`CONSUL_HTTP_SSL is "${ssl}"; write true or false`);
@@ -191,6 +189,10 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   return ok({ url: url.value.url, seed: { host, port }, owner: ownerOf(isAt(consul, isSsl), isAt(nomad)) });
 }
 
+export function isTlsForced({ CONSUL_HTTP_SSL = "" }: Environment): boolean {
+  return /^(1|t|true)$/i.test(CONSUL_HTTP_SSL);
+}
+
 function ownerOf(isConsul: boolean, isNomad: boolean): RaftKind | undefined {
   if (isConsul === isNomad) return undefined;
   return isConsul ? "consul" : "nomad";
@@ -212,7 +214,7 @@ async function readLogin(
   if (fileToken?.ok === false) return fileToken;
   const differsByProduct = owner === undefined && hasBasicAuth;
   if (fileToken !== undefined && !differsByProduct)
-    return login(fileToken.value, owner && basicAuthOf(owner));
+    return login(fileToken.value, owner && basicAuthOf(owner), tokenFile);
   const consulToken = async (): Promise<Result<string, string>> => {
     const file = environment["CONSUL_HTTP_TOKEN_FILE"] ?? "";
     const text = file === "" ? ok("") : await readTokenFile(file);
@@ -222,7 +224,8 @@ async function readLogin(
     const readToken =
       product === "consul" ? consulToken : () => ok(environment[NOMAD.api.tokenVariable] ?? "");
     const token = fileToken ?? (await readToken());
-    const credentials = token.ok ? login(token.value, basicAuthOf(product)) : token;
+    const file = tokenFile ?? (product === "consul" ? environment["CONSUL_HTTP_TOKEN_FILE"] : "");
+    const credentials = token.ok ? login(token.value, basicAuthOf(product), file) : token;
     const isFromEnvironment =
       fileToken === undefined && credentials.ok && credentials.value.token !== undefined;
     return isFromEnvironment ? ok({ ...credentials.value, product }) : credentials;
@@ -234,11 +237,12 @@ async function readLogin(
   return nomad.ok ? ok({ logins: { consul: consul.value, nomad: nomad.value } }) : nomad;
 }
 
-export function login(token: string, basicAuth = ""): Result<HttpLogin, string> {
+export function login(token: string, basicAuth = "", tokenFile = ""): Result<HttpLogin, string> {
   const text = token.trim();
   if (/[^\x21-\x7e]/.test(text)) return fail("the token has characters that no token has");
   return ok({
     ...(text === "" ? {} : { token: bytesOf(text) }),
+    ...(text === "" || tokenFile === "" ? {} : { tokenFile }),
     ...(basicAuth === ""
       ? {}
       : { basicAuth: bytesOf(basicAuth.includes(":") ? basicAuth : `${basicAuth}:`) }),
@@ -249,17 +253,22 @@ function bytesOf(secret: string): Uint8Array {
   return new TextEncoder().encode(secret);
 }
 
+function tlsFilesOf(flags: ApiFlags, environment: Environment, owner: RaftKind): TlsFiles {
+  const prefix = raftProductOf(owner).api.variablePrefix;
+  return {
+    ca: flags.caFile ?? environment[`${prefix}_CACERT`],
+    clientCertificate: flags.clientCertFile ?? environment[`${prefix}_CLIENT_CERT`],
+    clientKey: flags.clientKeyFile ?? environment[`${prefix}_CLIENT_KEY`],
+  };
+}
+
 async function tlsIdentity(
   flags: ApiFlags,
   environment: Environment,
   owner: RaftKind,
 ): Promise<Result<TlsIdentity, string>> {
   const prefix = raftProductOf(owner).api.variablePrefix;
-  const files = {
-    ca: flags.caFile ?? environment[`${prefix}_CACERT`],
-    clientCertificate: flags.clientCertFile ?? environment[`${prefix}_CLIENT_CERT`],
-    clientKey: flags.clientKeyFile ?? environment[`${prefix}_CLIENT_KEY`],
-  };
+  const files = tlsFilesOf(flags, environment, owner);
   const serverName = flags.tlsServerName ?? environment[`${prefix}_TLS_SERVER_NAME`] ?? "";
   const identity: Record<string, string> =
     serverName === "" ? {} : { serverName: serverName.replace(/^([^:]+):\d+$/, "$1") };

@@ -3,6 +3,8 @@ import { fail, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
+import { raftOnly } from "../../observe/client/apiProblems.ts";
+import { readScale } from "../../observe/client/budget.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { AgentMetrics, AgentMetricsAnswer } from "../../view/vitals.ts";
@@ -30,7 +32,7 @@ export interface ApiAgent {
 
 export interface ApiPoolOptions {
   readonly info: PoolInfo;
-  /** Between two rounds of requests, ms. */
+  /** Between two rounds of requests, ms. It grows with the pool. */
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
 }
@@ -43,6 +45,8 @@ export class ApiPool extends FedPool implements PoolSource {
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private answers = 0;
+  private size = 0;
+  private isRaftOnly = false;
   private isStopped = false;
 
   constructor(
@@ -92,21 +96,35 @@ export class ApiPool extends FedPool implements PoolSource {
   private async ask(): Promise<PoolProblem | undefined> {
     const reading = await this.agent.read(now()).catch(brokenAgent);
     if (this.isStopped) return undefined;
-    if (reading.ok) {
-      this.failures = 0;
-      this.answers += 1;
-      this.observer.handleReading(wallMs(), reading.value);
-    } else {
-      this.failures += 1;
-      this.observer.reporterFailed(wallMs(), this.agent.reporter, reading.error);
-    }
+    this.failures = reading.ok ? 0 : this.failures + 1;
+
+    const problem = reading.ok ? reading.value.whyNoList : reading.error;
+    if (problem !== undefined) this.handleFailure(problem, reading.ok ? reading.value : undefined);
+    else if (reading.ok) this.handleReading(reading.value);
     this.notify();
-    return reading.ok ? undefined : reading.error;
+    return problem;
+  }
+
+  private handleReading(reading: AgentReading): void {
+    this.answers += 1;
+    this.isRaftOnly = false;
+    this.size = reading.members?.length ?? this.size;
+    this.observer.handleReading(wallMs(), reading);
+  }
+
+  /** `raft` is what servers have said nonetheless. */
+  private handleFailure(problem: PoolProblem, raft: AgentReading | undefined): void {
+    const { observer, agent } = this;
+    observer.reporterFailed(wallMs(), agent.reporter, problem);
+    if (raft !== undefined || this.isRaftOnly)
+      observer.setPoolProblems(raft ? [raftOnly(agent.reporter)] : []);
+    this.isRaftOnly = raft !== undefined;
+    if (raft !== undefined) observer.raft.handleWithoutList(wallMs(), [raft, ...(raft.otherReports ?? [])]);
   }
 
   private askLater(): void {
     if (this.isStopped) return;
-    const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs);
+    const intervalMs = Math.max(INTERVAL_MS_MIN, this.options.intervalMs) * readScale(this.size);
     const backoffMs = intervalMs * 2 ** Math.min(8, this.failures);
     const waitMs = Math.min(backoffMs, Math.max(BACKOFF_MS_MAX, intervalMs));
     this.timer = setTimeout(() => void this.ask().then(() => this.askLater()), waitMs);
@@ -138,12 +156,19 @@ export class FailedRequests {
     what: string,
     now: Instant,
     ask: () => Promise<Result<T, PoolProblem>>,
+    isLasting: (problem: PoolProblem) => boolean = () => true,
   ): Promise<Result<T, PoolProblem>> {
     const failed = this.failedUntil.get(what);
     if (failed !== undefined && now < failed.at) return fail(failed.problem);
     const answer = await ask();
     if (answer.ok) this.failedUntil.delete(what);
-    else this.failedUntil.set(what, { at: now + AGAIN_MS, problem: answer.error });
+    else if (isLasting(answer.error))
+      this.failedUntil.set(what, { at: now + AGAIN_MS, problem: answer.error });
     return answer;
+  }
+
+  /** Lets every request be sent again, because what made it fail may have changed. */
+  forget(): void {
+    this.failedUntil.clear();
   }
 }

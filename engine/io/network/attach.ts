@@ -17,6 +17,7 @@ import { tlsProblem } from "./http.ts";
 import { MemberPool } from "./memberPool.ts";
 import { NomadAgent } from "./nomadAgent.ts";
 import { openTunnel } from "./openTunnel.ts";
+import { OtherServers } from "./otherServers.ts";
 import { RingAgent } from "./ringAgent.ts";
 import { KubeAgent } from "../kubernetes/kubeAgent.ts";
 import { KubeLogin } from "../kubernetes/kubeLogin.ts";
@@ -82,7 +83,7 @@ export async function attachGuest(
     const pool = createGuestPool(request, ip, tunnel.value, trace);
     const problem = (await firstAnswer(pool)) ?? (await wrongMember(pool, request, ip));
     if (problem === undefined && request.asksServers === true) await pool.askServers();
-    return { pool, problem: problem && withTriedKeys(problem, request.keys) };
+    return unlessFailed(pool, problem && withTriedKeys(problem, request.keys));
   });
 }
 
@@ -109,16 +110,12 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
     }
     case "ringPage": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
-      return wrong === undefined
-        ? sourceOrProblem(startPolling(request, RingAgent.at(api, tunnel)))
-        : fail(wrong);
+      return wrong === undefined ? startPolling(request, RingAgent.at(api, tunnel)) : fail(wrong);
     }
     case "kubernetes": {
       KubeLogin.of(api.context).borrow(api.socket);
       const agent = await KubeAgent.open(api, request.poolType);
-      return agent.ok
-        ? sourceOrProblem(startPolling({ ...request, kind: agent.value.kind }, agent.value))
-        : agent;
+      return agent.ok ? startPolling({ ...request, kind: agent.value.kind }, agent.value) : agent;
     }
     case "serfRpc":
       return firstThatAnswers(request, (ip) =>
@@ -141,7 +138,7 @@ async function attachHttp(
   const agent = login.ok ? await attachAgent(request, api, login.value, tunnel) : login;
   if (agent.ok || agent.error.kind !== "notAgent") return agent;
   const page = RingAgent.at({ ...api, kind: "ringPage" }, tunnel);
-  const ring = await sourceOrProblem(startPolling({ ...request, kind: "ring" }, page));
+  const ring = await startPolling({ ...request, kind: "ring" }, page);
   if (ring.ok) return ring;
   // A gateway may hide an agent from requests without a token.
   return login.ok ? agent : attachAgent(request, api, loginOf(api, undefined), tunnel);
@@ -150,22 +147,28 @@ async function attachHttp(
 async function attachAgent(
   request: AttachRequest,
   api: HttpAccess,
-  { token, basicAuth, product }: HttpLogin,
+  { token, tokenFile, basicAuth, product }: HttpLogin,
   tunnel: Tunnel | undefined,
 ): Promise<Result<PoolSource, PoolProblem>> {
-  const open = (): ConsulHttp =>
-    new ConsulHttp(new URL(api.url), secretOf(token), api.tls, {
-      basicAuth: secretOf(basicAuth),
-      tokenOf: product,
-      partition: api.partition,
-      tunnel,
-    });
+  const { partition, tlsFiles } = api;
+  const more = { basicAuth: secretOf(basicAuth), tokenOf: product, tokenFile, tlsFiles, partition, tunnel };
+  const open = (region?: string) =>
+    new ConsulHttp(new URL(api.url), secretOf(token), api.tls, { ...more, region });
+  const serversBeside = (named: ConsulHttp) => request.watch && new OtherServers(named, request);
+
   const http = open();
-  const consul = await sourceOrProblem(startPolling(request, new ConsulAgent(http, request.poolType)));
-  if (!http.isNomad) return consul;
-  // The agent turned out to be Nomad. Attach again, so that the view has Nomad's commands and timings.
-  return sourceOrProblem(
-    startPolling({ ...request, kind: "nomad", poolType: "wan" }, new NomadAgent(open())),
+  const consul = await startPolling(request, new ConsulAgent(http, request.poolType, serversBeside(http)));
+  // A list that was refused doesn't show whose API this is.
+  const isNomad =
+    http.isNomad || (consul.ok && consul.value.snapshot().count === 0 && (await http.hasRegions()));
+  if (!isNomad) return consul;
+
+  // Attach again, so that the view has Nomad's commands and timings.
+  if (consul.ok) await consul.value.detach();
+  const nomad = open(request.watch && api.region);
+  return startPolling(
+    { ...request, kind: "nomad", poolType: "wan" },
+    new NomadAgent(nomad, serversBeside(nomad)),
   );
 }
 
@@ -189,38 +192,40 @@ function loginOf({ logins, url, basicAuth }: HttpAccess, product: RaftKind | und
   return { ...logins?.[product ?? usual], ...(basicAuth && { basicAuth }) };
 }
 
-async function sourceOrProblem(
-  asking: Promise<{ pool: ApiPool; problem: PoolProblem | undefined }>,
-): Promise<Result<PoolSource, PoolProblem>> {
-  const { pool, problem } = await asking;
+async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Result<ApiPool, PoolProblem>> {
+  const { intervalMs, membersMax, watch } = request;
+  const pool = new ApiPool(agent, { info: poolInfo(request, undefined), intervalMs, membersMax });
+  const problem = await pool.start();
+  if (problem === undefined) return ok(pool);
+
+  // While there is a leader, a list that fails is the user's to mend, unless gossip gives one.
+  const { raftAnswers = [] } = pool.snapshot();
+  const isUseful = raftAnswers.some(({ leader }) => leader === "" || watch === "besideGossip");
+  return unlessFailed(pool, isUseful ? undefined : problem);
+}
+
+async function unlessFailed<Pool extends PoolSource>(
+  pool: Pool,
+  problem: PoolProblem | undefined,
+): Promise<Result<Pool, PoolProblem>> {
   if (problem === undefined) return ok(pool);
   await pool.detach();
   return fail(problem);
 }
 
-async function startPolling(
-  request: AttachRequest,
-  agent: ApiAgent,
-): Promise<{ pool: ApiPool; problem: PoolProblem | undefined }> {
-  const { intervalMs, membersMax } = request;
-  const pool = new ApiPool(agent, { info: poolInfo(request, undefined), intervalMs, membersMax });
-  return { pool, problem: await pool.start() };
-}
-
 async function firstThatAnswers<Pool extends PoolSource>(
   { seed, via }: AttachRequest,
-  attach: (ip: string) => Promise<{ pool: Pool; problem: PoolProblem | undefined }>,
+  attach: (ip: string) => Promise<Result<Pool, PoolProblem>>,
 ): Promise<Result<Pool, PoolProblem>> {
   const ips = await addressesToDial(seed.host, via);
   if (!ips.ok) return ips;
-  let last: PoolProblem | undefined;
+
+  let last: Result<Pool, PoolProblem> | undefined;
   for (const ip of ips.value) {
-    const { pool, problem } = await attach(ip);
-    if (problem === undefined) return ok(pool);
-    last = problem;
-    await pool.detach();
+    last = await attach(ip);
+    if (last.ok) break;
   }
-  return fail(last ?? { kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
+  return last ?? fail({ kind: "internal", message: t`No address was tried.`, advice: t`Report this.` });
 }
 
 export function guestSecurity({ keys, label }: Pick<AttachRequest, "keys" | "label">): PacketSecurity {

@@ -23,6 +23,7 @@ export interface CheckRequest extends Pick<
   /** One or more members of one pool. A host name stands for its first address. */
   readonly seeds: readonly AttachRequest["seed"][];
   readonly isOnePool?: boolean | undefined;
+  readonly readBeside?: CheckOptions["readBeside"];
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }
 
@@ -70,6 +71,7 @@ export async function checkPool(
       security: guestSecurity(request),
       confirmed: validCidrs(request.confirmedCidrs),
       onListed,
+      readBeside: request.readBeside,
       asksServers: request.asksServers,
       isRing: request.kind === "ring",
     },

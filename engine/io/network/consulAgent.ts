@@ -20,7 +20,8 @@ import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolProblem, PoolType, RaftPeer } from "../../view/view.ts";
 import type { ConsulHttp, ConsulMemberList } from "./consulHttp.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
-import { explainRefusal, readRaft } from "./readRaft.ts";
+import type { OtherServers } from "./otherServers.ts";
+import { RaftReader } from "./raftReader.ts";
 
 /** Coordinates change slowly. */
 const COORDINATES_EVERY_MS = 30_000;
@@ -29,6 +30,7 @@ const METRICS_EVERY_MS = 10_000;
 
 export class ConsulAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
+  private readonly raft: RaftReader;
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
   private metricsHeld: AgentMetrics | undefined;
@@ -38,7 +40,10 @@ export class ConsulAgent implements ApiAgent {
   constructor(
     private readonly http: ConsulHttp,
     private readonly poolType: PoolType,
-  ) {}
+    otherServers?: OtherServers,
+  ) {
+    this.raft = new RaftReader(http, this.failed, "consul", otherServers);
+  }
 
   get reporter(): string {
     return this.http.url;
@@ -49,21 +54,23 @@ export class ConsulAgent implements ApiAgent {
   }
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
-    let list = await this.list();
-    if (!list.ok) return fail(await explainRefusal(this.http, list.error));
-    const self = await this.failed.ask("self", now, () => this.http.self());
-    const counted = this.counted(self);
-    if (counted !== undefined && list.value.members.length < counted) {
-      // A member may have joined between the two requests, in which case a second list includes it.
-      list = await this.list();
-      if (!list.ok) return list;
-    }
-    const { members } = list.value;
-    if (members.length === 0) return fail(await explainRefusal(this.http, allHidden(this.http.url)));
-    const [raft, coordinates] = await Promise.all([
-      readRaft(this.http, this.failed, now, "consul", self.ok ? namedPeers(self.value, members) : []),
+    const { status, list: first } = await this.raft.begin(now, () => this.list());
+    if (!first.ok) return this.raft.readWithoutList(status, first.error);
+
+    const [self, coordinates] = await Promise.all([
+      this.failed.ask("self", now, () => this.http.self()),
       this.coordinates(now),
     ]);
+    const counted = this.counted(self);
+    // A member may have joined between the two requests, in which case a second list includes it.
+    const list = first.value.members.length < (counted ?? 0) ? await this.list() : first;
+    if (!list.ok) return this.raft.readWithoutList(status, list.error);
+
+    const { members } = list.value;
+    const ownPeers = self.ok ? namedPeers(self.value, members) : [];
+    const federated = () => this.otherDatacenters(now, self, members);
+    const raft = await this.raft.read({ now, status, members, ownPeers, federated });
+
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {
       reporter: this.http.url,
@@ -103,6 +110,7 @@ export class ConsulAgent implements ApiAgent {
 
   end(): void {
     this.http.end();
+    this.raft.end();
   }
 
   private async list(): Promise<
@@ -111,7 +119,21 @@ export class ConsulAgent implements ApiAgent {
     const list = await this.http.members(this.poolType === "wan");
     if (!list.ok) return list;
     const { members } = list.value;
-    return members === null ? fail(notInWan(this.http.url)) : ok({ ...list.value, members });
+    if (members === null) return fail(notInWan(this.http.url));
+    return members.length === 0 ? fail(allHidden(this.http.url)) : ok({ ...list.value, members });
+  }
+
+  private async otherDatacenters(
+    now: Instant,
+    self: Result<ConsulSelf, PoolProblem>,
+    members: readonly ListedMember[],
+  ): Promise<string[]> {
+    const all = await this.failed.ask("datacenters", now, () => this.http.datacenters());
+    if (!all.ok || all.value.length < 2) return [];
+
+    const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
+    const own = self.ok ? self.value.datacenter : ofLan;
+    return all.value.filter((name) => name !== own).sort();
   }
 
   /**
@@ -128,10 +150,9 @@ export class ConsulAgent implements ApiAgent {
     if (partition !== "")
       return onePartition(url, members.length, partition, this.http.partition !== undefined);
     if (isFiltered === true) return filteredByHeader(url, members.length);
-    if (isFiltered === false) return undefined;
     if (counted !== undefined)
       return members.length < counted ? fewerThanCounted(url, members.length, counted) : undefined;
-    return self.ok ? undefined : wholenessUnknown(url, members.length);
+    return self.ok || isFiltered === false ? undefined : wholenessUnknown(url, members.length);
   }
 
   private counted(self: Result<ConsulSelf, PoolProblem>): number | undefined {

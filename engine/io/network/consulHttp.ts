@@ -5,11 +5,12 @@
  */
 import { hideSecrets, hideValues } from "../../base/hideSecrets.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import type { Secret } from "../../base/secret.ts";
-import { textOf } from "../../base/message.ts";
+import { Secret } from "../../base/secret.ts";
+import { msg, textOf } from "../../base/message.ts";
 import type { RaftKind } from "../../base/products.ts";
 import {
   readAgentMembers,
+  readClusterNames,
   readCoordinates,
   readHasRaftData,
   readLeader,
@@ -17,34 +18,41 @@ import {
   readNomadStats,
   readPeers,
   readRaft,
-  readRegions,
   readSelf,
   readServerHealth,
   type ConsulRaftPeer,
   type ConsulSelf,
   type NomadMembers,
   type SerfStats,
+  type ServerHealth,
 } from "../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
+import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
 import { httpRefusal, notConsul } from "../../observe/client/apiProblems.ts";
 import { readKeyrings } from "../../observe/client/keyringJson.ts";
 import { isWellFormed, type RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
-import type { RaftAnswer } from "../../view/servers.ts";
-import { SETTLED_MS } from "../../view/timings.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { PoolType, PoolProblem } from "../../view/view.ts";
 import { wallMs } from "../clock.ts";
-import { HTTP_LIMITS, HttpClient, type AgentClient, type HttpAnswer } from "./http.ts";
+import { readAgain, secretFiles } from "../files/secretFiles.ts";
+import { HTTP_LIMITS, HttpClient, tlsProblem, type AgentClient, type HttpAnswer } from "./http.ts";
 import type { Tunnel } from "./tunnel.ts";
-import type { HttpLogin, TlsIdentity } from "../../view/poolProtocol.ts";
+import type { HttpLogin, TlsFiles, TlsIdentity } from "../../view/poolProtocol.ts";
 
-/**
- * Set by newer agents, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers.
- */
+/** `true` or absent, and only for requests with a token. Source: consul agent_endpoint.go, AgentMembers. */
 const FILTERED_HEADER = "x-consul-results-filtered-by-acls";
+const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
+/** Such agents send it with every answer, so it shows that no proxy drops their headers. */
+const POLICY_HEADER = "x-consul-default-acl-policy";
+
+export interface Autopilot {
+  readonly servers: readonly ServerHealth[];
+  /** The agent's time, ms since 1970. */
+  readonly atMs: number;
+}
 
 export interface ConsulMemberList {
   /**
@@ -57,7 +65,9 @@ export interface ConsulMemberList {
 }
 
 /** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
-const ASIDE_TIMEOUT_MS = 2_500;
+export const ASIDE_TIMEOUT_MS = 2_500;
+/** For requests that cross the WAN. */
+const FORWARDED_TIMEOUT_MS = 5_000;
 /** Answers with 429 while a server is unhealthy. */
 const HEALTH_PATH = "/v1/operator/autopilot/health";
 /** Long, because listing keys queries all members and waits for unresponsive ones. */
@@ -69,6 +79,10 @@ export interface MoreAccess {
   readonly tokenOf?: HttpLogin["product"] | undefined;
   /** The admin partition to ask for; undefined for the agent's own. */
   readonly partition?: string | undefined;
+  /** The region of Nomad whose Raft is read; undefined for the agent's own. */
+  readonly region?: string | undefined;
+  readonly tokenFile?: string | undefined;
+  readonly tlsFiles?: TlsFiles | undefined;
   readonly tunnel?: Tunnel | undefined;
   readonly client?: AgentClient;
 }
@@ -86,15 +100,25 @@ export class ConsulHttp {
   hasSegments = false;
   private readonly client: AgentClient;
   private readonly kept = new Map<string, Kept>();
+  /** Whether a request has failed with the present token and certificates. */
+  private wasRefused = false;
 
   constructor(
-    base: URL,
-    private readonly token: Secret | undefined,
-    tls: TlsIdentity,
+    private readonly base: URL,
+    private token: Secret | undefined,
+    public tls: TlsIdentity,
     private readonly more: MoreAccess = {},
   ) {
     this.url = more.client?.name ?? base.href.replace(/\/$/, "");
     this.client = more.client ?? new HttpClient(base, tls, HTTP_LIMITS, more.tunnel);
+  }
+
+  get host(): string {
+    return this.base.hostname.replace(/^\[|\]$/g, "");
+  }
+
+  get region(): string | undefined {
+    return this.more.region;
   }
 
   get partition(): string | undefined {
@@ -103,6 +127,23 @@ export class ConsulHttp {
 
   get traffic(): HttpClient["traffic"] {
     return this.client.traffic;
+  }
+
+  /** The API at another `ip:port`. It gets the same certificates, but no token and no login. */
+  withoutLoginAt(address: string, serverName: string | undefined): ConsulHttp {
+    const { serverName: _own, ...files } = this.tls;
+    const tls = serverName === undefined ? files : { ...files, serverName };
+    return new ConsulHttp(new URL(`${this.base.protocol}//${address}`), undefined, tls, {
+      tunnel: this.more.tunnel,
+    });
+  }
+
+  /** After a refusal, reads the files of token and certificates again. Returns whether one has changed. */
+  async renewSecrets(): Promise<boolean> {
+    if (!this.wasRefused) return false;
+    const changes = await Promise.all([this.renewToken(), this.renewCertificates()]);
+    this.wasRefused = !changes.includes(true);
+    return !this.wasRefused;
   }
 
   /**
@@ -115,9 +156,17 @@ export class ConsulHttp {
     if (list.ok) return ok("consul");
     if (this.isNomad) return ok("nomad");
     if (list.error.kind !== "forbidden" && list.error.kind !== "notAgent") return list;
-    const regions = await this.read("/v1/regions", readRegions, ASIDE_TIMEOUT_MS);
-    if (regions.ok) return ok("nomad");
+    if (await this.hasRegions()) return ok("nomad");
     return list.error.kind === "notAgent" ? list : ok(undefined);
+  }
+
+  async hasRegions(): Promise<boolean> {
+    return (await this.read("/v1/regions", readClusterNames, ASIDE_TIMEOUT_MS)).ok;
+  }
+
+  /** Consul's datacenters, the agent's own among them. A client knows them too. */
+  datacenters(): Promise<Result<readonly string[], PoolProblem>> {
+    return this.read("/v1/catalog/datacenters", readClusterNames, ASIDE_TIMEOUT_MS);
   }
 
   async members(isWan: boolean): Promise<Result<ConsulMemberList, PoolProblem>> {
@@ -126,7 +175,6 @@ export class ConsulHttp {
       : this.inPartition(`/v1/agent/members?${this.hasSegments ? "segment=_all&" : ""}`);
     const answer = await this.ask(path);
     if (!answer.ok) return answer;
-    const header = answer.value.headers[FILTERED_HEADER];
     const read = this.parse(path, answer.value, (text) => {
       const members = readAgentMembers(text);
       return members.ok ? ok(members.value ?? null) : members;
@@ -139,8 +187,7 @@ export class ConsulHttp {
       this.hasSegments = true;
       return this.members(false);
     }
-    const isStated = header === "true" || header === "false";
-    return ok({ members: read.value, isFiltered: isStated ? header === "true" : undefined });
+    return ok({ members: read.value, isFiltered: this.isFiltered(answer.value, read.value ?? []) });
   }
 
   /** The list of a Nomad server. The same object as before if the body has the same bytes. */
@@ -158,31 +205,33 @@ export class ConsulHttp {
 
   /** Raft's peers, as the asked server knows them. A client forwards the request to a server. */
   raft(): Promise<Result<readonly ConsulRaftPeer[], PoolProblem>> {
-    return this.read("/v1/operator/raft/configuration?stale", readRaft, ASIDE_TIMEOUT_MS);
+    return this.read(this.inRegion("/v1/operator/raft/configuration?stale&"), readRaft, ASIDE_TIMEOUT_MS);
   }
 
-  hasRaftData(): Promise<Result<boolean | undefined, PoolProblem>> {
-    return this.read("/v1/agent/self", readHasRaftData, ASIDE_TIMEOUT_MS);
+  async hasRaftData(): Promise<Result<boolean | undefined, PoolProblem>> {
+    const answer = await this.ask("/v1/agent/self", ASIDE_TIMEOUT_MS);
+    // Kept under a name of its own, because `self` reads the same body into another value.
+    return answer.ok ? this.parse("hasRaftData", answer.value, readHasRaftData) : answer;
   }
 
-  /** Needs no token. Undefined if the agent doesn't say. */
-  async status(): Promise<RaftStatus | undefined> {
-    const leader = await this.read("/v1/status/leader?stale", readLeader, ASIDE_TIMEOUT_MS);
-    if (!leader.ok) return undefined;
-    const peers = await this.read("/v1/status/peers?stale", readPeers, ASIDE_TIMEOUT_MS);
-    if (!peers.ok) return undefined;
-    const status = { leader: leader.value, peers: peers.value };
-    return isWellFormed(status) ? status : undefined;
+  /** Leader and peers, which need no token. A client that reaches no server takes 7 s to say so. */
+  status(timeoutMs?: number): Promise<Result<RaftStatus, PoolProblem>> {
+    return this.readStatus(this.inRegion("?stale&"), timeoutMs);
   }
 
-  /** Autopilot's server health. Omits servers that only just became unhealthy, as after a start or an election. */
-  async serverHealth(): Promise<Result<RaftAnswer["health"], PoolProblem>> {
-    const answer = await this.ask(HEALTH_PATH, ASIDE_TIMEOUT_MS);
+  /** The same of another datacenter or region. */
+  statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
+    const parameter = product === "nomad" ? "region" : "dc";
+    return this.readStatus(`?stale&${parameter}=${encodeURIComponent(cluster)}`, FORWARDED_TIMEOUT_MS);
+  }
+
+  /** What the leader knows of each server. */
+  async autopilot(): Promise<Result<Autopilot, PoolProblem>> {
+    const answer = await this.ask(this.inRegion(`${HEALTH_PATH}?`), ASIDE_TIMEOUT_MS);
     if (!answer.ok) return answer;
     const servers = this.parse(HEALTH_PATH, answer.value, readServerHealth);
-    if (!servers.ok) return servers;
-    const nowMs = Date.parse(answer.value.headers.date ?? "") || wallMs();
-    return ok(servers.value.filter(({ isHealthy, sinceMs }) => isHealthy || nowMs - sinceMs >= SETTLED_MS));
+    const atMs = Date.parse(answer.value.headers.date ?? "") || wallMs();
+    return servers.ok ? ok({ servers: servers.value, atMs }) : servers;
   }
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
@@ -210,6 +259,48 @@ export class ConsulHttp {
     this.client.end();
   }
 
+  private isFiltered({ headers }: HttpAnswer, members: readonly ListedMember[]): boolean | undefined {
+    if (headers[FILTERED_HEADER] === "true") return true;
+    if (!("x-consul-token" in this.loginHeaders()) || headers[POLICY_HEADER] === undefined) return undefined;
+
+    // We may not know which member answered, so all must be new enough to send the header.
+    const running = members.filter(({ status }) => status === "alive");
+    return running.every(({ tags }) => isAtLeast(buildOf(tags), FILTERED_HEADER_SINCE)) ? false : undefined;
+  }
+
+  private async readStatus(query: string, timeoutMs?: number): Promise<Result<RaftStatus, PoolProblem>> {
+    const leader = await this.read(`/v1/status/leader${query}`, readLeader, timeoutMs);
+    if (!leader.ok) return leader;
+    const peers = await this.read(`/v1/status/peers${query}`, readPeers, timeoutMs);
+    if (!peers.ok) return peers;
+
+    const status = { leader: leader.value, peers: peers.value };
+    return isWellFormed(status) ? ok(status) : fail(notConsul(this.url, msg`its peers aren't addresses`));
+  }
+
+  private async renewToken(): Promise<boolean> {
+    const token = (await readAgain(this.more.tokenFile))?.trim() ?? "";
+    if (!/^[\x21-\x7e]+$/.test(token) || token === (this.token && headerText(this.token))) return false;
+
+    secretFiles.emit("read", token);
+    this.token = new Secret(new TextEncoder().encode(token));
+    return true;
+  }
+
+  private async renewCertificates(): Promise<boolean> {
+    let { tls } = this;
+    for (const [part, file] of Object.entries(this.more.tlsFiles ?? {})) {
+      const pem = await readAgain(file);
+      if (pem !== undefined && pem !== tls[part as keyof TlsFiles]) tls = { ...tls, [part]: pem };
+    }
+    // A certificate and its key aren't replaced at the same moment.
+    if (tls === this.tls || tlsProblem(tls, wallMs()) !== undefined) return false;
+
+    this.tls = tls;
+    if (this.client instanceof HttpClient) this.client.tls = tls;
+    return true;
+  }
+
   private async read<T>(
     path: string,
     reader: (text: string) => Result<T, string>,
@@ -222,9 +313,12 @@ export class ConsulHttp {
 
   private async ask(path: string, timeoutMs?: number): Promise<Result<HttpAnswer, PoolProblem>> {
     const answer = await this.client.get(path, this.loginHeaders(), timeoutMs);
+    this.wasRefused ||= !answer.ok;
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers } = answer.value;
-    if (status === 200 || (status === 429 && path === HEALTH_PATH)) return answer;
+    if (status === 200 || (status === 429 && path.startsWith(HEALTH_PATH))) return answer;
+
+    this.wasRefused = true;
     // Hide our credentials before the text is shortened. It also ends up in views and recordings.
     const sent = Object.values(this.loginHeaders()).map((value) => value.replace(/^Basic /, ""));
     const text = hideValues(body.toString("utf8", 0, 20_000), sent);
@@ -238,6 +332,12 @@ export class ConsulHttp {
   private inPartition(path: string): string {
     const { partition } = this;
     return partition === undefined ? path.slice(0, -1) : `${path}partition=${encodeURIComponent(partition)}`;
+  }
+
+  /** Like `inPartition`. */
+  private inRegion(path: string): string {
+    const { region } = this;
+    return region === undefined ? path.slice(0, -1) : `${path}region=${encodeURIComponent(region)}`;
   }
 
   /** The authentication headers. A token that isn't tied to one product goes in both Consul's and Nomad's header. */

@@ -10,7 +10,7 @@ import type { Member } from "../../diagnose/evidence/member.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import { ServerPoll, type Suspicion } from "../../observe/client/serverPoll.ts";
 import type { MemberProbe, PoolMemory, ProbeAnswer } from "../../view/poolProtocol.ts";
-import type { PoolInfo, PoolProblem, OwnTraffic, ReportedRaft } from "../../view/view.ts";
+import type { PoolInfo, PoolProblem, OwnTraffic } from "../../view/view.ts";
 import type { Vitals } from "../../view/vitals.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
@@ -20,6 +20,7 @@ import { Guest, type GuestCommand, type GuestEvent } from "../../observe/client/
 import { handleGuestEvent } from "../../observe/client/guestEvents.ts";
 import { buildVitals, type PoolSource } from "../../observe/client/poolSource.ts";
 import { epochMs, now, systemRandom, wallMs } from "../clock.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
 import { Driver } from "./driver.ts";
 import { TracedMachine, type WireNote } from "../../protocol/wire/tracedMachine.ts";
 import { FedPool } from "./poolFeed.ts";
@@ -161,8 +162,9 @@ export class GuestPool extends FedPool implements PoolSource {
     return this.tap.answer(request);
   }
 
-  setRaft(raft: readonly ReportedRaft[]): void {
+  setRaft(raft: SharedRaft): void {
     this.observer.raft.handleShared(wallMs(), raft);
+    this.notify();
   }
 
   detach(): Promise<void> {

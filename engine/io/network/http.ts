@@ -46,7 +46,7 @@ export interface HttpLimits {
 export const HTTP_LIMITS: HttpLimits = { timeoutMs: 10_000, bodyBytesMax: 64 * 1_048_576 };
 
 /** Connections to one agent at the same time. */
-const SOCKETS_MAX = 2;
+export const SOCKETS_MAX = 4;
 
 /** What is needed to ask an agent. In Kubernetes, `kubectl` stands in for the `HttpClient`. */
 export interface AgentClient extends Pick<HttpClient, "traffic" | "explainFailure" | "withProxy" | "end"> {
@@ -71,7 +71,8 @@ export class HttpClient {
    */
   constructor(
     private readonly base: URL,
-    private readonly tls: TlsIdentity,
+    /** Each request uses the current one. */
+    public tls: TlsIdentity,
     private readonly limits: HttpLimits = HTTP_LIMITS,
     private readonly tunnel?: Tunnel,
   ) {

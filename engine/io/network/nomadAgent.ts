@@ -1,21 +1,29 @@
 /**
- * One round of requests to a Nomad server: the servers of all regions, and Raft's peers in its own region.
+ * One round of requests to a Nomad server: the servers of all regions, and what they say about Raft.
  */
-import { fail, ok, type Result } from "../../base/result.ts";
+import { ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import type { NomadMembers } from "../../protocol/products/agentJson.ts";
+import { tagValue } from "../../protocol/serf/tags.ts";
 import type { AgentReading } from "../../observe/client/answer.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";
-import { explainRefusal, readRaft } from "./readRaft.ts";
+import type { OtherServers } from "./otherServers.ts";
+import { RaftReader } from "./raftReader.ts";
 
 export class NomadAgent implements ApiAgent {
   private readonly failed = new FailedRequests();
+  private readonly raft: RaftReader;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: NomadMembers | undefined;
 
-  constructor(private readonly http: ConsulHttp) {}
+  constructor(
+    private readonly http: ConsulHttp,
+    otherServers?: OtherServers,
+  ) {
+    this.raft = new RaftReader(http, this.failed, "nomad", otherServers);
+  }
 
   get reporter(): string {
     return this.http.url;
@@ -26,21 +34,30 @@ export class NomadAgent implements ApiAgent {
   }
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
-    const list = await this.http.nomadMembers();
-    if (!list.ok) return fail(await explainRefusal(this.http, list.error));
-    const stats = await this.failed.ask("self", now, () => this.http.nomadStats());
-    const raft = await readRaft(this.http, this.failed, now, "nomad");
+    const { status, list } = await this.raft.begin(now, () => this.http.nomadMembers());
+    if (!list.ok) return this.raft.readWithoutList(status, list.error);
+
+    const { members, self } = list.value;
+    const region = this.http.region ?? list.value.region;
+    const federated = () => Promise.resolve(runningRegions(members).filter((name) => name !== region));
+    const [stats, raft] = await Promise.all([
+      this.failed.ask("self", now, () => this.http.nomadStats()),
+      this.raft.read({ now, status, members, federated }),
+    ]);
+
     const isChanged = list.value !== this.lastList;
     this.lastList = list.value;
     return ok({
       reporter: this.http.url,
-      self: list.value.self,
-      members: isChanged ? list.value.members : undefined,
+      self,
+      members: isChanged ? members : undefined,
       // Nomad's ACLs allow the whole list or nothing.
       partial: undefined,
       clock: stats.ok ? stats.value.clock : undefined,
       isEncrypted: stats.ok ? stats.value.isEncrypted : undefined,
       ...raft,
+      // Raft's answers are then those of another server.
+      ...(region !== list.value.region && { self: undefined, apiHost: "" }),
       coordinates: [],
     });
   }
@@ -52,5 +69,11 @@ export class NomadAgent implements ApiAgent {
 
   end(): void {
     this.http.end();
+    this.raft.end();
   }
+}
+
+function runningRegions(members: NomadMembers["members"]): string[] {
+  const running = members.filter(({ status }) => status === "alive");
+  return [...new Set(running.flatMap(({ tags }) => tagValue(tags, "region") ?? []))].sort();
 }

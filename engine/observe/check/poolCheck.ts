@@ -11,8 +11,9 @@ import { NEVER, type Instant } from "../../base/time.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guestTransport.ts";
-import { RaftAnswers, type RaftReport } from "../client/raftAnswers.ts";
+import { RaftAnswers, withShared, type RaftReport } from "../client/raftAnswers.ts";
 import { ServerPoll } from "../client/serverPoll.ts";
+import type { BesideGossip } from "./besideGossip.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
 import { buildReport, firstLook, type CheckReport, type FirstLook } from "./report.ts";
 import { REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, Requests, type Peer } from "./requests.ts";
@@ -24,6 +25,8 @@ export interface CheckOptions extends CheckTarget {
   readonly confirmed: readonly Cidr[];
   readonly isRing: boolean;
   readonly asksServers?: boolean | undefined;
+  /** Called for the first look and for the report. */
+  readonly readBeside?: (() => BesideGossip | undefined) | undefined;
   /** Called once, when the first member list has been read. */
   readonly onListed?: ((look: FirstLook) => void) | undefined;
 }
@@ -92,7 +95,7 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     this.requests.step(now, input, out);
     if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
       this.isListed = true;
-      this.options.onListed?.(firstLook(this.results()));
+      this.options.onListed?.(firstLook(this.resultsWith(this.options.readBeside?.())));
       if (this.options.asksServers === true)
         this.serverPoll = new ServerPoll(
           this.transport,
@@ -120,11 +123,19 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     return new Results(this.options, this.transport, this.requests.exchanges, this.raft);
   }
 
+  private resultsWith(beside: BesideGossip | undefined): Results {
+    const own = this.results();
+    if (beside === undefined) return own;
+    const raft = withShared(own.raft, beside.raft, () => [...own.members, ...own.left]);
+    return new Results(this.options, this.transport, own.exchanges, raft);
+  }
+
   private finish(durationMs: number, isComplete: boolean, out: Outbox<CheckReport>): void {
     this.isDone = true;
     this.requests.abandon(out);
     const { bytesOut: bytes } = this.transport.traffic;
     const cost = { requests: this.requests.sentCount, bytes, durationMs: Math.round(durationMs) };
-    out.event(buildReport(this.results(), this.checked, isComplete, cost));
+    const beside = this.options.readBeside?.();
+    out.event(buildReport(this.resultsWith(beside), this.checked, isComplete, cost, beside));
   }
 }

@@ -10,6 +10,7 @@ import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../
 import { leaderSentences } from "../../view/servers.ts";
 import { outcomeOf, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
+import { withRestOfCluster, type BesideGossip } from "./besideGossip.ts";
 import { notChecked, unexplained } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
@@ -54,6 +55,7 @@ export function buildReport(
   checked: readonly Peer[],
   isComplete: boolean,
   cost: CheckReport["cost"],
+  beside?: BesideGossip,
 ): CheckReport {
   const peers = [...checked].sort((a, b) => compareNames(a.name, b.name));
   const members = peers.map((peer) => checkedMember(results, peer));
@@ -66,10 +68,13 @@ export function buildReport(
     ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
     ...notChecked(results, peers, found),
     ...symptoms,
+    ...(beside?.gaps ?? []),
   ];
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
-  const answer = answerOf(verdict(gaps, shownBy(results, members.length)), found.map(toPlain), symptoms);
+  const own = { verdict: verdict(gaps, shownBy(results, members.length)), findings: found.map(toPlain) };
+  const all = beside === undefined ? own : withRestOfCluster(own, beside);
+  const answer = answerOf(all.verdict, all.findings, symptoms);
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
   return { ...answer, scope, poolSize, members, pairs, pairsTried, cost };

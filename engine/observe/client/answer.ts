@@ -191,6 +191,10 @@ export class PendingAnswer {
 export interface AgentReading extends RaftReport {
   /** Undefined if the answer had the same bytes as the one before. */
   readonly members: readonly ListedMember[] | undefined;
+  /** Set if there is no member list. The reading then has only what servers say about Raft. */
+  readonly whyNoList?: PoolProblem;
+  /** What other servers say about Raft, those of other datacenters too. */
+  readonly otherReports?: readonly RaftReport[];
   /** Why members may be missing from the list; undefined if it is complete. */
   readonly partial: PoolProblem | undefined;
   /** The pool's Lamport clock; absent if the agent doesn't report it, or if the list may be incomplete. */

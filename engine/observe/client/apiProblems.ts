@@ -1,7 +1,7 @@
 /** A message for each way in which reading an agent's API fails: what happened, where, and what to do. */
 
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
-import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF, type RaftKind } from "../../base/products.ts";
+import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../base/products.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { CHECK_MACOS, checkTunnel, outOfReach, problem, usualService } from "./problems.ts";
 
@@ -221,36 +221,29 @@ export function wholenessUnknown(url: string, count: number): PoolProblem {
   );
 }
 
-/**
- * The problem for unreadable Raft peers, without which a merged Raft can't be ruled out. `leader` is readable with any
- * token, and "" if there is none. Unless the token was refused, the failed request's own `advice` is used. Source:
- * nomad operator_endpoint.go, RaftGetConfiguration (management tokens only).
- */
-export function raftUnknown(
-  url: string,
-  { message, advice }: PoolProblem,
-  leader: string | undefined,
-  product: RaftKind,
-): PoolProblem {
+/** `cluster` is another datacenter or region, or "" for the agent's own. */
+export function leaderUnknown(cluster: string, { message, advice }: PoolProblem): PoolProblem {
+  const unknown =
+    cluster === "" ? msg`Raft's leader and peers are unknown` : msg`The leader of ${cluster} is unknown`;
+  return problem("partial", msg`${unknown}: ${message}`, advice);
+}
+
+/** Leader and peers were read, but not Raft's configuration. `leader` is "" if there is none. */
+export function votersUnknown({ kind, message, advice }: PoolProblem, leader: string): PoolProblem {
+  const unknown = msg`The IDs and votes of Raft's peers are unknown: ${message}`;
+  if (leader === "") return problem("partial", msg`${unknown} There is no leader now.`, "");
+
   // A proxy's refusal and an unknown token have their own advice.
-  const isRefused = advice === GIVE_TOKEN;
-  const why = isRefused
-    ? msg`${url} doesn't show them to this token (403).`
-    : msg`${url} doesn't show them. ${message}`;
-  const token =
-    product === "nomad"
-      ? msg`Nomad shows them to management tokens only.`
-      : msg`Give a token that may read operator.`;
-  if (leader === undefined)
-    return problem(
-      "partial",
-      msg`The Raft peers are unknown: ${why}`,
-      msg`Without them a merged Raft is not excluded. ${isRefused ? token : advice}`,
-    );
-  const unknown = msg`The IDs and votes of Raft's peers are unknown: ${why}`;
-  return leader === ""
-    ? problem("partial", msg`${unknown} There is no leader now.`, "")
-    : problem("partial", msg`${unknown} Its leader is ${leader}.`, isRefused ? token : advice);
+  const remedy = advice === GIVE_TOKEN ? msg`Give a token that may read operator.` : advice;
+  return problem(kind === "forbidden" ? "votersRefused" : "partial", unknown, remedy);
+}
+
+export function raftOnly(url: string): PoolProblem {
+  return problem(
+    "raftOnly",
+    msg`${url} gives no member list, so only Raft's leader and peers are current.`,
+    "",
+  );
 }
 
 /** `peers` are addresses. */
@@ -268,7 +261,7 @@ export function refusedWithoutLeader(
     : problem(
         "forbidden",
         msg`There is no leader among ${listed(peers)}, so even a good token may fail: ${refusal.message}`,
-        msg`Give the gossip address of a member instead, which needs no token.`,
+        msg`For the members, add the gossip address of one, which needs no token.`,
       );
 }
 

@@ -1,9 +1,10 @@
 /** What a view knows of Raft: what servers and APIs report, and the last election that Consul announced by gossip. */
+import type { Member } from "../../diagnose/evidence/member.ts";
 import { lastElection } from "../../protocol/products/agentFacts.ts";
 import { decodeSerfPushPull } from "../../protocol/serf/pushPullMessage.ts";
-import type { ReportedRaft } from "../../view/view.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
 import type { LiveFindings } from "./liveFindings.ts";
-import { RaftAnswers, type RaftReport } from "./raftAnswers.ts";
+import { RaftAnswers, withShared, type RaftReport } from "./raftAnswers.ts";
 import type { ViewBuilder } from "./viewBuilder.ts";
 
 /** If Raft's peers cannot be read for this long, they count as unknown. */
@@ -13,6 +14,7 @@ export class KnownRaft {
   private readonly answers = new RaftAnswers();
   private ofServers: readonly RaftReport[] = [];
   private ofApis: readonly RaftReport[] = [];
+  private shared: SharedRaft["answers"] = [];
   /** The Lamport time that the pool's next user event will have, by the answers so far. */
   private eventTime = 0;
 
@@ -34,11 +36,17 @@ export class KnownRaft {
     this.publish(nowMs);
   }
 
-  /** Takes the Raft peers that a guest receives from APIs of the same cluster. */
-  handleShared(nowMs: number, raft: readonly ReportedRaft[]): void {
-    this.viewBuilder.set("raft", raft);
-    this.ofApis = raft.map(({ reporter, self, peers }) => ({ reporter, self, raft: peers }));
-    this.publish(nowMs);
+  /** Takes the answers of a round without a member list, which nothing else would have examined. */
+  handleWithoutList(nowMs: number, reports: readonly RaftReport[]): void {
+    this.handleApis(nowMs, reports);
+    this.findings.evaluate(nowMs);
+  }
+
+  /** Takes what a guest receives from APIs of the same cluster. */
+  handleShared(nowMs: number, { configurations, answers }: SharedRaft): void {
+    this.viewBuilder.set("raft", configurations);
+    this.shared = answers;
+    if (this.publish(nowMs)) this.findings.evaluate(nowMs);
   }
 
   /** Takes a round of answers from the servers' RPC ports. */
@@ -49,11 +57,9 @@ export class KnownRaft {
 
   /** Returns whether the answers have changed. */
   private publish(nowMs: number): boolean {
-    // An API is asked more rarely than the servers, so its leader may be gone.
-    const isLeaderless =
-      this.ofServers.length > 0 && this.ofServers.every(({ status }) => status?.leader === "");
-    const reports = [...this.ofServers, ...(isLeaderless ? [] : this.ofApis)];
-    const answers = this.answers.update(nowMs, reports, () => this.findings.members());
+    const members = (): readonly Member[] => this.findings.members();
+    const own = this.answers.update(nowMs, [...this.ofServers, ...this.ofApis], members);
+    const answers = withShared(own, this.shared, members);
     if (JSON.stringify(answers) === JSON.stringify(this.viewBuilder.get("raftAnswers") ?? [])) return false;
     this.viewBuilder.set("raftAnswers", answers);
     this.findings.hurry();

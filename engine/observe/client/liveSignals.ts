@@ -12,7 +12,7 @@ import {
   type Signal,
 } from "../../diagnose/evidence/signals.ts";
 import type { PoolEvent } from "../../view/event.ts";
-import { isIncomplete } from "../../view/poolVerdict.ts";
+import { isIncomplete, isRaftOnly } from "../../view/poolVerdict.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../view/view.ts";
@@ -119,7 +119,8 @@ export class LiveSignals {
   /** The current signals. Returns the same array until a refresh is due and something has changed. */
   gather(nowMs: number): readonly PoolSignals[] {
     const { count } = this.viewBuilder.table;
-    if (count > 0 && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, count)) this.renew(nowMs);
+    const hasEvidence = count > 0 || this.viewBuilder.get("raftAnswers") !== undefined;
+    if (hasEvidence && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, count)) this.renew(nowMs);
     return this.last.pools;
   }
 
@@ -137,7 +138,8 @@ export class LiveSignals {
     ];
     const raft = this.viewBuilder.get("raftAnswers") ?? [];
     const reporters = this.viewBuilder.get("reporters");
-    const isComplete = !isIncomplete({ reporters, problems: this.viewBuilder.get("problems") });
+    const problems = this.viewBuilder.get("problems");
+    const isComplete = !isIncomplete({ reporters, problems }) && !isRaftOnly({ problems });
     const info = this.viewBuilder.get("info");
     const pods = podReporters(info, reporters).map(({ member, address }) => [member, address] as const);
     // The members' ages matter only in relation to each other, once the latest change has settled.

@@ -233,7 +233,7 @@ export class Observer {
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
       this.viewBuilder.set("info", { ...info, encrypted: rest.isEncrypted });
     if (rest.views !== undefined) this.reporters.setViews(nowMs, rest.views, this.viewBuilder);
-    this.raft.handleApis(nowMs, rest.views ?? [{ reporter, self, ...rest }]);
+    this.raft.handleApis(nowMs, rest.views ?? [{ reporter, self, ...rest }, ...(rest.otherReports ?? [])]);
     this.findings.handleReading(nowMs, rest);
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.viewBuilder.table.find(name);

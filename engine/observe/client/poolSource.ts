@@ -6,7 +6,8 @@ import { MESSAGE_KINDS, type AgentMetricsAnswer, type MessageKind, type Vitals }
 import type { PoolEvent } from "../../view/event.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";
 import type { MemberProbe, ProbeAnswer } from "../../view/poolProtocol.ts";
-import type { PoolView, ReportedRaft } from "../../view/view.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
+import type { PoolView } from "../../view/view.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { WireAnswer, WireRequest } from "../../view/wireMessages.ts";
 import { MESSAGE_TYPE } from "../../protocol/wire/messages.ts";
@@ -34,7 +35,7 @@ export interface PoolSource {
   /** The messages sent and received since the last request; absent if the source sees no packets. */
   wireMessages?(request: WireRequest): WireAnswer;
   /** Takes what APIs of the same cluster report of Raft; absent unless it is a guest. */
-  setRaft?(raft: readonly ReportedRaft[]): void;
+  setRaft?(raft: SharedRaft): void;
   /** Stops and frees everything; a member leaves gracefully first. */
   detach(): Promise<void>;
 }

@@ -1,12 +1,12 @@
 /** Turns what servers and APIs report about Raft into evidence: names the peers, and tells which answers are new. */
-import { isPresent, isServer, isWanSelf, type Member } from "../../diagnose/evidence/member.ts";
+import { clusterName, isPresent, isServer, isWanSelf, type Member } from "../../diagnose/evidence/member.ts";
 import { leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../../diagnose/evidence/raft.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 
 /** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
-export interface RaftReport {
+export interface RaftReport extends Pick<RaftAnswer, "health" | "apiHost" | "forwardedTo"> {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
   /** Name of the member that answered; undefined if it does not say. */
@@ -14,7 +14,6 @@ export interface RaftReport {
   /** Raft's configuration, which needs a token. */
   readonly raft?: readonly RaftPeer[] | undefined;
   readonly status?: RaftStatus | undefined;
-  readonly health?: RaftAnswer["health"];
 }
 
 /**
@@ -31,19 +30,22 @@ export class RaftAnswers {
   update(nowMs: number, reports: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
     const isFirstLook = this.history.size === 0;
     if (this.history.size > REPORTERS_MAX) this.history.clear();
-    const needsNames = reports.some(({ raft, status }) => raft === undefined && status !== undefined);
+    const needsNames = reports.some(({ raft, self }) => raft === undefined || self === undefined);
     const servers = needsNames ? listMembers().filter(isServer) : [];
     // Peers are never compared with WAN addresses.
     const isWan = servers.some(isWanSelf);
-    return reports.flatMap(({ reporter, self = "", raft, status, health }) => {
-      const peers = raft ?? status?.peers.map((address) => peerAt(address, status, servers));
-      if (peers === undefined || (isWan && raft === undefined)) return [];
+    return reports.flatMap(({ reporter, self = "", raft, status, health, apiHost, forwardedTo }) => {
+      const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
+      if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined)) return [];
       const answer = {
         from: `Raft (${reporter})`,
         member: self,
         peers,
         leader: status && leaderIn(status),
         health,
+        apiHost,
+        forwardedTo,
+        hasOnlyAddresses: raft === undefined,
       };
       const hasLeader = leaderOf(answer) !== "";
       const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
@@ -53,9 +55,45 @@ export class RaftAnswers {
         last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
         this.history.set(reporter, last);
       }
-      return { ...answer, hasOnlyAddresses: raft === undefined, isRecent: nowMs - last.sinceMs < SETTLED_MS };
+      return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
     });
   }
+}
+
+/** Adds the answers of a cluster's APIs to those that its servers gave a guest. */
+export function withShared(
+  own: readonly RaftAnswer[],
+  shared: readonly RaftAnswer[],
+  listMembers: () => readonly Member[],
+): readonly RaftAnswer[] {
+  if (shared.length === 0) return own;
+
+  // An API is asked more rarely than the servers, so its leader may be gone.
+  const isLeaderless = own.length > 0 && own.every(({ leader }) => leader === "");
+  const current = shared.filter((answer) => !isLeaderless || !leaderOf(answer) || answer.forwardedTo);
+  const servers = listMembers().filter(isServer);
+  return [...own, ...current.map((answer) => withNames(answer, servers))];
+}
+
+/** Fills in from a member list what an answer leaves open: whose it is, and who is at the peers' addresses. */
+function withNames(answer: RaftAnswer, allServers: readonly Member[]): RaftAnswer {
+  const { peers, leader = "", forwardedTo } = answer;
+  const servers = allServers.filter(
+    (server) => forwardedTo === undefined || clusterName(server) === forwardedTo,
+  );
+  return {
+    ...answer,
+    member: answer.member || answererOf(answer, servers),
+    peers: answer.hasOnlyAddresses ? peers.map(({ address }) => peerAt(address, leader, servers)) : peers,
+  };
+}
+
+/** The server at the API's host, or the only one that runs: a client passes the question on. "" if unknown. */
+function answererOf({ apiHost }: RaftAnswer, servers: readonly Member[]): string {
+  if (apiHost === undefined) return "";
+  const atHost = servers.filter(({ ip }) => ip === apiHost);
+  const [server, another] = (atHost.length > 0 ? atHost : servers).filter(isPresent);
+  return server === undefined || another !== undefined ? "" : server.name;
 }
 
 function leaderIn({ leader, lastContactMs = 0 }: RaftStatus): string {
@@ -63,14 +101,14 @@ function leaderIn({ leader, lastContactMs = 0 }: RaftStatus): string {
 }
 
 /** A server that was replaced may still be listed at its successor's address. */
-function peerAt(address: string, status: RaftStatus, servers: readonly Member[]): RaftPeer {
+function peerAt(address: string, leader: string, servers: readonly Member[]): RaftPeer {
   const there = servers.filter((server) => rpcAddressOf(server) === address);
   const server = there.find(isPresent) ?? there[0];
   return {
     id: server?.agent.nodeId || address,
-    node: server?.name ?? UNKNOWN_NODE,
+    node: server?.name ?? (servers.length === 0 ? "" : UNKNOWN_NODE),
     address,
     voter: server?.agent.isNonVoter !== true,
-    leader: address === leaderIn(status),
+    leader: address === leader,
   };
 }

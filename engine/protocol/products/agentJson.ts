@@ -79,6 +79,7 @@ function membersOf(list: readonly unknown[]): Result<readonly ListedMember[], st
 export interface NomadMembers {
   /** Name of the server that answers, `node.region`. */
   readonly self: string;
+  readonly region: string;
   readonly members: readonly ListedMember[];
 }
 
@@ -91,7 +92,7 @@ export function readNomadMembers(text: string): Result<NomadMembers, string> {
   if (region === undefined || list === undefined) return fail(t`the body is no member list of Nomad`);
   const members = membersOf(list);
   return members.ok
-    ? ok({ self: `${asText(field(record, "ServerName")) ?? ""}.${region}`, members: members.value })
+    ? ok({ self: `${asText(field(record, "ServerName")) ?? ""}.${region}`, region, members: members.value })
     : members;
 }
 
@@ -142,20 +143,28 @@ export function readRaft(text: string): Result<readonly ConsulRaftPeer[], string
   if (!json.ok) return json;
   const servers = asList(field(asRecord(json.value), "Servers"));
   if (servers === undefined) return fail(t`the body is no Raft configuration`);
-  const peers: ConsulRaftPeer[] = [];
-  for (const entry of servers) {
-    const server = asRecord(entry);
-    const id = asText(field(server, "ID"));
-    const address = asText(field(server, "Address"));
-    if (id === undefined || address === undefined) return fail(t`a Raft peer has no id or no address`);
-    const node = asText(field(server, "Node")) ?? "";
-    const voter = field(server, "Voter") === true;
-    const leader = field(server, "Leader") === true;
-    const index = field(server, "LastIndex");
-    const hasEntries = !voter && typeof index === "number" && index > 0;
-    peers.push({ id, node, address, voter, leader, ...(hasEntries && { hasEntries }) });
-  }
-  return ok(peers);
+  const peers = servers.map(asRecord).map(readPeer);
+  return peers.some(({ id, address }) => id === "" || address === "")
+    ? fail(t`a Raft peer has no id or no address`)
+    : ok(peers);
+}
+
+/** A server in Raft's configuration, or in Autopilot's answer. */
+function readPeer(server: JsonRecord | undefined): ConsulRaftPeer {
+  const voter = field(server, "Voter") === true;
+  const hasEntries = !voter && lastIndexOf(server) > 0;
+  return {
+    id: asText(field(server, "ID")) ?? "",
+    node: asText(field(server, "Node") ?? field(server, "Name")) ?? "",
+    address: asText(field(server, "Address")) ?? "",
+    voter,
+    leader: field(server, "Leader") === true,
+    ...(hasEntries && { hasEntries }),
+  };
+}
+
+function lastIndexOf(server: JsonRecord | undefined): number {
+  return asUint(field(server, "LastIndex"), Number.MAX_SAFE_INTEGER);
 }
 
 /** `/v1/status/leader`: `ip:port`, "" while there is none. */
@@ -177,7 +186,11 @@ export function readPeers(text: string): Result<readonly string[], string> {
 }
 
 export interface ServerHealth {
-  readonly address: string;
+  readonly peer: ConsulRaftPeer;
+  /** Its last log entry; 0 if Autopilot hasn't reached it. */
+  readonly index: number;
+  /** As Go prints a duration. It differs in each reading that Autopilot has renewed. */
+  readonly lastContact: string;
   readonly isHealthy: boolean;
   /** Since when, ms since 1970 on the leader's clock. */
   readonly sinceMs: number;
@@ -190,20 +203,21 @@ export function readServerHealth(text: string): Result<readonly ServerHealth[], 
   const servers = asList(field(asRecord(json.value), "Servers")) ?? [];
   return ok(
     servers.map(asRecord).map((server) => ({
-      address: asText(field(server, "Address")) ?? "",
+      peer: readPeer(server),
+      index: lastIndexOf(server),
+      lastContact: asText(field(server, "LastContact")) ?? "",
       isHealthy: field(server, "Healthy") === true,
       sinceMs: isoMs(asText(field(server, "StableSince")) ?? "") ?? 0,
     })),
   );
 }
 
-/** `/v1/regions`, which only Nomad has, and which needs no token. */
-export function readRegions(text: string): Result<readonly unknown[], string> {
+/** Nomad's `/v1/regions`, or Consul's `/v1/catalog/datacenters`. Neither needs a token. */
+export function readClusterNames(text: string): Result<readonly string[], string> {
   const json = parseJson(text);
   if (!json.ok) return json;
-  const regions = asList(json.value);
-  const isNamed = regions?.every((region) => asText(region) !== undefined) === true;
-  return regions === undefined || !isNamed ? fail(t`the body is no list of regions`) : ok(regions);
+  const names = asList(json.value);
+  return names?.every((name) => typeof name === "string") ? ok(names) : fail(t`the body is no list of names`);
 }
 
 /** `/v1/coordinate/nodes`: by node name, seconds. Entries that are no coordinates are left out. */

@@ -179,12 +179,12 @@ function hasGrpcPort(tags: Tags): boolean {
 
 type Version = readonly [number, number, number];
 
-function buildOf(tags: Tags): Version | undefined {
+export function buildOf(tags: Tags): Version | undefined {
   const found = /(\d+)\.(\d+)\.(\d+)/.exec(tagValue(tags, "build") ?? "");
   return found === null ? undefined : [Number(found[1]), Number(found[2]), Number(found[3])];
 }
 
-function isAtLeast(version: Version | undefined, least: Version): boolean {
+export function isAtLeast(version: Version | undefined, least: Version): boolean {
   if (version === undefined) return false;
   for (let i = 0; i < 3; i += 1) {
     if ((version[i] ?? 0) !== (least[i] ?? 0)) return (version[i] ?? 0) > (least[i] ?? 0);

@@ -181,6 +181,7 @@ function raftIn(view: PoolView, runbookCase: RunbookCase, reporters: readonly Re
     }));
   return raftAnswers
     .filter(({ hasOnlyAddresses }) => areAddressesEnough(runbookCase) && hasOnlyAddresses === true)
+    .filter(({ apiHost, forwardedTo }) => (apiHost ?? forwardedTo) === undefined)
     .map(({ member = "", peers }) => ({ row: findMember(view, member), readAtMs: atMs, peers }));
 }
 

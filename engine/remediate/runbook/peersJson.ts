@@ -75,7 +75,7 @@ export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery,
   const unread = raft === undefined ? running : unreadServers(running, raft);
   if (raft === undefined || unread.length > 0)
     return fail(
-      msg`Every server that runs must be read, and an answer is missing among ${hostNames(unread)}. Give a gossip address with --cidr, the URL of each server, or the member list with \`${listPeers(kind)}\` of each. If one is down, wait until it is listed as failed.`,
+      msg`Every server that runs must be read, and an answer is missing among ${hostNames(unread)}. Give a server's URL and a gossip address, with --cidr. Or give the member list with \`${listPeers(kind)}\` of each; where that fails, paste your requests for /v1/status/peers?stale and /v1/status/leader?stale, each above its answer. If one is down, wait until it is listed as failed.`,
     );
 
   const empty = running.filter(({ name }) =>

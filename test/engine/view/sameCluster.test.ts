@@ -12,7 +12,12 @@ const API = { ...askedAt(POOL, "a-s1", "api"), raft: RAFT };
 it("a node id proves that an API is of this cluster, and names and addresses don't", () => {
   expect(isApiOf(GUEST, API)).toBe(true);
   expect(isApiOf(GUEST, namesakeOf(API))).toBe(false);
-  expect(raftFor(GUEST, [API, namesakeOf(API)])).toEqual([{ ...RAFT[0], self: "a-s1" }]);
+  expect(raftFor(GUEST, [API, namesakeOf(API)]).configurations).toEqual(RAFT);
+});
+
+it("an API that may not say who answers is known by its servers", () => {
+  const unnamed = { ...API, reporters: API.reporters.map((each) => ({ ...each, member: undefined })) };
+  expect([isApiOf(GUEST, unnamed), isApiOf(GUEST, namesakeOf(unnamed))]).toEqual([true, false]);
 });
 
 it("without node ids, only the agent that the guest asked is proof", () => {
@@ -25,9 +30,10 @@ it("an API stays with its cluster when its agent dies, but not if it still answe
 });
 
 it("Raft counts only from the last answer of an agent that runs in this pool", () => {
-  expect(raftFor(LOST, [API])).toEqual([]);
+  expect(raftFor(LOST, [API]).configurations).toEqual([]);
   expect(
-    raftFor(GUEST, [{ ...API, raft: RAFT.map((each) => ({ ...each, readAtMs: POOL.atMs - 5_000 })) }]),
+    raftFor(GUEST, [{ ...API, raft: RAFT.map((each) => ({ ...each, readAtMs: POOL.atMs - 5_000 })) }])
+      .configurations,
   ).toEqual([]);
 });
 

@@ -4,6 +4,7 @@ import { textOf, type Message } from "../../../engine/base/message.ts";
 import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
 import { listedState } from "../../../engine/diagnose/input/cells.ts";
 import { apiReport } from "../../../engine/observe/check/apiReport.ts";
+import { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import type { KnownMember } from "../../../engine/observe/check/memberList.ts";
 import { buildReport, type CheckReport } from "../../../engine/observe/check/report.ts";
 import { Results } from "../../../engine/observe/check/results.ts";
@@ -32,7 +33,7 @@ export function answersTo(members: readonly ListedMember[]) {
   return {
     live: essence({ ...view, assessment: toAssessment(poolVerdict(view)) }),
     check: essence(checked(members)),
-    kubernetes: essence(apiReport(view, 0)),
+    kubernetes: essence(apiReport(new WholeCluster({ view }), 0)),
     paste: essence({ ...diagnosis, assessment: toAssessment(diagnosis.verdict) }),
   };
 }

@@ -6,7 +6,7 @@ import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
 import { PoolAlarm } from "../../../engine/cli/commands/observe/poolAlarm.ts";
 import { poolJson, verdictPart } from "../../../engine/cli/poolOutput.ts";
-import { allHidden, filteredByHeader, raftUnknown } from "../../../engine/observe/client/apiProblems.ts";
+import { allHidden, filteredByHeader, leaderUnknown } from "../../../engine/observe/client/apiProblems.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";
@@ -84,7 +84,7 @@ function observed(scene: Scene): PoolView {
       self: "node-0",
       members: Array.from({ length }, (_, at) => member(at, at < size ? "dc1" : "dc2", isFailed(at))),
       partial: isFiltered ? filteredByHeader(reporter, length) : undefined,
-      problems: isRaftHidden ? [raftUnknown(reporter, allHidden(reporter), undefined, "consul")] : [],
+      problems: isRaftHidden ? [leaderUnknown("", allHidden(reporter))] : [],
       isEncrypted: true,
       raft: undefined,
       coordinates: [],

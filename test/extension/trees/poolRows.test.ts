@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { countStates, stateCode, type PoolView } from "../../../engine/view/view.ts";
-import { rangesLeftOut } from "../../../extension/pools/observedClusters.ts";
+import { rangesLeftOut } from "../../../engine/observe/cluster/clusterFinder.ts";
 import { attentionCount, memberFacts, MEMBERS_MAX } from "../../../extension/trees/memberRows.ts";
 import { detachedRow, poolRow } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";

@@ -71,8 +71,8 @@ export class Security {
   readonly gossipKey: string;
   readonly apiPort: number;
   readonly managementToken: string = randomUUID();
-  /** Nomad shows its Raft only to a management token, so there it is that one. */
-  readonly readingToken: string;
+  /** Nomad chooses its own, so there it is known only after `startSecured`. */
+  readingToken: string = randomUUID();
   /** A Consul agent accepts it without asking a server. */
   readonly recoveryToken: string = randomUUID();
 
@@ -83,7 +83,6 @@ export class Security {
     this.datacenters = options.datacenters ?? [isConsul ? "dc1" : "global"];
     this.gossipKey = options.gossipKey ?? randomBytes(32).toString("base64");
     this.apiPort = options.apiPort ?? (isConsul ? consulPort : 4646);
-    this.readingToken = isConsul ? randomUUID() : this.managementToken;
   }
 
   has(protection: Protection): boolean {
@@ -248,6 +247,14 @@ export async function makeConsulToken(
 async function bootstrapNomad(security: Security, api: Place): Promise<void> {
   const secret = { BootstrapSecret: security.managementToken };
   await untilAnswer(security, api, "/v1/acl/bootstrap", /"AccessorID"|already done/, secret);
+
+  const Rules = ["agent", "node", "operator"].map((part) => `${part} { policy = "read" }`).join("\n");
+  await untilAnswer(security, api, "/v1/acl/policy/reading", /^$/, { Name: "reading", Rules });
+  const token = await untilAnswer(security, api, "/v1/acl/token", /"SecretID"/, {
+    Type: "client",
+    Policies: ["reading"],
+  });
+  security.readingToken = (JSON.parse(token) as { SecretID: string }).SecretID;
 }
 
 async function trustConnect(security: Security, api: Place): Promise<void> {

@@ -5,7 +5,7 @@ import { attachPool, preflightReport } from "../../../io/network/attach.ts";
 import { sendToCluster } from "../cluster/control.ts";
 import { PoolPages } from "./poolPages.ts";
 import type { PoolInfo, PoolView } from "../../../view/view.ts";
-import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { problemText, exitWith, warn, untilStopped } from "../../terminal.ts";
 import type { Command } from "commander";
@@ -45,10 +45,10 @@ export async function runDashboard(
   const address = found.value;
   // In a test cluster of ours, all members may be asked.
   const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
-  const access = address === undefined ? withDefaultPool([], options) : options;
+  const access = address === undefined ? await withDefaultPool([], options) : options;
   const request = await attachRequest(address, { ...access, cidr });
   if (!request.ok) return exitWith(2, request.error);
-  const attached = await attachPool(request.value);
+  const attached = await attachPool({ ...request.value, watch: "alone" });
   if (!attached.ok) return exitWith(1, problemText(attached.error));
   const pool = attached.value;
   const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(address, access));

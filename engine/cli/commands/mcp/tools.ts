@@ -8,7 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import * as v from "valibot";
 import { escapeLines } from "../../../base/controlChars.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
-import type { PoolAccess } from "../../../io/network/attachRequest.ts";
+import { apiOf } from "../../../io/network/apiAccess.ts";
+import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { withoutLogin } from "../../input/accessArguments.ts";
 import { exitWith, redirectedStreams, streams } from "../../terminal.ts";
 import { runCheckJoin } from "../checkJoin.ts";
@@ -139,7 +140,8 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
     if (address === undefined) return notNamed(String(values[key]), pools.addresses.map(withoutLogin));
     values[key] = address;
   }
-  return printedBy(() => tool.run(values, pools.access), String(values["text"] ?? ""));
+  const spareUrls = pools.addresses.flatMap((address) => apiOf(address)?.http ?? []);
+  return printedBy(() => tool.run(values, { ...pools.access, spareUrls }), String(values["text"] ?? ""));
 }
 
 async function printedBy(command: () => Promise<number> | number, input: string): Promise<ToolAnswer> {

@@ -7,7 +7,7 @@ import { onePool } from "../../../diagnose/verdict/onePool.ts";
 import { FIRST } from "../../../diagnose/verdict/steps.ts";
 import { KINDS } from "../../../view/findingKinds.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
-import { isAnswering, lastAnswerMs, poolVerdict } from "../../../view/poolVerdict.ts";
+import { isAnswering, isRaftOnly, lastAnswerMs, poolVerdict } from "../../../view/poolVerdict.ts";
 import { findingsOf, mergesOf } from "../../../view/verdict.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
@@ -163,7 +163,9 @@ function silence(view: PoolView): FindingRow {
     id: "silent",
     kind: "silent",
     certainty: "likely",
-    sentence: msg`No member answers any more.`,
+    sentence: isRaftOnly(view)
+      ? msg`The agent gives no member list any more.`
+      : msg`No member answers any more.`,
     evidence: view.problems.map(({ message }) => message),
     toBeCertain: msg`Try to reach the pool from another machine.`,
     firstStep: FIRST[KINDS.silent.step],

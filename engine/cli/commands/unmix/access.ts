@@ -11,7 +11,7 @@ import { confirmAccess, isAccessConfirmed } from "../../../io/files/confirmedAcc
 import { Kubectl } from "../../../io/kubernetes/kubectl.ts";
 import { ownAddresses } from "../../../io/network/addresses.ts";
 import { resolveApiTarget, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
-import { attachRequest, NO_VIA } from "../../../io/network/attachRequest.ts";
+import { attachRequest, NO_VIA } from "../../../io/network/clusterAccess.ts";
 import { hasAddress, isOnSideB, tunnelsOf, withoutLoopback } from "../../../remediate/runbook/access.ts";
 import type { Access, Journal } from "../../../remediate/runbook/journal.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";

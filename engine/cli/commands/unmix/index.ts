@@ -50,7 +50,7 @@ function addRunbook(unmix: Command): void {
     .action(async (sources: string[], options: PlanOptions) => {
       const { withSources } = await import("../../input/rosterSource.ts");
       const { unmixPlan } = await import("./plan.ts");
-      process.exitCode = await unmixPlan(withSources(sources, options));
+      process.exitCode = await unmixPlan(await withSources(sources, options));
     });
   readOptions(unmix.command("next"))
     .description("read the pool again and show the current step with its commands")

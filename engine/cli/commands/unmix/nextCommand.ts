@@ -6,6 +6,7 @@ import { listed, t, textOf, type Message } from "../../../base/message.ts";
 import { membersCommandOf, raftProductOf } from "../../../base/products.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { listPeers } from "../../../diagnose/verdict/checks.ts";
+import { isTlsForced } from "../../../io/network/apiAccess.ts";
 import { splitLogin } from "../../../protocol/products/apiUrl.ts";
 import {
   accessArguments,
@@ -249,8 +250,9 @@ function usualApi({ poolKind }: RunbookCase): string | undefined {
   if (!address.ok) return undefined;
 
   const { text } = address.value;
-  const isTlsForced = poolKind === "consul" && /^(?:1|t|true)$/i.test(process.env["CONSUL_HTTP_SSL"] ?? "");
-  return isTlsForced ? `https://${text.replace(/^https?:\/\//, "") || "127.0.0.1"}` : text;
+  return poolKind === "consul" && isTlsForced(process.env)
+    ? `https://${text.replace(/^https?:\/\//, "") || "127.0.0.1"}`
+    : text;
 }
 
 function joinWords(...parts: readonly string[]): string {

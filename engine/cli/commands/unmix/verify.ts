@@ -29,7 +29,7 @@ import {
 import { waitText } from "../../../remediate/runbook/windows.ts";
 import type { PoolProblem } from "../../../view/view.ts";
 import { attachGuest, waitUntil } from "../../../io/network/attach.ts";
-import { attachRequest, type PoolAccess } from "../../../io/network/attachRequest.ts";
+import { attachRequest, type PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { problemText, exitWith, warn } from "../../terminal.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
 import { isLabelRunbook } from "../../../remediate/runbook/case.ts";

@@ -9,10 +9,13 @@ import { runInProcess } from "../../../support/inProcess.ts";
 
 type Token = "reading" | "one-node" | "all-nodes" | "unknown" | "none";
 
+function answersTo(token: Token): CapturedApi {
+  return JSON.parse(readFileSync(`test/fixtures/consul-1.21/${token}.json`, "utf8")) as CapturedApi;
+}
+
 function run(token: Token, ...words: string[]): ReturnType<typeof runInProcess> {
-  const answers = JSON.parse(readFileSync(`test/fixtures/consul-1.21/${token}.json`, "utf8")) as CapturedApi;
   vi.stubEnv("CONSUL_HTTP_TOKEN", token === "none" ? undefined : `secret-of-${token}`);
-  return withCapturedApi(answers, (url) => runInProcess(...words, "--http", url));
+  return withCapturedApi(answersTo(token), (url) => runInProcess(...words, "--http", url));
 }
 
 afterEach(() => vi.unstubAllEnvs());
@@ -44,26 +47,44 @@ describe("a secured Consul 1.21", () => {
   });
 
   it("can force a failed server out of the WAN pool alone", async () => {
-    expect(await run("reading", "force-leave", "far.dc2", "--plane", "wan")).toMatchObject({
+    expect(await run("reading", "force-leave", "far.dc2")).toMatchObject({
       status: 0,
       stdout: "consul force-leave -wan far.dc2\n",
     });
   });
-});
 
-// Like `KNOWN` of the scenes: each of these fails when its fault is gone.
-describe("known faults with a secured Consul 1.21", () => {
-  it("a list without the filter's header is whole, but gets no verdict", async () => {
-    expect((await run("all-nodes", "check-pool")).stdout).toContain("members may be missing");
+  it("is well to a token that reads only nodes, because no header says that it hides any", async () => {
+    expect(await run("all-nodes", "observe", "--once", "--alarm-on", "trouble")).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining("lacks permission 'operator:read'"),
+    });
   });
 
-  it("a failed datacenter is missed without --plane wan", async () => {
-    expect(await run("reading", "check-pool")).toMatchObject({
-      status: 0,
-      stdout: expect.stringContaining("Not checked: other datacenters"),
+  it.each(["reading", "all-nodes"] as const)(
+    "shows its failed datacenter to the %s token, with no flag",
+    async (token) => {
+      expect(await run(token, "check-pool")).toMatchObject({
+        status: 1,
+        stdout: expect.stringContaining("dc2"),
+      });
+    },
+  );
+
+  it.each([
+    [200, '"10.9.0.1:8300"', 0, "10.9.0.1:8300 leads dc3"],
+    [200, '""', 1, "no leader in dc3"],
+    [500, "No path to datacenter", 2, "No path to datacenter"],
+  ])("asks through a client who leads another datacenter (%i %s)", async (status, body, code, words) => {
+    const answers = {
+      ...answersTo("reading"),
+      "/v1/agent/members?wan=1": { status: 200, body: "null" },
+      "/v1/catalog/datacenters": { status: 200, body: '["dc1","dc3"]' },
+      "/v1/status/leader?stale&dc=dc3": { status, body },
+      "/v1/status/peers?stale&dc=dc3": { status: 200, body: '["10.9.0.1:8300","10.9.0.2:8300"]' },
+    };
+    expect(await withCapturedApi(answers, (url) => runInProcess("check-pool", url))).toMatchObject({
+      status: code,
+      stdout: expect.stringContaining(words),
     });
-    expect((await run("reading", "force-leave", "far.dc2")).stderr).toContain(
-      "No member is listed as failed",
-    );
   });
 });

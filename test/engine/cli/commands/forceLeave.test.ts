@@ -26,12 +26,13 @@ beforeEach(() => {
 afterEach(() => vi.restoreAllMocks());
 
 it.each([
-  ["whole", "false", false],
-  ["cut down by ACLs", "true", true],
-])("takes the addresses from the agent's API, whose list is %s", async (_, isFiltered, isNoted) => {
+  ["whole", false],
+  ["cut down by ACLs", true],
+])("takes the addresses from the agent's API, whose list is %s", async (_, isFiltered) => {
   const server = createServer(({ url }, response) => {
-    response.setHeader("X-Consul-Results-Filtered-By-ACLs", isFiltered);
-    response.writeHead(url === "/v1/agent/members" ? 200 : 403).end(JSON.stringify(MEMBERS));
+    if (isFiltered) response.setHeader("X-Consul-Results-Filtered-By-ACLs", "true");
+    if (url === "/v1/agent/self") response.end(JSON.stringify({ Config: { NodeName: "a1" } }));
+    else response.writeHead(url === "/v1/agent/members" ? 200 : 403).end(JSON.stringify(MEMBERS));
   });
   server.listen(0, `${LOOPBACK}.3.1`);
   await once(server, "listening");
@@ -43,7 +44,7 @@ it.each([
   server.close();
   expect(code, stderr).toBe(0);
   expect(script).toContain("leave 'b1'");
-  expect(stderr.includes('node_prefix ""')).toBe(isNoted);
+  expect(stderr.includes('node_prefix ""')).toBe(isFiltered);
 });
 
 it("wants one source", async () => {

@@ -3,7 +3,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/onePool.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
-import { exitCodeOf } from "../../../../engine/cli/commands/observe/observe.ts";
+import { exitCodeOf } from "../../../../engine/cli/commands/observe/observation.ts";
 import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
 import { worded } from "../../../support/worded.ts";
 

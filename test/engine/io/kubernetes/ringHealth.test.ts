@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { apiReport } from "../../../../engine/observe/check/apiReport.ts";
+import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
 import { isAnswering, isSeenWhole, poolVerdict } from "../../../../engine/view/poolVerdict.ts";
 import { memberlistPage, pod, ringPage } from "../../../support/pods.ts";
@@ -12,7 +13,7 @@ describe("the pods of an installation", () => {
   it("are all asked, and are well if they agree", async () => {
     const { view } = await watch(ALL).round();
     expect([view.reporters.length, poolVerdict(view).outcome, isSeenWhole(view)]).toEqual([3, "well", true]);
-    expect(apiReport(view, 0).verdict).toBe("healthy");
+    expect(apiReport(new WholeCluster({ view }), 0).verdict).toBe("healthy");
   });
 
   it("are named in their groups if they are in separate pools", async () => {
@@ -40,7 +41,7 @@ describe("the pods of an installation", () => {
     const dev = ["loki-write-0 10.1.0.20", "loki-write-1 10.1.0.21"];
     const more = { pods: [...podsOf(ALL), ...podsOf(dev, "dev")], views: { "loki-write-2": [TWO, ...dev] } };
     const { found, text, view } = await watch([ZERO, ONE], more).round();
-    expect([found, apiReport(view, 0).verdict]).toEqual([["pools"], "problem"]);
+    expect([found, apiReport(new WholeCluster({ view }), 0).verdict]).toEqual([["pools"], "problem"]);
     expect(text).toContain("one member of prod/loki and 2 members of dev/loki");
   });
 

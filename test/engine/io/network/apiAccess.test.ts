@@ -40,6 +40,7 @@ it("takes all of Consul's variables with a bare --http", async () => {
         token: bytes("from-environment"),
         product: "consul",
         tls: { serverName: "server.dc1.consul", ca: "CA" },
+        tlsFiles: { ca: environment.CONSUL_CACERT },
       },
     },
   });

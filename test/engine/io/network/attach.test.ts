@@ -60,7 +60,7 @@ it("finds out by itself that an HTTP API is Nomad's, and shows its pool as one o
   expect(info).toMatchObject({ kind: "nomad", poolType: "wan" });
   expect(count).toBe(1);
   expect(worded(problems)).toMatchObject([
-    { message: expect.stringContaining("doesn't show them to this token (403)") },
+    { message: expect.stringContaining("refuses /v1/status/leader?stale (403)") },
   ]);
 });
 

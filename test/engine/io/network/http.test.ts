@@ -7,11 +7,9 @@ import { tmpdir } from "node:os";
 import { gzipSync } from "node:zlib";
 import { afterAll, expect, it, describe } from "vitest";
 import { Secret } from "../../../../engine/base/secret.ts";
-import { FailedRequests } from "../../../../engine/io/network/apiPool.ts";
 import { ConsulAgent } from "../../../../engine/io/network/consulAgent.ts";
 import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
 import { HttpClient, tlsProblem } from "../../../../engine/io/network/http.ts";
-import { readRaft } from "../../../../engine/io/network/readRaft.ts";
 import { SerfAgent } from "../../../../engine/io/network/serfAgent.ts";
 import { greet, RpcConnection } from "../../../../engine/io/network/serfRpc.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
@@ -197,7 +195,7 @@ it.each([
     const http = new ConsulHttp(new URL(`http://${IP}:${port}`), undefined, {}, { partition });
     const reading = await new ConsulAgent(http, "lan").read(0);
     http.end();
-    expect(asked[0]).toBe(path);
+    expect(asked.find((each) => String(each).includes("members"))).toBe(path);
     const partial = reading.ok ? (reading.value.partial?.message ?? "") : "no reading";
     expect(worded(partial)).toMatch(words ?? /^$/);
   },
@@ -265,20 +263,6 @@ it("names the place to which it is sent, but neither follows nor repeats its pat
   const list = await http.members(false);
   http.end();
   expect(worded(list.ok ? "" : list.error.message)).toMatch(/redirects to https:\/\/b\.example:8501 \(301\)/);
-});
-
-it.each([
-  [403, false, "may read operator"],
-  [403, true, "management tokens only"],
-  [429, false, "ask another agent"],
-])("advises on a token after %i only, of Nomad: %s", async (status, isNomad, advice) => {
-  const port = await listen(createHttp((_, response) => response.writeHead(status).end()));
-  const http = new ConsulHttp(new URL(`http://${IP}:${port}`), undefined, {});
-  const {
-    problems: [problem],
-  } = await readRaft(http, new FailedRequests(), 0, isNomad ? "nomad" : "consul");
-  http.end();
-  expect(worded(problem?.advice)).toContain(advice);
 });
 
 it.each([

@@ -3,7 +3,7 @@ import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "vitest";
 import { attachPool } from "../../../../engine/io/network/attach.ts";
-import { attachRequest } from "../../../../engine/io/network/attachRequest.ts";
+import { attachRequest } from "../../../../engine/io/network/clusterAccess.ts";
 import { isIncomplete } from "../../../../engine/view/poolVerdict.ts";
 
 const page = (name: string): string =>

@@ -1,44 +1,12 @@
-/** The two slower ways in which `observe` attaches: waiting for a pool that is down, and joining it. */
+/** `observe --attach member`. */
 import { hostname } from "node:os";
 import { parseHostPort } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { attachMember, attachPool, planMember } from "../../../io/network/attach.ts";
+import { attachMember, planMember } from "../../../io/network/attach.ts";
 import type { PoolSource } from "../../../observe/client/poolSource.ts";
-import { isTransient } from "../../../observe/client/problems.ts";
 import type { AttachRequest } from "../../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../../view/view.ts";
-import { problemText, warn } from "../../terminal.ts";
-
-/** Time between two attempts to reach a pool that is down, ms. */
-const RETRY_MS = 30_000;
-
-/** Retries until the pool answers or the command is stopped: metrics and alarms have to outlast an outage. */
-export async function attachWithRetry(
-  request: AttachRequest,
-  stopped: Promise<void>,
-): Promise<Result<PoolSource, PoolProblem> | undefined> {
-  let isStopped = false;
-  let wake = (): void => undefined;
-  void stopped.then(() => {
-    isStopped = true;
-    wake();
-  });
-  for (let tries = 0; !isStopped; tries += 1) {
-    const attached = await attachPool(request);
-    if (attached.ok || !isTransient(attached.error)) return attached;
-    if (tries === 0)
-      warn(`${problemText(attached.error)} Lanekeeper asks it again every ${RETRY_MS / 1_000} s.`);
-    await new Promise<void>((resolve) => {
-      const timer = setTimeout(resolve, RETRY_MS);
-      wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-      if (isStopped) wake();
-    });
-  }
-  return undefined;
-}
+import { warn } from "../../terminal.ts";
 
 /** Joins if the user has agreed; if not, says what joining would mean, and joins nothing. */
 export async function joinPool(

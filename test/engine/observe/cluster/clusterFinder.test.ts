@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import type { PoolView } from "../../../engine/view/view.ts";
-import { ClusterFinder } from "../../../extension/pools/observedClusters.ts";
-import type { KnownPool } from "../../../extension/pools/pool.ts";
-import type { PoolSession } from "../../../extension/pools/poolSession.ts";
-import { askedAt, namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
-import { idleSession, KNOWN_POOL } from "../samplePool.ts";
+import type { PoolView } from "../../../../engine/view/view.ts";
+import { ClusterFinder } from "../../../../engine/observe/cluster/clusterFinder.ts";
+import type { KnownPool } from "../../../../extension/pools/pool.ts";
+import type { PoolSession } from "../../../../extension/pools/poolSession.ts";
+import { askedAt, namesakeOf, poolOf } from "../../../webview/overview/scenes.ts";
+import { idleSession, KNOWN_POOL } from "../../../extension/samplePool.ts";
 
 const EAST = poolOf("lan", { east: "east-s1 east-s2" });
 const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" });

@@ -1,11 +1,12 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
-import type { PoolProblem, PoolView } from "../../../engine/view/view.ts";
-import { wanPoolOf, type KnownPool } from "../../../extension/pools/pool.ts";
-import { PoolSession } from "../../../extension/pools/poolSession.ts";
-import { FederatedPools } from "../../../extension/pools/federatedPools.ts";
-import { askedAt, namesakeOf, poolOf } from "../../webview/overview/scenes.ts";
-import { idleSession, KNOWN_POOL } from "../samplePool.ts";
+import type { PoolProblem, PoolView } from "../../../../engine/view/view.ts";
+import { wanPoolOf } from "../../../../engine/observe/cluster/session.ts";
+import type { KnownPool } from "../../../../extension/pools/pool.ts";
+import { PoolSession } from "../../../../extension/pools/poolSession.ts";
+import { FederatedPools } from "../../../../engine/observe/cluster/federatedPools.ts";
+import { askedAt, namesakeOf, poolOf } from "../../../webview/overview/scenes.ts";
+import { idleSession, KNOWN_POOL } from "../../../extension/samplePool.ts";
 
 /** The servers are at 10.1.0.1 and 10.1.0.2. Nothing is sent in these tests. */
 const EAST = poolOf("lan", { east: "east-c1 east-s1 east-s2" });
@@ -30,13 +31,27 @@ function windowWith(confirmedCidrs: string[], answer: PoolView | PoolProblem["ki
   };
   const adopt = (wan: PoolSession): void => void state.listed.push(wan);
   const pools = new FederatedPools(
-    { memories: new Map(), list: () => state.listed, observeUnlisted, adopt },
+    {
+      memoryOf: () => undefined,
+      raftReaders: () => [],
+      wantsFederation: () => true,
+      list: () => state.listed,
+      observeUnlisted,
+      adopt,
+    },
     () => state.nowMs,
   );
   const run = async (): Promise<void> => {
     for (let round = 0; round < 5; round += 1) await turn(pools.renew());
   };
-  return Object.assign(state, { run, note: () => pools.notesOn(lan).join() });
+  return Object.assign(state, {
+    run,
+    note: () =>
+      pools
+        .unreadOf(lan)
+        .map(({ sentence }) => sentence)
+        .join(),
+  });
 }
 
 it("observes the WAN pool with the LAN pool's key and ranges, and for as long as that one", async () => {

@@ -1,25 +1,19 @@
-/** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. No VS Code here. */
-import {
-  areLinked,
-  areOnePool,
-  isApiOf,
-  isTest,
-  listsAgentOf,
-  missingRanges,
-  ownDatacenter,
-  WholeCluster,
-  type PoolStatus,
-} from "../../engine/index.ts";
-import { isNamed, isReachedAlike, namedId, seedText, type KnownPool } from "./pool.ts";
-import type { PoolSession } from "./poolSession.ts";
+/** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. */
+import { areOnePool } from "../../diagnose/verdict/onePool.ts";
+import { ownDatacenter } from "../../view/datacenters.ts";
+import { areLinked } from "../../view/federation.ts";
+import { isApiOf, isStrangerTo } from "../../view/sameCluster.ts";
+import { isTest } from "../../view/view.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
+import { missingRanges } from "../client/ranges.ts";
+import { isNamed, isReachedAlike, namedId, type PoolAddress, type Session } from "./session.ts";
 
-type SameAs = NonNullable<PoolStatus["sameAs"]>;
-
-export interface ObservedCluster {
+export interface ObservedCluster<Own extends Session> {
   /** The pool that represents the cluster in lists and on the dashboard. */
-  readonly main: PoolSession;
-  readonly parts: readonly PoolSession[];
-  readonly sameAs: SameAs;
+  readonly main: Own;
+  readonly parts: readonly Own[];
+  /** The main pools of other clusters that have turned out to be this one. */
+  readonly sameAs: readonly Own["pool"][];
   /** Undefined until `main` has answered. */
   readonly whole: WholeCluster | undefined;
 }
@@ -29,11 +23,11 @@ export class ClusterFinder {
    * For each API, the pools that have been seen without its agent. If such a pool lists the agent later, two clusters
    * have merged, and showing them in one row would hide that.
    */
-  private readonly strangers = new WeakMap<PoolSession["observation"], Set<string>>();
+  private readonly strangers = new WeakMap<Session["observation"], Set<string>>();
 
   /** Each session is the main pool or a part of exactly one cluster. */
-  find(all: readonly PoolSession[], nowMs: number): ObservedCluster[] {
-    const clusters: PoolSession[][] = [];
+  find<Own extends Session>(all: readonly Own[], nowMs: number): ObservedCluster<Own>[] {
+    const clusters: Own[][] = [];
     for (const session of [...all].sort((a, b) => precedence(a) - precedence(b))) {
       const cluster = clusters.find((pools) => this.belongsTo(session, pools, all));
       if (cluster === undefined) clusters.push([session]);
@@ -44,16 +38,12 @@ export class ClusterFinder {
       const parts = clusters[at]?.slice(1) ?? [];
       const sameAs = mains
         .filter((other) => other !== main && isSamePool(main, other))
-        .map(({ pool }) => ({ id: pool.id, name: pool.name, address: seedText(pool) }));
+        .map(({ pool }) => pool);
       return { main, parts, sameAs, whole: wholeOf(main, parts, sameAs, nowMs) };
     });
   }
 
-  private belongsTo(
-    session: PoolSession,
-    pools: readonly PoolSession[],
-    all: readonly PoolSession[],
-  ): boolean {
+  private belongsTo(session: Session, pools: readonly Session[], all: readonly Session[]): boolean {
     const [main] = pools;
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
     if (session.role === "followed") return true;
@@ -66,11 +56,11 @@ export class ClusterFinder {
   }
 
   /** Whether `api` reads an agent of the pool. Also notes in `strangers` a pool that doesn't list that agent. */
-  private addsTo(api: PoolSession, { pool, view }: PoolSession): boolean {
+  private addsTo(api: Session, { pool, view }: Session): boolean {
     if (!isApi(api) || api.view === undefined || view === undefined) return false;
     const strangers = this.strangers.get(api.observation) ?? new Set();
     this.strangers.set(api.observation, strangers);
-    if (api.view.reporters[0]?.member !== undefined && !listsAgentOf(view, api.view)) strangers.add(pool.id);
+    if (isStrangerTo(view, api.view)) strangers.add(pool.id);
     return !strangers.has(pool.id) && isApiOf(view, api.view);
   }
 }
@@ -78,41 +68,42 @@ export class ClusterFinder {
 /**
  * Sort key for choosing a cluster's main pool: user-named pools first, then LAN before WAN, then guests before APIs.
  */
-function precedence({ pool }: PoolSession): number {
+function precedence({ pool }: Session): number {
   if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
   return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
 }
 
-function mayBeOne(a: KnownPool, b: KnownPool): boolean {
+function mayBeOne(a: PoolAddress, b: PoolAddress): boolean {
   const environmentsDiffer = a.environment && b.environment && a.environment !== b.environment;
   return isReachedAlike(a, b) && !environmentsDiffer;
 }
 
 /** The name of the pool's test cluster, which is the first part of the pool's id. */
-export function testClusterOf({ role, pool }: PoolSession): string | undefined {
+export function testClusterOf({ role, pool }: Session): string | undefined {
   return role === "followed" ? pool.id.split("/")[0] : undefined;
 }
 
-function datacenterOf({ view }: PoolSession): string | undefined {
+function datacenterOf({ view }: Session): string | undefined {
   return view?.info.poolType === "lan" ? ownDatacenter(view) : undefined;
 }
 
-function isApi({ pool }: PoolSession): boolean {
+function isApi({ pool }: Session): boolean {
   return pool.api !== undefined;
 }
 
-function isWanOf(wan: PoolSession, lan: PoolSession): boolean {
+function isWanOf(wan: Session, lan: Session): boolean {
   return wan.view !== undefined && lan.view !== undefined && areLinked(wan.view, lan.view);
 }
 
 function wholeOf(
-  main: PoolSession,
-  parts: readonly PoolSession[],
-  sameAs: SameAs,
+  main: Session,
+  parts: readonly Session[],
+  sameAs: readonly PoolAddress[],
   nowMs: number,
 ): WholeCluster | undefined {
   const [own, ...others] = [main, ...parts].flatMap((session) => {
-    const { view, aheadMs, isFailing } = session;
+    const { view, aheadMs, problem, hasEnded } = session;
+    const isFailing = problem !== undefined || hasEnded;
     return view === undefined
       ? []
       : { view, meant: meantIn(session, main), nowMs: nowMs + aheadMs, isFailing };
@@ -121,23 +112,23 @@ function wholeOf(
 }
 
 /** The groups declared to be one pool. APIs and the WAN pool inherit them from `main`, whose members they share. */
-export function meantIn(session: PoolSession, main: PoolSession): PoolSession["meant"] {
+export function meantIn(session: Session, main: Session): Session["meant"] {
   return session !== main && (isApi(session) || session.pool.poolType === "wan")
     ? [...session.meant, ...main.meant]
     : session.meant;
 }
 
 /** Test clusters are skipped, because their pools are known. */
-function isSamePool({ pool, view }: PoolSession, other: PoolSession): boolean {
+function isSamePool({ pool, view }: Session, other: Session): boolean {
   if (view === undefined || other.view === undefined || isTest(view) || isTest(other.view)) return false;
   return areOnePool({ name: pool.name, view }, { name: other.pool.name, view: other.view });
 }
 
 /** Caches `rangesLeftOut` until the member count changes: parsing every address on each delta is too slow. */
-const leftOut = new WeakMap<KnownPool, { readonly count: number; readonly ranges: readonly string[] }>();
+const leftOut = new WeakMap<PoolAddress, { readonly count: number; readonly ranges: readonly string[] }>();
 
 /** The IP ranges that a guest may not contact, in its own pool and in the pools observed along with it. */
-export function rangesLeftOut({ pool, view }: PoolSession, parts: readonly PoolSession[]): readonly string[] {
+export function rangesLeftOut({ pool, view }: Session, parts: readonly Session[]): readonly string[] {
   if (view?.info.attach !== "shadow" || !isNamed(pool)) return [];
   const observedAlong = parts.filter((part) => !isNamed(part.pool) && namedId(part.pool.id) === pool.id);
   const views = [view, ...observedAlong.flatMap((part) => part.view ?? [])];

@@ -1,0 +1,130 @@
+/** Checks one cluster from all that the user gave: it reads the APIs, and pings the members behind gossip addresses. */
+import { joinMessages, t } from "../../base/message.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { checkPool, refusalToCheck } from "../../io/network/checkPool.ts";
+import {
+  parseClusterAccess,
+  requestsOf,
+  type ClusterAccess,
+  type PoolAccess,
+} from "../../io/network/clusterAccess.ts";
+import { apiReport } from "../../observe/check/apiReport.ts";
+import type { BesideGossip } from "../../observe/check/besideGossip.ts";
+import { CHECKED_MAX } from "../../observe/check/plan.ts";
+import type { CheckReport, FirstLook } from "../../observe/check/report.ts";
+import { asOnePool } from "../../view/poolStatus.ts";
+import { isIncomplete, isRaftOnly } from "../../view/poolVerdict.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
+import { problemText, streams, warn } from "../terminal.ts";
+import { PoolWords } from "./accessArguments.ts";
+import { WatchedCluster } from "./watchedCluster.ts";
+
+export interface CheckPoolOptions extends PoolAccess {
+  readonly onePool?: boolean;
+  readonly output: "text" | "json";
+}
+
+export async function checkCluster(
+  addresses: readonly string[],
+  options: CheckPoolOptions,
+  stopped: Promise<void>,
+): Promise<Result<CheckReport, string>> {
+  const startedAtMs = Date.now();
+  const access = await parseClusterAccess(addresses, options);
+  if (!access.ok) return access;
+
+  const gossip = requestsOf(access.value).filter(({ api }) => api === undefined);
+  if (gossip.length > CHECKED_MAX)
+    return fail(t`give the addresses of 1 to ${CHECKED_MAX} members, or --kube`);
+  const pings = gossip[0] && {
+    ...gossip[0],
+    isOnePool: options.onePool,
+    seeds: gossip.map(({ seed }) => seed),
+  };
+  const refusal = pings && refusalToCheck(pings);
+  if (refusal !== undefined) return fail(problemText(refusal));
+
+  const cluster = await openWithApis(access.value);
+  try {
+    const readBeside = () => cluster && readingOf(cluster, options);
+    const reading = readBeside();
+    for (const note of cluster === undefined ? [] : notesOn(cluster, reading)) warn(note);
+
+    // There is no gossip address, or none answers.
+    if (reading?.whole.own.info.attach === "api") {
+      const { whole, gaps } = reading;
+      const howToPing =
+        options.kube === undefined ? new PoolWords(addresses[0], options).howToPing(whole.own) : undefined;
+      return ok(apiReport(whole, Date.now() - startedAtMs, howToPing, gaps));
+    }
+    if (pings === undefined) return fail(failuresIn(cluster).join(" "));
+
+    const report = await checkPool(
+      { ...pings, readBeside },
+      stopped,
+      options.output === "text" ? showFirstLook : undefined,
+    );
+    return report.ok ? report : fail(problemText(report.error));
+  } finally {
+    await cluster?.end();
+  }
+}
+
+/** Undefined if there is no API: the pings read the members' lists by themselves. */
+function openWithApis(access: ClusterAccess): Promise<WatchedCluster> | undefined {
+  if (access.spareApis.length === 0 && access.ways.every(({ api }) => api === undefined)) return undefined;
+  return WatchedCluster.open(access, {
+    wantsFederation: ({ api }) => api?.kind === "consulHttp",
+    // A guest only shows which APIs are of its cluster, so it leaves the other members to the pings.
+    attach: (request) => attachPool(request.api === undefined ? { ...request, confirmedCidrs: [] } : request),
+  });
+}
+
+/** What the cluster's sessions show now. Undefined if none has answered. */
+function readingOf(cluster: WatchedCluster, { onePool }: CheckPoolOptions): BesideGossip | undefined {
+  const answering = cluster.watch.clusters().filter(({ whole }) => whole !== undefined);
+  const guests = answering.filter(({ main }) => main.pool.api === undefined);
+  const found = guests.find(({ parts }) => parts.length > 0) ?? guests[0] ?? answering[0];
+  if (found === undefined) return undefined;
+
+  const { main, parts } = found;
+  const [own, ...others] = [main, ...parts].flatMap(({ view }) =>
+    view === undefined ? [] : { view: onePool === true ? asOnePool(view) : view, nowMs: Date.now() },
+  );
+  const strangers = answering.filter((each) => each !== found && !guests.includes(each));
+  const unread = [main, ...parts].flatMap((session) => cluster.watch.unreadOf(session));
+  const gaps = [
+    ...failuresIn(cluster, guests.length > 0),
+    ...strangers.map(
+      (each) => t`${each.main.pool.name} isn't in the cluster of ${main.pool.name}. Check it by itself.`,
+    ),
+    ...unread.filter(({ cause }) => cause === "failed").map(({ sentence }) => sentence),
+  ];
+  return own && { whole: new WholeCluster(own, others), raft: cluster.watch.raftFor(main).answers, gaps };
+}
+
+/** Why addresses that the user gave didn't answer. The pings report on gossip addresses by themselves. */
+function failuresIn(cluster: WatchedCluster | undefined, isPinged = false): string[] {
+  const sessions = cluster?.named.filter(({ pool }) => !isPinged || pool.api !== undefined) ?? [];
+  return sessions.flatMap(({ problem }) => (problem === undefined ? [] : problemText(problem)));
+}
+
+/** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
+function notesOn({ named, notes }: WatchedCluster, reading: BesideGossip | undefined): string[] {
+  const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
+  const problems = views.flatMap((view) => {
+    if (isRaftOnly(view) && reading?.whole.own.info.attach !== "api") return [];
+    return view.problems.filter(
+      ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || isIncomplete(view)),
+    );
+  });
+  return [...notes, ...problems.map(problemText)];
+}
+
+/** Without a terminal, only trouble is worth a message. */
+function showFirstLook({ poolSize, troubles }: FirstLook): void {
+  if (troubles.length > 0) warn(t`before the pings, the member list shows: ${joinMessages(troubles)}`);
+  if (streams().stderr.isTTY === true)
+    warn(t`${poolSize}{1 member is|# members are} listed. Checking, for up to two minutes…`);
+}

@@ -1,0 +1,103 @@
+/** One pool that a command reads, in the command's own thread. */
+import type { Result } from "../../base/result.ts";
+import type { PoolSource } from "../../observe/client/poolSource.ts";
+import { isTransient } from "../../observe/client/problems.ts";
+import type { PoolAddress, Session } from "../../observe/cluster/session.ts";
+import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
+import { PoolMirror } from "../../view/poolMirror.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
+import type { PoolProblem, PoolView } from "../../view/view.ts";
+
+export type Attach = (request: AttachRequest) => Promise<Result<PoolSource, PoolProblem>>;
+
+/** Between two attempts to reach a pool that is down, ms. */
+export const RETRY_MS = 30_000;
+
+export function addressOfRequest({ poolId, poolName, seed, ...request }: AttachRequest): PoolAddress {
+  const { kind, poolType, confirmedCidrs, api, via } = request;
+  const way = { ...(api && { api: { kind: api.kind } }), ...(via && { via }) };
+  return { id: poolId, name: poolName, kind, poolType, confirmedCidrs, ...seed, ...way };
+}
+
+export class LocalSession implements Session {
+  readonly role = "guest";
+  readonly meant = [];
+  readonly aheadMs = 0;
+  readonly observation = {};
+  problem: PoolProblem | undefined;
+  hasEnded = false;
+  /** Undefined before the first answer. */
+  source: WatchedSource | undefined;
+  /** Called after each change of the view. */
+  onChange = (): void => undefined;
+
+  private reader: PoolSource | undefined;
+  private readonly mirror = new PoolMirror(() => this.source?.snapshot());
+  private readonly firstTry: Promise<void>;
+  private retryTimer: NodeJS.Timeout | undefined;
+
+  constructor(
+    readonly pool: PoolAddress,
+    readonly request: AttachRequest,
+    private readonly attach: Attach,
+    private readonly keepsTrying = false,
+  ) {
+    this.firstTry = this.tryToAttach();
+  }
+
+  get view(): PoolView | undefined {
+    return this.mirror.view;
+  }
+
+  get isRetrying(): boolean {
+    return this.keepsTrying && this.problem !== undefined && isTransient(this.problem);
+  }
+
+  settled(): Promise<void> {
+    return this.firstTry;
+  }
+
+  /** Passes the present view to `sink`, and then every update. The pool must have answered. */
+  subscribe(sink: UpdateSink): void {
+    if (this.view !== undefined) sink.handle({ kind: "view", view: this.view });
+    this.source?.add(sink);
+  }
+
+  shareRaft(raft: SharedRaft): void {
+    this.reader?.setRaft?.(raft);
+  }
+
+  async end(): Promise<void> {
+    if (this.hasEnded) return;
+    this.hasEnded = true;
+    clearTimeout(this.retryTimer);
+    await this.reader?.detach();
+  }
+
+  private async tryToAttach(): Promise<void> {
+    const attached = await this.attach(this.request);
+    if (this.hasEnded) return attached.ok ? attached.value.detach() : undefined;
+
+    this.problem = attached.ok ? undefined : attached.error;
+    if (attached.ok) this.follow(attached.value);
+    if (this.isRetrying) this.retryTimer = setTimeout(() => void this.tryToAttach(), RETRY_MS);
+    this.onChange();
+  }
+
+  private follow(reader: PoolSource): void {
+    const source = new WatchedSource(reader);
+    this.reader = reader;
+    this.source = source;
+
+    source.add(this.mirror);
+    source.takeEvents();
+    source.snapshot();
+    source.onChange(() => {
+      if (this.hasEnded) return;
+      source.takeDelta();
+      source.takeEvents();
+      this.onChange();
+    });
+  }
+}

@@ -1,0 +1,143 @@
+/** Runs the engine's `ClusterWatch` for a command or an MCP tool: one session for each way into the cluster. */
+import { t } from "../../base/message.ts";
+import { attachPool } from "../../io/network/attach.ts";
+import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/clusterAccess.ts";
+import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
+import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
+import { isProvenApiOf, productBehindTls } from "../../observe/cluster/spareApi.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
+
+export interface WatchOptions {
+  /** Whether to read the WAN pool, and by gossip the other datacenters, along with this pool. */
+  readonly wantsFederation?: (request: AttachRequest) => boolean;
+  /** Metrics and alarms have to outlast an outage, so their pools are asked until they answer. */
+  readonly keepsTrying?: boolean;
+  readonly attach?: Attach;
+}
+
+/** Changes are gathered for this long before the watch acts on them, ms. */
+const RENEW_MS = 250;
+
+export class WatchedCluster implements SessionHost<LocalSession> {
+  readonly watch = new ClusterWatch(this, Date.now);
+  /** One for each address of the `ClusterAccess`, in its order. */
+  readonly named: readonly LocalSession[];
+  /** Why an API that the variables name couldn't tell who leads. */
+  readonly notes: string[] = [];
+  /** Called when sessions have changed, or were added. */
+  onChange = (): void => undefined;
+
+  private adopted: readonly LocalSession[] = [];
+  private readonly spares: LocalSession[] = [];
+  private started: readonly LocalSession[] = [];
+  private state: "opening" | "open" | "ended" = "opening";
+  private timer: NodeJS.Timeout | undefined;
+
+  /** Resolves when every way has answered or failed. The caller must `end` it. */
+  static async open(access: ClusterAccess, options: WatchOptions = {}): Promise<WatchedCluster> {
+    const cluster = new WatchedCluster(access, options);
+    await Promise.all(cluster.named.map((session) => session.settled()));
+    await cluster.addSpareApi();
+    while (await cluster.watch.renew());
+
+    cluster.state = "open";
+    return cluster;
+  }
+
+  private constructor(
+    private readonly access: ClusterAccess,
+    private readonly options: WatchOptions,
+  ) {
+    const watch = access.ways.some(({ api }) => api === undefined) ? "besideGossip" : "alone";
+    this.named = requestsOf(access).map((request) =>
+      this.start(addressOfRequest(request), { ...request, watch }, options),
+    );
+  }
+
+  /** The sessions that are shown as one with `named`: the rest of its federation and, for a guest, its APIs. */
+  partsOf(named: LocalSession): LocalSession[] {
+    if (this.list().length === 1) return [];
+    const { parts = [] } = this.watch.clusters().find(({ main }) => main === named) ?? {};
+    return parts.filter(
+      ({ pool }) => !isNamed(pool) || (pool.api !== undefined && named.pool.api === undefined),
+    );
+  }
+
+  async end(): Promise<void> {
+    this.state = "ended";
+    clearTimeout(this.timer);
+    await Promise.all(this.started.map((session) => session.end()));
+  }
+
+  list(): readonly LocalSession[] {
+    return [...this.named, ...this.adopted.filter(({ hasEnded }) => !hasEnded)];
+  }
+
+  raftReaders(): readonly LocalSession[] {
+    return this.spares;
+  }
+
+  wantsFederation({ request }: LocalSession): boolean {
+    return this.options.wantsFederation?.(request) === true;
+  }
+
+  observeUnlisted(pool: PoolAddress, namedId: string): Promise<LocalSession> {
+    const named = this.named.find((session) => session.pool.id === namedId);
+    if (named === undefined) return Promise.reject(new Error(`no pool ${namedId}`));
+
+    const { host, port, poolType } = pool;
+    const poolName = poolType === "wan" ? "WAN" : pool.name;
+    const own = { poolId: poolName, poolName, poolType, seed: { host, port } };
+    return Promise.resolve(
+      this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: undefined }),
+    );
+  }
+
+  adopt(session: LocalSession): void {
+    this.adopted = [...this.adopted.filter(({ hasEnded }) => !hasEnded), session];
+  }
+
+  memoryOf(): undefined {
+    return undefined;
+  }
+
+  private start(pool: PoolAddress, request: AttachRequest, options: WatchOptions = {}): LocalSession {
+    const session = new LocalSession(pool, request, options.attach ?? attachPool, options.keepsTrying);
+    session.onChange = () => this.renewSoon();
+    this.started = [...this.started.filter(({ hasEnded }) => !hasEnded), session];
+    return session;
+  }
+
+  private renewSoon(): void {
+    if (this.state !== "open") return;
+    this.timer ??= setTimeout(() => {
+      this.timer = undefined;
+      void this.watch.renew();
+      this.onChange();
+    }, RENEW_MS);
+  }
+
+  /** Servers that need TLS tell a guest nothing. An API that the user has named elsewhere may. */
+  private async addSpareApi(): Promise<void> {
+    const view = this.named.find((session) => session.view !== undefined)?.view;
+    const product = view && productBehindTls(view);
+    if (view === undefined || product === undefined) return;
+
+    for (const spare of this.access.spareApis.filter((each) => (each.product ?? product) === product)) {
+      const request = await spareRequest(this.access, spare);
+      if (!request.ok) {
+        this.notes.push(request.error);
+        continue;
+      }
+
+      const api = this.start(addressOfRequest(request.value), { ...request.value, watch: "besideGossip" });
+      await api.settled();
+      if (api.view !== undefined && isProvenApiOf(view, api.view)) return void this.spares.push(api);
+
+      const why = api.problem?.message ?? t`Nothing shows that it belongs to this cluster.`;
+      this.notes.push(t`${api.pool.name} didn't say who leads: ${why}`);
+      await api.end();
+    }
+  }
+}

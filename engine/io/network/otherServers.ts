@@ -1,0 +1,97 @@
+/**
+ * Asks a cluster's servers who leads, when the agent that the user named can't say.
+ *
+ * Invariants: only servers in the allowed ranges are asked, on the named agent's port and against its CA. They get only
+ * the status routes, and never a token or a login.
+ */
+import { formatAddress } from "../../base/address.ts";
+import { clusterName, isServer } from "../../diagnose/evidence/member.ts";
+import { ipOf } from "../../diagnose/evidence/raft.ts";
+import type { RaftReport } from "../../observe/client/raftAnswers.ts";
+import { contactable } from "../../observe/client/ranges.ts";
+import { agentFacts } from "../../protocol/products/agentFacts.ts";
+import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
+import type { ListedMember } from "../../protocol/serf/tags.ts";
+import type { AttachRequest } from "../../view/poolProtocol.ts";
+import { ASIDE_TIMEOUT_MS, type ConsulHttp } from "./consulHttp.ts";
+
+const SERVERS_MAX = 16;
+
+export class OtherServers {
+  /** The IP addresses of Raft's peers, as the last answer had them. */
+  private peerIps: readonly string[] = [];
+  private members: readonly ListedMember[] = [];
+  private readonly open = new Set<ConsulHttp>();
+  /** The name that has verified a server's certificate. Each wrong try leaves a line in that server's log. */
+  private provenName: { readonly serverName: string | undefined } | undefined;
+
+  constructor(
+    private readonly named: ConsulHttp,
+    private readonly request: Pick<AttachRequest, "seed" | "confirmedCidrs" | "asksServers">,
+  ) {}
+
+  learn(members: readonly ListedMember[], status: RaftStatus | undefined): void {
+    if (members.length > 0) this.members = members;
+    if (status !== undefined && status.peers.length > 0) this.peerIps = status.peers.map(ipOf);
+  }
+
+  async ask(): Promise<RaftReport[]> {
+    const { seed, confirmedCidrs, asksServers } = this.request;
+    if (asksServers === false || confirmedCidrs.length === 0) return [];
+
+    const mayContact = contactable(seed.host, confirmedCidrs);
+    const ips = [...new Set(this.peerIps)].filter(
+      (ip) => ip !== seed.host && mayContact({ ip, port: seed.port }),
+    );
+    const answers = await Promise.all(ips.slice(0, SERVERS_MAX).map((ip) => this.askServer(ip)));
+    const reports = answers.filter((report) => report !== undefined);
+
+    // Servers may be replaced while the named agent is away.
+    this.learn([], reports.find(({ status }) => status?.leader)?.status);
+    return reports;
+  }
+
+  end(): void {
+    for (const http of this.open) http.end();
+  }
+
+  private async askServer(ip: string): Promise<RaftReport | undefined> {
+    for (const serverName of this.certificateNames()) {
+      const http = this.named.withoutLoginAt(formatAddress({ ip, port: this.request.seed.port }), serverName);
+      this.open.add(http);
+      const status = await http.status(ASIDE_TIMEOUT_MS);
+      this.open.delete(http);
+      http.end();
+
+      if (!status.ok && status.error.kind === "tls") continue;
+      if (!status.ok || !this.isOfThisCluster(ip, status.value)) return undefined;
+      this.provenName = { serverName };
+      return { reporter: http.url, self: undefined, apiHost: ip, status: status.value };
+    }
+    return undefined;
+  }
+
+  /** The user's name; the one that servers usually have, if the user's own CA vouches for it; or none, for the address. */
+  private certificateNames(): (string | undefined)[] {
+    if (this.provenName !== undefined) return [this.provenName.serverName];
+
+    const { serverName, ca } = this.named.tls;
+    const usual = ca === undefined ? undefined : this.usualName();
+    return [...new Set([serverName ?? usual, usual, undefined])];
+  }
+
+  /** `server.dc1.consul`, or `server.global.nomad`. */
+  private usualName(): string | undefined {
+    const server = this.members
+      .filter(({ ip }) => this.peerIps.includes(ip))
+      .map(({ tags }) => ({ agent: agentFacts(Object.fromEntries(tags)) }))
+      .find(isServer);
+    return server && `server.${clusterName(server)}.${server.agent.product}`;
+  }
+
+  /** A server of another cluster may have taken over the address. It shares no other peer with this one. */
+  private isOfThisCluster(ip: string, { peers }: RaftStatus): boolean {
+    const others = this.peerIps.filter((each) => each !== ip);
+    return others.length === 0 || peers.length === 0 || peers.some((peer) => others.includes(ipOf(peer)));
+  }
+}

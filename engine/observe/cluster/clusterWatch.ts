@@ -1,0 +1,70 @@
+/** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
+import { t } from "../../base/message.ts";
+import { serversOf } from "../../view/federation.ts";
+import { raftFor, type SharedRaft } from "../../view/sameCluster.ts";
+import { missingRanges } from "../client/ranges.ts";
+import { ClusterFinder, type ObservedCluster } from "./clusterFinder.ts";
+import { FederatedPools, type Unread } from "./federatedPools.ts";
+import { isNamed, isReachedAlike, type Session, type SessionHost } from "./session.ts";
+
+const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
+
+export class ClusterWatch<Own extends Session> {
+  private readonly finder = new ClusterFinder();
+  private readonly federatedPools: FederatedPools<Own>;
+  /** What each guest was last told of Raft, as JSON. */
+  private readonly shared = new WeakMap<Own, string>();
+
+  constructor(
+    private readonly host: SessionHost<Own>,
+    private readonly clock: () => number,
+  ) {
+    this.federatedPools = new FederatedPools(host, clock);
+  }
+
+  /** Acts on what the sessions have read. Resolves with false if there was no further pool to try. */
+  renew(): Promise<boolean> {
+    for (const session of this.host.list()) this.shareRaftWith(session);
+    return this.federatedPools.renew();
+  }
+
+  clusters(): ObservedCluster<Own>[] {
+    return this.finder.find(this.host.list(), this.clock());
+  }
+
+  /** The pools of this cluster that aren't read. */
+  unreadOf(named: Own): Unread[] {
+    return this.federatedPools.unreadOf(named);
+  }
+
+  /** What the APIs of a guest's cluster say about Raft, which gossip doesn't show. */
+  raftFor({ pool, view }: Own): SharedRaft {
+    if (view?.info.attach !== "shadow") return NOTHING_SHARED;
+    const apis = [...this.host.list(), ...this.host.raftReaders()]
+      .filter((api) => !api.hasEnded && isReachedAlike(api.pool, pool))
+      .flatMap((api) => api.view ?? []);
+    return raftFor(view, apis);
+  }
+
+  private shareRaftWith(session: Own): void {
+    const raft = this.raftFor(session);
+    const text = JSON.stringify(raft);
+    if (session.hasEnded || text === (this.shared.get(session) ?? JSON.stringify(NOTHING_SHARED))) return;
+    this.shared.set(session, text);
+    session.shareRaft(raft);
+  }
+}
+
+/** A warning if the watch would go blind with its agent, and the ranges in which it could ask other servers. */
+export function dependenceOf({ pool, view }: Session): { sentence: string; ranges: string[] } | undefined {
+  if (view === undefined || pool.api?.kind !== "consulHttp" || !isNamed(pool)) return undefined;
+
+  const others = serversOf(view).filter(({ state, ip }) => state === "alive" && ip !== pool.host);
+  const ips = others.map(({ ip }) => ip);
+  if (ips.length < 2 || ips.some((ip) => missingRanges([ip], pool.confirmedCidrs).length === 0))
+    return undefined;
+  return {
+    sentence: t`This watch depends on one agent, because no other server is in the IP ranges that you allowed.`,
+    ranges: missingRanges(ips, pool.confirmedCidrs),
+  };
+}

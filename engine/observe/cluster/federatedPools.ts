@@ -1,0 +1,205 @@
+/**
+ * For each observed Consul pool, also observes its WAN pool and the LAN pools of the other datacenters, using the same
+ * key and IP ranges. Each is listed once it has answered.
+ */
+import { t } from "../../base/message.ts";
+import { ownDatacenter } from "../../view/datacenters.ts";
+import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/federation.ts";
+import { roleOf } from "../../view/role.ts";
+import type { PoolProblem, PoolType, PoolView } from "../../view/view.ts";
+import { isRemembered } from "../client/poolMemory.ts";
+import { waitsForUser } from "../client/problems.ts";
+import { contactable, missingRanges } from "../client/ranges.ts";
+import {
+  isNamed,
+  isReachedAlike,
+  lanPoolOf,
+  wanPoolOf,
+  type PoolAddress,
+  type Session,
+  type SessionHost,
+} from "./session.ts";
+
+/** So many servers are tried without a pause. Each that doesn't answer takes up to 30 s. */
+const TRIES_MAX = 3;
+/** The pause between attempts, after those. */
+const RETRY_MS = 60_000;
+
+/** A pool to observe because it is in the same cluster as a pool that the user named. */
+interface Wanted {
+  readonly pool: PoolAddress;
+  readonly addresses: readonly { readonly ip: string; readonly port: number }[];
+  readonly fits: (view: PoolView) => boolean;
+}
+
+interface Search<Own> {
+  readonly named: Own;
+  wanted: Wanted;
+  tries: number;
+  /** When to try next. Infinity while a request is pending, and after a problem that only the user can fix. */
+  dueAtMs: number;
+  session?: Own | undefined;
+  problem?: PoolProblem | undefined;
+}
+
+/** A pool of the cluster that isn't read. */
+export interface Unread {
+  readonly poolType: PoolType;
+  /** `notOffered`: the API is a client's. */
+  readonly cause: "failed" | "outOfRange" | "notOffered";
+  readonly sentence: string;
+  /** The IP ranges that the user would have to allow. */
+  readonly ranges?: readonly string[];
+}
+
+export class FederatedPools<Own extends Session> {
+  /** By the id of the wanted pool. */
+  private readonly searches = new Map<string, Search<Own>>();
+
+  constructor(
+    private readonly sessions: SessionHost<Own>,
+    private readonly clock: () => number,
+  ) {}
+
+  /** Starts the pools that are missing, and ends those that are no longer needed. Resolves with whether it tried any. */
+  async renew(): Promise<boolean> {
+    const all = this.sessions.list();
+    const wanted = all
+      .filter(({ pool, role, hasEnded }) => isNamed(pool) && role !== "followed" && !hasEnded)
+      .filter((named) => this.sessions.wantsFederation(named))
+      .flatMap((named) => this.wantedBy(named).map((each) => ({ named, wanted: each })));
+
+    const wantedIds = new Set(wanted.map((each) => each.wanted.pool.id));
+    for (const [id, search] of this.searches) {
+      const isBetterReader = ({ pool }: Own): boolean =>
+        isNamed(pool) || (pool.api === undefined && search.named.pool.api !== undefined);
+      const isStillWanted = wantedIds.has(id) && all.includes(search.named);
+      if (isStillWanted && !this.readersOf(search.wanted).some(isBetterReader)) continue;
+      this.searches.delete(id);
+      void search.session?.end();
+    }
+
+    const tries: Promise<void>[] = [];
+    for (const each of wanted) {
+      const search: Search<Own> = this.searches.get(each.wanted.pool.id) ?? { ...each, tries: 0, dueAtMs: 0 };
+      search.wanted = each.wanted;
+      this.searches.set(each.wanted.pool.id, search);
+
+      if (search.session?.hasEnded === true) this.tryLater(search);
+      const isDue = this.clock() >= search.dueAtMs && this.readersOf(each.wanted).length === 0;
+      if (isDue && this.seedsOf(search).length > 0) tries.push(this.ask(search));
+    }
+    return (await Promise.all(tries)).length > 0;
+  }
+
+  /** Skips datacenters outside the allowed IP ranges: the verdict says that only their servers are seen. */
+  unreadOf(named: Own): Unread[] {
+    return [...this.searches.values()]
+      .filter((search) => search.named === named && this.readersOf(search.wanted).length === 0)
+      .flatMap((search) => this.whyUnread(search) ?? []);
+  }
+
+  private whyUnread(search: Search<Own>): Unread | undefined {
+    const { problem, wanted } = search;
+    const { poolType, api, confirmedCidrs } = wanted.pool;
+
+    if (problem !== undefined) {
+      const name = poolType === "wan" ? t`The WAN pool` : wanted.pool.name;
+      const sentence = t`${name} isn't read: ${problem.message} ${problem.advice}`;
+      return { poolType, cause: problem.kind === "notAgent" ? "notOffered" : "failed", sentence };
+    }
+
+    if (poolType === "lan" || wanted.addresses.length === 0 || this.seedsOf(search).length > 0)
+      return undefined;
+    if (api !== undefined)
+      return {
+        poolType,
+        cause: "notOffered",
+        sentence: t`The WAN pool isn't read, because only a server's API lists it.`,
+      };
+
+    const ips = wanted.addresses.map(({ ip }) => ip);
+    const sentence = t`The WAN pool isn't read, because no server is in the IP ranges that you allowed.`;
+    return { poolType, cause: "outOfRange", sentence, ranges: missingRanges(ips, confirmedCidrs) };
+  }
+
+  /**
+   * The pools to observe along with this one. Includes the WAN pool even if this pool doesn't answer: its members may
+   * be remembered, and it shows what happened to this datacenter.
+   */
+  private wantedBy({ pool, view, problem }: Own): Wanted[] {
+    if (view === undefined && problem === undefined) return [];
+    const wan: Wanted = {
+      pool: wanPoolOf(pool),
+      addresses: view === undefined ? [] : wanAddressesOf(view),
+      fits: (other) => view !== undefined && areLinked(other, view),
+    };
+    const own = pool.poolType === "lan" ? [wan] : [];
+    const wanView = pool.poolType === "lan" ? this.readersOf(wan)[0]?.view : view;
+    if (wanView === undefined || pool.api !== undefined) return own;
+    const lans = [...lanAddressesOf(wanView, view)].map(([datacenter, addresses]): Wanted => ({
+      pool: lanPoolOf(pool, datacenter),
+      addresses,
+      fits: (other) => ownDatacenter(other) === datacenter && areLinked(wanView, other),
+    }));
+    return [...own, ...lans];
+  }
+
+  /** The sessions that already read the wanted pool. An API can't replace a guest, because it shows no suspicions. */
+  private readersOf({ pool, fits }: Wanted): Own[] {
+    return this.sessions
+      .list()
+      .filter((each) => each.role !== "followed" && !each.hasEnded && isReachedAlike(each.pool, pool))
+      .filter((each) => each.pool.api === undefined || pool.api !== undefined)
+      .filter((each) => each.pool.id === pool.id || (each.view !== undefined && fits(each.view)));
+  }
+
+  private seedsOf({
+    named: { view },
+    wanted: { pool, addresses },
+  }: Search<Own>): Pick<PoolAddress, "host" | "port">[] {
+    if (pool.api !== undefined) {
+      // A token that may not ask who answers can still read the WAN pool.
+      const self = view?.reporters[0]?.member;
+      const mayBeServer = view !== undefined && (self === undefined || roleOf(view, self) === "server");
+      return mayBeServer && addresses.length > 0 ? [pool] : [];
+    }
+    const known = addresses.length > 0 ? addresses : (this.sessions.memoryOf(pool.id)?.members ?? []);
+    return known
+      .filter(contactable(pool.host, pool.confirmedCidrs))
+      .map(({ ip, port }) => ({ host: ip, port }));
+  }
+
+  private async ask(search: Search<Own>): Promise<void> {
+    const seeds = this.seedsOf(search);
+    const pool = { ...search.wanted.pool, ...seeds[search.tries % seeds.length] };
+    search.tries += 1;
+    search.dueAtMs = Infinity;
+
+    const session = await this.sessions.observeUnlisted(pool, search.named.pool.id).catch(() => undefined);
+    search.session = session;
+    await session?.settled();
+
+    const isWanted = this.searches.get(pool.id) === search && this.readersOf(search.wanted).length === 0;
+    const view = isWanted ? session?.view : undefined;
+    const memory = this.sessions.memoryOf(pool.id) ?? { members: [] };
+    const isRightPool = view !== undefined && (search.wanted.fits(view) || isRemembered(memory, view));
+    if (session !== undefined && isRightPool) {
+      search.problem = undefined;
+      return this.sessions.adopt(session);
+    }
+
+    search.problem =
+      session?.problem ??
+      (view && { kind: "refused", message: t`Another pool answered on its port.`, advice: "" });
+    this.tryLater(search);
+    if (session?.problem !== undefined && waitsForUser(session.problem)) search.dueAtMs = Infinity;
+    await session?.end();
+  }
+
+  private tryLater(search: Search<Own>): void {
+    const hasUntriedSeed = search.tries < Math.min(TRIES_MAX, this.seedsOf(search).length);
+    search.dueAtMs = this.clock() + (hasUntriedSeed ? 0 : RETRY_MS);
+    search.session = undefined;
+  }
+}

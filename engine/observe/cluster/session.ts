@@ -1,0 +1,89 @@
+/** What a watch needs to know of one pool and its reader, whether that runs in this thread or in another. */
+import { t } from "../../base/message.ts";
+import { formatVia, type Via } from "../../base/via.ts";
+import type { ApiAccess, PoolMemory } from "../../view/poolProtocol.ts";
+import type { MeantPool } from "../../view/poolStatus.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
+import type { PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
+
+/** Where a pool is asked. */
+export interface PoolAddress {
+  readonly id: string;
+  readonly name: string;
+  readonly kind: PoolKind;
+  readonly poolType: PoolType;
+  readonly host: string;
+  readonly port: number;
+  readonly confirmedCidrs: readonly string[];
+  /** If absent, the pool is observed through its gossip port. */
+  readonly api?: Pick<ApiAccess, "kind">;
+  /** What its connections go through. */
+  readonly via?: Via;
+  /** The declared environment. A production pool is never joined. */
+  readonly environment?: PoolInfo["environment"];
+}
+
+/**
+ * `member`: Lanekeeper joined the pool, and must leave before detaching. `followed`: the pool belongs to a
+ * test cluster or a recording, so it cannot be attached again.
+ */
+export type SessionRole = "guest" | "member" | "followed";
+
+export interface Session {
+  readonly pool: PoolAddress;
+  readonly role: SessionRole;
+  /** Undefined before the first answer. */
+  readonly view: PoolView | undefined;
+  /** Why the pool isn't being read. */
+  readonly problem: PoolProblem | undefined;
+  readonly hasEnded: boolean;
+  /** The groups that the user declared to be one pool. */
+  readonly meant: readonly MeantPool[];
+  /** How far the pool's clock is ahead of the watch's, ms. */
+  readonly aheadMs: number;
+  /** The same object in the next session, if only the pool's settings changed. */
+  readonly observation: object;
+  /** Resolves when the pool has answered, or failed to. */
+  settled(): Promise<void>;
+  shareRaft(raft: SharedRaft): void;
+  end(): Promise<void>;
+}
+
+/** Whoever owns the sessions. */
+export interface SessionHost<Own extends Session> {
+  list(): readonly Own[];
+  /** APIs that are read for their Raft alone, and aren't shown. */
+  raftReaders(): readonly Own[];
+  /** Whether to read the WAN pool and the other datacenters along with a pool that the user named. */
+  wantsFederation(named: Own): boolean;
+  /** Starts a session that isn't listed yet, with the secrets of the named pool. */
+  observeUnlisted(pool: Own["pool"], namedId: string): Promise<Own>;
+  adopt(session: Own): void;
+  memoryOf(poolId: string): PoolMemory | undefined;
+}
+
+/** The WAN pool that is observed along with a LAN pool. It is never stored, and has no secrets or IP ranges of its own. */
+export function wanPoolOf<Pool extends PoolAddress>(lan: Pool): Pool {
+  const name = t`${lan.name.replace(/ LAN$/, "")} WAN`;
+  return { ...lan, id: `wan-of/${lan.id}`, name, kind: "consul", poolType: "wan" };
+}
+
+/** Like `wanPoolOf`, for the LAN pool of another datacenter. */
+export function lanPoolOf<Pool extends PoolAddress>(named: Pool, datacenter: string): Pool {
+  const id = `lan-of/${encodeURIComponent(datacenter)}/${named.id}`;
+  return { ...named, id, name: t`${datacenter} LAN`, kind: "consul", poolType: "lan" };
+}
+
+/** Maps an id from `wanPoolOf` or `lanPoolOf` back to the pool that the user named. Other ids are unchanged. */
+export function namedId(id: string): string {
+  return id.replace(/^(wan-of|lan-of\/[^/]*)\//, "");
+}
+
+export function isNamed({ id }: PoolAddress): boolean {
+  return namedId(id) === id;
+}
+
+/** Whether both pools have the same `via`. Behind different bastions, one address may mean different hosts. */
+export function isReachedAlike(a: PoolAddress, b: PoolAddress): boolean {
+  return (a.via && formatVia(a.via)) === (b.via && formatVia(b.via));
+}

@@ -1,0 +1,31 @@
+/** When a guest may take the leader from an API that the user didn't name for this pool. */
+import { PRODUCTS, productOfRole, type RaftKind } from "../../base/products.ts";
+import { agentFacts } from "../../protocol/products/agentFacts.ts";
+import { serversOf } from "../../view/federation.ts";
+import { leadershipIn } from "../../view/poolVerdict.ts";
+import { isApiOf } from "../../view/sameCluster.ts";
+import { isLeaderRead } from "../../view/servers.ts";
+import type { PoolView } from "../../view/view.ts";
+
+/** The product whose servers haven't said who leads, and may need TLS for it. Nomad's tags don't say whether they do. */
+export function productBehindTls(view: PoolView): RaftKind | undefined {
+  if (view.info.attach !== "shadow" || leadershipIn(view).some(isLeaderRead)) return undefined;
+
+  for (const { tags } of serversOf(view)) {
+    const product = productOfRole(tags["role"]);
+    if (product && (agentFacts(tags).usesTls === true || PRODUCTS[product].onlyServersGossip)) return product;
+  }
+  return undefined;
+}
+
+/**
+ * Node IDs prove that an API is of this cluster. Without its member list, it could be a tunnel to a copy with the same
+ * addresses, so it must be at a server's own address before it can give an all-clear.
+ */
+export function isProvenApiOf(view: PoolView, api: PoolView): boolean {
+  if (!isApiOf(view, api)) return false;
+  if (api.count > 0) return true;
+
+  const ips = serversOf(view).map(({ ip }) => ip);
+  return (api.raftAnswers ?? []).every(({ leader, apiHost = "" }) => leader === "" || ips.includes(apiHost));
+}

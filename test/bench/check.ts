@@ -1,0 +1,52 @@
+/** `check-pool URL` against the three commands of Consul that it stands for, on an idle and healthy cluster. */
+import { spawnSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { findAgent, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { report } from "./rows.ts";
+
+const PAIRS = 15;
+const CONSUL = findAgent("consul") ?? "consul";
+const ipOf = (agent: number): string => `${LOOPBACK}.1.${agent}`;
+const url = `http://${ipOf(1)}:8500`;
+
+function millisecondsOf(program: string, words: readonly string[]): number {
+  const startedAt = performance.now();
+  const { status, stderr } = spawnSync(program, words, { env: { CONSUL_HTTP_ADDR: url }, encoding: "utf8" });
+  if (status !== 0) throw new Error(`${words.join(" ")} exited with ${status}: ${stderr}`);
+  return performance.now() - startedAt;
+}
+
+function median(values: readonly number[]): number {
+  return [...values].sort((a, b) => a - b)[values.length >> 1] ?? NaN;
+}
+
+const version = /v([\d.]+)/.exec(spawnSync(CONSUL, ["version"], { encoding: "utf8" }).stdout)?.[1] ?? "";
+// Consul 1.8 has no `autopilot state`.
+const autopilot = version.startsWith("1.8.") ? "get-config" : "state";
+const commands = ["members", "operator raft list-peers", `operator autopilot ${autopilot}`];
+
+const agents: RunningAgent[] = [];
+try {
+  for (const at of [1, 2, 3, 4, 5]) {
+    const role = at <= 3 && { server: true, bootstrapExpect: 3 };
+    agents.push(
+      await startConsul({ name: `agent-${at}`, ip: ipOf(at), datacenter: "dc1", join: ipOf(1), ...role }),
+    );
+  }
+  await sleep(30_000);
+
+  const pairs = Array.from({ length: PAIRS }, () => ({
+    ours: millisecondsOf(process.execPath, ["dist/lanekeeper.mjs", "check-pool", url]),
+    theirs: commands.reduce((sum, words) => sum + millisecondsOf(CONSUL, words.split(" ")), 0),
+  }));
+  const ours = median(pairs.map((pair) => pair.ours));
+  const theirs = median(pairs.map((pair) => pair.theirs));
+  report({
+    what: "`check-pool URL`, five agents",
+    measured: `${ours.toFixed(0)} ms`,
+    beside: `${(ours / theirs).toFixed(2)} × three commands of Consul ${version} (${theirs.toFixed(0)} ms)`,
+  });
+} finally {
+  await Promise.all(agents.map((agent) => agent.stop()));
+}
