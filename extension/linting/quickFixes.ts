@@ -1,4 +1,4 @@
-/** Code actions for findings: the rule's own fix first, then ways to suppress it. */
+/** Code actions for findings: all fixes first, then ways to suppress them. */
 import * as vscode from "vscode";
 import type { LintFinding, FixedFinding } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
@@ -38,14 +38,14 @@ class QuickFixes implements vscode.CodeActionProvider {
       });
     const asked = about.map(({ finding }) => finding);
     const fixes = asked.length === 0 ? [] : await this.fixes(document, path, asked);
-    return about.flatMap(({ finding, diagnostic }) => {
-      const own = fixes.filter(
-        ({ rule, span }) => rule === finding.rule && span.start === finding.span.start,
+    const forEach = (actionsOf: (finding: LintFinding) => vscode.CodeAction[]): vscode.CodeAction[] =>
+      about.flatMap(({ finding, diagnostic }) =>
+        actionsOf(finding).map((action) => Object.assign(action, { diagnostics: [diagnostic] })),
       );
-      const actions = [...own.map(quickFix), ...suppressions(document, finding)];
-      for (const action of actions) action.diagnostics = [diagnostic];
-      return actions;
-    });
+    return [
+      ...forEach((finding) => remedies(document, finding, fixes)),
+      ...forEach((finding) => suppressions(document, finding)),
+    ];
   }
 
   /** Returns no fixes if a file that they edit has changed since it was linted. */
@@ -71,6 +71,19 @@ class QuickFixes implements vscode.CodeActionProvider {
     action.edit = workspaceEdit(edits, path, "");
     return [action];
   }
+}
+
+function remedies(
+  document: vscode.TextDocument,
+  finding: LintFinding,
+  fixes: readonly FixedFinding[],
+): vscode.CodeAction[] {
+  const own = fixes.filter(({ rule, span }) => rule === finding.rule && span.start === finding.span.start);
+  const isAtKey = KEY_SETTING.test(document.lineAt(finding.line - 1).text);
+  return [
+    ...own.map(quickFix),
+    ...(isAtKey ? [command(t`Generate a new gossip key`, COMMANDS.newGossipKey)] : []),
+  ];
 }
 
 function quickFix({ fix, path, message }: FixedFinding): vscode.CodeAction {
@@ -107,7 +120,6 @@ function suppressions(document: vscode.TextDocument, finding: LintFinding): vsco
       : command(t`Turn off ${rule} for this file in lanekeeper.yaml`, LINT_ACTIONS.override, path, rule),
     command(t`Add to baseline`, LINT_ACTIONS.addToBaseline, { path, range }),
     command(t`Open the page of ${rule}`, COMMANDS.lintShowRule, rule),
-    ...(KEY_SETTING.test(line) ? [command(t`Generate a new gossip key`, COMMANDS.newGossipKey)] : []),
   ];
 }
 
