@@ -110,6 +110,7 @@ const CONTEXTS: readonly RegExp[] = [
   ["://", String.raw`[\w-]{20,300}(?=@)`],
   [String.raw`\b\w{1,100}:`, String.raw`[^\s"']{1,400}(?=@(?:tcp|unix)\()`],
   [String.raw`[?&](?:key|sig|[\w-]{0,20}signature)=`, String.raw`[^\s"'&]{1,1000}`],
+  [`[?&]${SECRET_NAME}=`, String.raw`[^\s"'&\x60]{1,1000}(?<![,;:.)\\])`],
   [String.raw`%(?:3F|26)${SECRET_NAME}%3D`, String.raw`(?:(?!%26)[^\s"'&]){1,1000}`],
   [
     String.raw`hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot|/module/httptrap/`,
