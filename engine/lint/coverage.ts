@@ -4,6 +4,7 @@
  */
 import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
+import { PRODUCTS } from "../base/products.ts";
 import { settingsIn } from "./changes/referenceChains.ts";
 import { folderOf } from "./fileNames.ts";
 import { hasTemplateMarks, isTemplateName } from "./parse/template.ts";
@@ -11,9 +12,12 @@ import { withoutCommentLines } from "./sources/shell.ts";
 import { fileKind } from "./sources/readFacts.ts";
 import { NOT_DEPLOYED } from "./sources/programCode.ts";
 import type { Agent } from "./model/agent.ts";
+import { expectedServers } from "./model/clusters.ts";
 import type { FileFacts, Unread } from "./model/facts.ts";
 import type { Fleet } from "./model/fleet.ts";
-import type { Join } from "./model/join.ts";
+import { isLoopbackHost } from "./model/host.ts";
+import { portOf, type Join } from "./model/join.ts";
+import type { ConfigLane } from "./model/lane.ts";
 import { isBelowAny, overlaysOf } from "./model/overlay.ts";
 import type { Location } from "./model/source.ts";
 
@@ -29,7 +33,7 @@ export interface Coverage {
 }
 
 export function coverageOf(
-  { agents }: Fleet,
+  { agents, lanes }: Fleet,
   files: readonly FileFacts[],
   more: readonly Unread[],
 ): Coverage {
@@ -49,6 +53,8 @@ export function coverageOf(
     unread: [
       ...unread,
       ...unappliedOverlays(files, agents),
+      ...(pathsWithGaps.size + openAgents.length === 0 ? lanes.flatMap(missingJoin) : []),
+      ...distinct(lanes.flatMap(joinsBesidePort)),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
     ],
@@ -127,6 +133,37 @@ function strayJoins(files: readonly FileFacts[]): Unread[] {
     if (join === undefined) return [];
     const what = t`this join has a form that Lanekeeper can't read`;
     return [{ at: source.at(join.statement.span), what, join: "computed" }];
+  });
+}
+
+/** Consul's servers find each other only by a join. Its chart adds one, and Nomad's servers can ask Consul. */
+function missingJoin({ product, agents, servers, seeds }: ConfigLane): Unread[] {
+  const waiting = servers.find(
+    (server) => expectedServers(server) > 1 && !server.nameScope.startsWith("helm:"),
+  );
+  if (product !== "consul" || waiting?.bootstrapExpect === undefined) return [];
+
+  const isToItself = ({ target }: Join): boolean =>
+    agents.length === 1 && target.kind === "host" && isLoopbackHost(target.host);
+  const what = t`this server waits for others, but no file has a LAN join to them`;
+  return seeds.every(isToItself) ? [{ at: waiting.bootstrapExpect.at, what }] : [];
+}
+
+/** Joins that miss the port to which all servers have moved. They work only if something that no file shows forwards them. */
+function joinsBesidePort({ product, agents, servers }: ConfigLane): Unread[] {
+  const [port, ...others] = new Set(servers.map(({ ports }) => ports.lan));
+  if (port === undefined || others.length > 0 || port === PRODUCTS[product].gossipPort) return [];
+
+  return agents.flatMap(({ joins, ports }): Unread[] => {
+    const lan = joins.filter(({ list }) => list === "lan");
+    if (lan[0] === undefined || lan.some((join) => (portOf(join) ?? ports.lan ?? port) === port)) return [];
+    return [
+      {
+        at: lan[0].at,
+        what: t`this join doesn't use port ${port}, on which its cluster gossips`,
+        join: "fixed",
+      },
+    ];
   });
 }
 

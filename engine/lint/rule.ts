@@ -14,6 +14,8 @@ import type { Location } from "./model/source.ts";
 export interface Report {
   readonly at: Location;
   readonly message: string;
+  /** Tells apart several reports of one rule at one place, such as for each system of an umbrella chart. */
+  readonly subject?: string;
   /** The relations between agents that the report assumes. It is an error only if all of them are certain. */
   readonly restsOn?: readonly Relation[];
   /** Set where this report is more or less severe than the rule. */

@@ -45,7 +45,7 @@ export class RuleRunner {
     const seen = new Set<string>();
     for (const [rule, report] of this.reports(fleet)) {
       // Several agents may read one file: report its mistake once, not once for each agent.
-      const key = `${rule.code}|${report.at.path}|${report.at.span.start}`;
+      const key = `${rule.code}|${report.at.path}|${report.at.span.start}|${report.subject ?? ""}`;
       const finding = seen.has(key) ? undefined : toFinding(rule, report, sources);
       if (finding === undefined) continue;
       seen.add(key);

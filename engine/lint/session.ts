@@ -21,7 +21,7 @@ import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
-import { environmentWord, refineByNamespace, sitesOf } from "./model/site.ts";
+import { environmentWord, refineByCopies, refineByNamespace, sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
@@ -162,7 +162,7 @@ export class FleetSession {
       .sort()
       .flatMap((path) => this.openFiles.get(path) ?? [])
       .flatMap((file) =>
-        [...syntaxFindings(file), ...(reported.get(file.source.path) ?? [])].sort(byPosition),
+        [...syntaxFindings(file, fleet), ...(reported.get(file.source.path) ?? [])].sort(byPosition),
       );
     this.last = { agents, ansible, fleet, reported, findings };
   }
@@ -258,7 +258,7 @@ export class FleetSession {
 
   private agentsOf(facts: ListIndex<FileFacts>, ansible: AnsibleRun): LintResult["agents"] {
     const { drafts, sitePaths } = this.draftsOf(facts.items, ansible);
-    const sites = refineByNamespace(this.sitesOf(sitePaths, this.paths()), drafts);
+    const sites = refineByCopies(refineByNamespace(this.sitesOf(sitePaths, this.paths()), drafts), drafts);
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
     drafts.forEach((draft, at) => {
       const site = sites[at] ?? "";
@@ -307,8 +307,10 @@ interface OpenFile {
   readIn: Neighborhood | undefined;
 }
 
-function syntaxFindings({ source, read }: OpenFile): LintFinding[] {
-  return (read?.facts.problems ?? []).map(({ message, span }) => findingAt(source, SYNTAX, span, message));
+function syntaxFindings({ source, read }: OpenFile, { agents }: Fleet): LintFinding[] {
+  if (read === undefined || !hasProblems(read.facts)) return [];
+  if (read.facts.mayBeForeign === true && !agents.some(({ files }) => files.includes(source.path))) return [];
+  return read.facts.problems.map(({ message, span }) => findingAt(source, SYNTAX, span, message));
 }
 
 /** Compares assignments by identity, which is enough: they are recreated only when their file is read again. */

@@ -10,6 +10,7 @@ import {
   isErrorOrWarning,
   type FindingLocation,
   type LintFinding,
+  type RelatedLocation,
   type ResolvedFix,
   type Severity,
 } from "../finding.ts";
@@ -18,6 +19,7 @@ import type { AgentCluster } from "../model/clusters.ts";
 import { addTo, groupBy, memoize, memoizeByText } from "../../base/collections.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Source, SourceOf } from "../model/source.ts";
+import { memberlistLabelMissing } from "../rules/memberlist-label-missing.ts";
 import type { FleetSession, LintedFile } from "../session.ts";
 import { applyBaseline, fingerprints, type Baselined, type BaselineEntry } from "./baseline.ts";
 import type { LintConfig, RuleSetting } from "./config.ts";
@@ -196,8 +198,8 @@ function severityOf(
 }
 
 /**
- * Merges identical findings in several files of one cluster into one finding that lists all locations. Maps
- * each result to the finding that it was made from. Call it last, because comments and the baseline apply per
+ * Merges identical findings in one join list, or in several files of one cluster, into one that lists all locations.
+ * Maps each result to the finding that it was made from. Call it last, because comments and the baseline apply per
  * file.
  */
 export function mergeDuplicates(
@@ -207,24 +209,56 @@ export function mergeDuplicates(
   const clusterOf = clustersByPath(fleet);
   const counts = new Map<string, number>();
   const groups = new Map<string, [LintFinding, ...LintFinding[]]>();
-  for (const finding of withoutOtherSides(findings)) {
-    const { rule, severity, message, path, line } = finding;
-    const text = fleet.text(path).split("\n", line)[line - 1] ?? "";
-    const what = [rule, severity, message, text.trim()].join("\n");
+  const lists = byJoinList(withoutOtherSides(findings), fleet);
+  for (const [finding, rest] of lists) {
+    const { rule, severity, message, path } = finding;
+    const text = lineText(finding, fleet);
+    const what = [rule, severity, message, text.trim(), ...rest.map((entry) => entry.message)].join("\n");
     // Two equal findings in one file are two mistakes.
     const count = (counts.get(`${path}\n${what}`) ?? 0) + 1;
     counts.set(`${path}\n${what}`, count);
-    const key = [what, clusterOf.get(path) ?? path, count].join("\n");
+    // A system lacks its label once, however many files and rendered copies describe it.
+    const isOfSystem = rule === memberlistLabelMissing.id;
+    const key = (isOfSystem ? [severity, message] : [what, clusterOf.get(path) ?? path, count]).join("\n");
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [finding]);
     else group.push(finding);
   }
   return new Map(
     [...groups.values()].map(([first, ...others]) => {
-      const related = others.map((other) => ({ ...other, message: t`the same here` }));
-      return [others.length === 0 ? first : { ...first, related: [...first.related, ...related] }, first];
+      const related = [
+        ...(lists.get(first) ?? []),
+        ...others.map((other) => ({ ...other, message: t`the same here` })),
+      ];
+      return [related.length === 0 ? first : { ...first, related: [...first.related, ...related] }, first];
     }),
   );
+}
+
+/** Findings that differ only in the address that they quote, on one line or successive ones: the first, with the rest. */
+function byJoinList(
+  findings: readonly LintFinding[],
+  fleet: Fleet,
+): ReadonlyMap<LintFinding, RelatedLocation[]> {
+  const lists = new Map<LintFinding, RelatedLocation[]>();
+  const latest = new Map<string, { readonly first: LintFinding; readonly line: number }>();
+  for (const finding of findings) {
+    const { rule, severity, message, path, line, column, endColumn } = finding;
+    const address = lineText(finding, fleet).slice(column - 1, endColumn - 1);
+    const isQuoted = address !== "" && message.includes(address);
+    const key = [path, rule, severity, message.replace(address, "")].join("\n");
+
+    const before = latest.get(key);
+    const first = isQuoted && before !== undefined && line - before.line <= 1 ? before.first : finding;
+    latest.set(key, { first, line });
+    if (first === finding) lists.set(finding, []);
+    else addTo(lists, first, { ...finding, message: t`the same for \`${address}\`` });
+  }
+  return lists;
+}
+
+function lineText({ path, line }: FindingLocation, fleet: Fleet): string {
+  return fleet.text(path).split("\n", line)[line - 1] ?? "";
 }
 
 /** Of two warnings that point at each other, drops the second unless it has a fix. Editing either place is enough. */

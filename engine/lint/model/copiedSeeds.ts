@@ -5,7 +5,7 @@ import type { Crossing } from "./clusters.ts";
 import { areOfSeveralSites, seedKeys } from "./contacts.ts";
 import type { Fleet } from "./fleet.ts";
 import type { Join } from "./join.ts";
-import { areTwoEnvironments, environmentWord } from "./site.ts";
+import { areTwoEnvironments, environmentWord, isMainSite } from "./site.ts";
 
 interface Use {
   readonly agent: Agent;
@@ -36,7 +36,7 @@ export function copiedSeeds(fleet: Fleet): Crossing[] {
   });
 }
 
-/** Scores the environment's claim to the seed: by name, then by its other seeds. Prod, the usual source, wins ties. */
+/** Scores the environment's claim to the seed: by name, then by its other seeds. Ties go to prod, then to main. */
 function claimOf({ agent, join, host }: Use): number {
   const own = environmentWord(agent.site);
   const others = hostsOf(agent, join).filter((each) => each !== host);
@@ -44,7 +44,8 @@ function claimOf({ agent, join, host }: Use): number {
   return (
     (own !== undefined && environmentWord(host) === own ? 4 : 0) +
     (isStranger ? 0 : 2) +
-    (own === "prod" ? 1 : 0)
+    (own === "prod" ? 1 : 0) +
+    (isMainSite(agent.site) ? 0.5 : 0)
   );
 }
 

@@ -5,12 +5,13 @@
 import { folderOf } from "../fileNames.ts";
 import type { AgentAddress, AgentSource, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
-import { addTo, areSame, flattened, memoize } from "../../base/collections.ts";
+import { addTo, areSame, flattened, groupBy, memoize } from "../../base/collections.ts";
 import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigIndex } from "./configPaths.ts";
 import type { FileFacts, Fragment, Install, Launch } from "./facts.ts";
 import { installsByFile, withInstalls } from "./installs.ts";
 import { withoutReplacedBases } from "./overlay.ts";
 import { hostFolderOf } from "./relation.ts";
+import { environmentWord } from "./site.ts";
 
 export interface AgentDraft extends AgentSource {
   /** In the order of merging. */
@@ -98,7 +99,7 @@ function unique<T>(items: readonly T[]): T[] {
   return [...new Set(items)];
 }
 
-/** Groups files into agents: by command line first, then by config directory, then one per file. Sorted by path. */
+/** Groups files into agents: by command line first, then by what the files of a folder set. Sorted by path. */
 export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const all = flattened(files, (file) => file.fragments);
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
@@ -324,17 +325,14 @@ function attachJoinScript(launch: Launch, drafts: AgentDraft[]): void {
   }
 }
 
-/** Folders whose files are read together. In any other folder, each file is an agent. */
-const CONFIG_FOLDER = /^(?:.*\.d|consul|config|conf|server.*|client.*)$/;
-
 function groupFolders(fragments: readonly Fragment[]): AgentDraft[] {
   const byFolder = new Map<string, Fragment[]>();
   for (const fragment of fragments) addTo(byFolder, folderIdOf(fragment), fragment);
-  return flattened([...byFolder], ([folder, files]) => {
+  return flattened([...byFolder.values()], (files) => {
     const [first] = files;
     const before = first && DRAFTS.get(first);
     if (before !== undefined && areSame(before.files, files)) return before.drafts;
-    const drafts = folderDrafts(folder, files);
+    const drafts = folderDrafts(files);
     if (first !== undefined) DRAFTS.set(first, { files, drafts });
     return drafts;
   });
@@ -351,36 +349,47 @@ const folderIdOf = memoize(({ id, path, writtenTo }: Fragment): string => {
   return id === path ? folderOf(path) : id;
 });
 
-function folderDrafts(folder: string, files: readonly Fragment[]): AgentDraft[] {
+function folderDrafts(files: readonly Fragment[]): AgentDraft[] {
   const certain = new Set(
     files.filter(({ products }) => products.length === 1).map(({ products }) => products[0]),
   );
   const byProduct = new Map<GossipProduct, Fragment[]>();
   for (const file of files) addTo(byProduct, productOf(file, certain), file);
-  const name = folder.slice(folder.lastIndexOf("/") + 1).toLowerCase();
-  return [...byProduct].flatMap(([product, own]) => {
-    const sorted = [...own].sort((a, b) => compare(a.path, b.path));
-    const isOne = sorted.length > 1 && CONFIG_FOLDER.test(name) && !contradict(sorted);
-    const agents = isOne ? [sorted] : withBase(sorted);
-    return agents.flatMap((group) => fileDraft(product, group, hostFolderOf(group[0]?.path ?? "")) ?? []);
-  });
+  return [...byProduct].flatMap(([product, own]) =>
+    agentsAmong(own.sort((a, b) => compare(a.path, b.path))).flatMap(
+      (group) => fileDraft(product, group, hostFolderOf(group[0]?.path ?? "")) ?? [],
+    ),
+  );
 }
 
 /**
- * Each file is an agent; but `server.hcl` and `client.hcl` that can't run alone are read after the `base.hcl`
- * beside them.
+ * The files of each agent in a folder. The folder's name plays no part, because the top folder has none.
+ *
+ *     consul.hcl, server.hcl               one agent: they complete each other
+ *     consul.hcl, server.hcl, client.hcl   two agents, which both read consul.hcl
+ *     s1.hcl, s2.hcl                       two agents: each has a node name or a data directory
  */
-function withBase(files: readonly Fragment[]): Fragment[][] {
+function agentsAmong(files: readonly Fragment[]): (readonly Fragment[])[] {
   const agents = files.filter(({ alone }) => alone !== "part");
-  const base = files.find(({ id }) => /(?:^|[/_-])(?:base|common|defaults?|shared)\.[^/#]+$/.test(id));
-  const needsBase = (file: Fragment): boolean => !file.assignments.some(({ key }) => key === "data_dir");
-  if (base === undefined) return agents.map((file) => [file]);
-  const roles = agents.filter((file) => file !== base && !contradict([base, file]) && needsBase(file));
-  if (roles.length === 0) return agents.map((file) => [file]);
+  if (agents.length === 0 && (files.length === 1 || !files.some(hasDataDir))) return [];
+
+  const rivals = rivalsAmong(files);
+  if (rivals.size === 0) return [files];
+
+  const shared = files.filter((file) => !rivals.has(file));
+  const hasBase = shared.some((file) => hasDataDir(file) || BASE_FILE.test(file.id));
+  if (!hasBase || [...rivals].every(hasDataDir)) return agents.map((file) => [file]);
+
   // List the role's file first, so that it becomes the agent's home.
-  return agents
-    .filter((file) => file !== base)
-    .map((file) => (roles.includes(file) ? [{ ...file, assignments: [] }, base, file] : [file]));
+  return [...rivals].map((file) =>
+    hasDataDir(file) ? [file] : [{ ...file, assignments: [] }, ...shared, file],
+  );
+}
+
+const BASE_FILE = /(?:^|[/_-])(?:base|common|defaults?|shared)\.[^/#]+$/;
+
+function hasDataDir({ assignments }: Fragment): boolean {
+  return assignments.some(({ key }) => key === "data_dir");
 }
 
 /** If a file's keys fit several products, its name decides, then the files beside it, then its folders. */
@@ -405,12 +414,43 @@ function productOf(
 const MACHINE_SETTINGS = ["node_name", "bind_addr", "advertise_addr"];
 const CLUSTER_SETTINGS = ["datacenter", "region"];
 /** An agent has one value for each of these settings: two values mean two agents. */
-const ONE_EACH = [...MACHINE_SETTINGS, ...CLUSTER_SETTINGS, "name", "node_id", "server"];
+const ONE_EACH = new Set([
+  ...MACHINE_SETTINGS,
+  ...CLUSTER_SETTINGS,
+  ...["name", "node_id", "bind", "server", "server.enabled", "data_dir"],
+]);
+/** A different gossip key means another agent only beside one of those settings. Alone, it overrides. */
+const KEY_SETTINGS = new Set(["encrypt", "encrypt_key", "server.encrypt"]);
 
-function contradict(files: readonly Fragment[]): boolean {
-  const withData = files.filter(({ assignments }) => assignments.some(({ key }) => key === "data_dir"));
-  return withData.length > 1 || ONE_EACH.some((key) => valuesOf(key, files).size > 1);
+/** The files that disagree with another one about the agent that they are for. */
+function rivalsAmong(files: readonly Fragment[]): ReadonlySet<Fragment> {
+  // A part may repeat a value of the main file. If there is none, files that repeat each other are two agents.
+  const hasMainFile = files.some(hasDataDir);
+  const claims = files.flatMap((file) => [...claimsOf(file)].map(([key, value]) => ({ file, key, value })));
+  const disputed = [...groupBy(claims, ({ key }) => key).values()].filter(
+    (alike) => new Set(alike.map(({ file, value }) => (hasMainFile ? (value ?? file) : file))).size > 1,
+  );
+  return new Set(disputed.flat().map(({ file }) => file));
 }
+
+/** What a file's settings and name say about its agent. A value that is `undefined` agrees with no other. */
+const claimsOf = memoize((file: Fragment) => {
+  const { path, writtenTo = path, assignments } = file;
+  const claims = new Map<string, string | undefined>();
+  const environment = environmentWord(writtenTo);
+  if (environment !== undefined) claims.set("environment", environment);
+  // A client's whole config is often the base of the servers too.
+  if (!hasDataDir(file) && /(?:^|[/_-])clients?[-_]?\d*\.[^/]+$/.test(writtenTo))
+    claims.set("server", "false");
+
+  for (const { key, node } of assignments) {
+    const isClaim =
+      ONE_EACH.has(key) || (KEY_SETTINGS.has(key) && assignments.some((other) => ONE_EACH.has(other.key)));
+    if (!isClaim || node.kind === "object" || node.kind === "list") continue;
+    claims.set(key, key !== "data_dir" && "value" in node ? String(node.value) : undefined);
+  }
+  return claims;
+});
 
 function valuesOf(key: string, files: readonly Fragment[]): ReadonlySet<string> {
   const values = files.flatMap(({ assignments }) =>

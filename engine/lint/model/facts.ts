@@ -1,4 +1,5 @@
 /** What one file contributes to the fleet, before it is known which files form one agent. */
+import { folderOf } from "../fileNames.ts";
 import type { CommandLine } from "../sources/commandLine.ts";
 import type { SyntaxProblem } from "../parse/tree.ts";
 import type { AgentAddress, Mount, GossipProduct } from "./agent.ts";
@@ -8,6 +9,8 @@ import type { Source, Location } from "./source.ts";
 export interface FileFacts {
   readonly source: Source;
   readonly problems: readonly SyntaxProblem[];
+  /** Whether the problems count only if an agent reads the file, because it may be another program's. */
+  readonly mayBeForeign?: boolean;
   readonly fragments: readonly Fragment[];
   readonly launches: readonly Launch[];
   readonly records: readonly NameRecord[];
@@ -143,8 +146,14 @@ export interface LabelledPods {
   readonly at: Location;
 }
 
-/** Whether the service's name leads to the pods. A selector without labels selects nothing. */
-export function selects({ selector, namespace }: HeadlessService, pods: LabelledPods): boolean {
+/** Whether the service's name leads to the pods. Manifests without a namespace share one only within a folder. */
+export function selects(service: HeadlessService, pods: LabelledPods): boolean {
+  if (!maySelect(service, pods) || service.namespace !== pods.namespace) return false;
+  return service.namespace !== undefined || folderOf(service.at.path) === folderOf(pods.at.path);
+}
+
+/** Like `selects`, if unknown namespaces turn out to be equal. A selector without labels selects nothing. */
+export function maySelect({ selector, namespace }: HeadlessService, pods: LabelledPods): boolean {
   if (selector.size === 0) return false;
   if (namespace !== undefined && pods.namespace !== undefined && namespace !== pods.namespace) return false;
   return [...selector].every(([key, value]) => pods.labels.get(key) === value);

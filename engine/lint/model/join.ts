@@ -114,6 +114,7 @@ function problemOf(text: string): JoinTarget | undefined {
       reason: t`is an address of this host, so the agent joins itself`,
     };
   }
+  if (text.includes("?")) return malformed(t`has a query; it must be HOST or HOST:PORT`);
   const bare = text.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "").replace(/\/+$/, "");
   if (bare !== text && !bare.includes("/"))
     return malformed(t`has a URL scheme or a slash; it must be HOST or HOST:PORT`, [bare]);
@@ -176,7 +177,7 @@ function portProblem(text: string): JoinTarget | undefined {
 
 function ipv4Problem(text: string): JoinTarget | undefined {
   const host = text.replace(/:\d+$/, "");
-  const looksLikeIpv4 = /^\d+(?:\.\d+){3}$/.test(host);
+  const looksLikeIpv4 = /^\d+(?:\.\d+)+$/.test(host);
   return looksLikeIpv4 && ipOfHost(host) === undefined
     ? malformed(t`looks like an IPv4 address but isn't valid`)
     : undefined;

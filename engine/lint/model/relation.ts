@@ -30,12 +30,13 @@ export function hostFolderOf(path: string): string | undefined {
 /**
  * The folder, Compose project or Helm release that holds the files of all machines in the agent's cluster.
  */
-export function configFolderOf({ nameScope, home }: Agent): string {
+export function configFolderOf({ nameScope, home, nodeName }: Agent): string {
   if (nameScope !== "") return nameScope;
   const folders = home.path.split("/").slice(0, -1);
   const parent = parentOfHosts(folders);
   if (parent !== -1) return folders.slice(0, parent + 1).join("/");
-  const isMachine = MACHINE.test(folders.at(-1) ?? "");
+  const name = folders.at(-1) ?? "";
+  const isMachine = MACHINE.test(name) || name === known(nodeName);
   return isMachine ? folders.slice(0, -1).join("/") : folderOf(home.path);
 }
 

@@ -2,7 +2,10 @@
  * Derives an agent's environment (its site) from its path. `environments/prod/…` and `environments/stage/…`
  * are separate clusters, and may reuse addresses. Files outside such a folder are in the site `""`.
  */
+import { groupBy, memoize } from "../../base/collections.ts";
 import { folderOf } from "../fileNames.ts";
+import type { AgentSource } from "./agent.ts";
+import type { Assignment } from "./assignments.ts";
 
 const PARENTS = new Set(["environments", "envs", "env", "inventories", "overlays", "clusters", "stacks"]);
 
@@ -54,7 +57,17 @@ export function sitesOf(agentPaths: readonly string[], paths: readonly string[])
     folders.set(folderOf(agentPath), site);
     return lacksEnvironment(site) ? site + (byName.get(agentPath) ?? "") : site;
   };
-  return agentPaths.map(siteAt);
+  const sites = agentPaths.map(siteAt);
+
+  // A folder that holds all agents, such as `consul-test`, may have environments inside.
+  const top = /^[^/]+\//.exec(agentPaths[0] ?? "")?.[0];
+  const isOneEnvironment = sites.every((site) => site === sites[0] && !lacksEnvironment(site));
+  if (top === undefined || !isOneEnvironment || !agentPaths.every((path) => path.startsWith(top)))
+    return sites;
+  const inside = (all: readonly string[]): string[] =>
+    all.filter((path) => path.startsWith(top)).map((path) => path.slice(top.length));
+  const inner = sitesOf(inside(agentPaths), inside(paths));
+  return new Set(inner).size > 1 ? inner : sites;
 }
 
 /** Fills in missing environments from namespaces, if those name at least two, such as `logs-prod` and `logs-dev`. */
@@ -68,6 +81,64 @@ export function refineByNamespace(
   if (new Set(words.filter((word) => word !== undefined)).size < 2) return sites;
   return sites.map((site, at) => (lacksEnvironment(site) ? site + (words[at] ?? "") : site));
 }
+
+/** The site of a cluster that no path names, once another environment has a copy of it. */
+const MAIN_SITE = "main";
+
+export function isMainSite(site: string): boolean {
+  return site === exampleOfSite(site) + MAIN_SITE;
+}
+
+/** Whether `other` is probably a copy of `site`. Production never counts as one. */
+export function isOriginalOf(site: string, other: string): boolean {
+  return isMainSite(site) && !isMainSite(other) && environmentWord(other) !== "prod";
+}
+
+type Draft = Pick<AgentSource, "product" | "home" | "isClosed" | "isPart"> & {
+  readonly assignments: readonly Assignment[];
+};
+
+/** Files that others build on or are copied from, and that aren't deployed themselves. */
+const BASE_OR_SAMPLE =
+  /(?:^|[/._-])(?:base|common|shared|defaults?|examples?|samples?|templates?|dist)(?:[/._-]|$)/i;
+
+/**
+ * The first cluster seldom has an environment in its path. If `staging/consul.hcl` or `consul-staging.hcl` is a whole
+ * config for the same role as `consul.hcl`, the files without an environment are one of their own.
+ */
+export function refineByCopies(sites: readonly string[], drafts: readonly Draft[]): readonly string[] {
+  const placed = drafts.map((draft, at) => {
+    const site = sites[at] ?? "";
+    const { role, word } = copyMarksOf(draft);
+    return { draft, role, site, named: lacksEnvironment(site) ? site + word : site };
+  });
+
+  const whole = placed.filter(({ role }) => role !== undefined);
+  const copied = new Set<string>();
+  for (const alike of groupBy(whole, ({ site, role }) => `${exampleOfSite(site)}|${role}`).values()) {
+    const own = [...new Set(alike.map(({ named }) => named))];
+    const words = own.flatMap((site) => environmentWord(site) ?? []);
+    // Beside production and another environment, the rest is what they share.
+    const isCopied = words.length === 1 || (words.length > 1 && !words.includes("prod"));
+    for (const site of isCopied ? own.filter(lacksEnvironment) : []) copied.add(site);
+  }
+
+  return placed.map(({ draft, site, named }) => {
+    if (!copied.has(site) || draft.product === "memberlist") return site;
+    return named === site ? site + MAIN_SITE : named;
+  });
+}
+
+/** The role of a whole config that is deployed, and the environment in its file's name. */
+const copyMarksOf = memoize(({ product, home, isClosed, isPart, assignments }: Draft) => {
+  if (!isClosed || product === "memberlist" || BASE_OR_SAMPLE.test(home.path))
+    return { role: undefined, word: "" };
+  const isServer = assignments.some(
+    ({ key, node }) => /^server(?:\.enabled)?$/.test(key) && "value" in node && String(node.value) === "true",
+  );
+  // `values-staging.yaml` and `compose.dev.yaml` add to the file beside them.
+  return { role: `${product}|${isServer}`, word: (isPart && environmentWord(home.path)) || "" };
+});
 
 /** Whether the sites are two environments of one fleet, which must stay separate. */
 export function areTwoEnvironments(one: string, other: string): boolean {

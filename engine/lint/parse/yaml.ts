@@ -10,6 +10,7 @@ import {
   isScalar,
   Lexer,
   Parser,
+  visit,
   type Document,
   type Pair,
   type ParsedNode,
@@ -105,6 +106,7 @@ function documentsOf(text: string, comments: Comment[]): Document.Parsed[] {
 }
 
 function rootOf(document: Document.Parsed, text: string, problems: Problems): ObjectNode {
+  if (text.includes("\u00a0")) noteNoBreakSpaces(document, text, problems);
   for (const { message, pos } of document.errors) {
     const [start, end] = pos;
     problems.add(`${message.replace(/\.$/, "")}.`, Math.min(start, text.length), Math.min(end, text.length));
@@ -115,6 +117,19 @@ function rootOf(document: Document.Parsed, text: string, problems: Problems): Ob
   const [start, end] = document.range;
   const span = { start, end };
   return { kind: "object", span, entries: root?.kind === "list" ? [{ keys: [], value: root, span }] : [] };
+}
+
+/** Pasted from a web page, a no-break space may leave valid YAML in which a setting has become text. */
+function noteNoBreakSpaces(document: Document.Parsed, text: string, problems: Problems): void {
+  visit(document, {
+    Scalar(_, { type, range }) {
+      const before =
+        type === "PLAIN" && range && /^(?:[\w.-]+:|-)?(?=\u00a0)/.exec(text.slice(range[0], range[1]));
+      if (!before) return;
+      const start = range[0] + before[0].length;
+      problems.add(t`YAML takes this no-break space for text. Use a plain space.`, start, start + 1);
+    },
+  });
 }
 
 class DocumentReader {

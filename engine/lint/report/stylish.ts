@@ -4,6 +4,7 @@
 import { wrapped, type Terminal } from "../../base/terminal.ts";
 import { hasReason } from "../../view/verdict.ts";
 import type { LintFinding, Severity } from "../finding.ts";
+import { excerptRows, type Excerpt } from "./excerpt.ts";
 import { byPath, countOrNothing, findingCounts, type LintReport } from "./report.ts";
 import { sentencesOf } from "./verdict.ts";
 
@@ -11,27 +12,36 @@ const COLOUR: Readonly<Record<Severity, number>> = { error: 31, warning: 33, inf
 const UNDERLINE = 4;
 const DIM = 2;
 const RELATED_MAX = 6;
+const EXCERPT_WIDTH_MIN = 40;
 
-export function stylishReport(report: LintReport, terminal: Terminal): string {
+export function stylishReport(report: LintReport, terminal: Terminal, excerptOf?: ExcerptOf): string {
   const paint: Paint = terminal.colours ? (text, code) => `\u001b[${code}m${text}\u001b[0m` : (text) => text;
   const worst = (findings: readonly LintFinding[]): number =>
     Math.min(...findings.map(({ severity }) => SEVERITIES.indexOf(severity)));
   const blocks = byPath(report.findings)
     .sort(([, a], [, b]) => worst(a) - worst(b))
-    .map(([path, here]) => fileBlock(path, here, paint, terminal));
+    .map(([path, here]) => fileBlock(path, here, paint, terminal, excerptOf));
   return `${[...blocks, summary(report).join("\n")].join("\n\n")}\n`;
 }
 
+export type ExcerptOf = (finding: LintFinding) => Excerpt | undefined;
 type Paint = (text: string, code: number) => string;
 
 /** The file with the worst finding comes first. */
 const SEVERITIES: readonly Severity[] = ["error", "warning", "information", "hint"];
 
-function fileBlock(path: string, findings: readonly LintFinding[], paint: Paint, terminal: Terminal): string {
+function fileBlock(
+  path: string,
+  findings: readonly LintFinding[],
+  paint: Paint,
+  terminal: Terminal,
+  excerptOf: ExcerptOf | undefined,
+): string {
   const positionWidth = Math.max(...findings.map(({ line, column }) => `${line}:${column}`.length));
   const wordWidth = Math.max(...findings.map(({ severity }) => severity.length));
   const indent = " ".repeat(positionWidth + wordWidth + 6);
-  const lines = findings.flatMap(({ line, column, severity, message, rule, related }) => {
+  const lines = findings.flatMap((finding) => {
+    const { line, column, severity, message, rule, related } = finding;
     const location = `${line}:${column}`.padStart(positionWidth);
     const word = paint(severity.padEnd(wordWidth), COLOUR[severity]);
     const text = wrapped(indent, `${message}  ${rule}`, terminal).slice(indent.length, -rule.length);
@@ -40,8 +50,15 @@ function fileBlock(path: string, findings: readonly LintFinding[], paint: Paint,
       .map((other) => `${other.path}:${other.line}  ${other.message}`);
     const rest = others.splice(RELATED_MAX);
     if (rest.length > 0) others.push(`and ${rest.length} more; --format json lists all`);
+
+    // In a pipe, each finding stays one line, and no line of a config gets into a build log.
+    const excerpt = terminal.width === undefined ? undefined : excerptOf?.(finding);
+    const rows =
+      excerpt && excerptRows(excerpt, Math.max(EXCERPT_WIDTH_MIN, (terminal.width ?? 0) - indent.length - 2));
+    const source = rows === undefined ? [] : [rows[0], paint(rows[1], COLOUR[severity])];
     return [
       `  ${location}  ${word}  ${text}${paint(rule, DIM)}`,
+      ...source.map((row) => `${indent}${paint("|", DIM)} ${row}`),
       ...others.map((other) => paint(indent + other, DIM)),
     ];
   });
@@ -62,8 +79,7 @@ function summary(report: LintReport): string[] {
       : `${findingCounts(findings)} in ${read}.${fixesText(findings)}`,
     ...sentencesOf(verdict, "doubt"),
   ];
-  if (minor > 0)
-    headline.push(`${countOrNothing(minor, "finding")} less severe; --show information lists all.`);
+  if (minor > 0) headline.push(`--show information lists ${countOrNothing(minor, "minor finding")}.`);
   else if (notChecked.length > 0 && listsPlaces !== true)
     headline.push("--show information says what wasn't checked, and why.");
   if (worst !== undefined) headline.push(`Details: lanekeeper rules ${worst.rule}`);

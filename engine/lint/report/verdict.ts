@@ -60,7 +60,7 @@ function* gapSentences({ agents, notChecked, since, baseProblem }: LintFacts): I
   const joins = notChecked.filter(({ holdsJoin, isWatched }) => holdsJoin && !isWatched);
   const others = notChecked.filter(({ holdsJoin }) => !holdsJoin);
   if (watched.length > 0)
-    yield t`${watched.length}{1 join is computed; changes to it|# joins are computed; changes to them} since ${since} are watched: ${placesText(watched)}.`;
+    yield t`${watched.length}{1 computed join wasn't|# computed joins weren't} checked: ${placesText(watched)}. Edits since ${since} were searched only for copied and hard-coded values.`;
   if (joins.length > 0)
     yield t`${joins.length}{1 join wasn't|# joins weren't} checked: ${placesText(joins)}.`;
   if (others.length > 0)

@@ -1,7 +1,7 @@
 /** GM401: a cluster without gossip encryption, which any agent can join. */
 import { msg, series, t } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
-import { MISPLACED_KEY } from "../sources/helm.ts";
+import { INTENDED_KEY } from "../sources/helm.ts";
 import { addBefore } from "../fixes/edits.ts";
 import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
@@ -28,12 +28,12 @@ export const gossipEncryptionMissing: Rule = {
       const name = clusterOf(agent);
       const cluster =
         name === undefined ? t`this cluster` : `${PRODUCTS[agent.product].clusterNoun} "${name}"`;
-      const [misplaced] = agent.settings.history(MISPLACED_KEY);
-      if (misplaced !== undefined) {
+      const [intended] = agent.settings.history(INTENDED_KEY);
+      if (intended !== undefined) {
         yield {
-          at: keyLocation(misplaced),
-          severity: isExposed ? "warning" : "information",
-          message: t`\`${misplaced.written}\` has no effect here, so ${cluster} has no gossip key. Move it under \`global\`.`,
+          at: keyLocation(intended),
+          severity: "warning",
+          message: t`This gives ${cluster} no gossip key. Under \`global.gossipEncryption\`, the chart needs \`autoGenerate\`, or both \`secretName\` and \`secretKey\`.`,
         };
         continue;
       }

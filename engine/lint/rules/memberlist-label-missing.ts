@@ -2,6 +2,7 @@
 import { msg, t } from "../../base/message.ts";
 import { addYamlSettings, setValue } from "../fixes/edits.ts";
 import type { Agent } from "../model/agent.ts";
+import type { Assignment } from "../model/assignments.ts";
 import type { Fleet } from "../model/fleet.ts";
 import {
   areTwoSystems,
@@ -15,7 +16,7 @@ import {
 import { known } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
 import type { Report, Rule } from "../rule.ts";
-import { MISPLACED_LABEL, ringPlaces } from "../sources/charts.ts";
+import { MISPLACED_LABEL, ringBlockOf, ringPlaces } from "../sources/charts.ts";
 
 const VERIFICATION = "cluster_label_verification_disabled";
 
@@ -69,10 +70,19 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
   const fix = () => (list.written === "chart" ? fixInValues(agent, fleet) : fixOf(agent, list.entry, fleet));
   yield {
     at: agent.joins[0]?.at ?? list.at,
+    ...(list.written === "chart" && { subject: agent.system }),
     severity: isAmongOthers && agent.joins.length > 0 ? "warning" : "information",
-    message: t`${systemName(agent)} has no \`${labelName(agent)}\`. If another pool reaches one of its addresses, for example after a pod's IP is reused, the two merge. Set a label.`,
+    message: t`${systemName(agent)} has no \`${labelName(agent)}\`. If another pool reaches one of its addresses, for example after a pod's IP is reused, the two merge. ${adviceOf(agent, list)}`,
     ...(list.from === "file" ? fix() : {}),
   };
+}
+
+function adviceOf(agent: Agent, { written, from }: Assignment): string {
+  if (gossipsApart(agent)) return t`Set a label.`;
+  if (written === "chart") return t`In Grafana's chart, set one under \`${ringBlockOf(agent.system)}\`.`;
+  return from === "file"
+    ? t`Set one beside \`join_members\`.`
+    : t`Set one with \`-memberlist.cluster-label\`.`;
 }
 
 /** The fix for a ring that uses its chart's default join list. Needs exactly one insertion point in the values file. */

@@ -5,6 +5,7 @@ import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts
 import { haveDifferentKeys } from "../model/gossip.ts";
 import { isAnsweredNearby } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
+import { isOriginalOf } from "../model/site.ts";
 import { isSameLocation, known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
@@ -24,6 +25,10 @@ export const nomadRegionNameCollision: Rule = {
       for (const join of agent.joins) {
         const other = foreignServerBehind(agent, join, servers, fleet);
         if (other === undefined) continue;
+        // The original needs its join list, so only the copy is told to change.
+        const isCopied = (each: Join): boolean =>
+          each.text === join.text && foreignServerBehind(other, each, servers, fleet) !== undefined;
+        if (isOriginalOf(agent.site, other.site) && other.joins.some(isCopied)) continue;
         const at = other.cluster.kind === "named" ? other.cluster.setting.at : other.home;
         yield {
           at: join.at,

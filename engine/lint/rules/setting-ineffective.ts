@@ -1,10 +1,12 @@
 /** GM309: gossip settings that the agent accepts, and that do nothing. */
-import { msg, t } from "../../base/message.ts";
+import { msg, series, t } from "../../base/message.ts";
 import { parseGoDurationMs } from "../../base/time.ts";
 import { lan, wan } from "../../protocol/swim/config.ts";
 import { isNomad, keyLocation, type Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
+import { MISPLACED_JOIN } from "../sources/helm.ts";
+import { effective, switchSetting } from "../sources/settings.ts";
 
 export const settingIneffective: Rule = {
   code: "GM309",
@@ -15,15 +17,72 @@ export const settingIneffective: Rule = {
   products: ["consul", "nomad"],
   check: (agent) =>
     isNomad(agent)
-      ? misplacedJoins(agent)
-      : [...longProbeTimeout(agent, "lan"), ...longProbeTimeout(agent, "wan")],
+      ? [...misplacedInNomad(agent), ...joinOfIdleClient(agent), ...removedFromNomad(agent)]
+      : [...misplacedInChart(agent), ...longProbeTimeout(agent, "lan"), ...longProbeTimeout(agent, "wan")],
 };
 
-function misplacedJoins({ settings, isServer }: Agent): Report[] {
-  const block = isServer === false ? "client" : "server";
-  return settings.history("server_join").map((setting) => ({
+/** The blocks in which Nomad reads each setting, the best first. Source: nomad command/agent/config.go. */
+const NOMAD_BLOCKS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["server_join", ["server", "client"]],
+  ["retry_join", ["server.server_join", "client.server_join", "server"]],
+  ["start_join", ["server.server_join", "client.server_join", "server"]],
+  ["servers", ["client"]],
+  ["encrypt", ["server"]],
+  ["bootstrap_expect", ["server"]],
+]);
+
+/** Blocks whose keys the user or a plugin chooses. */
+const FREE_FORM = /\b(?:meta|options|plugin|host_volume|host_network)\./;
+
+function* misplacedInNomad({ settings, isServer }: Agent): Iterable<Report> {
+  const misplaced = new Set<string>();
+  for (const key of settings.keys()) {
+    const name = key.slice(key.lastIndexOf(".") + 1);
+    const block = key.slice(0, -name.length - 1);
+    const right = NOMAD_BLOCKS.get(name);
+    if (right === undefined || right.includes(block) || misplaced.has(block) || FREE_FORM.test(key)) continue;
+    // `gossip-key-invalid` reports this one.
+    if (key === "encrypt") continue;
+    misplaced.add(key);
+
+    const place = right.find((each) => each.startsWith(isServer === false ? "client" : "server"));
+    const advice =
+      place === undefined
+        ? t`It counts only in the \`${right[0] ?? ""}\` block.`
+        : t`Move it into the \`${place}\` block.`;
+    for (const setting of settings.history(key).filter(({ from }) => from === "file"))
+      yield { at: keyLocation(setting), message: t`Nomad doesn't read \`${name}\` here. ${advice}` };
+  }
+}
+
+function joinOfIdleClient({ settings, isServer, isClosed, joins }: Agent): Report[] {
+  const isClient = effective(switchSetting(settings, "client.enabled"), false) !== false;
+  if (isClient || isServer !== true || !isClosed || joins.some(({ list }) => list === "lan")) return [];
+  return joins.slice(0, 1).map((join) => ({
+    at: keyLocation(join),
+    message: t`Only a client reads this list, and this server isn't one. Its join list is \`server.server_join.retry_join\`.`,
+  }));
+}
+
+/** Source: hashicorp/nomad#28554. */
+function* removedFromNomad({ settings }: Agent): Iterable<Report> {
+  const old = ["retry_join", "start_join", "retry_max", "retry_interval"].flatMap(
+    (name) => settings.history(`server.${name}`).find(({ from }) => from === "file") ?? [],
+  );
+  if (old[0] === undefined) return;
+
+  const names = series(old.map(({ written }) => `\`${written}\``));
+  yield {
+    at: keyLocation(old[0]),
+    severity: "information",
+    message: t`Nomad 2.1 removes ${names} from the \`server\` block. Move ${old.length}{it|them} into \`server.server_join\` before you upgrade.`,
+  };
+}
+
+function misplacedInChart({ settings }: Agent): Report[] {
+  return settings.history(MISPLACED_JOIN).map((setting) => ({
     at: keyLocation(setting),
-    message: t`Nomad ignores \`server_join\` at the top level. Move it into the \`${block}\` block.`,
+    message: t`The chart doesn't read \`${setting.written}\` here. Use \`client.join\`, or \`retry_join\` in \`server.extraConfig\`.`,
   }));
 }
 

@@ -7,6 +7,8 @@ import type { Agent } from "../model/agent.ts";
 import { memoize } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
+import { isShortName } from "../model/host.ts";
+import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, known, type Known, type Location } from "../model/source.ts";
@@ -26,8 +28,41 @@ export const severalSelfBootstrappingServers: Rule = {
           lane.servers.filter((server) => fleet.clusters.of(server) === cluster),
           fleet,
         );
+    for (const server of fleet.index.filter(isSelfElecting)) yield* withUndescribedPeers(server, fleet);
   },
 };
+
+/** One file often serves all servers. Then only its join list shows how many there are. */
+function* withUndescribedPeers(server: Agent, fleet: Fleet): Iterable<Report> {
+  const setting = bootstrapsAlone(server);
+  const hasPeerFile = fleet.clusters.of(server).agents.some((other) => other !== server && other.isServer);
+  if (setting === undefined || hasPeerFile) return;
+
+  const seeds = fleet.contacts
+    .of(server)
+    .filter(
+      ({ join, seed, owners }) => join.list === "lan" && seed && owners.every((owner) => owner === server),
+    );
+  const count = new Set(seeds.map(({ seed }) => seed)).size;
+  // A name or a cloud tag may stand for many servers, or only for this one.
+  const open = seeds.find(({ join, owners }) => owners.length === 0 && mayFindSeveral(join));
+  if (count < 2 && open === undefined) return;
+
+  const joined = count > 1 ? t`${count} addresses` : t`whatever \`${open?.join.text ?? ""}\` finds`;
+  yield {
+    at: setting.at,
+    severity: count > 1 ? "warning" : "information",
+    message: t`This server elects itself, but joins ${joined}. If other servers have this setting too, each starts a cluster with its own data. Set \`bootstrap_expect\` to the number of servers before their first start.`,
+  };
+}
+
+function mayFindSeveral({ target }: Join): boolean {
+  return target.kind !== "host" || (target.isName && !isShortName(target.host));
+}
+
+function isSelfElecting(agent: Agent): boolean {
+  return agent.isServer === true && !agent.isDev && bootstrapsAlone(agent) !== undefined;
+}
 
 /** `lan-join-second-cluster` reports joins between the servers of two clusters. */
 function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iterable<Report> {

@@ -26,7 +26,12 @@ export const wanJoinIneffective: Rule = {
       if (seen.has(key) || isComputed) continue;
       seen.add(key);
       const fix = fixOf(join, agent, texts);
-      const message = t`\`${join.written}\` joins nothing: ${reason}. ${fix.title}.`;
+      const mayBeShared =
+        agent.isServer === false &&
+        join.source === "setting" &&
+        agent.serverSetting?.at.path !== join.at.path;
+      const advice = mayBeShared ? t`Keep it if a server reads this file too` : fix.title;
+      const message = t`\`${join.written}\` joins nothing: ${reason}. ${advice}.`;
       yield { at: keyLocation(join), message, fix };
     }
   },

@@ -50,18 +50,31 @@ export function chartOfValues(values: ObjectNode): string | undefined {
 }
 
 /**
- * Where the block `key` belongs, if the chart ignores it in `parent`. `chart` is set if `parent` is the top of a
- * chart's values. Source: `config` in values.yaml of the charts loki, mimir-distributed and tempo-distributed.
+ * The blocks that reach the config of Loki or Mimir. Source: `config` in values.yaml of the charts loki and
+ * mimir-distributed. Bitnami's charts say `configuration`.
  */
+const READ_BY_CHART = [
+  /\b(?:loki|mimir)\.structuredConfig\.memberlist$/,
+  /\b(?:config|configuration|overrideConfiguration)\.memberlist$/,
+  /\bloki\.(?:memberlistConfig|extraMemberlistConfig)$/,
+];
+
+/** Where Grafana's chart takes a ring's settings. */
+export function ringBlockOf(chart: string): string {
+  return `${chart}.structuredConfig.memberlist`;
+}
+
+/** Where the settings at `path`, an entry of `parent`, belong if the chart ignores them. Tempo's chart sets a label itself. */
 export function placeInsteadOf(
-  key: string,
+  path: readonly string[],
   parent: ObjectNode,
   chart: string | undefined,
 ): string | undefined {
-  if (key === "memberlist" && (chart === "loki" || chart === "mimir"))
-    return `${chart}.structuredConfig.memberlist`;
   const isReplaced = (objectOf(nodeAt(parent, "memberlistConfig"))?.entries.length ?? 0) > 0;
-  return key === "extraMemberlistConfig" && isReplaced ? "loki.memberlistConfig" : undefined;
+  if (path.at(-1) === "extraMemberlistConfig" && isReplaced) return "loki.memberlistConfig";
+
+  if (chart !== "loki" && chart !== "mimir") return undefined;
+  return READ_BY_CHART.some((place) => place.test(path.join("."))) ? undefined : ringBlockOf(chart);
 }
 
 /** Where a fix can insert a ring's settings. */

@@ -69,34 +69,39 @@ function runs(values: ObjectNode, role: "server" | "client"): boolean {
 }
 
 function sharedSettings(document: Document, values: ObjectNode): Assignment[] {
-  const name = "gossipEncryption";
-  const encryption = entryOf(nodeAt(values, "global"), name);
-  // The chart ignores a gossip key anywhere else.
-  const misplaced = [values, ...["server", "client"].map((role) => nodeAt(values, role))].map((block) =>
-    entryOf(block, name),
+  const all = readAssignments({ ...document, root: values }).filter(({ node }) => isSet(node));
+  const keys = all.filter(({ key }) => /(?:^|\.)(?:encrypt$|gossipencryption(?!\.loglevel))/.test(key));
+  const joins = all.filter(
+    ({ key }) => /^(?:global|server|client)\.(?:retry_?)?join$/.test(key) && key !== "client.join",
   );
+  const encryption = entryOf(nodeAt(values, "global"), "gossipEncryption");
   const federation = nodeAt(values, "global", "federation");
   return [
     ...assign(document, "datacenter", entryOf(nodeAt(values, "global"), "datacenter")),
     ...hiddenKey(document, encryption),
-    ...misplaced.flatMap((entry) => assign(document, MISPLACED_KEY, entry)),
+    ...keys.map((setting) => ({ ...setting, key: INTENDED_KEY })),
+    ...joins.map((setting) => ({ ...setting, key: MISPLACED_JOIN })),
     ...assign(document, "primary_datacenter", entryOf(federation, "primaryDatacenter")),
     ...assign(document, "primary_gateways", entryOf(federation, "primaryGateways")),
     ...assign(document, "connect.enable_mesh_gateway_wan_federation", entryOf(federation, "enabled")),
   ];
 }
 
-/** A synthetic setting for a gossip key at a path that the chart ignores. */
-export const MISPLACED_KEY = "misplaced key";
+/** A synthetic setting for a value that asks for a gossip key, whether or not the chart makes one of it. */
+export const INTENDED_KEY = "intended key";
+/** A synthetic setting for a join list at a path that the chart ignores. */
+export const MISPLACED_JOIN = "misplaced join";
+
+/** Whether it is a value, not a block, that a chart's `if` takes for true. */
+function isSet(node: ConfigNode | undefined): boolean {
+  if (node === undefined || node.kind === "null" || node.kind === "object") return false;
+  return node.kind === "list" ? node.items.length > 0 : node.kind === "unknown" || Boolean(node.value);
+}
 
 /** The key is in a Kubernetes secret, or the chart makes one: the agents have a key that no file shows. */
 function hiddenKey(document: Document, encryption: ConfigEntry | undefined): Assignment[] {
-  const block = encryption?.value;
-  const names = ["autoGenerate", "secretName"];
-  const isOn = names.some((name) => {
-    const value = entryOf(block, name)?.value;
-    return value !== undefined && value.kind !== "null" && !("value" in value && !value.value);
-  });
+  const has = (name: string): boolean => isSet(nodeAt(encryption?.value, name));
+  const isOn = has("autoGenerate") || (has("secretName") && has("secretKey"));
   if (encryption === undefined || !isOn) return [];
   const hidden: ConfigNode = { kind: "unknown", span: encryption.value.span, text: "a secret of Kubernetes" };
   return assign(document, "encrypt", { ...encryption, value: hidden });

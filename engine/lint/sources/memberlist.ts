@@ -119,22 +119,38 @@ const LONE_TAG = /\n[ \t]*(?:\{\{|\{%|<%|%\{)/;
 /** Finds the blocks in a tree, and in strings that hold a ring's config. */
 function blocksOf(source: Source, root: ObjectNode, { within = source.path, chart }: RingContext): Block[] {
   // A custom config template may read values that the chart's default template ignores.
-  const hasOwnPlaces = source.find(/\.Values\.(?:memberlist|loki\.extraMemberlistConfig)\b/) !== null;
-  const search = (object: ObjectNode, path: readonly string[], outer: ObjectNode): Block[] => {
+  const hasOwnPlaces =
+    source.find(/\.Values\.(?:(?:loki\.|mimir\.)?memberlist|loki\.extraMemberlistConfig)\b/) !== null;
+  const search = (
+    object: ObjectNode,
+    path: readonly string[],
+    outer: ObjectNode,
+    isInChart = false,
+  ): Block[] => {
     if (path.length > DEPTH_MAX) return [];
     const own = (object === root ? chart : undefined) ?? chartOfValues(object);
+    const isOfChart = isInChart || own !== undefined;
     return object.entries.flatMap((entry) => {
       const { keys, value } = entry;
       const key = keys[0]?.text ?? "";
       const below = [...path, ...keys.map(({ text }) => text)];
       const values = own !== undefined || RING_SYSTEMS.includes(key) ? object : outer;
-      const isBlock = value.kind === "object" && RING_BLOCK.test(key);
-      if (isBlock && value.entries.some((each) => KEYS.test(each.keys[0]?.text ?? ""))) {
+
+      const isBlock =
+        value.kind === "object" &&
+        RING_BLOCK.test(key) &&
+        value.entries.some((each) => KEYS.test(each.keys[0]?.text ?? ""));
+      if (isBlock || key === "cluster_label") {
         const system = own ?? systemOf(within, [root, object], below);
-        const instead = hasOwnPlaces ? undefined : placeInsteadOf(key, object, own);
-        return [{ block: value, entry, path: below, system, values, instead }];
+        const instead = hasOwnPlaces
+          ? undefined
+          : placeInsteadOf(below, object, isOfChart ? system : undefined);
+        const found = { entry, path: below, system, values, instead };
+        if (isBlock) return [{ ...found, block: value }];
+        return instead === undefined ? [] : [{ ...found, block: object }];
       }
-      if (value.kind === "object") return search(value, below, values);
+
+      if (value.kind === "object") return search(value, below, values, isOfChart);
       const embedsBlock = value.kind === "string" && value.value.includes("memberlist:");
       return embedsBlock ? valuesIn(source, value).flatMap((each) => search(each, below, values)) : [];
     });

@@ -156,7 +156,7 @@ export function readFacts(source: Source, isNamed = false, context: FileContext 
   const script = (kind === "script" ? scriptOf : carriedScriptOf)(source);
   const hasFlags = facts.launches.some(({ lines }) => lines.some(({ lists }) => lists.length > 0));
   const launches = [...facts.launches, ...(hasFlags ? [] : readLooseFlags(source, script.commands))];
-  const isExplained = facts.unread.length + facts.problems.length > 0;
+  const isExplained = facts.unread.length > 0 || (facts.problems.length > 0 && facts.mayBeForeign !== true);
   const unread = isExplained ? facts.unread : unreadJoins({ ...facts, launches }, script);
   return { ...read, facts: { ...facts, launches, unread } };
 }
@@ -179,7 +179,7 @@ function readKind(source: Source, isNamed: boolean, context: FileContext): ReadF
         context.settings,
       );
     case "yaml":
-      return readYaml(source, context);
+      return readYaml(source, isNamed, context);
     case "script":
       // With `-config-format`, Consul reads files of any ending.
       return isSettings(source)
@@ -321,7 +321,9 @@ function readConfig(
     ? onePerLine(problems, source).slice(0, PROBLEMS_MAX)
     : problems.slice(0, problems.length > 0 && namesSettings(source.text, isJson) ? 1 : 0);
   let found: Partial<FileFacts> = {};
-  if (fragment !== undefined) found = { fragments: [fragment] };
+  if (fragment !== undefined && shown.length === 0)
+    found = { fragments: [fragment], problems: problems.slice(0, 1), mayBeForeign: true };
+  else if (fragment !== undefined) found = { fragments: [fragment] };
   else if (isJson) found = readOtherJson(source, document);
   const isBroken = problems.some(({ span }) => source.slice(span) !== "\uFEFF");
   return readAs(source, { problems: shown, ...found }, parsed.comments, isBroken);
@@ -410,6 +412,7 @@ const YAML_HINT =
  */
 const YAML_AGENT =
   /\b(?:consul|nomad|serf)\b[^\n]*\bagent\b|\bretry[-_]join\b|\bagent -[^\n]{0,400}-join\b|\bCONSUL_LOCAL_CONFIG\b|^global:[^]{0,4000}?^[ \t]+(?:datacenter|gossipEncryption):/m;
+const YAML_RING = /\b(?:memberlist|join_members|cluster_label|structuredConfig):|^(?:loki|mimir|tempo):/m;
 
 /** Compose fills in its variables before it reads the file. */
 function withValues(source: Source, { values }: FileContext): Source {
@@ -418,11 +421,11 @@ function withValues(source: Source, { values }: FileContext): Source {
   );
 }
 
-function readYaml(written: Source, context: FileContext): ReadFile {
+function readYaml(written: Source, isNamed: boolean, context: FileContext): ReadFile {
   const isCompose = /^services:/m.test(written.text);
   const source = isCompose ? withValues(written, context) : written;
   const isOverlay = KUSTOMIZATION.test(source.path);
-  if (!isOverlay && !YAML_HINT.test(source.text)) return readAs(source, {});
+  if (!isOverlay && !isNamed && !YAML_HINT.test(source.text)) return readAs(source, {});
   const parsed = parse(source, "yaml", context);
   const { commands } = carriedScriptOf(source);
   const fragments = readWrittenFiles(source, commands);
@@ -456,10 +459,16 @@ function readYaml(written: Source, context: FileContext): ReadFile {
       records.push(...readYamlInventory(document));
     }
   }
-  const isBroken = !parsed.isTemplate && YAML_AGENT.test(source.text);
+  const isAboutAgent =
+    isNamed ||
+    fragments.length + launches.length + headlessServices.length + labelledPods.length > 0 ||
+    [YAML_AGENT, YAML_RING].some((sign) => sign.test(source.text));
+  const isBroken = !parsed.isTemplate && isAboutAgent;
   // Further problems come from the first one.
   const problems = isBroken
-    ? parsed.problems.slice(0, 1).filter(({ span }) => !hasPlaceholder(source.slice(span)))
+    ? parsed.problems
+        .slice(0, 1)
+        .filter(({ span }) => source.slice(span).startsWith("```") || !hasPlaceholder(source.slice(span)))
     : [];
   const facts = {
     problems,

@@ -119,7 +119,7 @@ function setsLabel(chart: string, version = ""): boolean {
 /** The ring of a chart whose release is in no file that was read. */
 function chartDefault(source: Source, system: string, at: Location): Fragment {
   const mayHaveLabel =
-    system === "tempo" || /\bcluster[-_]?label(?![-_]verification)/i.test(withoutCommentLines(source.text));
+    system === "tempo" || /\bcluster[-_]label(?![-_]verification)/i.test(withoutCommentLines(source.text));
   const label = mayHaveLabel ? [ofChart("cluster_label", "a label", at)] : [];
   return {
     path: source.path,

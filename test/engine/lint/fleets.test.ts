@@ -40,6 +40,24 @@ describe.each(FOLDERS)("%s", (folder) => {
     }).toEqual({ missed: [], wrong: [] });
   });
 
+  it.each(readdirSync(folder).sort())("%s: each folder gets the same from inside as from above", (name) => {
+    const files = readWorkspace(path.join(folder, name, "ws"));
+    const folders = new Set(
+      files.flatMap(([file]) => [...file.matchAll(/\//g)].map(({ index }) => file.slice(0, index))),
+    );
+    for (const inner of folders) {
+      const own = readWorkspace(path.join(folder, name, "ws", inner));
+      const foundBelow = (top: string): string[] =>
+        lintFleet(
+          own.map(([file, text]) => [top + file, text] as const),
+          { rules: RULES },
+        ).map(
+          (found) => `${found.severity} ${found.rule} ${inner}/${found.path.slice(top.length)}:${found.line}`,
+        );
+      expect(foundBelow("")).toEqual(foundBelow(`${path.basename(inner)}/`));
+    }
+  });
+
   it.each(readdirSync(folder).sort())("%s: means the same whatever ends its lines", (name) => {
     const files = readWorkspace(path.join(folder, name, "ws"));
     for (const saved of [savedWith("\r\n"), savedWith("\r")]) {

@@ -18,6 +18,7 @@ import {
   type FilteredFindings,
 } from "../../../lint/config/filterFindings.ts";
 import { isErrorOrWarning, type LintFinding, type Severity } from "../../../lint/finding.ts";
+import { excerptOf, type Excerpt } from "../../../lint/report/excerpt.ts";
 import { renderAdvice } from "../../../lint/report/renderAdvice.ts";
 import { groupBy } from "../../../base/collections.ts";
 import { hasFollowedJoin } from "../../../lint/changes/referenceChains.ts";
@@ -174,7 +175,11 @@ async function report(
   const fixes =
     offered.length > 0 ? (await import("./fixes.ts")).provenFixes(run, session, offered) : new Set<never>();
   const found = { findings: shown, fixes, fingerprints, rules: ALL_RULES, shownPath, ...counts };
-  const text = render(found, args.format, stdout);
+  const excerpt = (finding: LintFinding): Excerpt | undefined => {
+    const source = session.sourceOf(finding.path);
+    return source && excerptOf(finding, source, session.fleet.agents);
+  };
+  const text = render({ ...found, excerptOf: excerpt }, args.format, stdout);
   stdout.write(found.fixes.size > 0 && ["json", "sarif"].includes(args.format) ? verbatim(text) : text);
   return exitCode(shown, workspace, args);
 }

@@ -10,7 +10,7 @@ import { jsonReport } from "../../../lint/report/json.ts";
 import { junitReport } from "../../../lint/report/junit.ts";
 import type { LintReport } from "../../../lint/report/report.ts";
 import { sarifReport } from "../../../lint/report/sarif.ts";
-import { stylishReport } from "../../../lint/report/stylish.ts";
+import { stylishReport, type ExcerptOf } from "../../../lint/report/stylish.ts";
 import type { LINT_FORMATS } from "../../options.ts";
 import { terminalOf } from "../../terminal.ts";
 import { VERSION } from "../../../base/version.ts";
@@ -21,6 +21,7 @@ export type Format = (typeof LINT_FORMATS)[number];
 
 interface Found extends Omit<LintReport, "version"> {
   readonly fixes: ReadonlySet<ResolvedFix>;
+  readonly excerptOf: ExcerptOf;
   readonly shownPath: (path: string) => string;
 }
 
@@ -34,7 +35,9 @@ export function render(found: Found, format: Format, stdout: Writable): string {
   const report: LintReport = { ...found, findings, fingerprints: new Map(prints), version: VERSION };
   switch (format) {
     case "stylish":
-      return stylishReport(report, terminalOf(stdout));
+      return stylishReport(report, terminalOf(stdout), (shown) =>
+        found.excerptOf(found.findings[findings.indexOf(shown)] ?? shown),
+      );
     case "json":
       return jsonReport(report);
     case "sarif":

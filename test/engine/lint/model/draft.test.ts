@@ -37,7 +37,7 @@ describe("a config directory", () => {
     ).toEqual(["consul/a.hcl consul dc1 client closed", "consul/b.hcl consul dc1 client closed"]);
   });
 
-  it("is several agents when its name doesn't say that it is one", () => {
+  it("is several agents when its files repeat a setting and none is the main one", () => {
     const files = {
       "dc1/a.hcl": 'datacenter = "dc1"\nserver = true\n',
       "dc1/b.hcl": 'datacenter = "dc1"\nretry_join = ["a"]\n',

@@ -47,7 +47,7 @@ const PARTIAL = { ...NOTHING, ...judged({ notChecked: [COMPUTED, ENCRYPTED] }) }
 it("stylish gives no all-clear if a join is computed, and names only the join", () => {
   const text = stylishReport({ ...PARTIAL, advice: ["Render it."] }, { colours: false });
   expect(text).toMatch(
-    /^1 file: can't tell .*\n1 join is computed; .* watched: a\.hcl:2\.\n.*\nRender it\.\n$/,
+    /^1 file: can't tell .*\n1 computed join wasn't checked: a\.hcl:2\. .* only for copied and hard-coded values\.\n.*\nRender it\.\n$/,
   );
   expect(text).not.toContain("vault.yml");
   expect(stylishReport({ ...PARTIAL, listsPlaces: true }, { colours: false })).toContain(

@@ -143,7 +143,7 @@ it.each(["loki", "mimir"])(
   "prints the label of %s where the linter says that its chart reads it",
   (system) => {
     const place = placeInsteadOf(
-      "memberlist",
+      ["memberlist"],
       { kind: "object", entries: [], span: { start: 0, end: 0 } },
       system,
     );

@@ -87,10 +87,10 @@ it("fetches nothing that a partial clone lacks", () => {
   expect(hasRun()).toBe(true);
 });
 
-it("says that a computed join is watched only if Git has its file", () => {
-  expect(lint(folder).stdout).toContain("are watched: mesh/consul.hcl.tftpl:1");
+it("says that edits to a computed join were searched only if Git has its file", () => {
+  expect(lint(folder).stdout).toContain("mesh/consul.hcl.tftpl:1. Edits since HEAD");
   rmSync(path.join(folder, ".git"), { recursive: true });
-  expect(lint(folder).stdout).toContain("wasn't checked: mesh/consul.hcl.tftpl:1");
+  expect(lint(folder).stdout).toContain("1 join wasn't checked: mesh/consul.hcl.tftpl:1.\n");
 });
 
 it.runIf(process.getuid?.() === 0)("says why Git refuses the checkout of another user", () => {
@@ -102,7 +102,7 @@ it.runIf(process.getuid?.() === 0)("says why Git refuses the checkout of another
     encoding: "utf8",
   });
   expect(stdout).toContain(`safe.directory ${folder}`);
-  expect(stdout).not.toContain("watched");
+  expect(stdout).not.toContain("were searched");
 });
 
 it("blames only the changed line, and accepts both sides in a baseline", () => {
