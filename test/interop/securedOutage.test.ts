@@ -55,6 +55,12 @@ describe.skipIf(lacksConsul)("a secured cluster", () => {
     expect((await run(`check-pool ${gossip}`)).out).toMatch(/srv-\d leads dc1/);
   });
 
+  it("gets no all-clear by gossip if the API of one of its servers can't be read", async () => {
+    const variables = { ...security.variables(ipOf(3)), CONSUL_TLS_SERVER_NAME: "another.name" };
+    const { code, out, err } = await user.run(`lanekeeper check-pool ${gossip}`, variables);
+    expect([code, out + err]).toEqual([2, expect.stringContaining("another name")]);
+  });
+
   it("is still reported as one pool by two gossip addresses", async () => {
     expect(await run(`observe ${ipOf(2)}:8301 ${gossip} --once`)).toMatchObject({ code: 3 });
   });

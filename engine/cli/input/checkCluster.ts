@@ -95,6 +95,7 @@ function readingOf(cluster: WatchedCluster, { onePool }: CheckPoolOptions): Besi
   const strangers = answering.filter((each) => each !== found && !guests.includes(each));
   const unread = [main, ...parts].flatMap((session) => cluster.watch.unreadOf(session));
   const gaps = [
+    ...cluster.gaps,
     ...failuresIn(cluster, guests.length > 0),
     ...strangers.map(
       (each) => t`${each.main.pool.name} isn't in the cluster of ${main.pool.name}. Check it by itself.`,
@@ -111,7 +112,7 @@ function failuresIn(cluster: WatchedCluster | undefined, isPinged = false): stri
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ named, notes }: WatchedCluster, reading: BesideGossip | undefined): string[] {
+function notesOn({ named, notes, gaps }: WatchedCluster, reading: BesideGossip | undefined): string[] {
   const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && reading?.whole.own.info.attach !== "api") return [];
@@ -119,7 +120,7 @@ function notesOn({ named, notes }: WatchedCluster, reading: BesideGossip | undef
       ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || isIncomplete(view)),
     );
   });
-  return [...notes, ...problems.map(problemText)];
+  return [...notes.filter((note) => !gaps.includes(note)), ...problems.map(problemText)];
 }
 
 /** Without a terminal, only trouble is worth a message. */

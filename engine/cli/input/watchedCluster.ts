@@ -4,7 +4,7 @@ import { attachPool } from "../../io/network/attach.ts";
 import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/clusterAccess.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
-import { isProvenApiOf, productBehindTls } from "../../observe/cluster/spareApi.ts";
+import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import { addressOfRequest, LocalSession, type Attach } from "./localSession.ts";
 
@@ -25,6 +25,8 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   readonly named: readonly LocalSession[];
   /** Why an API that the variables name couldn't tell who leads. */
   readonly notes: string[] = [];
+  /** Those of the `notes` that are about a server of this very cluster. They rule out an all-clear. */
+  readonly gaps: string[] = [];
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
 
@@ -136,7 +138,9 @@ export class WatchedCluster implements SessionHost<LocalSession> {
       if (api.view !== undefined && isProvenApiOf(view, api.view)) return void this.spares.push(api);
 
       const why = api.problem?.message ?? t`Nothing shows that it belongs to this cluster.`;
-      this.notes.push(t`${api.pool.name} didn't say who leads: ${why}`);
+      const note = t`${api.pool.name} didn't say who leads: ${why}`;
+      this.notes.push(note);
+      if (isServerHost(view, api.pool.host)) this.gaps.push(note);
       await api.end();
     }
   }

@@ -26,6 +26,11 @@ export function isProvenApiOf(view: PoolView, api: PoolView): boolean {
   if (!isApiOf(view, api)) return false;
   if (api.count > 0) return true;
 
-  const ips = serversOf(view).map(({ ip }) => ip);
-  return (api.raftAnswers ?? []).every(({ leader, apiHost = "" }) => leader === "" || ips.includes(apiHost));
+  return (api.raftAnswers ?? []).every(
+    ({ leader, apiHost = "" }) => leader === "" || isServerHost(view, apiHost),
+  );
+}
+
+export function isServerHost(view: PoolView, host: string): boolean {
+  return serversOf(view).some(({ ip }) => ip === host);
 }
