@@ -123,9 +123,10 @@ export interface AttachRequest {
   readonly asksServers?: boolean | undefined;
   /**
    * Set if an API is read for its cluster's health. That adds the other datacenters' leaders and the followers' progress,
-   * and goes on without a member list: in an outage, or `besideGossip`, which has the members.
+   * and goes on without a member list: in an outage, or `besideGossip`, which has the members. `listOnly` is for a WAN
+   * pool whose Raft is judged with its LAN pool.
    */
-  readonly watch?: "alone" | "besideGossip" | undefined;
+  readonly watch?: "alone" | "besideGossip" | "listOnly" | undefined;
   /** The most deltas per second, 1 to 10. */
   readonly updatesPerSecondMax: number;
   /** Time between two push/pulls, ms; at least 5,000 for the same member. */

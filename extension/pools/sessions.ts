@@ -207,7 +207,8 @@ export class Sessions implements vscode.Disposable {
   /** Observes a pool without listing it, using the secrets stored under `secretsId`. The caller ends the session. */
   async observeUnlisted(pool: KnownPool, secretsId: string): Promise<PoolSession> {
     requireNetwork();
-    return this.startSession(pool, this.requestFor(pool, await this.secretsOf({ ...pool, id: secretsId })));
+    const request = this.requestFor(pool, await this.secretsOf({ ...pool, id: secretsId }));
+    return this.startSession(pool, isNamed(pool) ? request : { ...request, watch: "listOnly" });
   }
 
   private startSession(pool: KnownPool, request: AttachRequest, continued?: PoolSession): PoolSession {

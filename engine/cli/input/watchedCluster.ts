@@ -92,7 +92,7 @@ export class WatchedCluster implements SessionHost<LocalSession> {
     const poolName = poolType === "wan" ? "WAN" : pool.name;
     const own = { poolId: poolName, poolName, poolType, seed: { host, port } };
     return Promise.resolve(
-      this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: undefined }),
+      this.start(pool, { ...named.request, ...own, seedMember: undefined, watch: "listOnly" }),
     );
   }
 

@@ -157,6 +157,9 @@ async function attachAgent(
   const serversBeside = (named: ConsulHttp) => request.watch && new OtherServers(named, request);
 
   const http = open();
+  if (request.watch === "listOnly")
+    return startPolling(request, new ConsulAgent(http, request.poolType, "listOnly"));
+
   const consul = await startPolling(request, new ConsulAgent(http, request.poolType, serversBeside(http)));
   // A list that was refused doesn't show whose API this is.
   const isNomad =

@@ -37,12 +37,13 @@ export class ConsulAgent implements ApiAgent {
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: readonly ListedMember[] | undefined;
 
+  /** A watch gives the servers that it may turn to as its `scope`. */
   constructor(
     private readonly http: ConsulHttp,
     private readonly poolType: PoolType,
-    otherServers?: OtherServers,
+    private readonly scope?: OtherServers | "listOnly",
   ) {
-    this.raft = new RaftReader(http, this.failed, "consul", otherServers);
+    this.raft = new RaftReader(http, this.failed, "consul", scope === "listOnly" ? undefined : scope);
   }
 
   get reporter(): string {
@@ -69,7 +70,10 @@ export class ConsulAgent implements ApiAgent {
     const { members } = list.value;
     const ownPeers = self.ok ? namedPeers(self.value, members) : [];
     const federated = () => this.otherDatacenters(now, self, members);
-    const raft = await this.raft.read({ now, status, members, ownPeers, federated });
+    const raft =
+      this.scope === "listOnly"
+        ? { problems: [] }
+        : await this.raft.read({ now, status, members, ownPeers, federated });
 
     const partial = this.partial(list.value, self, counted);
     const reading: AgentReading = {

@@ -166,6 +166,16 @@ it("asks other servers only when its own fails, only in the ranges, and without 
   );
 });
 
+it("reports no Raft for a WAN pool that is read beside its LAN pool", async () => {
+  const server = await serve(NAMED);
+  server.routes[`${MEMBERS}?wan=1`] = server.routes[MEMBERS];
+
+  const http = new ConsulHttp(new URL(`http://${NAMED}:${server.port}`), undefined, {});
+  const reading = await new ConsulAgent(http, "wan", "listOnly").read(0);
+  expect(reading.ok && [reading.value.members?.length, reading.value.status]).toEqual([3, undefined]);
+  expect(server.requests.filter(({ url }) => url.includes("operator"))).toEqual([]);
+});
+
 it("finds a new server empty, also if it describes itself twice in the same bytes", async () => {
   const server = await serve(NAMED);
   const raft = { last_log_index: "0", last_snapshot_index: "0" };
