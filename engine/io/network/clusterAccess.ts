@@ -182,6 +182,8 @@ function spareApisOf(options: PoolAccess, variables: Environment): SpareApi[] {
 
 function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachRequest {
   const { poolType, environment, asksServers, ranges, via } = access;
+  // Servers whose API needs TLS refuse a plain call to their RPC port, and log it.
+  const isInVain = way.api === undefined && access.ways.some((each) => each.address.startsWith("https:"));
   return {
     poolId: address,
     poolName: address,
@@ -190,7 +192,7 @@ function requestOf(access: ClusterAccess, { address, ...way }: Way): AttachReque
     label: "",
     keys: [],
     confirmedCidrs: ranges,
-    asksServers,
+    asksServers: isInVain ? false : asksServers,
     updatesPerSecondMax: 4,
     intervalMs: READ_INTERVAL_MS_DEFAULT,
     ...(via && { via }),
