@@ -1,18 +1,48 @@
 /** What each act does to the agents that it names. */
+import assert from "node:assert";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout as pause } from "node:timers/promises";
 import type { Agent, Cluster } from "./cluster.ts";
 import type { ActKind } from "./scene.ts";
 import { awaitGossip, settle } from "./truth.ts";
 
 type Perform = (cluster: Cluster, agents: readonly Agent[]) => Promise<void> | void;
 
-export const ACTS: Record<ActKind, Perform> = {
+/** Long enough for Raft to try all its open connections. */
+const RESET_MS = 5_000;
+
+/** `Play` puts the observer to sleep, because only it runs Lanekeeper. */
+export const ACTS: Record<Exclude<ActKind, "sleepObserver">, Perform> = {
   crash: (cluster, agents) => cluster.stop(agents),
   start: (cluster, agents) => cluster.start(agents),
   freeze: (cluster, agents) => signal(cluster, agents, "SIGSTOP"),
   thaw: (cluster, agents) => signal(cluster, agents, "SIGCONT"),
   blockUdp: (cluster, agents) => blockGossip(cluster, agents, "udp"),
   blockTcp: (cluster, agents) => blockGossip(cluster, agents, "tcp"),
+  churnClients: ({ visitors }) => visitors.begin(),
+  renewCertificate: (cluster, agents) => loadCertificates(cluster, agents, false),
+
+  /** A connection outlives its certificate, so the open ones are reset. */
+  async expireCertificate(cluster, agents) {
+    loadCertificates(cluster, agents, true);
+    const rules = ["sport", "dport"].map(
+      (end) => `iifname eth0 tcp ${end} ${cluster.product.raft?.port ?? 0} reject with tcp reset;`,
+    );
+    const table = `table inet resets { chain input { type filter hook input priority 0; ${rules.join(" ")} }; }`;
+
+    for (const agent of agents) assert.equal(await cluster.shell(agent, `nft '${table}'`), "");
+    await pause(RESET_MS);
+    for (const agent of agents) await cluster.shell(agent, "nft delete table inet resets");
+  },
+
+  /** The first of them that doesn't lead gets no more entries, but still reaches the others. */
+  async stallFollower(cluster, candidates) {
+    const port = cluster.product.raft?.port ?? 0;
+    const leader = await cluster.json<string>(cluster.witness, "/v1/status/leader");
+    const follower = candidates.find((agent) => `${cluster.ip(agent)}:${port}` !== leader) as Agent;
+    await cluster.lab.drop(follower.host, `iifname eth0 tcp dport ${port}`);
+    follower.blocked.add("rpc");
+  },
 
   async blockRpc({ lab, product }, agents) {
     const port = `tcp dport ${product.raft?.port ?? 0}`;
@@ -105,6 +135,14 @@ function signal({ lab }: Cluster, agents: readonly Agent[], name: "SIGSTOP" | "S
   for (const agent of agents) {
     lab.signal(agent.name, name);
     agent.isUp = name === "SIGCONT";
+  }
+}
+
+function loadCertificates(cluster: Cluster, agents: readonly Agent[], isExpired: boolean): void {
+  for (const agent of agents) {
+    agent.isExpired = isExpired;
+    cluster.writeConfig(agent);
+    cluster.lab.signal(agent.name, "SIGHUP");
   }
 }
 

@@ -7,11 +7,14 @@ import { curl, type HttpAnswer } from "../support/agents/curl.ts";
 import { PROTECTIONS, Security, startSecured } from "../support/agents/secured.ts";
 import { GOSSIP_KEY, PRODUCTS, type Product } from "./products.ts";
 import type { PlannedAgent, Scene, Site } from "./scene.ts";
+import { Visitors } from "./visitors.ts";
 
 export interface Agent extends PlannedAgent {
   host: string;
   /** Whether it runs, and isn't cut off. */
   isUp: boolean;
+  /** Whether its certificate has expired. */
+  isExpired?: boolean;
   readonly blocked: Set<"udp" | "tcp" | "rpc">;
 }
 
@@ -26,6 +29,7 @@ export class Cluster {
   readonly agents: readonly Agent[];
   readonly witness: Agent;
   readonly everStopped = new Set<string>();
+  readonly visitors = new Visitors(this);
   isMerged = false;
   private hostCount = 0;
 
@@ -66,8 +70,7 @@ export class Cluster {
   async start(agents: readonly Agent[]): Promise<void> {
     for (const agent of agents) {
       const { host, name } = agent;
-      const config = this.product.config(this, agent);
-      this.lab.write(host, "agent.json", JSON.stringify(this.security?.protect(config) ?? config));
+      this.writeConfig(agent);
       this.lab.start(host, name, "env", [`PATH=${this.path}`, ...this.product.command(this, agent)]);
       await eventually(
         () => `${name} to start: ${this.lab.log(name).slice(-500)}`,
@@ -75,6 +78,13 @@ export class Cluster {
       );
       agent.isUp = true;
     }
+  }
+
+  writeConfig(agent: Agent): void {
+    const config = this.product.config(this, agent);
+    const text = JSON.stringify(this.security?.protect(config) ?? config);
+    const expired = text.replaceAll(this.file("tls", "server."), this.file("tls", "expired."));
+    this.lab.write(agent.host, "agent.json", agent.isExpired ? expired : text);
   }
 
   async stop(agents: readonly Agent[], signal?: "SIGTERM"): Promise<void> {

@@ -19,6 +19,9 @@ import { assertNotStarved, awaitGossip, awaitStart, findTroubles, settle, Unstab
 const BETWEEN_ACTS_MS = 20_000;
 /** By the manual, a server that is down is a finding after 20 s, and gossip forgets its address after 30 s. */
 const BEFORE_ASKING_MS = 40_000;
+/** How long an observer watches before its sleep, and sleeps on after the last act. */
+const WATCH_MS = 30_000;
+const SLEEP_MS_MIN = 40_000;
 /** A process that waits this long for a core would take a ping for lost. */
 const STALL_MS_MAX = 1_500;
 const CIDR = "10.77.0.0/16";
@@ -29,6 +32,7 @@ type Variables = Readonly<Record<string, string>>;
 
 export class Play {
   readonly cluster: Cluster;
+  private readonly watches: Source[] = [];
 
   constructor(
     scene: Scene,
@@ -46,6 +50,7 @@ export class Play {
     try {
       await this.perform();
       const { capture, answers } = await this.examine();
+      await cluster.visitors.end();
       await cluster.stop(cluster.agents);
       for (const { sources, files } of pasteQuestions(capture))
         answers.push(await this.ask(sources, ["diagnose", ...files]));
@@ -53,6 +58,7 @@ export class Play {
       this.save(CAPTURE_FILE, JSON.stringify(capture));
     } catch (error) {
       for (const { name } of cluster.agents) this.save(`${name}.unjudged.log`, cluster.lab.log(name));
+      await cluster.visitors.end();
       throw error;
     } finally {
       await cluster.lab.remove();
@@ -66,10 +72,45 @@ export class Play {
     for (const { kind, names } of cluster.scene.acts) {
       await pause(BETWEEN_ACTS_MS);
       const agents = cluster.agents.filter(({ name }) => names.includes(name));
-      await ACTS[kind](cluster, agents);
+      await (kind === "sleepObserver" ? this.sleep() : ACTS[kind](cluster, agents));
       await settle(cluster);
     }
+    if (this.watches.length > 0) await this.wake();
     await pause(BEFORE_ASKING_MS);
+  }
+
+  /** Starts a watch by gossip and one by API, and freezes them once they know the pool. */
+  private async sleep(): Promise<void> {
+    const { lab } = this.cluster;
+    const { gossip, api, variables } = this.access;
+    const watch = (source: Source, words: string[], given?: Variables): void => {
+      const settings = Object.entries(this.environment(given)).map((entry) => entry.join("="));
+      const observe = ["observe", ...words, "--record", this.cluster.file(`${source}.lkrec`), "--no-redact"];
+      lab.start(OPERATOR, source, "env", [...settings, process.execPath, this.command, ...observe]);
+      this.watches.push(source);
+    };
+    watch("gossipWatch", gossip);
+    watch("apiWatch", api, variables);
+
+    await pause(WATCH_MS);
+    for (const source of this.watches) lab.signal(source, "SIGSTOP");
+  }
+
+  private async wake(): Promise<void> {
+    await pause(SLEEP_MS_MIN);
+    for (const source of this.watches) this.cluster.lab.signal(source, "SIGCONT");
+  }
+
+  /** A watch's answer is the verdict at the end of its recording. */
+  private async endWatch(source: Source): Promise<Answer> {
+    const { lab } = this.cluster;
+    await lab.stop(source, "SIGTERM");
+    this.save("answers.txt", `$ lanekeeper observe # ${source}\n${lab.log(source)}\n`);
+
+    const replay = ["replay", this.cluster.file(`${source}.lkrec`), "--speed", "max", "--format", "json"];
+    const { stdout } = await this.node([this.command, ...replay]);
+    const { end } = JSON.parse(stdout.trim().split("\n").at(-1) || "{}") as { end?: object };
+    return { sources: [source], json: end === undefined ? "" : JSON.stringify(end) };
   }
 
   /** The truth must be the same before and after asking. */
@@ -94,18 +135,25 @@ export class Play {
     return { capture: { scene: cluster.scene, troubles, pastes, http, gathered }, answers };
   }
 
-  private async askLive(): Promise<Answer[]> {
+  /** The arguments and variables that lead to the witness. */
+  private get access(): { gossip: string[]; api: string[]; variables: Variables | undefined } {
     const { cluster } = this;
     const url = cluster.url(cluster.witness);
     const gossip = [cluster.gossipAddress(cluster.witness), "--cidr", CIDR];
     if (cluster.has("key")) gossip.push("--key-file", cluster.file("key.txt"));
     const api = cluster.scene.product === "serf" ? ["--rpc", new URL(url).host] : ["--http", url];
-    const variables = cluster.security?.variables(cluster.ip(cluster.witness));
+    return { gossip, api, variables: cluster.security?.variables(cluster.ip(cluster.witness)) };
+  }
+
+  private async askLive(): Promise<Answer[]> {
+    const { gossip, api, variables } = this.access;
     const observe = ["observe", "--once", "--alarm-on", "trouble"];
     return [
       await this.ask(["gossip"], [...observe, ...gossip]),
       await this.ask(["api"], [...observe, ...api], variables),
       await this.ask(["check"], ["check-pool", ...gossip]),
+      ...(variables === undefined ? [] : [await this.ask(["usual"], ["check-pool"], variables)]),
+      ...(await Promise.all(this.watches.map((source) => this.endWatch(source)))),
     ];
   }
 
@@ -180,12 +228,11 @@ export class Play {
   /** Runs Node on the operator's host, in the capture's folder. */
   private node(words: readonly string[], variables?: Variables): Promise<Outcome> {
     const command = [`--chdir=${this.folder}`, "timeout", "150", process.execPath, ...words];
-    const { lab } = this.cluster;
-    return lab.exec(OPERATOR, "env", command, {
-      ...variables,
-      XDG_STATE_HOME: lab.folder,
-      NODE_EXTRA_CA_CERTS: "",
-    });
+    return this.cluster.lab.exec(OPERATOR, "env", command, this.environment(variables));
+  }
+
+  private environment(variables?: Variables): Variables {
+    return { ...variables, XDG_STATE_HOME: this.cluster.lab.folder, NODE_EXTRA_CA_CERTS: "" };
   }
 
   /** Appends to a file of the capture, without this machine's paths. */

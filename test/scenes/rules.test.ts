@@ -39,6 +39,12 @@ describe("the rules of a scene", () => {
     expect(broken([], list, answer(["members", "log"], { outcome: "unknown" }))).toEqual(["worseWithMore"]);
   });
 
+  it("let only an API give no answer once the certificates have expired, and not with exit code 0", () => {
+    const none = (source: Source, code: number): string[] =>
+      broken(["allExpired"], { sources: [source], code, json: "" });
+    expect([none("api", 2), none("api", 0), none("gossip", 2)]).toEqual([[], ["noOutput"], ["noOutput"]]);
+  });
+
   it("don't let a merge exit with 0", () => {
     const merged = answer(["check"], { outcome: "merged", reasons: ["raft"] });
     expect(broken(["merged"], { ...merged, code: 0 })).toEqual(["exitCode"]);

@@ -1,11 +1,17 @@
 /** Which source can show which truth, and the rules that every answer is held to. */
 import { assess, type Answer, type Assessment, type Unchecked } from "./answer.ts";
 
-/** The first three are live, the others pasted. `log` is the witness's. */
+/**
+ * Those before `members` are live, the others pasted. `usual` is `check-pool` with only the usual variables. A watch has
+ * slept through the acts. `log` is the witness's.
+ */
 export type Source =
   | "gossip"
   | "api"
   | "check"
+  | "usual"
+  | "gossipWatch"
+  | "apiWatch"
   | "members"
   | "detailed"
   | "peers"
@@ -21,7 +27,8 @@ interface Row {
   readonly excuses: readonly Unchecked[];
 }
 
-const WITH_TAGS = ["gossip", "api", "check", "detailed"] as const;
+const APIS = ["api", "usual", "apiWatch"] as const;
+const WITH_TAGS = [...APIS, "gossip", "gossipWatch", "check", "detailed"] as const;
 const LISTS = [...WITH_TAGS, "members"] as const;
 
 const MERGE = ["merge", "pools", "raft", "P", "R"];
@@ -33,9 +40,11 @@ const TROUBLES = {
   /** No write succeeds, and most servers are down. */
   quorumLost: { shownBy: [...LISTS, "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
   /** No write succeeds, although most servers run. */
-  noLeader: { shownBy: ["api", "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
+  noLeader: { shownBy: [...APIS, "peers", "log"], names: NO_WRITES, excuses: ["raft"] },
+  /** No write succeeds, and no API can be trusted, because the certificates of all servers have expired. */
+  allExpired: { shownBy: ["log"], names: ["certificate", ...NO_WRITES], excuses: ["raft"] },
   /** A write succeeds, but a running server doesn't get it. */
-  notFollowing: { shownBy: ["api"], names: ["notFollowing", "splitRaft"], excuses: ["raft", "followers"] },
+  notFollowing: { shownBy: APIS, names: ["notFollowing", "splitRaft"], excuses: ["raft", "followers"] },
   serverDown: { shownBy: LISTS, names: ["serversDown", ...DOWN], excuses: ["members"] },
   memberDown: { shownBy: LISTS, names: DOWN, excuses: ["members"] },
   udpBlocked: { shownBy: ["check"], names: ["udpBlocked"], excuses: ["probes"] },
@@ -62,7 +71,9 @@ export function findFailures(troubles: readonly Trouble[], answers: readonly Ans
 }
 
 function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule"] | undefined {
-  if (answer.json === "") return "noOutput";
+  const isRightlyRefused =
+    troubles.includes("allExpired") && overlap(answer.sources, APIS) && answer.code !== 0;
+  if (answer.json === "") return isRightlyRefused ? undefined : "noOutput";
   const said = assess(answer);
   const isAmong = (sources: readonly Source[]): boolean => overlap(answer.sources, sources);
   if (isFalseAlarm(troubles, said)) return "falseAlarm";

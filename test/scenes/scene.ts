@@ -13,10 +13,21 @@ export interface PlannedAgent {
   readonly isServer: boolean;
 }
 
-type Fault = "crash" | "freeze" | "cutOff" | "blockUdp" | "blockTcp" | "blockRpc" | "wrongJoin";
-type Cure = "start" | "thaw" | "unblock" | "recover" | "expel";
+type Fault =
+  | "crash"
+  | "freeze"
+  | "cutOff"
+  | "blockUdp"
+  | "blockTcp"
+  | "blockRpc"
+  | "stallFollower"
+  | "expireCertificate"
+  | "wrongJoin";
+type Cure = "start" | "thaw" | "unblock" | "renewCertificate" | "recover" | "expel";
 type Maintenance = "restart" | "wipe" | "wipeRaft" | "move";
-export type ActKind = Fault | Cure | Maintenance;
+/** These last until the end of the scene, and change no truth. */
+type Circumstance = "sleepObserver" | "churnClients";
+export type ActKind = Fault | Cure | Maintenance | Circumstance;
 
 export interface Act<Kind = ActKind> {
   readonly kind: Kind;
@@ -47,10 +58,15 @@ const CURES: Record<Fault, Cure> = {
   blockUdp: "unblock",
   blockTcp: "unblock",
   blockRpc: "unblock",
+  stallFollower: "unblock",
+  expireCertificate: "renewCertificate",
   wrongJoin: "expel",
 };
 
 const PREFIXES: Record<Site, string> = { own: "prod", remote: "west", foreign: "stage" };
+
+/** Lower seeds keep their scenes, because captures and the manual name them. */
+export const FIRST_SEED_OF_ALL_ACTS = 10_000;
 
 class Dice extends SeededRandom {
   pick<const Item>(items: readonly Item[]): Item {
@@ -69,13 +85,19 @@ export function drawScene(seed: number): Scene {
   const remote = planAgents("remote", role, drawn.includes("federation") ? 1 : 0);
   const foreign = planAgents("foreign", role, 3);
   const cast = { core: namesOf(core), clients: namesOf(clients), foreign: namesOf(foreign) };
-  const acts = drawActs(dice, { ...cast, hasRaft: role === "server" }, seed % 3 === 0);
-  const agents = [...core, ...clients, ...remote];
-  if (acts.some(({ kind }) => kind === "wrongJoin")) agents.push(...foreign);
+  const endsWell = seed % 3 === 0;
+  const basic = drawActs(dice, { ...cast, hasRaft: role === "server" }, endsWell);
   const bootstrapExpect = dice.pick([3, size]);
 
   const isSecured = role === "server" && dice.below(3) > 0;
   const settings = isSecured ? [...new Set([...PROTECTIONS, ...drawn])] : drawn;
+  const acts =
+    seed < FIRST_SEED_OF_ALL_ACTS
+      ? basic
+      : varyActs(dice, { product, settings, acts: basic }, cast.core, endsWell);
+
+  const agents = [...core, ...clients, ...remote];
+  if (acts.some(({ kind }) => kind === "wrongJoin")) agents.push(...foreign);
   return { seed, product, settings, bootstrapExpect, agents, acts };
 }
 
@@ -119,6 +141,30 @@ function drawActs(dice: Dice, { core, clients, foreign, hasRaft }: Cast, endsWel
   return before.at(-1)?.kind === "blockUdp" && last.kind === "blockTcp" ? [last] : [...before, last];
 }
 
+/** Keeps the acts, lets an observer sleep through them, or replaces them by what this product and its settings allow. */
+function varyActs(
+  dice: Dice,
+  { product, settings, acts }: Pick<Scene, "product" | "settings" | "acts">,
+  core: readonly string[],
+  endsWell: boolean,
+): readonly Act[] {
+  const story = (kind: Fault, names: readonly string[]): Act[] => [
+    { kind, names },
+    ...(endsWell ? [{ kind: CURES[kind], names }] : []),
+  ];
+  const one = [dice.pick(core.slice(1))];
+  const choices = [acts];
+
+  // A watch can't find a pool whose addresses have all changed.
+  const doAllMove = acts.some(({ kind, names }) => kind === "move" && names.length > 1);
+  if (acts.length < 3 && !doAllMove) choices.push([{ kind: "sleepObserver", names: [] }, ...acts]);
+  if (product === "consul" || product === "serf")
+    choices.push([{ kind: "churnClients", names: [] }, ...dice.pick([[], story("crash", one)])]);
+  if (product === "consul" || product === "nomad") choices.push(story("stallFollower", core.slice(1, 3)));
+  if (settings.includes("tls")) choices.push(story("expireCertificate", dice.pick([one, core])));
+  return dice.pick(choices);
+}
+
 function planAgents(site: Site, role: string, count: number): PlannedAgent[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `${PREFIXES[site]}-${role}-${index + 1}`,
@@ -133,6 +179,6 @@ function namesOf(agents: readonly PlannedAgent[]): string[] {
 
 export function describeScene({ seed, product, settings, agents, acts }: Scene): string {
   const setup = [product, `${agents.length} agents`, ...settings].join(", ");
-  const story = acts.map(({ kind, names }) => `${kind} ${names.join(" ")}`).join("; ");
+  const story = acts.map(({ kind, names }) => [kind, ...names].join(" ")).join("; ");
   return `seed ${seed} (${setup}): ${story || "nothing happens"}`;
 }

@@ -28,6 +28,7 @@ export async function findTroubles(cluster: Cluster): Promise<Trouble[]> {
 
   const troubles: Trouble[] = [];
   const reached = await write(cluster);
+  if (reached === "none" && cluster.witness.isExpired) return ["allExpired"];
   if (reached === "none") troubles.push(hasMajority(cluster) ? "noLeader" : "quorumLost");
   if (reached === "some") troubles.push("notFollowing");
   if (down.some(({ isServer }) => isServer)) troubles.push("serverDown");
@@ -68,7 +69,9 @@ export async function awaitStart(cluster: Cluster): Promise<void> {
 /** Waits until the agents have noticed an act, and have had time for an election. */
 export async function settle(cluster: Cluster): Promise<void> {
   await awaitGossip(cluster);
-  const servers = cluster.runningServers.filter(({ blocked }) => !blocked.has("rpc"));
+  const servers = cluster.runningServers.filter(
+    ({ blocked, isExpired }) => !blocked.has("rpc") && !isExpired,
+  );
   if (servers.length > 0 && hasMajority(cluster) && !cluster.isMerged) await awaitWrite(cluster, servers);
 }
 
@@ -84,7 +87,7 @@ export async function awaitGossip(cluster: Cluster, limitMs = GOSSIP_MS_MAX): Pr
   for (const agent of up.filter(({ site, blocked }) => site !== "remote" && !blocked.has("udp"))) {
     let listed: string[] = [];
     const agrees = await holdsWithin(deadlineMs - Date.now(), async () => {
-      listed = await cluster.product.aliveIps(cluster, agent);
+      listed = (await cluster.product.aliveIps(cluster, agent)).filter((ip) => !cluster.visitors.ips.has(ip));
       return listed.sort().join() === expected.join();
     });
     if (!agrees) throw new Unstable(`${agent.name} lists [${listed.join()}], but [${expected.join()}] run`);
@@ -96,7 +99,7 @@ export function assertNotStarved({ scene, agents, lab, everStopped }: Cluster): 
   const touched = [...everStopped, ...scene.acts.flatMap(({ names }) => names)];
   const bystanders = agents.map(({ name }) => name).filter((name) => !touched.includes(name));
   for (const accuser of bystanders) {
-    const accused = bystanders.find((name) => lab.log(accuser).includes(`Suspect ${name}`));
+    const accused = bystanders.find((name) => lab.log(accuser).match(`Suspect ${name}\\b`));
     if (accused !== undefined) throw new Unstable(`starved: ${accuser} suspected ${accused} for no reason`);
   }
 }

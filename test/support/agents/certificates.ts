@@ -35,7 +35,7 @@ export function makeCertificates(
   writeFileSync(path.join(folder, "server.ext"), `subjectAltName=${names.join()}\n`);
   for (const name of ["server", "client", "expired"]) {
     openssl("req", ...key, "-subj", `/CN=${name}`, "-keyout", `${name}.key`, "-out", `${name}.csr`);
-    const extensions = name === "server" ? ["-extfile", "server.ext"] : [];
+    const extensions = name === "client" ? [] : ["-extfile", "server.ext"];
     const days = ["-days", name === "expired" ? "-1" : "2"];
     const signing = ["-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", ...days, ...extensions];
     openssl("x509", "-req", "-in", `${name}.csr`, ...signing, "-out", `${name}.pem`);
