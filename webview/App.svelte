@@ -63,6 +63,7 @@
   });
   const ageMs = $derived(Math.max(0, nowMs - (status?.answeredAtMs ?? 0)));
   const isStale = $derived(status !== undefined && hasReason(status, "silent"));
+  const areAllListsOld = $derived(dashboard.whole?.pools.every((each) => each.isStale) === true);
   const Shown = $derived(COMPONENTS[page]);
 
   dashboard.connect();
@@ -151,7 +152,7 @@
       <Later><Shown view={WHOLE.includes(page) ? view : (pool.view ?? view)} /></Later>
     {/if}
   </div>
-  {#if view !== undefined}<Foot {view} {isStale} />{/if}
+  {#if view !== undefined}<Foot {view} isStale={areAllListsOld} />{/if}
 </div>
 {#if isHelpShown}
   <ShortcutSheet arePlainOn={arePlainKeysOn} onplain={setPlainKeys} onclose={() => (isHelpShown = false)} />

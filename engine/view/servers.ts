@@ -80,7 +80,8 @@ export function isLeaderRead({ leader }: Leadership): boolean {
 export function leaderSentences(servers: readonly Leadership[] = []): Message[] {
   return servers.flatMap(({ cluster, leader, mayHaveLeader }) => {
     if (leader === undefined) return [];
-    return leader === "" ? noLeaderSentence(cluster, mayHaveLeader) : msg`${leader} leads ${cluster}.`;
+    const place = cluster || msg`the cluster`;
+    return leader === "" ? noLeaderSentence(place, mayHaveLeader) : msg`${leader} leads ${place}.`;
   });
 }
 

@@ -91,6 +91,7 @@ export class PoolStatuses implements vscode.Disposable {
     const address = seedText(pool);
     const name = isMain ? nameOf(cluster) : pool.name;
     const isNamesake = this.clusters.some((other) => other.main !== session && nameOf(other) === name);
+    const dependence = dependenceOf(session);
     const title = {
       id: pool.id,
       name: isNamesake ? `${name} (${address})` : name,
@@ -102,10 +103,8 @@ export class PoolStatuses implements vscode.Disposable {
         : [],
       environment: pool.environment ?? ("unknown" as const),
       partOf: isMain ? undefined : main.pool.id,
-      leftOut: rangesLeftOut(session, parts),
-      unread: [...this.watch.unreadOf(session), dependenceOf(session)].flatMap(
-        (note) => note?.sentence ?? [],
-      ),
+      leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
+      unread: [...this.watch.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
     };
     return poolStatus(title, whole);
   }

@@ -227,7 +227,7 @@ function serversAndClients(whole: WholeCluster, { rows }: Datacenter, parent: Tr
 function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFacts): TreeRow {
   const { pool, view } = part;
   const reasons = whole.verdict.reasons.filter((reason) => reason.view === view);
-  const isSilent = view === undefined || hasReason({ reasons }, "silent", "unheard");
+  const isSilent = view === undefined || whole.pools.some((each) => each.view === view && each.isStale);
   const isWan = view?.info.poolType === "wan";
   const troubles = (isWan && !isSilent ? all : []).flatMap(({ name }) => {
     const trouble = wanTrouble(whole, view ?? whole.own, name);

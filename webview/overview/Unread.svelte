@@ -19,7 +19,7 @@
       label={t`Include ${ranges.join(", ")}`}
       look="tool"
       needsPool
-      title={t`Pings the members there, and reads their lists.`}
+      title={t`Lets Lanekeeper ask the members there.`}
       onclick={() => dashboard.send("includeRanges", { ranges })}
     />
   </p>

@@ -1,0 +1,83 @@
+/** Consul with ACLs, watched through the API of one server with a token that reads only nodes. Then that server dies. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import type { Frame } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
+import { LOOPBACK } from "../support/agents/loopback.ts";
+import { makeConsulToken, Security, startSecured } from "../support/agents/secured.ts";
+import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { canBoot, Workbench } from "../support/vscode/workbench.ts";
+
+const isSkipped = skip(
+  "vscode",
+  canBoot() && findAgent("consul") !== undefined,
+  "chromium or consul is not installed",
+);
+
+describe.skipIf(isSkipped)("a watch through one server's API", () => {
+  const security = new Security({ product: "consul", folder: tmpdir(), without: ["tls", "key"] });
+  const ipOf = (server: number): string => `${LOOPBACK}.1.${server}`;
+  const servers: RunningAgent[] = [];
+  let folder: string;
+  let workbench: Workbench;
+  let page: Frame;
+
+  const headline = (text: RegExp) => page.locator(".headline h2", { hasText: text }).waitFor();
+
+  beforeAll(async () => {
+    const shared = { datacenter: "dc1", server: true, bootstrapExpect: 3, join: ipOf(1), security };
+    await startSecured(security, {
+      servers: [1, 2, 3],
+      start: async (at) => servers.push(await startConsul({ ...shared, name: `srv-${at}`, ip: ipOf(at) })),
+      api: { ip: ipOf(1) },
+    });
+    folder = mkdtempSync(path.join(tmpdir(), "lk-api-outage-"));
+    workbench = await Workbench.open({ folder, extension: path.resolve(".") });
+  });
+
+  afterAll(async () => {
+    await workbench.screenshot("api-outage-end");
+    await Promise.all([workbench.close(), ...servers.map((server) => server.stop())]);
+    rmSync(folder, { recursive: true });
+  });
+
+  it("says that it depends on that server, until the others' range is allowed", async () => {
+    const token = await makeConsulToken(security, { ip: ipOf(1) }, 'node_prefix "" { policy = "read" }');
+    await workbench.showViews();
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, security.url(ipOf(1)));
+    await workbench.choice("Consul LAN").click();
+    await workbench.quickInput.locator('input[type="password"]').fill(token);
+    await workbench.answer();
+    await workbench.quickInput.locator(".monaco-list-row").first().waitFor();
+    await workbench.answer();
+
+    page = await workbench.webview(".drawing");
+    const note = page.getByText("This watch depends on one agent");
+    await note.waitFor();
+    await workbench.screenshot("api-outage-healthy");
+    await workbench.row("Include").click();
+    await workbench.row("Include").waitFor({ state: "detached" });
+    await workbench.row("3 of 3 servers").first().waitFor();
+    await note.waitFor({ state: "detached" });
+  });
+
+  it("hears of the outage from the server that is left", async () => {
+    for (const server of servers.slice(0, 2)) server.signal("SIGKILL");
+    await headline(/knows a leader among/);
+    await workbench.screenshot("api-outage-no-leader");
+    expect(await workbench.shownText()).toContain("srv-3");
+  });
+
+  it("is one cluster with a gossip address", async () => {
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, `${ipOf(3)}:8301`);
+    await workbench
+      .row(/1 of 3 servers/)
+      .first()
+      .waitFor();
+    expect(await workbench.shownText()).not.toContain("is the same pool");
+  });
+});
