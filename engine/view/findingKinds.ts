@@ -30,7 +30,16 @@ const SYMPTOMS = {
 } as const;
 /** A runbook splits merged pools on purpose, and gives them different keys. */
 const SEPARATION = {
-  kinds: ["split", "cutOff", "networkDown", "notJoined", "viewsDiffer", "missingKey", "wanUnreachable"],
+  kinds: [
+    "split",
+    "cutOff",
+    "networkDown",
+    "clientsDown",
+    "notJoined",
+    "viewsDiffer",
+    "missingKey",
+    "wanUnreachable",
+  ],
 } as const;
 /** The symptoms of a wrong name or address. */
 const UNREACHABLE = {
@@ -49,7 +58,10 @@ const RAFT_AT_RISK = [
 
 const HEALTH = { severity: "trouble", isAboutHealth: true, supersedes: [EFFECTS] } as const;
 /** The symptoms of a split pool, in which members that are listed as failed are still running. */
-const SPLIT = { kinds: ["quorumLost", "serversDown", "networkDown"], atLeast: "likely" } as const;
+const SPLIT = {
+  kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"],
+  atLeast: "likely",
+} as const;
 /** Restarting a server with its old data is safe only while it is still a Raft peer. */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
@@ -74,6 +86,7 @@ export const KINDS = {
     // It never hides a merged Raft, whose first step is more careful.
     supersedes: [EFFECTS, SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
     when: [
+      { mayBe: "namedTwice", step: "ifTwoPools" },
       { mayBe: "intended", step: "askOwners" },
       { mayBe: "misnamed", step: "readRings" },
       { program: "ring", certainty: "possible", step: "readRings" },
@@ -287,6 +300,7 @@ export const KINDS = {
     step: "startUnlessRecovered",
   },
   networkDown: { ...HEALTH, title: msg`Network down`, step: "checkZone" },
+  clientsDown: { ...HEALTH, title: msg`Clients down`, step: "checkClients" },
   cutOff: { ...HEALTH, title: msg`Cut off`, supersedes: [EFFECTS, SPLIT], step: "reconnectMember" },
   crashLoop: { ...HEALTH, title: msg`Crash loop`, step: "readLastLog" },
   vanished: { ...HEALTH, title: msg`Member gone`, step: "startAgain" },

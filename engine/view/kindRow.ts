@@ -44,7 +44,15 @@ export interface Facts {
   /** Set if the ring's page was compared with the pods, which show whether an instance is safe to forget. */
   readonly isOfPods?: true;
   /** Another explanation that the evidence leaves open. `findingKinds.ts` has the first step for each. */
-  readonly mayBe?: "intended" | "misnamed" | "oneAgent" | "otherKey" | "scraper" | "thisMachine" | undefined;
+  readonly mayBe?:
+    | "intended"
+    | "misnamed"
+    | "namedTwice"
+    | "oneAgent"
+    | "otherKey"
+    | "scraper"
+    | "thisMachine"
+    | undefined;
 }
 
 export interface KindRow<Kind extends string = string, Step extends string = string> {

@@ -89,6 +89,7 @@ export function seenIn(view: PoolView): Seen {
       states.some(
         (state, id) => state === alive && systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0,
       ),
+    mayHavePartitions: isRing && !states.some((_, id) => [ALERTMANAGER, "loki"].includes(systemOf(view, id))),
     hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
     hasLogs: false,
   };

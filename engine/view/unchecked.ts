@@ -20,6 +20,8 @@ export interface Seen {
   readonly servers: readonly Leadership[];
   /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
   readonly isAnonymous: boolean;
+  /** Mimir or Tempo, whose data may be in partitions of Kafka. No source reads who owns those. */
+  readonly mayHavePartitions?: boolean;
   readonly hasProbes: boolean;
   readonly hasLogs: boolean;
 }
@@ -48,6 +50,8 @@ const PARTS = {
   forgotten: ({ kind, poolTypes }) =>
     !hasForceLeave(kind) && poolTypes.length > 0 && msg`members that the pool has forgotten`,
   strangers: ({ isAnonymous }) => isAnonymous && msg`whether all peers belong to one cluster`,
+  partitions: ({ mayHavePartitions = false }) =>
+    mayHavePartitions && msg`whether each Kafka partition has an owner`,
   otherDatacenters: ({ kind, poolTypes }) =>
     hasWanPool(kind) && !poolTypes.includes("wan") && msg`other datacenters`,
   probes: ({ hasProbes }) => !hasProbes && msg`blocked ports`,

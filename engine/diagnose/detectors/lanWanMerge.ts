@@ -3,8 +3,8 @@ import { msg } from "../../base/message.ts";
 import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { hasLeft } from "../../view/memberStates.ts";
-import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
+import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { byDatacenter, grouped, ownDatacenter, type Pool } from "../verdict/pools.ts";
@@ -19,8 +19,7 @@ export const lanWanMerge: Detector = {
     if (pool.poolType === "wan") yield* clientsInWan(pool);
   },
   *inLog(log) {
-    const found = lanNameInWanLog(log) ?? wanNameInLanLog(log);
-    if (found !== undefined) yield found;
+    yield* [lanNameInWanLog, wanNameInLanLog].flatMap((find) => find(log) ?? []);
     for (const { member, pool, line, atMs } of factsOf(log, "nonServer"))
       if (pool === "consul")
         yield {

@@ -14,15 +14,10 @@ import { grouped } from "../verdict/pools.ts";
 import { RAFT_UNREAD } from "../verdict/words.ts";
 
 export const raftInLogs: Detector = {
-  *inLog(log) {
-    const found =
-      addedWithHistory(log) ??
-      bootstrapConflict(log) ??
-      foreignLeader(log) ??
-      overruled(log) ??
-      strangerLeads(log);
-    if (found !== undefined) yield found;
-  },
+  inLog: (log) =>
+    [addedWithHistory, bootstrapConflict, foreignLeader, overruled, strangerLeads].flatMap(
+      (find) => find(log) ?? [],
+    ),
   inAll: ({ evidence }) => twoLeaders(evidence.logs),
 };
 

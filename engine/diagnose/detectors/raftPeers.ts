@@ -8,7 +8,7 @@ import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { isNodeId, isPeer, isSameServer, peerName } from "../evidence/raft.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { byCluster, type Pools } from "../verdict/pools.ts";
+import { byCluster, ownSideFirst, type Pools } from "../verdict/pools.ts";
 
 /** The servers of one Raft that have a lane, a datacenter or a region in common. */
 interface Side {
@@ -64,12 +64,14 @@ function sidesByTags(raft: RaftConfiguration, { pools }: Pools): Side[] {
     const peers = pool.members.filter((member) => member.agent.role !== "client" && isPeer(member, raft));
     const sides = byCluster(pool, peers);
     if (sides.size > 1)
-      return [...sides].map(([name, own]) => ({
-        name,
-        servers: own.map((one) => one.name),
-        peers: raft.peers.filter((peer) => own.some((server) => isSameServer(peer, server))),
-        members: own,
-      }));
+      return [...sides]
+        .sort(([, a], [, b]) => ownSideFirst(a, b))
+        .map(([name, own]) => ({
+          name,
+          servers: own.map((one) => one.name),
+          peers: raft.peers.filter((peer) => own.some((server) => isSameServer(peer, server))),
+          members: own,
+        }));
   }
   return [];
 }

@@ -7,11 +7,11 @@ import { capital } from "../../view/formatting.ts";
 import { hostOf, isAlertmanager, ringBit, systemOfRings } from "../../view/ring.ts";
 import { wholeInstallations } from "../census/clusters.ts";
 import { environmentOf } from "../census/names.ts";
+import { areInOneLane } from "../census/sides.ts";
 import type { SeenStore } from "../evidence/evidence.ts";
 import { sidesByOrigin, systemOfMember, type Member } from "../evidence/member.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../census/sides.ts";
-import { grouped, largestFirst, type Pool, type Pools } from "../verdict/pools.ts";
+import { grouped, largestFirst, ownSideFirst, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
 
 export const ringMembers: Detector = {
@@ -73,7 +73,7 @@ function proofOfProduct(system: string, members: readonly Member[]): Message[] {
 function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
   const sides = [...grouped(present, ({ name }) => environmentOf(name))]
     .filter(([, members]) => members.length > 1)
-    .sort(([, one], [, other]) => other.length - one.length);
+    .sort(([, one], [, other]) => ownSideFirst(one, other));
   if (sides.length < 2) return;
   const names = sides.map(([name]) => name).sort();
   yield {

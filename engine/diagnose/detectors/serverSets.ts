@@ -5,22 +5,22 @@
 import { subnetOf } from "../../base/address.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import type { Certainty } from "../../view/findingKinds.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
+import { areInOneLane } from "../census/sides.ts";
+import { tagsOf } from "../census/traits.ts";
 import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isPeer, isSameServer } from "../evidence/raft.ts";
-import { tagsOf } from "../census/traits.ts";
-import { counterparts, missingFrom } from "../verdict/comparison.ts";
-import type { Certainty } from "../../view/findingKinds.ts";
-import { compareCertainty, merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../census/sides.ts";
-import { grouped, type Pool, type Pools } from "../verdict/pools.ts";
-import { raftGroups, selfElected, type RaftGroup } from "../verdict/raftGroups.ts";
 import { askStartTime } from "../verdict/checks.ts";
+import { counterparts, missingFrom } from "../verdict/comparison.ts";
+import { compareCertainty, merge, type Detection, type Detector } from "../verdict/finding.ts";
+import { grouped, ownSideFirst, type Pool, type Pools } from "../verdict/pools.ts";
+import { raftGroups, selfElected, type RaftGroup } from "../verdict/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 
 /** A sign that the servers are two sets. */
@@ -64,7 +64,7 @@ function twoBootstraps({ servers }: RaftGroup): Sign | undefined {
   return {
     certainty: "likely",
     evidence: msg`${namesOf(bootstraps)} are each configured to elect themselves (tag bootstrap)`,
-    foreign: bootstraps.sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0)).slice(1),
+    foreign: bootstraps.sort((a, b) => ownSideFirst([a], [b])).slice(1),
   };
 }
 
@@ -171,7 +171,7 @@ function outsideOfRaft({ servers }: RaftGroup, pool: Pool, { evidence: { raft } 
 function differentExpectations({ servers }: RaftGroup): Sign | undefined {
   const sets = [...grouped(servers, ({ agent }) => String(agent.isBootstrap ? 1 : agent.expect || ""))]
     .filter(([expect, set]) => set.length >= Number(expect))
-    .sort(([, one], [, other]) => other.length - one.length);
+    .sort(([, one], [, other]) => ownSideFirst(one, other));
   if (sets.length < 2) return undefined;
   const reasons = sets.map(([expect, set]) =>
     expect === "1"
@@ -190,7 +190,7 @@ function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): 
   const servers = raftGroups(pool, pool.members).find((group) => group.name === name)?.servers ?? [];
   const sets = [
     ...grouped(servers, (server) => environmentOf(`${server.name} ${String(tagsOf(server))}`) || "?"),
-  ].sort(([, one], [, other]) => other.length - one.length);
+  ].sort(([, one], [, other]) => ownSideFirst(one, other));
   const isSet = ([word, set]: [string, Member[]]): boolean =>
     word !== "?" && set.length % 2 === 1 && set.some(isPresent);
   if (sets.length < 2 || !sets.every(isSet)) return undefined;

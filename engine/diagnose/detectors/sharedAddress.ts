@@ -5,34 +5,31 @@ import { msg } from "../../base/message.ts";
 import { isInPool } from "../../view/memberStates.ts";
 import { hostOf } from "../../view/ring.ts";
 import { laterArrivals } from "../evidence/arrivals.ts";
-import { isPresent, type Member } from "../evidence/member.ts";
+import { isClient, isPresent, type Member } from "../evidence/member.ts";
 import type { MemberEvent } from "../evidence/memberEvents.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
-import { grouped, isRing, type Pool } from "../verdict/pools.ts";
+import { grouped, isRing, type Pool, type Pools } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
 
 /** Docker's default bridge network. Every host has the same range, and can't reach it on another host. */
 const DOCKER = /^172\.17\.0\./;
+/** Every machine of VirtualBox has this address. */
+const VIRTUALBOX = "10.0.2.15";
 
 export const sharedAddress: Detector = {
-  *inPool(pool) {
+  *inPool(pool, all) {
     const members = pool.members.filter(({ ip, state }) => ip !== "" && isInPool(state));
-    const local = members.filter(({ ip }) => isLoopback(ip));
-    const isRemote = ({ ip }: Member): boolean => ip !== "" && !isLoopback(ip);
-    if (local[0] !== undefined && pool.present.filter(isRemote).length > local.length)
-      yield {
-        ...badAddress(local[0].ip, pool.from),
-        sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
-        members: local,
-      };
+    yield* onLoopback(pool, members);
+
     for (const [ip, onHost] of grouped(members, (member) => member.ip)) {
       if (isUnspecified(ip)) yield { ...unspecified(ip, pool.from, onHost), members: onHost };
       // A catalog has no ports, and several agents may run on one host.
       else if (onHost.length > 1 && pool.isCatalog !== true)
         for (const sharing of groupBy(onHost, ({ port }) => port).values())
-          yield* atOneAddress(pool, sharing, ip);
+          yield* atOneAddress(ip, sharing, pool, all);
     }
   },
+
   // A log names no ports, so only addresses that can't be a member's own count.
   *inLog({ from, facts }) {
     const events = facts
@@ -52,39 +49,57 @@ export const sharedAddress: Detector = {
   },
 };
 
-function* atOneAddress(pool: Pool, members: readonly Member[], ip: string): Generator<Detection> {
-  if (countNames(members) < 2 || !members.some(isPresent) || isRingRestart(pool, members, ip)) return;
-  // A member that arrives or moves often gets an address whose last owner is still listed.
-  if (laterArrivals(pool, members).length > 0 || members.some(({ hasMoved }) => hasMoved)) return;
-  if (isRename(pool, members, ip)) yield renamed(pool, members, ip);
-  else
-    yield {
-      ...badAddress(ip, pool.from),
-      certainty:
-        members.filter((member) => isPresent(member) && member.port !== 0).length > 1 ? "certain" : "likely",
-      sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
-      checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
-      members,
-    };
-}
+/** web-3 is at 127.0.0.1, while most members are on other hosts. */
+function* onLoopback({ from, present }: Pool, members: readonly Member[]): Generator<Detection> {
+  const local = members.filter(({ ip }) => isLoopback(ip));
+  const [ip] = local.map((member) => member.ip).sort();
+  if (ip === undefined) return;
 
-/** Every machine of VirtualBox has this address. */
-const VIRTUALBOX = "10.0.2.15";
-
-/** One living name and one failed one, at an address that only one host has. */
-function isRename(pool: Pool, members: readonly Member[], ip: string): boolean {
-  if (isRing(pool) || DOCKER.test(ip) || isLoopback(ip) || ip === VIRTUALBOX) return false;
-  return countNames(members) === 2 && members.filter(isPresent).length === 1;
-}
-
-function renamed({ from }: Pool, members: readonly Member[], ip: string): Detection {
-  const old = members.filter((member) => !isPresent(member));
-  return {
+  const remote = present.filter((member) => member.ip !== "" && !isLoopback(member.ip));
+  if (remote.length <= local.length) return;
+  yield {
     ...badAddress(ip, from),
-    kind: "renamed",
-    sentence: msg`${namesOf(old)} has failed, and ${namesOf(members.filter(isPresent))} runs at its address, ${ip}: the host was renamed, or the address was reused.`,
-    members: old,
+    sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
+    members: local,
   };
+}
+
+function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: Pools): Generator<Detection> {
+  const living = members.filter(isPresent);
+  const failed = members.filter((member) => !isPresent(member));
+  if (countNames(members) < 2 || living.length === 0 || isRingRestart(pool, members, ip)) return;
+
+  // We saw web-9 arrive or move here, while the address's last owner is still listed.
+  if (laterArrivals(pool, members).length > 0 || members.some(({ hasMoved }) => hasMoved)) return;
+
+  // web-4 and web-7 were terminated, and web-9 got their address.
+  const isOfOneHost = !isRing(pool) && !DOCKER.test(ip) && !isLoopback(ip) && ip !== VIRTUALBOX;
+  const isTakenOver = isOfOneHost && living.length === 1;
+  if (isTakenOver && failed.every((old) => isClient(old) && !isInTheWay(old, living, all))) return;
+
+  // srv-old has failed and srv-new runs. The old name may still have a vote, or keep the new one from joining.
+  if (isTakenOver && countNames(failed) === 1) {
+    const sentence = msg`${namesOf(failed)} has failed, and ${namesOf(living)} runs at its address, ${ip}: the host was renamed, or the address was reused.`;
+    yield { ...badAddress(ip, pool.from), kind: "renamed", sentence, members: failed };
+    return;
+  }
+
+  // web-1 and web-2 both advertise 172.17.0.2:8301.
+  yield {
+    ...badAddress(ip, pool.from),
+    certainty: living.filter(({ port }) => port !== 0).length > 1 ? "certain" : "likely",
+    sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
+    checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
+    members,
+  };
+}
+
+/** Whether the new name has the node ID of the old one, or a log complains about that: "Member 'web-old' has…". */
+function isInTheWay(old: Member, [living]: readonly Member[], { evidence }: Pools): boolean {
+  if (old.agent.nodeId !== "" && old.agent.nodeId === living?.agent.nodeId) return true;
+  return evidence.warnings.some(
+    ({ severity, first }) => severity === "error" && first.text.includes(`'${old.name}'`),
+  );
 }
 
 /** A ring's member gets a new name at each start, and is listed under both for a while. */

@@ -56,14 +56,8 @@ export function largestWave(
   const beginningMs = (firstSeen(members) ?? 0) + BEGINNING_MS;
   const isLate = ({ firstSeenMs: seen }: Member): boolean =>
     seen !== undefined && seen >= beginningMs && !isAfterPause(seen, pauses);
-  const late = present
-    .filter((member) => isLate(member) && !joinedHere(member))
-    .sort((a, b) => (a.firstSeenMs ?? 0) - (b.firstSeenMs ?? 0));
-  let newcomers: readonly Member[] = [];
-  for (let from = 0, to = 0; to < late.length; to += 1) {
-    while ((late[to]?.firstSeenMs ?? 0) - (late[from]?.firstSeenMs ?? 0) > WAVE_MS) from += 1;
-    if (to - from + 1 > newcomers.length) newcomers = late.slice(from, to + 1);
-  }
+  const late = present.filter((member) => isLate(member) && !joinedHere(member));
+  const newcomers = fullestWindow(late, ({ firstSeenMs = 0 }) => firstSeenMs, WAVE_MS);
   const startMs = firstSeen(newcomers);
   if (startMs === undefined) return undefined;
   const isEarlier = ({ firstSeenMs = Infinity }: Member): boolean => firstSeenMs < startMs;
@@ -74,4 +68,20 @@ export function largestWave(
     earlier: present.filter(isEarlier),
     isFromOtherNetworks: newcomers.every(({ ip }) => !subnets.has(subnetOf(ip))),
   };
+}
+
+/** The most items whose times are within `widthMs` of each other, sorted by time. */
+export function fullestWindow<Item>(
+  items: readonly Item[],
+  timeOf: (item: Item) => number,
+  widthMs: number,
+): Item[] {
+  const sorted = [...items].sort((a, b) => timeOf(a) - timeOf(b));
+  let best = { from: 0, to: 0 };
+  let from = 0;
+  for (const [to, item] of sorted.entries()) {
+    while (timeOf(item) - timeOf(sorted[from] ?? item) > widthMs) from += 1;
+    if (to - from > best.to - best.from) best = { from, to };
+  }
+  return sorted.slice(best.from, best.to + 1);
 }

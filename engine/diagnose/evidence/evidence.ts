@@ -5,7 +5,7 @@
 import type { Message } from "../../base/message.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
-import type { MemberId, PoolType, StrayInstance } from "../../view/view.ts";
+import type { MemberId, PoolType, PoolView, StrayInstance } from "../../view/view.ts";
 import type { Failure } from "./failure.ts";
 import { ALL_READ, type AgentLog, type Coverage, type RepeatedLine, type TextLine } from "./logFact.ts";
 import type { Member } from "./member.ts";
@@ -139,7 +139,17 @@ export interface Clues {
   readonly namespace: string | undefined;
 }
 
+export interface NamedPool {
+  /** As the user named it. */
+  readonly name: string;
+  readonly view: PoolView;
+  /** The options with which a command reads it; by default `--from` and its name. */
+  readonly source?: string | undefined;
+}
+
 export interface Evidence {
+  /** Two watched pools that the user takes for separate ones, or none. */
+  readonly namedPools: readonly NamedPool[];
   readonly lists: readonly MemberList[];
   readonly raft: readonly RaftConfiguration[];
   readonly logs: readonly AgentLog[];
@@ -158,6 +168,7 @@ export interface Evidence {
 }
 
 export const NO_EVIDENCE: Evidence = {
+  namedPools: [],
   lists: [],
   raft: [],
   logs: [],

@@ -9,6 +9,7 @@ import type { Detection } from "../verdict/finding.ts";
 import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause, Found } from "./cause.ts";
+import { clientsDown } from "./clientsDown.ts";
 import { aloneInList, excluded, networkDown, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
 import { linkCut, notJoined, split, viewsDiffer } from "./partitions.ts";
@@ -51,6 +52,7 @@ const CAUSES: readonly Cause[] = [
   tcpBlocked, //            answers over UDP only
   largePacketsDropped, //   answers small pings only
   flapping, //              fails or is suspected again and again, for none of the reasons above
+  clientsDown, //           a large share of the clients has failed, for none of the reasons above
   alwaysSuspected, //       has done so since its start, long before it was observed
   unreachableFromHere, //   answers the pool, but not this machine
 ];

@@ -13,6 +13,7 @@ import { loggedEffects } from "../detectors/loggedEffects.ts";
 import { loneAlertmanager } from "../detectors/loneAlertmanager.ts";
 import { massJoin } from "../detectors/massJoin.ts";
 import { deadNameReturns, nameConflict } from "../detectors/nameConflict.ts";
+import { onePool } from "../detectors/onePool.ts";
 import { oneSidedMerge } from "../detectors/oneSidedMerge.ts";
 import { otherProduct } from "../detectors/otherProduct.ts";
 import { poolClock } from "../detectors/poolClock.ts";
@@ -38,6 +39,7 @@ import { programOfLog, ringProduct } from "./setup.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
 const DETECTORS: readonly Detector[] = [
+  onePool,
   poolClock,
   lanWanMerge,
   sharedRaft,

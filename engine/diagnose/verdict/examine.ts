@@ -13,6 +13,7 @@ import { detect } from "./detect.ts";
 import type { Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
 import { poolsOf, unlistedFailures, type Pools } from "./pools.ts";
+import { ringProduct } from "./setup.ts";
 
 export interface Examination {
   readonly all: Pools;
@@ -53,6 +54,7 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
         poolTypes: all.pools.map(({ poolType }) => poolType),
         servers,
         isAnonymous: all.program === "alertmanager" && lanes.length + evidence.pods.length === 0,
+        mayHavePartitions: all.program === "ring" && ringProduct(evidence) !== "loki",
         hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
         hasLogs: evidence.logs.length > 0,
       },

@@ -58,6 +58,8 @@ export interface Situation extends Facts {
   readonly purpose?: Failure["purpose"];
   readonly ringPage?: Failure["ringPage"];
   readonly namespace?: string | undefined;
+  /** The options with which a command reads the pool. */
+  readonly source?: string;
   /** A peer without a server, which the leader can remove. */
   readonly deadPeer?: RaftPeer | undefined;
   /** The ring that has `members` as its instances. */

@@ -85,6 +85,8 @@ export const HEALTH_STEPS = {
     { mayBeRecovered: true },
   ),
   checkZone: withCaution(({ host = "" }) => msg`Check the zone of ${host}, and the routes to it.`),
+  checkClients: ({ who = "" }) =>
+    msg`Check whether the hosts of ${who} still exist. If they do, run \`lanekeeper diagnose\` on the log of one of them.`,
   compareWithLan: ({ host = "", port }) =>
     msg`Run \`consul members\` in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP. Otherwise check that datacenter's LAN pool first.`,
   openRpc: (situation) =>

@@ -1,10 +1,12 @@
 /** Member lists with what detectors need: the kind of list, its program, and who takes part. */
 import { flattened, groupBy, memoize } from "../../base/collections.ts";
 import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/products.ts";
+import { compareNames } from "../../view/nameOrder.ts";
 import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
 import { placeMembers, type ReusedAddress } from "../census/releases.ts";
 import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
+import { firstSeen } from "../evidence/arrivals.ts";
 import type { Evidence, MemberCount, MemberList } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import { setupOf, type Setup } from "./setup.ts";
@@ -205,6 +207,17 @@ export function largestFirst<Group extends readonly unknown[]>(
 ): [string, Group][] {
   return [...groups].sort(
     ([name, group], [otherName, other]) => other.length - group.length || (name < otherName ? -1 : 1),
+  );
+}
+
+/** Sorts the side first that counts as the pool's own: the larger, or else the one seen first, or else by name. */
+export function ownSideFirst(a: readonly Member[], b: readonly Member[]): number {
+  const firstName = (side: readonly Member[]): string =>
+    side.map(({ name }) => name).sort(compareNames)[0] ?? "";
+  return (
+    b.length - a.length ||
+    (firstSeen(a) ?? 0) - (firstSeen(b) ?? 0) ||
+    compareNames(firstName(a), firstName(b))
   );
 }
 

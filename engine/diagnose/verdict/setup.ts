@@ -16,11 +16,17 @@ export interface Setup {
 
 type Lists = readonly (Pick<MemberList, "members"> & Record<"program" | "product", ProductId>)[];
 
+/** Where texts differ, the first of these counts. `unknown` is a sign of a plain host. */
+const PLATFORMS = ["kubernetes", "docker", "unknown"] as const;
+
 export function setupOf(evidence: Evidence, lists: Lists): Setup {
   const { pods, clues } = evidence;
   const program = programOf(evidence, lists);
 
-  const shown = pods.length > 0 ? "kubernetes" : clues.find(({ platform }) => platform)?.platform;
+  const shown =
+    pods.length > 0
+      ? "kubernetes"
+      : PLATFORMS.find((each) => clues.some(({ platform }) => platform === each));
   const usual = program === "ring" || program === "metallb" ? "kubernetes" : "unknown";
   return {
     program,

@@ -10,10 +10,10 @@ import type { FirstStep } from "../../view/findingKinds.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { membersPath, type RingPage } from "../evidence/pods.ts";
 import { askFor, listPeers } from "./checks.ts";
-import { isRaftAtRisk, type StepWords } from "./finding.ts";
+import { isRaftAtRisk, type Situation, type StepWords } from "./finding.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
-import { isRing, type Pool } from "./pools.ts";
+import { isRing } from "./pools.ts";
 
 /** A port that no product uses, so that a request can't reach a service running on the user's machine. */
 const FORWARDED_PORT = 17_946;
@@ -69,6 +69,7 @@ export const FIRST = {
       ? msg`Don't apply firewall rules or force-leave any member yet. First run \`${listPeers("consul")}\` on a server of each side.`
       : msg`${copyFirst("consul")} Then run \`${listPeers("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   readWan: msg`Don't apply firewall rules or force-leave any member yet. First run \`consul members -wan -detailed\` on a server, and diagnose its output: it shows whether one agent joined or the whole LAN pool.`,
+  ifTwoPools,
   askOwners: msg`Don't change anything yet. Find out whether all these members are meant to share one pool.`,
   saveRaft: msg`${copyFirst("consul")} Only then run \`${saveSnapshot("consul")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
   saveNomadRaft: msg`${copyFirst("nomad")} Only then run \`${NOMAD.raft.harmlessWrite}; ${saveSnapshot("nomad")}\` on a server of each side. Don't restart a server, apply firewall rules, or force-leave yet.`,
@@ -176,12 +177,12 @@ function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
   return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)} ${url}`;
 }
 
-/** For two pools that turn out to be one. `source` has the options with which a command reads it. */
-export function ifTwoPools(pool: Pool, mayShareRaft: boolean, source: string): Message {
-  if (isRing(pool))
-    return msg`If they should be two pools: ${pool.program === "ring" ? FIRST.labelRings : FIRST.labelAlertmanagers}`;
+function ifTwoPools(situation: Situation): Message {
+  const { program, source = "" } = situation;
+  if (isRing(situation))
+    return msg`If they should be two pools: ${program === "alertmanager" ? FIRST.labelAlertmanagers : FIRST.labelRings}`;
   return joinMessages([
-    mayShareRaft ? copyFirst(pool.product) : "",
+    isRaftAtRisk(situation) ? copyFirst(program) : "",
     msg`If they should be two pools, don't force-leave any member yet. \`lanekeeper unmix plan --a RANGE --b RANGE ${source} -o unmix\` shows what to do first.`,
   ]);
 }

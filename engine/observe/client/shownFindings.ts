@@ -15,6 +15,7 @@ const ENDS_AT_ONCE: readonly FindingKind[] = [
   "notFollowing",
   "serversDown",
   "networkDown",
+  "clientsDown",
 ];
 /** Any other finding is announced again only if it was gone for this long, ms. */
 const UNDONE_MS = 60_000;

@@ -1,5 +1,5 @@
 /** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. */
-import { areOnePool } from "../../diagnose/verdict/onePool.ts";
+import { areOnePool } from "../../diagnose/detectors/onePool.ts";
 import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked } from "../../view/federation.ts";
 import { isApiOf, isStrangerTo } from "../../view/sameCluster.ts";

@@ -11,7 +11,7 @@ import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/vie
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
-import { areOnePool } from "../../diagnose/verdict/onePool.ts";
+import { areOnePool } from "../../diagnose/detectors/onePool.ts";
 
 /** One pool at one moment. */
 export interface PoolReading {

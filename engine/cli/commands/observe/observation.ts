@@ -1,6 +1,6 @@
 /** One run of `observe`. It gives each pool of the watch its printer, metrics, alarm and recording, once that pool answers. */
 import { t } from "../../../base/message.ts";
-import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
+import type { OnePoolFinding } from "../../../diagnose/verdict/twoPools.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import type { ApiFlags } from "../../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/clusterAccess.ts";

@@ -3,7 +3,7 @@
  * again when that becomes certain. An alarm counts as sent only when the receiver has accepted it.
  */
 import { msg, t, textOf } from "../../../base/message.ts";
-import { onePool } from "../../../diagnose/verdict/onePool.ts";
+import { onePool } from "../../../diagnose/verdict/twoPools.ts";
 import { FIRST } from "../../../diagnose/verdict/steps.ts";
 import { KINDS } from "../../../view/findingKinds.ts";
 import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";

@@ -4,7 +4,7 @@ import { ViewReader } from "../../../diagnose/evidence/fromView.ts";
 import { onePoolHint } from "../../../diagnose/health/fromEvidence.ts";
 import { examine } from "../../../diagnose/verdict/examine.ts";
 import { toPlain } from "../../../diagnose/verdict/finding.ts";
-import { type NamedPool, type OnePoolFinding, onePool } from "../../../diagnose/verdict/onePool.ts";
+import { type NamedPool, type OnePoolFinding, onePool } from "../../../diagnose/verdict/twoPools.ts";
 
 export class PoolComparison {
   private readonly pools = new Map<string, NamedPool>();

@@ -5,7 +5,7 @@ import { jsonText } from "../../../base/json.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { toTerminal } from "../../../base/terminal.ts";
-import type { OnePoolFinding } from "../../../diagnose/verdict/onePool.ts";
+import type { OnePoolFinding } from "../../../diagnose/verdict/twoPools.ts";
 import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/updateSink.ts";
 import { rosterOfView } from "../../../remediate/firewall/roster.ts";
 import { assignFailed, likelySides } from "../../../remediate/firewall/sideChoices.ts";

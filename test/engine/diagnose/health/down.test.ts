@@ -217,3 +217,30 @@ describe("the only member that a list has as alive", () => {
     expect(told(evidence(lists))).toEqual(["cutOff:s1 likely"]);
   });
 });
+
+describe("autoscaling", () => {
+  const kindsWith = (...others: Member[][]): string[] =>
+    findingsIn(evidence([[...servers("aaa"), ...clients("a".repeat(12)), ...others.flat()]])).map(
+      ({ kind }) => kind,
+    );
+  const failed = (count: number, ipOf: (at: number) => string): Member[] =>
+    Array.from({ length: count }, (_, at) =>
+      client(`old-${at}`, ipOf(at), "dc1", { state: "failed", tags: { id: `old-${at}` } }),
+    );
+
+  it.each([1, 2])("may give a new client the address of %i dead ones", (count) => {
+    expect(kindsWith(failed(count, () => "10.1.0.101"))).toEqual([]);
+  });
+
+  it("may scale a group to zero, of which only some clients leave in time", () => {
+    expect(kindsWith(clients("ffffffflllll", 64))).toEqual([]);
+    expect(kindsWith(clients("fffffffffffl", 64))).toEqual(["networkDown"]);
+  });
+
+  it("doesn't explain that a third of the clients fail, unless they do so one by one", () => {
+    const third = failed(6, (at) => `10.1.0.${201 + at}`);
+    expect(kindsWith(third.slice(1))).toEqual([]);
+    expect(kindsWith(third)).toEqual(["clientsDown"]);
+    expect(kindsWith(third.map((one, at) => ({ ...one, forMs: (at + 1) * 3_600_000 })))).toEqual([]);
+  });
+});

@@ -380,3 +380,12 @@ it("can't tell from a log that ends among suspicions, but can after five quiet m
   expect(diagnosed(lines).verdict.outcome).toBe("unknown");
   expect(diagnosed([...lines, at(8, "[INFO]  agent: Synced node info")]).verdict.outcome).toBe("well");
 });
+
+it.each([
+  ["mimir", true],
+  ["tempo", true],
+  ["loki", false],
+])("the members of %s leave the owners of partitions unchecked: %s", (product, isUnchecked) => {
+  const page = memberlistPage([0, 1, 2].map((n) => `${product}-ingester-${n} 10.1.0.1${n}`));
+  expect(diagnosed([page]).verdict.unchecked.parts.includes("partitions")).toBe(isUnchecked);
+});

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { membersPart, poolJson } from "../../../../engine/cli/poolOutput.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { onePool } from "../../../../engine/diagnose/verdict/onePool.ts";
+import { onePool } from "../../../../engine/diagnose/verdict/twoPools.ts";
 import { FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { summarizeRings } from "../../../../engine/observe/client/ringSummary.ts";

@@ -1,25 +1,13 @@
 /** Reports a merge if the user named two pools, but their members list each other. */
 import { msg, type Message } from "../../base/message.ts";
 import { isActive } from "../../view/memberStates.ts";
-import { findMember, memberRow, type FindingRow, type PoolView } from "../../view/view.ts";
+import { findMember, memberRow, type PoolView } from "../../view/view.ts";
+import type { NamedPool } from "../evidence/evidence.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
-import { toPool, type Pool } from "./pools.ts";
-import { raftGroups } from "./raftGroups.ts";
-import { ifTwoPools } from "./steps.ts";
-
-export interface NamedPool {
-  /** As the user named it. */
-  readonly name: string;
-  readonly view: PoolView;
-  /** The options with which a command reads it; by default `--from` and its name. */
-  readonly source?: string | undefined;
-}
-
-export type OnePoolFinding = Pick<
-  FindingRow,
-  "kind" | "certainty" | "sentence" | "evidence" | "toBeCertain" | "firstStep"
->;
+import { merge, type Detector } from "../verdict/finding.ts";
+import { toPool, type Pool } from "../verdict/pools.ts";
+import { raftGroups } from "../verdict/raftGroups.ts";
 
 /** A sign that one pool, the witness, lists the member through which the other pool was read. */
 interface Sighting {
@@ -27,23 +15,33 @@ interface Sighting {
   readonly evidence: Message;
 }
 
-/** Undefined unless each lists the other as alive. An outdated list only delays the finding. */
-export function onePool(a: NamedPool, b: NamedPool): OnePoolFinding | undefined {
-  const sightings = [sightingIn(a, b), sightingIn(b, a)].filter((each) => each !== undefined);
-  if (sightings.length < 2) return undefined;
-  const isCertain = sightings.every((each) => each.isCertain);
-  const pool = toPool(new ViewReader().list(a.view));
-  return {
-    kind: "onePool",
-    certainty: isCertain ? "certain" : "likely",
-    toBeCertain: isCertain ? "" : msg`ask again in a minute, when the lists have caught up`,
-    evidence: sightings.map(({ evidence }) => evidence),
-    sentence: isCertain
-      ? msg`${a.name} and ${b.name} are one pool: each lists the other as alive.`
-      : msg`${a.name} and ${b.name} seem to be one pool: they list some of the same members as alive.`,
-    firstStep: ifTwoPools(pool, isRaftAtRisk(pool, [a.view, b.view]), a.source ?? `--from ${a.name}`),
-  };
-}
+/** Each must list the other as alive. An outdated list only delays the finding. */
+export const onePool: Detector = {
+  *inAll({ evidence }) {
+    const [a, b] = evidence.namedPools;
+    if (a === undefined || b === undefined) return;
+
+    const inA = sightingIn(a, b);
+    const inB = sightingIn(b, a);
+    if (inA === undefined || inB === undefined) return;
+
+    const isCertain = inA.isCertain && inB.isCertain;
+    const pool = toPool(new ViewReader().list(a.view));
+    yield {
+      ...merge("pools", a.name, b.name),
+      certainty: isCertain ? "certain" : "likely",
+      sentence: isCertain
+        ? msg`${a.name} and ${b.name} are one pool: each lists the other as alive.`
+        : msg`${a.name} and ${b.name} seem to be one pool: they list some of the same members as alive.`,
+      evidence: [inA.evidence, inB.evidence],
+      checks: [msg`ask again in a minute, when the lists have caught up`],
+      program: pool.program,
+      raft: isRaftAtRisk(pool, [a.view, b.view]) ? "unread" : "apart",
+      mayBe: "namedTwice",
+      source: a.source ?? `--from ${a.name}`,
+    };
+  },
+};
 
 /** Whether the members that were asked are in one datacenter with several servers, which may be of both sides. */
 function isRaftAtRisk(pool: Pool, views: readonly PoolView[]): boolean {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/onePool.ts";
+import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/twoPools.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
 import { exitCodeOf } from "../../../../engine/cli/commands/observe/observation.ts";
