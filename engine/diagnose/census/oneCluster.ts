@@ -3,8 +3,8 @@
  * ring, the ingesters count as the servers.
  */
 import { systemOfName } from "../../view/ring.ts";
-import { NO_POD } from "../evidence/pods.ts";
 import { clusterName, isServer, type Member } from "../evidence/member.ts";
+import { NO_POD } from "../evidence/pods.ts";
 import { isWhole } from "./census.ts";
 import { findClusters } from "./clusters.ts";
 import { environmentOf, isIngester, stemWords } from "./names.ts";
@@ -17,47 +17,70 @@ export interface Torn {
   readonly members: readonly Member[];
 }
 
+interface Side {
+  readonly members: Members;
+  readonly servers: Members;
+  readonly clients: Members;
+}
+
 /**
  * The members that these sides would cut off from their own cluster; undefined if each side can be a cluster, or one
- * has only stray members. Clients may be strays if the servers keep other clients, and no second cluster in the pool
- * has them. With `isGuess`, clients count as cut off unless something shows that they are strays.
+ * has only stray members. `isGuess`: we propose the sides ourselves, so a member in doubt counts as cut off.
  */
-export function tornBy(sides: readonly [Members, Members], isGuess = false): Torn | undefined {
-  const a = sides[0].filter(({ state }) => state !== "left");
-  const b = sides[1].filter(({ state }) => state !== "left");
-  const all = [...a, ...b];
-  const isCore = all.some(isServer) ? isServer : isIngester;
-  return tornRelease(a, b) ?? takenBy(a, b) ?? takenBy(b, a);
+export function tornBy([one, other]: readonly [Members, Members], isGuess = false): Torn | undefined {
+  const isCore = [...one, ...other].filter(hasNotLeft).some(isServer) ? isServer : isIngester;
+  const toSide = (members: Members): Side => ({
+    members,
+    servers: members.filter(isCore),
+    clients: members.filter((member) => !isCore(member)),
+  });
 
-  /** What `side` takes from the cluster of `other`: its one server, or clients if it has no server. */
-  function takenBy(side: Members, other: Members): Torn | undefined {
-    const servers = side.filter(isCore);
-    const otherServers = other.filter(isCore);
-    if (servers.length > 1 || otherServers.length === 0) return undefined;
-    const mayBeOwn = ownedBy(otherServers);
-    const [server] = servers;
-    if (server === undefined) return takenClients(side, other, mayBeOwn);
-    if (!mayBeOwn(server)) return undefined;
-    const areWholeOnlyTogether = isWhole(all, all) && !isWhole(side, all) && !isWhole(other, all);
-    const isLoneSibling = side.length === 1 && otherServers.every((each) => stemOf(each) === stemOf(server));
-    if (!areWholeOnlyTogether) return undefined;
-    return isGuess || isLoneSibling ? { kind: "server", members: servers } : undefined;
-  }
+  const a = toSide(one.filter(hasNotLeft));
+  const b = toSide(other.filter(hasNotLeft));
+  return tornRelease(a.members, b.members) ?? takenBy(a, b, isGuess) ?? takenBy(b, a, isGuess);
+}
 
-  function takenClients(side: Members, other: Members, mayBeOwn: (one: Member) => boolean): Torn | undefined {
-    const clients = side.filter(mayBeOwn);
-    if (clients.length === 0) return undefined;
-    const keepsClients = other.some((member) => !isCore(member) && mayBeOwn(member));
-    const members = isGuess || !keepsClients ? clients : inClusters(clients);
-    return members.length === 0 ? undefined : { kind: "clients", members };
-  }
+function hasNotLeft({ state }: Member): boolean {
+  return state !== "left";
+}
 
-  function inClusters(clients: readonly Member[]): Member[] {
-    const clusters = findClusters(all)?.clusters.filter(({ members }) => members.some(isCore)) ?? [];
-    if (clusters.length < 2) return [];
-    const placed = new Set(clusters.flatMap(({ members }) => members));
-    return clients.filter((client) => placed.has(client));
-  }
+/** What `side` takes from the cluster of `rest`. With two servers or more, it may be a cluster itself. */
+function takenBy(side: Side, rest: Side, isGuess: boolean): Torn | undefined {
+  const [server, second] = side.servers;
+  if (second !== undefined || rest.servers.length === 0) return undefined;
+  if (server !== undefined)
+    return isTakenServer(server, side, rest, isGuess) ? { kind: "server", members: [server] } : undefined;
+
+  const members = takenClients(side, rest, isGuess);
+  return members.length > 0 ? { kind: "clients", members } : undefined;
+}
+
+function isTakenServer(server: Member, side: Side, rest: Side, isGuess: boolean): boolean {
+  // test-1 | prod-1 prod-2 were never one set.
+  if (!ownedBy(rest.servers)(server)) return false;
+
+  // db-1 | db-2 db-3 splits one set of three. laptop | db-1 db-2 db-3 doesn't.
+  const all = [...side.members, ...rest.members];
+  const splitsOneSet = isWhole(all, all) && !isWhole(side.members, all) && !isWhole(rest.members, all);
+  if (!splitsOneSet) return false;
+
+  // The user may know that it is a cluster of one server, unless it is alone and named like the rest.
+  const isNamedAlike = rest.servers.every((each) => stemOf(each) === stemOf(server));
+  return isGuess || (side.clients.length === 0 && isNamedAlike);
+}
+
+function takenClients(side: Side, rest: Side, isGuess: boolean): Members {
+  const mayBeOwn = ownedBy(rest.servers);
+  const clients = side.clients.filter(mayBeOwn);
+
+  // web-1 web-2 | db-1 db-2 db-3 leaves the servers without any client.
+  if (clients.length === 0 || isGuess || !rest.clients.some(mayBeOwn)) return clients;
+
+  // In web-1 | web-2 db-1 db-2 db-3, web-1 may be a stray, unless the pool has two clusters and it is in one.
+  const groups = findClusters([...side.members, ...rest.members])?.clusters ?? [];
+  const clusters = groups.filter(({ members }) => rest.servers.some((server) => members.includes(server)));
+  const placed = new Set(clusters.flatMap(({ members }) => members));
+  return clusters.length < 2 ? [] : clients.filter((client) => placed.has(client));
 }
 
 /** If pods show several installations and one of them spans both sides, returns the smaller of its two parts. */

@@ -4,7 +4,7 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { hostOf, RING_SYSTEMS, startOfPeer } from "../../view/ring.ts";
-import { isPresent, isServer, type Member } from "../evidence/member.ts";
+import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { installationOf, NO_POD, podName, type Pod, type PodList } from "../evidence/pods.ts";
 
 export interface Placement {
@@ -12,12 +12,13 @@ export interface Placement {
   readonly releases: ReadonlyMap<Member, string>;
   /** The pods of those members whose own names are random. */
   readonly podNames: ReadonlyMap<Member, string>;
-  readonly reused: readonly ReusedAddress[];
+  /** Members whose address has gone to a pod of another release. */
+  readonly reused: readonly PodAtAddress[];
 }
 
-export interface ReusedAddress {
+export interface PodAtAddress {
   readonly member: Member;
-  /** The pod of another release that has the member's address now. */
+  /** The pod that has the member's address now. */
   readonly pod: Pod;
   /** The pod runs an agent that speaks this pool's protocol. */
   readonly canMerge: boolean;
@@ -39,41 +40,51 @@ export function placeMembers(
     const pod = member.state === "left" ? undefined : podAt.get(member.ip);
     return pod === undefined ? [] : [{ member, pod, canMerge: canJoin(program, pod) }];
   });
-  const present = pairs.filter(({ member }) => isPresent(member));
-  const podsWithNamesake = new Set(present.filter(isNamedAfterPod).map(({ pod }) => pod));
-  const isOwnPod = (pair: ReusedAddress): boolean => {
-    const { member, pod, canMerge } = pair;
-    if (isNamedAfterPod(pair)) return true;
-    if (!canMerge || !isPresent(member) || podsWithNamesake.has(pod) || isOlderThanPod(pair)) return false;
-    // Where members are named after their pods, another name is that of an earlier pod. But Consul's clients
-    // often run beside an application, under any name.
-    return podsWithNamesake.size === 0 || member.agent.role === "client";
-  };
-  const ownPods = present.filter(isOwnPod).map(({ pod }) => pod);
-  if (ownPods.length === 0) return { releases: new Map(), podNames: new Map(), reused: [] };
 
-  const isOfPool = inReleasesOf(ownPods);
-  const hasUnseenServers = members.some((each) => isPresent(each) && isServer(each) && !podAt.has(each.ip));
-  const releaseOf = program === "consul" ? releaseNamer(ownPods, pods, hasUnseenServers) : installationOf;
+  const inOwnPods = membersInOwnPods(pairs);
+  const ownPods = inOwnPods.flatMap(({ member, pod }) => (isPresent(member) ? pod : []));
   const releases = new Map<Member, string>();
   const podNames = new Map<Member, string>();
-  const reused: ReusedAddress[] = [];
-  for (const pair of pairs) {
-    if (!isOfPool(pair.pod)) reused.push(pair);
-    else if (isOwnPod(pair)) {
-      releases.set(pair.member, releaseOf(pair.pod));
-      if (startOfPeer(pair.member.name) !== undefined) podNames.set(pair.member, podName(pair.pod));
-    }
+  if (ownPods.length === 0) return { releases, podNames, reused: [] };
+
+  // loki-write-0 runs in its pod of prod/loki.
+  const isOfPool = inReleasesOf(ownPods);
+  const withoutPod = members.filter((member) => isPresent(member) && !podAt.has(member.ip));
+  const releaseOf =
+    program === "consul" ? releaseNamer(ownPods, pods, withoutPod.some(isServer)) : installationOf;
+  for (const { member, pod } of inOwnPods) {
+    if (!isOfPool(pod)) continue;
+    releases.set(member, releaseOf(pod));
+    if (startOfPeer(member.name) !== undefined) podNames.set(member, podName(pod));
   }
+
+  // No pod or node has its address. Consul's clients may well run on machines outside of the cluster.
   const nodeIps = new Set(pods.flatMap(({ isHostNetwork, ips }) => (isHostNetwork ? ips : [])));
   const seesAllPods = lists.some(({ isWhole }) => isWhole);
-  for (const member of members) {
-    const isUnseen =
-      isPresent(member) && member.ip !== "" && !podAt.has(member.ip) && !nodeIps.has(member.ip);
-    // Consul's clients may well run on machines outside of the cluster.
-    if (isUnseen && !(seesAllPods && member.agent.role === "client")) releases.set(member, NO_POD);
-  }
-  return { releases, podNames, reused: reused.filter(({ pod }) => !haveOtherLabels(ownPods, pod)) };
+  for (const member of withoutPod)
+    if (member.ip !== "" && !nodeIps.has(member.ip) && !(seesAllPods && isClient(member)))
+      releases.set(member, NO_POD);
+
+  // loki-write-1 is still listed at an address that tempo-ingester-0 has now.
+  const reused = pairs.filter(({ pod }) => !isOfPool(pod) && !haveOtherLabels(ownPods, pod));
+  return { releases, podNames, reused };
+}
+
+/** The members that run in the pod at their address, and not in an earlier one. */
+function membersInOwnPods(pairs: readonly PodAtAddress[]): PodAtAddress[] {
+  const taken = new Set(
+    pairs.flatMap((pair) => (isPresent(pair.member) && isNamedAfterPod(pair) ? pair.pod : [])),
+  );
+
+  return pairs.filter((pair) => {
+    const { member, pod, canMerge } = pair;
+    if (isNamedAfterPod(pair)) return true;
+    if (!canMerge || !isPresent(member) || taken.has(pod) || isOlderThanPod(pair)) return false;
+
+    // Where members are named after their pods, another name is that of an earlier pod. But Consul's clients
+    // often run beside an application, under any name.
+    return taken.size === 0 || isClient(member);
+  });
 }
 
 /** The products that can join a pool, by the pool's program. */
@@ -103,7 +114,7 @@ function podsByAddress(pods: readonly Pod[]): ReadonlyMap<string, Pod> {
 }
 
 /** By default an agent takes its pod's name. The clients of Consul's chart take that of their node. */
-function isNamedAfterPod({ member, pod, canMerge }: ReusedAddress): boolean {
+function isNamedAfterPod({ member, pod, canMerge }: PodAtAddress): boolean {
   const delimited = (name: string): string => `-${name.replaceAll(".", "-")}-`;
   return (
     delimited(hostOf(member.name)).includes(delimited(pod.name)) || (canMerge && member.name === pod.node)
@@ -111,7 +122,7 @@ function isNamedAfterPod({ member, pod, canMerge }: ReusedAddress): boolean {
 }
 
 /** An Alertmanager's name shows when it started. */
-function isOlderThanPod({ member, pod }: ReusedAddress): boolean {
+function isOlderThanPod({ member, pod }: PodAtAddress): boolean {
   return (startOfPeer(member.name) ?? Infinity) < (pod.createdAtMs ?? 0) - CLOCK_SKEW_MS;
 }
 

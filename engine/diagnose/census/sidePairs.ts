@@ -22,28 +22,35 @@ const WITHIN_CLUSTERS: readonly Trait[] = ["tag", "name", "network", "version"];
 export function sidePairs(members: readonly Member[], raft?: Parameters<typeof takeCensus>[1]): SidePair[] {
   const census = takeCensus(members, raft);
   const clusters = findClusters(members, census)?.clusters ?? [];
-  const leavesClients = (side: readonly Member[]): boolean =>
-    side.every(isServer) &&
-    clusters.some(
-      (one) =>
-        one.members.some((member) => !isServer(member)) &&
-        side.some((server) => one.members.includes(server)),
-    );
-  const pairs = census.flatMap(({ by, groups, unplaced }) =>
-    groups.slice(groups.length === 2 ? 1 : 0).flatMap((b) => {
+
+  // Names and networks often give the same two sides. The first such pair stays.
+  const pairs = new Map<string, SidePair>();
+  for (const { by, groups, unplaced } of census)
+    for (const b of groups.length === 2 ? groups.slice(1) : groups) {
       const others = groups.filter((group) => group !== b);
       const rest = others.flatMap((group) => group.members);
-      const isGuess = by.every((trait) => WITHIN_CLUSTERS.includes(trait));
-      if (tornBy([rest, b.members], isGuess) !== undefined) return [];
-      if (isGuess && [rest, b.members].some(leavesClients)) return [];
-      const isWhole = others.some((group) => group.isWhole);
+      if (tearsCluster([rest, b.members], by, clusters)) continue;
+
       const selector = selectorFor(rest, members, by);
       const [name = selector] = sideNames([rest, b.members], by) ?? [];
-      return { by, unplaced, a: { selector, name, members: rest, isWhole }, b };
-    }),
-  );
-  const key = ({ a, b }: SidePair): string => [a.selector, b.selector].sort().join("\n");
-  return pairs.filter((pair, index) => pairs.findIndex((other) => key(other) === key(pair)) === index);
+      const a = { selector, name, members: rest, isWhole: others.some((group) => group.isWhole) };
+      const key = [a.selector, b.selector].sort().join("\n");
+      if (!pairs.has(key)) pairs.set(key, { by, unplaced, a, b });
+    }
+  return [...pairs.values()];
+}
+
+function tearsCluster(
+  sides: Parameters<typeof tornBy>[0],
+  by: readonly Trait[],
+  clusters: readonly Group[],
+): boolean {
+  const isGuess = by.every((trait) => WITHIN_CLUSTERS.includes(trait));
+  if (tornBy(sides, isGuess) !== undefined) return true;
+
+  // qa-srv-* | qa-web-* prod-* takes a whole set of servers away from its clients.
+  const withClients = new Set(clusters.flatMap(({ members }) => (members.every(isServer) ? [] : members)));
+  return isGuess && sides.some((side) => side.every(isServer) && side.some((one) => withClients.has(one)));
 }
 
 /** `--a dc1 --b 'qa-*'`, ready for a shell. */

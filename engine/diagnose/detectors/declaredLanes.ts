@@ -1,15 +1,16 @@
 /** Members of two declared lanes in one pool are a merge, whatever else is known. */
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
+import type { Facts, MergeKind } from "../../view/findingKinds.ts";
 import type { PoolType } from "../../view/view.ts";
 import { stateBetween } from "../census/raftBetween.ts";
-import { areTwoRafts, isListedTogether } from "../census/raftState.ts";
-import type { Member } from "../evidence/member.ts";
+import { areTwoRafts, isListedTogether, type RaftState } from "../census/raftState.ts";
+import { isInLane, type Lane, type Placed } from "../census/sides.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
+import type { Member } from "../evidence/member.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
 import { ipOf, mayShareRaft } from "../evidence/raft.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { isInLane, type Lane, type Placed } from "../census/sides.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
@@ -40,35 +41,53 @@ function sidesOf<Item extends Placed>(lanes: readonly Lane[], all: readonly Item
     .filter(({ members }) => members.length > 0);
 }
 
-function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools): Detection {
-  const [a = [], b = []] = sidesOf([own.lane, other.lane], pool.members).map(({ members }) => members);
-  const raft = stateBetween({ a, b, lanes: { a: own.lane, b: other.lane } }, all.evidence.raft);
-  const mayShare = mayShareRaft({ ...pool, kind: pool.product }, { a: own.members, b: other.members });
-  const isFederation = pool.poolType === "wan" && !mayShare;
-  const kindByRaft = isListedTogether(raft) || (mayShare && !areTwoRafts(raft)) ? "raft" : "pools";
-  const kind = isFederation ? "federation" : kindByRaft;
-  const isRaftUnread = kind === "raft" && !isListedTogether(raft);
-  // Where tags are truncated, only the port shows that the members are Consul agents.
+/** The kind of merge that two lanes in one list are, and what its first step may assume about Raft. */
+function classify(
+  pool: Pool,
+  sides: Record<"a" | "b", readonly Member[]>,
+  raft: RaftState,
+): { kind: MergeKind; raft: Facts["raft"] } {
+  const mayShare = mayShareRaft({ ...pool, kind: pool.product }, sides);
+
+  // dc1 and dc2 in a WAN pool.
+  if (pool.poolType === "wan" && !mayShare) return { kind: "federation", raft: "apart" };
+
+  // Raft lists servers of both lanes.
+  if (isListedTogether(raft)) return { kind: "raft", raft };
+
+  // Both lanes have servers of dc1. They share Raft unless it was read and shows otherwise.
+  if (mayShare) return { kind: areTwoRafts(raft) ? "pools" : "raft", raft };
+
+  // Serf or a ring. Where tags are truncated, only the port shows that the members are Consul agents.
   const mayBeConsul =
     pool.product === "consul" || pool.members.some(({ port }) => port === CONSUL.gossipPort);
-  const mayHaveRaft = kind === "raft" || mayShare || mayBeConsul;
+  if (!mayBeConsul) return { kind: "pools", raft: "apart" };
+
+  // dc1 and dc2 in a LAN pool of Consul. A member without a role may still be a server of either.
   const areRolesKnown = pool.present.every(({ agent }) => agent.role !== "unknown");
-  const haveOtherNames = (raft === "unread" || raft === "oneSide") && !mayShare && areRolesKnown;
-  const raftInPool = haveOtherNames ? "otherNames" : raft;
+  return { kind: "pools", raft: areRolesKnown && !areTwoRafts(raft) ? "otherNames" : raft };
+}
+
+function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools): Detection {
+  const [a = [], b = []] = sidesOf([own.lane, other.lane], pool.members).map(({ members }) => members);
+  const read = stateBetween({ a, b, lanes: { a: own.lane, b: other.lane } }, all.evidence.raft);
+  const { kind, raft } = classify(pool, { a: own.members, b: other.members }, read);
+  const isRaftUnread = kind === "raft" && !isListedTogether(read);
+
   return {
     ...merge(kind, own.lane.name, other.lane.name),
     certainty: isRaftUnread ? "likely" : "certain",
     sentence:
-      kind === "raft" && raft === "merged"
+      raft === "merged"
         ? msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool, and one Raft cluster has servers of both.`
         : msg`${other.members.length}{One member|# members} of lane ${other.lane.name} and ${own.members.length}{one member|# members} of lane ${own.lane.name} are in one ${POOL_TYPES[pool.poolType]} pool.`,
     evidence: [
       msg`${pool.from}: ${namedAll(other.members)}`,
       isRaftUnread ? RAFT_UNREAD_ON_A_SIDE : "",
-      raft === "apart" ? msg`each side's Raft names its own servers only` : "",
+      read === "apart" ? msg`each side's Raft names its own servers only` : "",
     ],
     checks: ["raftBothSides"],
-    raft: isFederation || !mayHaveRaft ? "apart" : raftInPool,
+    raft,
     members: other.members,
   };
 }
@@ -84,15 +103,18 @@ function sidesInLog<Item extends Placed & { readonly line: number }>(
   return sidesOf(lanes, named).sort((a, b) => rank(a) - rank(b));
 }
 
+/** The log of an agent in 10.1.0.0/16 has "EventMemberJoin: b1 10.2.0.1". */
 function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType): Generator<Detection> {
   const events = log.facts.filter(
     (fact): fact is MemberEvent => "name" in fact && "ip" in fact && (fact.poolType ?? "lan") === poolType,
   );
   const [own, ...others] = sidesInLog(log, lanes, events);
   const isRaftUnread = poolType === "lan" && hasRaft(log.product);
+
   for (const { lane, members } of others) {
     const [first] = members;
     if (own === undefined || first === undefined) continue;
+
     const latest = new Map(members.map(({ name, kind }) => [name, kind]));
     const isThere = [...latest.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
     yield {

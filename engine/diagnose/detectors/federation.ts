@@ -4,22 +4,20 @@ import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
 import { isWanSelf, type Member } from "../evidence/member.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { byCluster, ownDatacenter } from "../verdict/pools.ts";
+import { byCluster, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
 
 export const federation: Detector = {
   *inPool(pool) {
     if (pool.poolType !== "wan" || !hasRaft(pool.product)) return;
-    const groups = byCluster(pool, hasWanPool(pool.product) ? pool.present.filter(isWanSelf) : pool.present);
-    const beginningMs = (firstSeen(pool.members) ?? 0) + BEGINNING_MS;
-    // In the first seconds, only the pool's clock shows who was there before.
-    const wasThere = (members: readonly Member[]): boolean =>
-      (firstSeen(members) ?? 0) < beginningMs &&
-      members.some(({ origin }) => origin === undefined || origin === "inviter");
-    const first = new Map([...groups].filter(([, members]) => wasThere(members)));
-    const own = ownDatacenter(pool, first.size === 0 ? groups : first);
-    for (const [datacenter, members] of groups)
-      if (datacenter !== own && !first.has(datacenter))
+
+    // The pool had only dc1 when we began to watch, and now has dc2 too.
+    const all = byCluster(pool, hasWanPool(pool.product) ? pool.present.filter(isWanSelf) : pool.present);
+    const original = new Map([...all].filter(([, servers]) => wasThereAtFirst(servers, pool)));
+    const own = ownDatacenter(pool, original.size === 0 ? all : original);
+
+    for (const [datacenter, members] of all)
+      if (datacenter !== own && !original.has(datacenter))
         yield {
           ...merge("federation", own, datacenter),
           certainty: "possible",
@@ -30,3 +28,11 @@ export const federation: Detector = {
         };
   },
 };
+
+function wasThereAtFirst(servers: readonly Member[], pool: Pool): boolean {
+  const seenAfterMs = (firstSeen(servers) ?? 0) - (firstSeen(pool.members) ?? 0);
+
+  // A datacenter may also join in our first seconds. Only the pool's clock shows that.
+  const mayBeOriginal = servers.some(({ origin }) => origin === undefined || origin === "inviter");
+  return seenAfterMs < BEGINNING_MS && mayBeOriginal;
+}

@@ -2,6 +2,7 @@
 import { subnetOf } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
+import { areInOneLane } from "../census/sides.ts";
 import { largestWave } from "../evidence/arrivals.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import {
@@ -15,10 +16,9 @@ import {
   type MassJoin,
 } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
-import { merge, type Detection, type Detector } from "../verdict/finding.ts";
-import { areInOneLane } from "../census/sides.ts";
-import { isRing, type Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/checks.ts";
+import { merge, type Detection, type Detector } from "../verdict/finding.ts";
+import { isRing, type Pools } from "../verdict/pools.ts";
 import { namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 
 /** Fewer newcomers than this share of the pool are normal growth. */
@@ -29,11 +29,14 @@ export const massJoin: Detector = {
     // Members of a ring show when they started, which says more than their network.
     const hasOrigins = pool.ring !== undefined && pool.present.some(({ origin }) => origin !== undefined);
     if (hasRaft(pool.product) || pool.poolType !== "lan" || hasOrigins) return;
+
+    // Four agents of 10.2.0.0/24 appear within seconds, in a pool of ten in 10.1.0.0/24.
     const untagged = pool.present.filter(({ agent }) => agent.datacenter === "");
     const wave = largestWave(pool, untagged);
     if (wave?.isFromOtherNetworks !== true) return;
     const { newcomers, earlier } = wave;
     if (earlier.length < 2 || newcomers.length < Math.max(2, SHARE_MIN * earlier.length)) return;
+
     const subnets = subnetsOf(newcomers);
     yield {
       ...merge("pools", ...subnets),
@@ -60,17 +63,20 @@ function subnetsOf(members: readonly { readonly ip: string }[]): string[] {
   return [...new Set(members.map(({ ip }) => subnetOf(ip)))].sort();
 }
 
-/**
- * Whether the newcomers were already a pool, since replacement servers also arrive several at once. They were if they
- * brought clients, if this agent joined them, or if one of them took over from a leader that is still there.
- */
+/** Whether the newcomers were already a pool. Replacement servers also arrive several at once. */
 function wasPool(log: AgentLog, { newcomers, isFromOtherNetworks }: MassJoin): boolean {
   // Nodes of Docker Swarm, and pods of a ring, are often added several at once.
   if (log.product === "ring" || log.program === "swarm") return false;
   if (!hasRaft(log.product)) return isFromOtherNetworks;
+
+  // b-srv-1 came together with b-web-1.
   const servers = serversAmong(log, newcomers).length;
   if (servers > 0 && servers < newcomers.length) return true;
+
+  // `consul join b-srv-1` was run here. Replacements would have joined us.
   if (joinThatReached(factsOf(log, "joinStarted"), newcomers) !== undefined) return true;
+
+  // b-srv-1 took the lead from a-srv-1, which is still there.
   const joinedAt = newcomers[0]?.line ?? 0;
   const elections = factsOf(log, "leaderElected");
   const old = elections.filter(({ line }) => line < joinedAt).at(-1)?.leader;

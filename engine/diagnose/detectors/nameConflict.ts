@@ -1,83 +1,137 @@
 /** Trouble with names: two living agents claim one, or the name of a removed member comes back. */
 import { formatAddress } from "../../base/address.ts";
+import { memoize } from "../../base/collections.ts";
 import { listed, msg } from "../../base/message.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
-import { isPresent } from "../evidence/member.ts";
-import { factsOf, lastEventOf, lastLabel, memberEvents, type FactOf } from "../evidence/memberEvents.ts";
+import { isPresent, type Member } from "../evidence/member.ts";
+import {
+  factsOf,
+  lastEventOf,
+  lastLabel,
+  memberEvents,
+  type FactOf,
+  type MemberEvent,
+} from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import { areTwoViews, counterparts, membersByName } from "../verdict/comparison.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
-import { grouped, isRing } from "../verdict/pools.ts";
+import { grouped, isRing, type Pool } from "../verdict/pools.ts";
 
 /** After an agent restarts with a new address, the whole pool knows that address within this time, ms. */
 const MOVE_MS_MAX = 120_000;
 
+/** "Conflicting address for web-3. Mine: 10.1.0.3:8301 Theirs: 10.1.0.9:8301" */
+type Conflict = FactOf<"addressConflict">;
+
+interface Move {
+  readonly old: string;
+  readonly now: string;
+}
+
 export const nameConflict: Detector = {
   *inLog(log, { evidence }) {
-    const gone = factsOf(log, "memberFailed", "memberLeft", "memberForced", "memberReaped");
-    const lastEvents = new Map(memberEvents(log).map(({ name, ip, kind }) => [`${name} ${ip}`, kind]));
-    const joins = factsOf(log, "memberJoined");
-    // An agent that is gone from its old address after a conflict, or joins at the new one, has only moved.
-    const hasMoved = ({ name, mine, theirs, line }: FactOf<"addressConflict">): boolean => {
-      const isLaterAt = (events: readonly { line: number; name: string; ip: string }[], address: string) =>
-        events.some((event) => event.line > line && event.name === name && event.ip === ipOf(address));
-      return (isLaterAt(joins, theirs) && ipOf(theirs) !== ipOf(mine)) || isLaterAt(gone, mine);
-    };
-    const conflicts = factsOf(log, "addressConflict").filter((fact) => !hasMoved(fact));
-    for (const [name, [first, ...later]] of grouped(conflicts, (fact) => fact.name)) {
-      if (first === undefined) continue;
-      const isLasting = (later.at(-1)?.atMs ?? 0) - (first.atMs ?? Infinity) >= MOVE_MS_MAX;
-      const isOldGone =
-        [first, ...later].some((fact) => fact.isOldGone) ||
-        (lastEvents.get(`${name} ${ipOf(first.mine)}`) ?? "memberJoined") !== "memberJoined";
-      const move = isOldGone ? { old: first.mine, now: first.theirs } : moveInLan(first, log, evidence.logs);
-      if (move !== undefined && !isLasting) {
-        yield {
-          id: `moved/${name}`,
-          kind: "moved",
-          certainty: "likely",
-          sentence: msg`${name} was gone from ${move.old} and came back at ${move.now}. The pool keeps the old address for a short time.`,
-          evidence: [msg`${log.from}, line ${first.line}: the old holder of the name was no longer alive`],
-        };
-        continue;
-      }
-      yield {
-        ...conflict(name, [first.mine, first.theirs]),
-        certainty: isLasting ? "certain" : "likely",
-        evidence: [msg`${log.from}, line ${first.line}: the agent itself reports the conflict`],
-        sinceMs: first.atMs,
-      };
-    }
+    const open = factsOf(log, "addressConflict").filter((fact) => !isSettled(fact, log));
+    for (const conflicts of grouped(open, ({ name }) => name).values())
+      yield* inLog(conflicts, log, evidence.logs);
   },
+
   *inPool(pool, all) {
+    // The members of a watched pool have told us both addresses.
     for (const { id, name, addresses, evidence, sinceMs } of all.evidence.claims) {
       const members = pool.members.filter((member) => member.id === id && id !== undefined);
       yield { ...conflict(name, addresses), evidence, members, sinceMs };
     }
-    for (const other of counterparts(pool, all).filter((each) => areTwoViews(pool, each)))
-      for (const mine of pool.present) {
-        const theirs = membersByName(other).get(mine.name);
-        if (theirs === undefined || !isPresent(theirs) || mine.ip === "" || theirs.ip === "") continue;
-        const isPortUnknown = mine.port === 0 || theirs.port === 0;
-        if (mine.ip === theirs.ip && (mine.port === theirs.port || isPortUnknown)) continue;
-        yield {
-          ...conflict(mine.name, [formatAddress(mine), formatAddress(theirs)]),
-          evidence: [`${pool.from}: ${formatAddress(mine)}`, `${other.from}: ${formatAddress(theirs)}`],
-          members: [mine, theirs],
-        };
-      }
+
+    for (const other of counterparts(pool, all))
+      if (areTwoViews(pool, other)) yield* betweenLists(pool, other);
   },
 };
 
-/** A conflict in Consul's WAN pool is a move if the LAN pool had that server at one address, and now has the other. */
-function moveInLan(
-  { name, mine, theirs }: FactOf<"addressConflict">,
+/** One agent lists web-3 as alive at 10.1.0.3, and another at 10.1.0.9. */
+function* betweenLists(pool: Pool, other: Pool): Generator<Detection> {
+  for (const mine of pool.present) {
+    const theirs = membersByName(other).get(mine.name);
+    if (theirs === undefined || !isPresent(theirs) || mayHaveOneAddress(mine, theirs)) continue;
+
+    yield {
+      ...conflict(mine.name, [formatAddress(mine), formatAddress(theirs)]),
+      evidence: [`${pool.from}: ${formatAddress(mine)}`, `${other.from}: ${formatAddress(theirs)}`],
+      members: [mine, theirs],
+    };
+  }
+}
+
+function mayHaveOneAddress(a: Member, b: Member): boolean {
+  if (a.ip === "" || b.ip === "") return true;
+  return a.ip === b.ip && (a.port === b.port || a.port === 0 || b.port === 0);
+}
+
+const eventsByName = memoize((log: AgentLog) =>
+  grouped(
+    factsOf(log, "memberJoined", "memberFailed", "memberLeft", "memberForced", "memberReaped"),
+    ({ name }) => name,
+  ),
+);
+
+/** Later in the log, the member joins at its new address, or is gone from the old one. It had only moved. */
+function isSettled({ name, mine, theirs, line }: Conflict, log: AgentLog): boolean {
+  const settles = ({ kind, ip }: MemberEvent): boolean =>
+    kind === "memberJoined" ? ip === ipOf(theirs) && ip !== ipOf(mine) : ip === ipOf(mine);
+  return (eventsByName(log).get(name) ?? []).some((event) => event.line > line && settles(event));
+}
+
+/** Judges the open conflicts about one name. */
+function* inLog(
+  conflicts: readonly Conflict[],
   log: AgentLog,
   logs: readonly AgentLog[],
-): { old: string; now: string } | undefined {
+): Generator<Detection> {
+  const [first] = conflicts;
+  if (first === undefined) return;
+  const { name, mine, theirs, line, atMs } = first;
+
+  const isOldGone = conflicts.some((each) => each.isOldGone) || isGoneFromOldAddress(first, log);
+  const move = isOldGone ? { old: mine, now: theirs } : moveInLan(first, log, logs);
+  const isLasting = (conflicts.at(-1)?.atMs ?? 0) - (atMs ?? Infinity) >= MOVE_MS_MAX;
+
+  // web-3 failed at 10.1.0.3 and started at 10.1.0.9, and the pool hasn't caught up yet.
+  if (move !== undefined && !isLasting) {
+    yield {
+      id: `moved/${name}`,
+      kind: "moved",
+      certainty: "likely",
+      sentence: msg`${name} was gone from ${move.old} and came back at ${move.now}. The pool keeps the old address for a short time.`,
+      evidence: [msg`${log.from}, line ${line}: the old holder of the name was no longer alive`],
+    };
+    return;
+  }
+
+  // Both may run. After minutes of this, they do.
+  yield {
+    ...conflict(name, [mine, theirs]),
+    certainty: isLasting ? "certain" : "likely",
+    evidence: [msg`${log.from}, line ${line}: the agent itself reports the conflict`],
+    sinceMs: atMs,
+  };
+}
+
+function isGoneFromOldAddress({ name, mine }: Conflict, log: AgentLog): boolean {
+  const last = memberEvents(log)
+    .filter((event) => event.name === name && event.ip === ipOf(mine))
+    .at(-1);
+  return last !== undefined && last.kind !== "memberJoined";
+}
+
+/** A conflict in Consul's WAN pool is a move if the LAN pool had that server at one address, and now has the other. */
+function moveInLan(
+  { name, mine, theirs }: Conflict,
+  log: AgentLog,
+  logs: readonly AgentLog[],
+): Move | undefined {
   const node = nodeOfWanName(name, lastLabel(name));
   if (log.product !== "consul" || node === undefined) return undefined;
+
   const addressIn = (run: AgentLog): string | undefined =>
     [mine, theirs].find((address) => ipOf(address) === lastEventOf(run, node)?.ip);
   const before = logs.find(({ from, run }) => from === log.from && run === log.run - 1);

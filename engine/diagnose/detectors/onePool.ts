@@ -6,7 +6,7 @@ import type { NamedPool } from "../evidence/evidence.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
-import { toPool, type Pool } from "../verdict/pools.ts";
+import { toPool, type Pool, type Pools } from "../verdict/pools.ts";
 import { raftGroups } from "../verdict/raftGroups.ts";
 
 /** A sign that one pool, the witness, lists the member through which the other pool was read. */
@@ -17,8 +17,8 @@ interface Sighting {
 
 /** Each must list the other as alive. An outdated list only delays the finding. */
 export const onePool: Detector = {
-  *inAll({ evidence }) {
-    const [a, b] = evidence.namedPools;
+  *inAll(all) {
+    const [a, b] = all.evidence.namedPools;
     if (a === undefined || b === undefined) return;
 
     const inA = sightingIn(a, b);
@@ -36,7 +36,7 @@ export const onePool: Detector = {
       evidence: [inA.evidence, inB.evidence],
       checks: [msg`ask again in a minute, when the lists have caught up`],
       program: pool.program,
-      raft: isRaftAtRisk(pool, [a.view, b.view]) ? "unread" : "apart",
+      raft: isRaftAtRisk(pool, [a.view, b.view], all) ? "unread" : "apart",
       mayBe: "namedTwice",
       source: a.source ?? `--from ${a.name}`,
     };
@@ -44,11 +44,11 @@ export const onePool: Detector = {
 };
 
 /** Whether the members that were asked are in one datacenter with several servers, which may be of both sides. */
-function isRaftAtRisk(pool: Pool, views: readonly PoolView[]): boolean {
+function isRaftAtRisk(pool: Pool, views: readonly PoolView[], all: Pools): boolean {
   const asked = views.flatMap((view) =>
     new ViewReader().list(view).members.filter(({ id }) => id === view.reporters[0]?.member),
   );
-  return raftGroups(pool, pool.present).some(
+  return raftGroups(pool, all).some(
     ({ name, servers }) => servers.length > 1 && asked.every((member) => clusterName(member) === name),
   );
 }

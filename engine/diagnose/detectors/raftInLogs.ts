@@ -40,29 +40,34 @@ function twoRafts(log: AgentLog, fact: LogFact, servers: string[]): Omit<Detecti
   };
 }
 
+/**
+ * The side that won when two Rafts became one. A new server would begin at `next=1`.
+ *
+ *     updating configuration: command=AddNonvoter server-addr=10.2.0.1:8300
+ *     appendEntries rejected, sending older logs: peer="{Nonvoter … 10.2.0.1:8300}" next=57
+ */
 function addedWithHistory(log: AgentLog): Detection | undefined {
   const added = factsOf(log, "raftPeerAdded");
-  const gone = factsOf(log, "memberLeft", "memberFailed");
-  const strangers = strangersWithHistory(log).filter(({ address }) =>
-    added.some((peer) => peer.address === address),
-  );
-  // Servers that restart, or are replaced with their disks, come one by one, each after one has gone.
-  const isRolling = strangers.slice(1).every(({ line, address }, index) => {
-    const before = strangers[index];
-    return (
-      address === before?.address || gone.some((fact) => fact.line > (before?.line ?? 0) && fact.line < line)
-    );
-  });
+  const addresses = new Set(added.map(({ address }) => address));
+  const strangers = strangersWithHistory(log).filter(({ address }) => addresses.has(address));
   const [first] = strangers;
-  const peers = [...new Set(strangers.slice(0, isRolling ? 1 : undefined).map(({ address }) => address))];
+  if (first === undefined) return undefined;
+
   // When LAN and WAN pool have merged, Raft adds a server again and again under both its names.
   const hasWanNames = factsOf(log, "serverSeen").some(({ name, datacenter }) =>
     name.endsWith(`.${datacenter}`),
   );
+  if (hasWanNames) return undefined;
+
+  // One server at a time may be our own with its old disk, unless this server was the whole cluster.
+  const peers = cameOneByOne(strangers, log)
+    ? [first.address]
+    : [...new Set(strangers.map(({ address }) => address))];
   const wasAlone = factsOf(log, "raftWon").some(
     ({ votes, line }) => votes === 1 && line < (added[0]?.line ?? 0),
   );
-  if (first === undefined || hasWanNames || (peers.length < 2 && !wasAlone)) return undefined;
+  if (peers.length < 2 && !wasAlone) return undefined;
+
   const promoted = factsOf(log, "raftPeerPromoted").find(({ address }) => peers.includes(address));
   return {
     ...mergedRaft(log, first, ipOf(first.address)),
@@ -74,12 +79,23 @@ function addedWithHistory(log: AgentLog): Detection | undefined {
   };
 }
 
+/** Whether a member went away between each two of them, as in a rolling restart. */
+function cameOneByOne(servers: readonly FactOf<"raftHistoryForced">[], log: AgentLog): boolean {
+  const gone = factsOf(log, "memberLeft", "memberFailed");
+  return servers.every((next, index) => {
+    const before = servers[index - 1] ?? next;
+    return before.address === next.address || gone.some(({ line }) => line > before.line && line < next.line);
+  });
+}
+
+/** "'db-1' and 'db-2' are both in bootstrap mode" */
 function bootstrapConflict(log: AgentLog): Detection | undefined {
   const conflicts = factsOf(log, "bootstrapConflict");
   const [first] = conflicts;
   if (first === undefined) return undefined;
   const servers = [...new Set(conflicts.flatMap(({ node, other }) => [node, other]))].sort();
-  // Two such servers may be two clusters. More are one cluster whose servers all have the same setting.
+
+  // Three or more are one cluster whose servers all have the same setting.
   if (servers.length > 2 && log.isOutdated) return undefined;
   if (servers.length > 2)
     return {
@@ -91,6 +107,8 @@ function bootstrapConflict(log: AgentLog): Detection | undefined {
       checks: ["raftEach"],
       raft: "split",
     };
+
+  // Two may be two clusters.
   return {
     ...twoRafts(log, first, [first.node, first.other]),
     sentence: msg`${first.node} and ${first.other} each elected themselves and are in one pool. Raft keeps them separate for now.`,
@@ -135,12 +153,16 @@ function hadGone({ facts }: AgentLog, { leader, line }: FactOf<"leaderUntracked"
 /**
  * A leader had to follow another one without having lost its quorum. Within one Raft, that happens only after a
  * pause, and never to the only voter.
+ *
+ *     election won: tally=1
+ *     entering follower state: leader-address=10.2.0.1:8300
  */
 function overruled(log: AgentLog): Detection | undefined {
   const facts = factsOf(log, "raftWon", "quorumLost", "raftFollows");
   for (const [index, won] of facts.entries()) {
     const next = facts[index + 1];
     if (won.kind !== "raftWon" || next?.kind !== "raftFollows" || next.leader === "") continue;
+
     const hasPeers =
       won.votes > 1 || factsOf(log, "raftPeerAdded").some(({ line }) => line > won.line && line < next.line);
     // After a pause, the new leader is a server that was there at the election.
@@ -148,6 +170,7 @@ function overruled(log: AgentLog): Detection | undefined {
       ({ ip, line }) => ip === ipOf(next.leader) && line < won.line,
     );
     if (hasPeers && wasThere) continue;
+
     return {
       ...mergedRaft(log, next, ipOf(next.leader)),
       ...merge("raft", `leader/${log.from}`),
@@ -172,13 +195,17 @@ function strangerLeads(log: AgentLog): Detection | undefined {
     const before = elections[index - 1];
     const join = eventsByName.get(election.leader)?.[0];
     if (before === undefined || before.leader === election.leader || join?.kind !== "memberJoined") continue;
+
+    // "New leader elected: a-1", and later in one second "EventMemberJoin: b-1" and "New leader elected: b-1".
     const isAtOnce = Math.abs((election.atMs ?? NaN) - (join.atMs ?? NaN)) <= BURST_MS;
     if (!isAtOnce || join.line < before.line) continue;
+
     // An excerpt may begin while a voter is away, and then the old leader goes.
     const hasOldLeaderGone = eventsByName
       .get(before.leader)
       ?.some(({ kind, line }) => kind !== "memberJoined" && line > before.line && line < election.line);
     if (hasOldLeaderGone) continue;
+
     return {
       ...mergedRaft(log, join, join.name),
       certainty: log.hasStart ? "likely" : "possible",

@@ -3,9 +3,11 @@
  * that they are separate, the sets may share one Raft.
  */
 import { subnetOf } from "../../base/address.ts";
+import { groupBy } from "../../base/collections.ts";
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Certainty } from "../../view/findingKinds.ts";
+import type { RaftPeer } from "../../view/servers.ts";
 import { findClusters, wholeInstallations } from "../census/clusters.ts";
 import { areGenerations, environmentOf } from "../census/names.ts";
 import { stateBetween } from "../census/raftBetween.ts";
@@ -15,12 +17,12 @@ import { tagsOf } from "../census/traits.ts";
 import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/arrivals.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
-import { isPeer, isSameServer } from "../evidence/raft.ts";
+import { isSameServer } from "../evidence/raft.ts";
 import { askStartTime } from "../verdict/checks.ts";
 import { counterparts, missingFrom } from "../verdict/comparison.ts";
 import { compareCertainty, merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, ownSideFirst, type Pool, type Pools } from "../verdict/pools.ts";
-import { raftGroups, selfElected, type RaftGroup } from "../verdict/raftGroups.ts";
+import { raftGroups, type RaftGroup } from "../verdict/raftGroups.ts";
 import { namedAll, namesOf, RAFT_UNREAD } from "../verdict/words.ts";
 
 /** A sign that the servers are two sets. */
@@ -47,9 +49,10 @@ const OTHER_SIGNS: readonly SignFinder[] = [
 
 export const serverSets: Detector = {
   *inPool(pool, all) {
-    for (const group of raftGroups(pool, pool.present)) {
-      const { servers } = group;
-      if (servers.length < 2 || selfElected(servers, all).length > 0) continue;
+    for (const group of raftGroups(pool, all)) {
+      const { servers, selfElected } = group;
+      if (servers.length < 2 || selfElected.length > 0) continue;
+
       const finders = areInOneLane(all.lanes, servers) ? RAFT_SIGNS : [...RAFT_SIGNS, ...OTHER_SIGNS];
       const signs = finders.flatMap((find) => find(group, pool, all) ?? []).sort(compareCertainty);
       if (signs[0] !== undefined) yield toDetection(signs[0], signs, group, pool, all.evidence.raft);
@@ -68,17 +71,15 @@ function twoBootstraps({ servers }: RaftGroup): Sign | undefined {
   };
 }
 
-/** Two Raft configurations have no server in common, but servers of both are in this pool. */
-function twoRafts({ servers }: RaftGroup, _: Pool, { evidence }: Pools): Sign | undefined {
-  const sets = evidence.raft
-    .map((raft) => ({ ...raft, members: servers.filter((server) => isPeer(server, raft)) }))
-    .filter(({ members }) => members.length > 0);
-  for (const one of sets) {
+/** Raft was read as [a-1 a-2 a-3] and as [b-1 b-2 b-3], and servers of both are in this pool. */
+function twoRafts({ rafts }: RaftGroup): Sign | undefined {
+  for (const one of rafts) {
     const keys = new Set(one.peers.flatMap(({ id, address }) => [id, address]));
-    const other = sets.find(
+    const other = rafts.find(
       ({ peers }) => !peers.some(({ id, address }) => keys.has(id) || keys.has(address)),
     );
     if (other === undefined) continue;
+
     return {
       certainty: "certain",
       evidence: msg`two Raft configurations without a common server: ${namesOf(one.members)} (${one.from}); ${namesOf(other.members)} (${other.from})`,
@@ -99,23 +100,25 @@ function twoReleases({ servers }: RaftGroup, { from }: Pool): Sign | undefined {
   };
 }
 
-/** Servers that arrive with clients were a pool before. Servers alone may be replacements. */
+/** While the pool was watched, b-1 to b-3 appeared within seconds, beside a-1 to a-3. */
 function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
-  const wave = largestWave(pool, pool.present);
-  if (wave === undefined || !wave.earlier.some((member) => servers.includes(member))) return undefined;
-  const { newcomers, isFromOtherNetworks } = wave;
-  const newServers = newcomers.filter((member) => servers.includes(member)).length;
+  const countServers = (members: readonly Member[]): number =>
+    members.filter((one) => servers.includes(one)).length;
+  const { earlier = [], newcomers = [], isFromOtherNetworks = false } = largestWave(pool, pool.present) ?? {};
+  if (countServers(earlier) === 0 || countServers(newcomers) === 0) return undefined;
+
+  // a-1 alone expects three, so it has no Raft yet: the newcomers are the ones it was waiting for.
   const startMs = firstSeen(newcomers) ?? 0;
-  const before = pool.members.filter(
-    (member) => isServer(member) && (member.firstSeenMs ?? Infinity) < startMs,
-  );
-  // Fewer servers than they expect have no Raft yet: the newcomers are the ones they were waiting for.
-  if (newServers === 0 || before.every(({ agent }) => agent.expect > before.length)) return undefined;
+  const before = pool.members.filter((one) => isServer(one) && (one.firstSeenMs ?? Infinity) < startMs);
+  if (before.every(({ agent }) => agent.expect > before.length)) return undefined;
+
+  // Servers that bring clients were a pool before. Servers alone may be replacements.
   const hasClients = newcomers.some(isClient);
   const expects = [...new Set(servers.map(({ agent }) => agent.expect))];
   const isStrong = hasClients && (isFromOtherNetworks || expects.length > 1);
-  const isWeak = isFromOtherNetworks && (newServers > 1 || expects.length > 1);
+  const isWeak = isFromOtherNetworks && (countServers(newcomers) > 1 || expects.length > 1);
   if (!isStrong && !isWeak) return undefined;
+
   const reasons = [
     msg`${namesOf(newcomers)} came at once`,
     hasClients ? msg`servers and clients came together` : "",
@@ -129,7 +132,7 @@ function arrivedTogether({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   };
 }
 
-/** An older list lacks a whole set of servers and their clients. */
+/** before.txt has a-1 to a-3. after.txt also has b-1 to b-3, which expect three, and their clients. */
 function arrivedBetweenLists({ servers }: RaftGroup, pool: Pool, all: Pools): Sign | undefined {
   for (const older of counterparts(pool, all)) {
     const newcomers = older.isPartial ? [] : missingFrom(older, pool);
@@ -147,16 +150,20 @@ function arrivedBetweenLists({ servers }: RaftGroup, pool: Pool, all: Pools): Si
 }
 
 /** A leader adds each server of its datacenter within seconds, unless that server has a leader of its own. */
-function outsideOfRaft({ servers }: RaftGroup, pool: Pool, { evidence: { raft } }: Pools): Sign | undefined {
-  if (raft.some(({ coverage }) => coverage.unread.length > 0)) return undefined;
-  const outside = servers.filter((server) => !raft.some((each) => isPeer(server, each)));
+function outsideOfRaft({ servers, outside }: RaftGroup, pool: Pool, { evidence }: Pools): Sign | undefined {
+  // Raft has a-1 to a-3, while b-1 and b-2 run too.
+  if (outside.length < 2 || servers.length - outside.length < 3) return undefined;
+
   // Raft may have been read before they joined.
   if (laterArrivals(pool, outside).length > 0) return undefined;
-  // Peers that match no listed server may be the `outside` servers under their old addresses.
-  const areAllListed = raft.every(({ peers }) =>
-    peers.every((peer) => servers.some((server) => isSameServer(peer, server))),
+
+  // An unread row, or a peer that matches no server, may be b-1 at an old address.
+  const isListed = (peer: RaftPeer): boolean => servers.some((server) => isSameServer(peer, server));
+  const areAllKnown = evidence.raft.every(
+    ({ peers, coverage }) => coverage.unread.length === 0 && peers.every(isListed),
   );
-  if (outside.length < 2 || servers.length - outside.length < 3 || !areAllListed) return undefined;
+  if (!areAllKnown) return undefined;
+
   return {
     certainty: "possible",
     evidence: msg`${namesOf(outside)} are servers and alive, but not in Raft's configuration`,
@@ -165,7 +172,7 @@ function outsideOfRaft({ servers }: RaftGroup, pool: Pool, { evidence: { raft } 
 }
 
 /**
- * Two groups expect different numbers of servers, and each has enough to begin a Raft alone.
+ * Three servers expect 3 and five expect 5, so each group could begin a Raft alone.
  * Source: consul agent/consul/server_serf.go, maybeBootstrap.
  */
 function differentExpectations({ servers }: RaftGroup): Sign | undefined {
@@ -173,6 +180,7 @@ function differentExpectations({ servers }: RaftGroup): Sign | undefined {
     .filter(([expect, set]) => set.length >= Number(expect))
     .sort(([, one], [, other]) => ownSideFirst(one, other));
   if (sets.length < 2) return undefined;
+
   const reasons = sets.map(([expect, set]) =>
     expect === "1"
       ? msg`${namesOf(set)} ${set.length}{elects itself|elect themselves}`
@@ -185,41 +193,43 @@ function differentExpectations({ servers }: RaftGroup): Sign | undefined {
   };
 }
 
-/** Each of two environments has an odd number of servers. Failed and left ones count, since half a set may be gone. */
-function twoEnvironments({ name }: RaftGroup, pool: Pool, { evidence }: Pools): Sign | undefined {
-  const servers = raftGroups(pool, pool.members).find((group) => group.name === name)?.servers ?? [];
-  const sets = [
-    ...grouped(servers, (server) => environmentOf(`${server.name} ${String(tagsOf(server))}`) || "?"),
-  ].sort(([, one], [, other]) => ownSideFirst(one, other));
-  const isSet = ([word, set]: [string, Member[]]): boolean =>
-    word !== "?" && set.length % 2 === 1 && set.some(isPresent);
-  if (sets.length < 2 || !sets.every(isSet)) return undefined;
+/** prod-1 to prod-3 beside qa-1. Failed and left servers count, since half a set may be gone. */
+function twoEnvironments(group: RaftGroup, _: Pool, { evidence }: Pools): Sign | undefined {
+  const byEnvironment = groupBy(group.listed, (one) => environmentOf(`${one.name} ${String(tagsOf(one))}`));
+  if (byEnvironment.size < 2 || byEnvironment.has("")) return undefined;
+
+  // A whole set has an odd number of servers.
+  const sets = [...byEnvironment].sort(([, one], [, other]) => ownSideFirst(one, other));
+  if (!sets.every(([, set]) => set.length % 2 === 1 && set.some(isPresent))) return undefined;
+
   const [own = [], ...others] = sets.map(([, set]) => set.filter(isPresent));
+  const raft = stateBetween({ a: own, b: others.flat() }, evidence.raft);
   return {
-    certainty: isListedTogether(stateBetween({ a: own, b: others.flat() }, evidence.raft))
-      ? "certain"
-      : "likely",
+    certainty: isListedTogether(raft) ? "certain" : "likely",
     evidence: msg`${listed(sets.map(([word, set]) => msg`${set.length}{one server|# servers} of ${word}`))}, by name: each may be a whole set`,
     foreign: others.flat(),
   };
 }
 
-/**
- * The census shows two sets, each as large as its servers expect. One may be about to replace the other, so
- * that is only a question, unless they have unrelated names or two subnets.
- */
+/** Six servers expect three, and fall into two whole sets. One set may be about to replace the other. */
 function moreThanExpected({ servers }: RaftGroup, pool: Pool): Sign | undefined {
   const found = findClusters(servers);
   if (found?.clusters.every(({ isWhole }) => isWhole) !== true) return undefined;
   const sets = found.clusters.map(({ members }) => members);
+
+  // One set in 10.1.0.0/24 and one in 10.2.0.0/24, unless we saw one of them join server by server.
   const subnets = [...new Set(sets.flat().map(({ ip }) => subnetOf(ip)))];
-  const areTwoSubnets =
-    servers.every(({ agent }) => agent.expect > 0) && found.by.includes("network") && subnets.length === 2;
+  const areTwoSubnets = found.by.includes("network") && subnets.length === 2;
+  const areSizesKnown = servers.every(({ agent }) => agent.expect > 0);
+  const areTwoSites = areTwoSubnets && areSizesKnown && !sets.some((set) => set.every(joinedHere));
+
+  // shop-* and mail-*. With blue-* and green-*, the census only asks.
+  const haveUnrelatedNames = found.by.includes("name") && !areGenerations(sets);
+  if (!areTwoSites && !haveUnrelatedNames) return undefined;
+
   const hasClients = (subnet: string): boolean =>
     PRODUCTS[pool.product].onlyServersGossip ||
     pool.present.some((member) => isClient(member) && subnetOf(member.ip) === subnet);
-  const areTwoSites = areTwoSubnets && !sets.some((set) => set.every(joinedHere));
-  if (!areTwoSites && (!found.by.includes("name") || areGenerations(sets))) return undefined;
   const foreign = new Set(sets.slice(1).flatMap((set) => set.map(({ name }) => name)));
   return {
     certainty: "possible",
@@ -241,22 +251,25 @@ const RAFT_STATES: Readonly<Record<RaftState, Sentence>> = {
 function toDetection(
   { certainty, foreign }: Sign,
   signs: readonly Sign[],
-  { name, servers }: RaftGroup,
+  group: RaftGroup,
   pool: Pool,
   raft: readonly RaftConfiguration[],
 ): Detection {
+  const { name, servers } = group;
   const own = servers.filter((server) => !foreign.includes(server));
   const state = stateBetween({ a: own, b: foreign }, raft);
   const isRaftUnread = state === "unread" || state === "oneSide";
   const hasUnreadRows = raft.some(({ coverage }) => coverage.unread.length > 0);
+
   // Two servers with a Raft each may also be one cluster whose servers elected themselves.
   const isDoubtful = areTwoRafts(state) && (certainty === "possible" || servers.length === 2);
+
   const arrived = laterArrivals(pool, foreign);
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
     ...merge(areTwoRafts(state) ? "pools" : "raft", name),
     certainty: certainty === "certain" && isRaftUnread && hasUnreadRows ? "likely" : certainty,
-    sentence: joinMessages([whatIsThere({ name, servers }, pool), RAFT_STATES[state]]),
+    sentence: joinMessages([whatIsThere(group, pool), RAFT_STATES[state]]),
     evidence: [
       ...signs.map(({ evidence }) => evidence),
       msg`${pool.from}: servers ${namedAll(servers)}`,

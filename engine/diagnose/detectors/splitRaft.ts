@@ -1,25 +1,22 @@
 /** Servers of one cluster that each began a Raft of their own. That isn't a merge: there is no other side. */
 import { listed, msg } from "../../base/message.ts";
-import { distinctRafts, isPeer } from "../evidence/raft.ts";
+import { distinctRafts } from "../evidence/raft.ts";
 import type { Detector } from "../verdict/finding.ts";
-import { raftGroups, selfElected } from "../verdict/raftGroups.ts";
+import { raftGroups } from "../verdict/raftGroups.ts";
 import { namesOf } from "../verdict/words.ts";
 
 export const splitRaft: Detector = {
   *inPool(pool, all) {
-    const { raft } = all.evidence;
-    for (const { name, servers } of raftGroups(pool, pool.present)) {
-      const alone = selfElected(servers, all);
+    for (const { name, selfElected: alone, outside } of raftGroups(pool, all)) {
       if (alone.length === 0) continue;
-      const rafts = distinctRafts(raft).map(
+
+      const rafts = distinctRafts(all.evidence.raft).map(
         ({ peers, from }) => `${peers.map(({ node, address }) => node || address).join(" + ")} (${from})`,
       );
       yield {
         id: `raft/split/${name}`,
         kind: "splitRaft",
-        certainty: servers.every((server) => raft.some((each) => isPeer(server, each)))
-          ? "certain"
-          : "likely",
+        certainty: outside.length === 0 ? "certain" : "likely",
         sentence:
           alone.length === 1
             ? msg`${namesOf(alone)} has a Raft of its own: it elected itself instead of joining the other servers of ${name}.`

@@ -85,7 +85,7 @@ export function sharedCluster({ a, b }: Sides): string | undefined {
 }
 
 /** Each Raft once, however many of its servers were asked. */
-export function distinctRafts(raft: readonly RaftConfiguration[]): RaftConfiguration[] {
+export function distinctRafts<Raft extends Peers>(raft: readonly Raft[]): Raft[] {
   const keyOf = ({ peers }: Peers): string => String(peers.map(({ id, address }) => id + address).sort());
   return [...new Map(raft.filter(({ peers }) => peers.length > 0).map((one) => [keyOf(one), one])).values()];
 }

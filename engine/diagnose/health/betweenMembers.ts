@@ -1,34 +1,43 @@
-/**
- * Troubles on the paths between members, while this machine reaches them all. Only indirect pings show them,
- * because logs don't have the pings that were answered.
- */
-import { groupBy } from "../../base/collections.ts";
+/** Troubles on the paths between members: loss, a block between two groups, or one broken link. */
+import { addTo, groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
+import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
-import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
 /** The pings between two members, in both directions. */
-type Link = readonly Probe[];
-
-function linksOf(tally: Tally): Link[] {
-  const pings = tally.all("probe").filter(({ from, over }) => from !== THIS_MACHINE && over === "udp");
-  // Without any answer, there is nothing to compare a failed ping with.
-  if (!pings.some(isAnswered)) return [];
-  return [...groupBy(pings, linkKey).values()];
+interface Link {
+  readonly ends: readonly string[];
+  readonly pings: readonly Probe[];
+  /** `works` needs an answer in time. Logs have only the pings that failed, so their links are all `silent`. */
+  readonly status: "works" | "late" | "silent";
 }
 
-function linkKey({ from, to }: Probe): string {
-  return [from, to].sort().join("\n");
+/** A silent link is down after this many pings. */
+const PINGS_MIN = 3;
+
+const linksOf = memoize((tally: Tally): Link[] => {
+  const all = tally.all("probe").filter(({ from, over }) => from !== THIS_MACHINE && over === "udp");
+  const byEnds = groupBy(all, ({ from, to }) => [from, to].sort().join("\n"));
+  return [...byEnds].map(([key, pings]) => ({ ends: key.split("\n"), pings, status: statusOf(pings) }));
+});
+
+function statusOf(pings: readonly Probe[]): Link["status"] {
+  if (pings.some(isAnswered)) return "works";
+  return pings.every(isUnanswered) ? "silent" : "late";
 }
 
-function involves(member: string): (probe: Probe) => boolean {
-  return ({ from, to }) => from === member || to === member;
+function works({ status }: Link): boolean {
+  return status === "works";
 }
 
-function peersOf(member: string, pings: readonly Probe[]): string[] {
-  return [...new Set(pings.filter(involves(member)).map(({ from, to }) => (from === member ? to : from)))];
+function isDown({ status, pings }: Link): boolean {
+  return status === "silent" && pings.length >= PINGS_MIN;
+}
+
+function pingsOn(links: readonly Link[]): Probe[] {
+  return links.flatMap(({ pings }) => pings);
 }
 
 function answersThisMachine(tally: Tally, member: string): boolean {
@@ -36,50 +45,51 @@ function answersThisMachine(tally: Tally, member: string): boolean {
   return pings.length >= 4 && pings.filter(isAnswered).length >= 0.9 * pings.length;
 }
 
+/** web-3 answers all our pings, but every third one between it and other members is lost. */
 export function lossBetweenMembers(tally: Tally): Found[] {
-  const working = new Set(linksOf(tally).flatMap((link) => (link.some(isAnswered) ? link : [])));
-  const pings = tally.all("probe").filter((probe) => working.has(probe));
-  return assignBlame(pings.filter(isUnanswered), tally.members.size).culprits.flatMap(
-    ({ member }): Found[] => {
-      const own = pings.filter(involves(member));
-      const others = pings.filter((probe) => !involves(member)(probe));
-      if (!answersThisMachine(tally, member) || !isRecurring(own, others, isUnanswered)) return [];
-      return [
-        {
-          kind: "packetLoss",
-          certainty: "likely",
-          members: [member],
-          sentence: msg`Packets between ${tally.described([member])} and other members get lost.`,
-          evidence: [
-            msg`${own.filter(isUnanswered).length} of ${own.length} pings between it and other members got no
-            answer, far more than among those.`,
-            ...doubtsAbout(tally, member),
-          ],
-          scope: "paths",
-        },
-      ];
-    },
-  );
+  // In the order of time, which tells loss from a restart.
+  const onWorkingLinks = new Set(pingsOn(linksOf(tally).filter(works)));
+  const pings = tally.all("probe").filter((probe) => onWorkingLinks.has(probe));
+  const { culprits } = assignBlame(pings.filter(isUnanswered), tally.members.size);
+
+  return culprits.flatMap(({ member }) => {
+    const own = pings.filter(({ from, to }) => from === member || to === member);
+    const others = pings.filter(({ from, to }) => from !== member && to !== member);
+    if (!answersThisMachine(tally, member) || !isRecurring(own, others, isUnanswered)) return [];
+
+    return {
+      kind: "packetLoss",
+      certainty: "likely",
+      members: [member],
+      sentence: msg`Packets between ${tally.described([member])} and other members get lost.`,
+      evidence: [
+        msg`${own.filter(isUnanswered).length} of ${own.length} pings between it and other members got no
+          answer, far more than among those.`,
+        ...doubtsAbout(tally, member),
+      ],
+      scope: "paths",
+    };
+  });
 }
 
-/**
- * One member that no other reaches, or two groups that don't reach each other. Single links are `linkCut`.
- */
+/** All answer this machine, but no ping passes between a-1 a-2 and b-1 b-2, or between web-3 and any other. */
 export function blockedBetweenGroups(tally: Tally): Found[] {
-  const links = linksOf(tally);
-  const down = links.filter((link) => link.length >= 3 && link.every(isUnanswered)).flat();
-  const [first] = down;
-  if (first === undefined) return [];
-  const sendersSide = peersOf(first.to, down).sort();
-  const targetsSide = peersOf(first.from, down).sort();
-  const smaller = sendersSide.length <= targetsSide.length ? sendersSide : targetsSide;
-  const larger = smaller === sendersSide ? targetsSide : sendersSide;
-  const isAcross = ({ from, to }: Probe): boolean =>
-    (smaller.includes(from) && larger.includes(to)) || (larger.includes(from) && smaller.includes(to));
-  const answered = links.flat().filter(isAnswered);
-  if (larger.length < 2 || !down.every(isAcross) || answered.some(isAcross)) return [];
-  if (![...smaller, ...larger].every((member) => answersThisMachine(tally, member))) return [];
-  const isAlone = smaller.length === 1 && !smaller.some((member) => answered.some(involves(member)));
+  const working = linksOf(tally).filter(works);
+  const down = linksOf(tally).filter(isDown);
+  const [first] = pingsOn(down);
+  if (first === undefined || working.length === 0) return [];
+
+  // Take any link that is down. All that one end can't reach are on the other end's side.
+  const sides = [otherEnds(first.to, down), otherEnds(first.from, down)];
+  const [smaller = [], larger = []] = sides.sort((a, b) => a.length - b.length);
+
+  // Exactly the links between the two sides must be down. A single link is for `linkCut`.
+  const isAcross = ({ ends: [a = "", b = ""] }: Link): boolean =>
+    (smaller.includes(a) && larger.includes(b)) || (larger.includes(a) && smaller.includes(b));
+  if (larger.length < 2 || !down.every(isAcross) || working.some(isAcross)) return [];
+  if (!sides.flat().every((member) => answersThisMachine(tally, member))) return [];
+
+  const isAlone = smaller.length === 1 && otherEnds(smaller[0] ?? "", working).length === 0;
   return [
     {
       kind: isAlone ? "udpBlocked" : "linkCut",
@@ -90,11 +100,49 @@ export function blockedBetweenGroups(tally: Tally): Found[] {
         ? msg`UDP is blocked between ${tally.described(smaller)} and the other members.`
         : msg`UDP doesn't get through between two groups: ${tally.names(smaller)} on one side, ${tally.names(larger)} on
             the other.`,
-      evidence: [msg`${down.length} pings between them got no answer, although all answer this machine.`],
+      evidence: [
+        msg`${pingsOn(down).length} pings between them got no answer, although all answer this machine.`,
+      ],
       toBeCertain: msg`If TCP is blocked too, they will list each other as failed within a minute.`,
       scope: "paths",
       who: tally.names(smaller),
       others: tally.names(larger),
     },
   ];
+}
+
+function otherEnds(member: string, links: readonly Link[]): string[] {
+  return links
+    .flatMap(({ ends }) => (ends.includes(member) ? ends.filter((end) => end !== member) : []))
+    .sort();
+}
+
+/** web-1 and web-2 miss only each other's pings. */
+export function linkCut(tally: Tally): Found[] {
+  const linksAt = new Map<string, Link[]>();
+  for (const link of linksOf(tally)) for (const end of link.ends) addTo(linksAt, end, link);
+
+  return linksOf(tally).flatMap((link) => {
+    const { ends, pings } = link;
+    if (!isDown(link) || ends.some((end) => tally.wasStopped(end))) return [];
+    const otherLinks = (end: string): Link[] => linksAt.get(end)?.filter((each) => each !== link) ?? [];
+
+    // A check shows that both reach others. In logs, both miss few other pings, and neither is suspected.
+    const reachesOthers = (end: string): boolean => otherLinks(end).some(works);
+    const seemsFine = (end: string): boolean =>
+      4 * pingsOn(otherLinks(end)).length < pings.length && !tally.isDoubted(end);
+    if (!ends.every(reachesOthers) && !(pings.length >= 2 * PINGS_MIN && ends.every(seemsFine))) return [];
+
+    const [a = "", b = ""] = ends;
+    return {
+      kind: "linkCut",
+      certainty: "likely",
+      members: ends,
+      sentence: msg`The link between ${tally.described([a])} and ${tally.described([b])} is cut. Both reach other members.`,
+      evidence: [msg`${pings.length} pings between the two got no answer.`],
+      toBeCertain: msg`Try to connect from each of the two hosts to the other.`,
+      who: tally.names([a]),
+      others: tally.names([b]),
+    };
+  });
 }

@@ -1,11 +1,11 @@
 /** Members that answer one kind of request and never another, and those that only this machine misses. */
 import { groupBy } from "../../base/collections.ts";
-import { msg, type Message } from "../../base/message.ts";
+import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
+import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
-import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
 
 type Transport = Probe["over"];
@@ -122,8 +122,10 @@ function noUdp(
 
 const IS_IT_OVER = msg`Agents log nothing when UDP works again. ${CLI.checkPool} shows whether it is still blocked.`;
 
+/** "Was able to connect to web-3 over TCP but UDP probes failed", at least three times. */
 function udpBlockedInLogs(tally: Tally): Found[] {
   if (PRODUCTS[tally.pool.kind].isTcpOnly) return [];
+
   // With packet loss, only a small share of the failed pings ends with this warning.
   const complaints = [...groupBy(tally.all("tcpOnly"), ({ from, to }) => `${from}\n${to}`).values()].flatMap(
     (warnings) => {
@@ -133,6 +135,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
     },
   );
   if (complaints.length < 3) return [];
+
   const { culprits, rest, isWidespread } = assignBlame(complaints, tally.members.size);
   if (isWidespread) {
     const members = targetsOf(complaints);
@@ -149,17 +152,21 @@ function udpBlockedInLogs(tally: Tally): Found[] {
       },
     ];
   }
+
   const tcpOnly = (from: readonly string[], to: readonly string[]): Message[] =>
     from.length === 0 || to.length === 0
       ? []
       : [msg`Only TCP worked from ${tally.names(from)} to ${tally.names(to)}.`];
   return [
+    // Several members say it of web-3, or web-3 says it of most others.
     ...culprits.map(({ member, accusers, accused }) => {
       const evidence = [...tcpOnly(accusers, [member]), ...tcpOnly([member], accused)];
       if (accusers.length === 0) return noUdpInOwnLog(tally, member, accused, evidence);
       const loss = msg`Heavy packet loss looks the same. ${CLI.checkPool} tests both.`;
       return noUdp(tally, [member], evidence, tally.isDoubted(member) ? loss : IS_IT_OVER);
     }),
+
+    // Only web-1 says it of web-3, so either end may be at fault.
     ...[...groupBy(rest, ({ to }) => to)]
       .filter(([, warnings]) => warnings.length >= 3)
       .map(([member, warnings]): Found => {
@@ -193,43 +200,48 @@ function noUdpInOwnLog(
 }
 
 export function tcpBlocked(tally: Tally): Found[] {
-  const noTcp = (member: string, evidence: Message, toBeCertain: Message): Found => ({
+  const silent = answeringOnly(tally, "udp", "tcp", 1).filter((member) => !mayBeRestarting(tally, member));
+  if (isMostOfPool(tally, silent, "tcp")) {
+    const sentence = msg`TCP doesn't get through from this machine to ${tally.names(silent)}.`;
+    return [thisMachine(silent, sentence, msg`Pings over UDP are answered.`)];
+  }
+
+  const fromHere = silent.map((member) => {
+    const evidence = msg`It answers pings, but the last ${missedHere(tally, member, "tcp")} attempts to connect from this
+      machine failed. Other members accept them.`;
+    return noTcp(tally, member, evidence, msg`Only the path from this machine may be blocked.`);
+  });
+  return [...fromHere, ...tally.probed.flatMap((member) => tcpBlockedInLogs(tally, member))];
+}
+
+/** A member that restarts refuses connections for a moment, each time. */
+function mayBeRestarting(tally: Tally, member: string): boolean {
+  const seemsDown = tally.isDoubted(member) || tally.ownProbes(member).at(-1)?.outcome === "refused";
+  return seemsDown && missedHere(tally, member, "tcp") < 4;
+}
+
+/** web-1 and web-2 both log "Push/Pull with web-3 failed: i/o timeout", while its pings work. */
+function tcpBlockedInLogs(tally: Tally, member: string): Found[] {
+  const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
+  if (peers.length < 2 || PRODUCTS[tally.pool.kind].isTcpOnly) return [];
+
+  const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
+  if (isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
+  return [
+    noTcp(tally, member, msg`Connections from ${tally.names(peers)} timed out, but no member suspected it.`),
+  ];
+}
+
+function noTcp(tally: Tally, member: string, evidence: Message, doubt?: Message): Found {
+  const test = msg`Try to connect to ${tally.address(member)} from another member's host.`;
+  return {
     kind: "tcpBlocked",
     certainty: "likely",
     members: [member],
     sentence: msg`TCP is blocked at ${tally.described([member])}: it answers over UDP, but not over TCP.`,
     evidence: [evidence],
-    toBeCertain,
-  });
-  const tryIt = (member: string): Message =>
-    msg`Try to connect to ${tally.address(member)} from another member's host.`;
-  // A member that restarts refuses connections for a moment, each time.
-  const isSteady = (member: string): boolean =>
-    (!tally.isDoubted(member) && tally.ownProbes(member).at(-1)?.outcome !== "refused") ||
-    missedHere(tally, member, "tcp") >= 4;
-  const silent = answeringOnly(tally, "udp", "tcp", 1).filter(isSteady);
-  if (isMostOfPool(tally, silent, "tcp")) {
-    const sentence = msg`TCP doesn't get through from this machine to ${tally.names(silent)}.`;
-    return [thisMachine(silent, sentence, msg`Pings over UDP are answered.`)];
-  }
-  const fromHere = silent.map((member) =>
-    noTcp(
-      member,
-      msg`It answers pings, but the last ${missedHere(tally, member, "tcp")} attempts to connect from this
-        machine failed. Other members accept them.`,
-      msg`Only the path from this machine may be blocked. ${tryIt(member)}`,
-    ),
-  );
-  // In a TCP-only product, pings use TCP too.
-  if (PRODUCTS[tally.pool.kind].isTcpOnly) return fromHere;
-  const fromPeers = tally.probed.flatMap((member) => {
-    const peers = sendersOf(tally.peerProbes(member, "tcp").filter(({ outcome }) => outcome === "silent"));
-    const isGone = tally.isDoubted(member) || tally.members.get(member)?.state === "left";
-    if (peers.length < 2 || isGone || tally.peerProbes(member, "udp").some(isUnanswered)) return [];
-    const evidence = msg`Connections from ${tally.names(peers)} timed out, but no member suspected it.`;
-    return [noTcp(member, evidence, tryIt(member))];
-  });
-  return [...fromHere, ...fromPeers];
+    toBeCertain: doubt === undefined ? test : joinMessages([doubt, test]),
+  };
 }
 
 export function largePacketsDropped(tally: Tally): Found[] {

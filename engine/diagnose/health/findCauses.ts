@@ -6,13 +6,13 @@
 import { memberByName } from "../evidence/member.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
 import type { Detection } from "../verdict/finding.ts";
-import { blockedBetweenGroups, lossBetweenMembers } from "./betweenMembers.ts";
+import { blockedBetweenGroups, linkCut, lossBetweenMembers } from "./betweenMembers.ts";
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause, Found } from "./cause.ts";
 import { clientsDown } from "./clientsDown.ts";
 import { aloneInList, excluded, networkDown, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
-import { linkCut, notJoined, split, viewsDiffer } from "./partitions.ts";
+import { notJoined, split, viewsDiffer } from "./partitions.ts";
 import { deadPeers, noLeader, notFollowing } from "./raftTroubles.ts";
 import { crashLoop, flapping, vanished } from "./restarts.ts";
 import { Tally } from "./tally.ts";

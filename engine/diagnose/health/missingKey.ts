@@ -5,8 +5,17 @@ import { assignBlame } from "./blame.ts";
 import type { Found } from "./cause.ts";
 import { isUnanswered, type Tally } from "./tally.ts";
 
+interface Suspect {
+  readonly member: string;
+  readonly evidence: Message;
+}
+
 export function missingKey(tally: Tally): Found[] {
-  const found = (member: string, evidence: Message): Found => ({
+  // Only the most direct sign counts: a weaker one may point at the other end of the same trouble.
+  const signs = [failsToDecrypt(tally), refusesOurKey(tally), usesOtherKey(tally)];
+  const suspects = signs.find(({ length }) => length > 0) ?? [];
+
+  return suspects.map(({ member, evidence }) => ({
     kind: "missingKey",
     certainty: "likely",
     members: [member],
@@ -14,43 +23,48 @@ export function missingKey(tally: Tally): Found[] {
     evidence: [evidence],
     toBeCertain: msg`Compare the keys that are installed on it with those of another member. If they
       match, check that UDP reaches it.`,
-  });
+  }));
+}
+
+/** The logs have "No installed keys could decrypt the message", and web-3 is always at one end. */
+function failsToDecrypt(tally: Tally): Suspect[] {
   const { culprits } = assignBlame(tally.all("undecryptable"), tally.members.size);
-  if (culprits.length > 0) {
-    return culprits.map(({ member, accusers, accused }) =>
-      found(
-        member,
-        accused.length > 0
-          ? msg`${tally.names([member])} can't decrypt the messages of ${tally.names(accused)}.`
-          : msg`${tally.names(accusers)} can't decrypt the messages of ${tally.names([member])}.`,
-      ),
-    );
-  }
-  // While a key is being installed or removed, a member may refuse it without any harm.
-  const refusing = tally
+  return culprits.map(({ member, accusers, accused }) => {
+    const readers = accused.length > 0 ? [member] : accusers;
+    const senders = accused.length > 0 ? accused : [member];
+    return {
+      member,
+      evidence: msg`${tally.names(readers)} can't decrypt the messages of ${tally.names(senders)}.`,
+    };
+  });
+}
+
+/** web-3 refuses our key, and the pool suspects it. A refusal alone is normal while a key is being installed. */
+function refusesOurKey(tally: Tally): Suspect[] {
+  return tally
     .all("keyRefused")
-    .filter(({ member }) => tally.isDoubted(member) && tally.othersAnswering([member], "udp") > 0);
-  if (refusing.length > 0)
-    return refusing.map(({ member }) =>
-      found(member, msg`It refuses the gossip key that other members accept.`),
-    );
+    .filter(({ member }) => tally.isDoubted(member) && tally.othersAnswering([member], "udp") > 0)
+    .map(({ member }) => ({ member, evidence: msg`It refuses the gossip key that other members accept.` }));
+}
+
+/** web-3 answers with the old key. Most members use the new one, and can't reach it. */
+function usesOtherKey(tally: Tally): Suspect[] {
   const [most = [], ...others] = [...groupBy(tally.all("primaryKey"), ({ key }) => key).values()]
     .map((uses) => [...new Set(uses.map(({ member }) => member))])
     .sort((a, b) => b.length - a.length);
-  return others
-    .filter((users) => users.length < most.length)
-    .flat()
-    .filter((member) => !most.includes(member))
-    .flatMap((member) => {
-      const evidence = cutOffEvidence(tally, member, most);
-      return evidence === undefined ? [] : [found(member, evidence)];
-    });
+  const minority = others.flatMap((users) => (users.length < most.length ? users : []));
+
+  return minority.flatMap((member) => {
+    const evidence = most.includes(member) ? undefined : cutOffEvidence(tally, member, most);
+    return evidence === undefined ? [] : { member, evidence };
+  });
 }
 
 /** What shows that `most` can't reach the member. Another key alone proves nothing: it is normal during a rotation. */
 function cutOffEvidence(tally: Tally, member: string, most: readonly string[]): Message | undefined {
   if (tally.all("list").some(({ reporter, failed }) => most.includes(reporter) && failed.includes(member)))
     return msg`It answers with another key than ${tally.names(most)}, and is listed as failed.`;
+
   const pings = tally.all("probe").filter(({ from, to }) => most.includes(from) && to === member);
   return pings.length >= 3 && pings.every(isUnanswered)
     ? msg`It answers with another key than ${tally.names(most)}, and answers none of their pings.`

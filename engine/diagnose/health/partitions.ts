@@ -1,11 +1,11 @@
-/** Members that are healthy but don't reach each other: two sides, two pools, or one link. */
+/** Members that are healthy but don't reach each other: two sides, or two pools. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
+import type { Listing } from "../evidence/signals.ts";
 import type { Found } from "./cause.ts";
 import { cutOff } from "./down.ts";
-import { THIS_MACHINE, type Listing } from "../evidence/signals.ts";
-import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
+import type { Tally } from "./tally.ts";
 
 /** The maximum number of distinct lists to compare, since they are compared in pairs. */
 const LISTS_MAX = 50;
@@ -35,6 +35,7 @@ function findSides(tally: Tally, fits: (a: Listing, b: Listing) => boolean): rea
   return [];
 }
 
+/** a-1 lists b-1 and b-2 as failed, and b-1 lists a-1 and a-2 as failed. */
 export function split(tally: Tally): Found[] {
   const [a, b] = findSides(tally, (a, b) => overlaps(a.failed, b.alive) && overlaps(b.failed, a.alive));
   if (a === undefined || b === undefined) return [];
@@ -61,6 +62,7 @@ export function split(tally: Tally): Found[] {
   ];
 }
 
+/** web-1 and web-2 should be one pool with web-3 and web-4, but one side has never heard of the other. */
 export function notJoined(tally: Tally): Found[] {
   const [expected] = tally.all("onePool");
   if (expected === undefined) return [];
@@ -86,6 +88,7 @@ export function notJoined(tally: Tally): Found[] {
   ];
 }
 
+/** Asked at one moment, web-1 lists five members and web-2 only four. */
 export function viewsDiffer(tally: Tally): Found[] {
   const [differing] = tally.all("differing");
   const groups = groupsOf(tally);
@@ -116,43 +119,5 @@ function groupsOf(tally: Tally): Message[] {
     return 2 * seen.size > all.length
       ? msg`${who} all but ${tally.names(all.filter((name) => !seen.has(name)))}.`
       : msg`${who} only ${tally.names([...seen])}.`;
-  });
-}
-
-export function linkCut(tally: Tally): Found[] {
-  const pings = tally.all("probe").filter(({ from, over }) => from !== THIS_MACHINE && over === "udp");
-  const links = [...groupBy(pings, ({ from, to }) => [from, to].sort().join("\n"))].map(([key, probes]) => ({
-    ends: key.split("\n"),
-    probes,
-    isDown: probes.every(isUnanswered),
-  }));
-  const linksOf = groupBy(
-    links.flatMap((link) => link.ends.map((end) => ({ end, link }))),
-    ({ end }) => end,
-  );
-  return links.flatMap((link): Found[] => {
-    const { ends, probes, isDown } = link;
-    if (!isDown || ends.some((end) => tally.wasStopped(end))) return [];
-    const pingsOnOtherLinks = (end: string) =>
-      (linksOf.get(end) ?? []).flatMap((each) => (each.link === link ? [] : each.link.probes));
-    const isProven = probes.length >= 3 && ends.every((end) => pingsOnOtherLinks(end).some(isAnswered));
-    // Logs have only the pings that failed. A member that nobody suspects has answered indirect ones.
-    const standsOut = ends.every(
-      (end) => 4 * pingsOnOtherLinks(end).length < probes.length && !tally.isDoubted(end),
-    );
-    if (!isProven && !(standsOut && probes.length >= 6)) return [];
-    const [a = "", b = ""] = ends;
-    return [
-      {
-        kind: "linkCut",
-        certainty: "likely",
-        members: ends,
-        sentence: msg`The link between ${tally.described([a])} and ${tally.described([b])} is cut. Both reach other members.`,
-        evidence: [msg`${probes.length} pings between the two got no answer.`],
-        toBeCertain: msg`Try to connect from each of the two hosts to the other.`,
-        who: tally.names(ends.slice(0, 1)),
-        others: tally.names(ends.slice(1)),
-      },
-    ];
   });
 }

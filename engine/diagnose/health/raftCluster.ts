@@ -1,4 +1,5 @@
 /** What the answers of one cluster's servers add up to: its leader, its peers, and who follows. */
+import { groupBy } from "../../base/collections.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
 import { isPresent, isServer, isWanSelf } from "../evidence/member.ts";
@@ -35,6 +36,12 @@ export interface RaftCluster {
   readonly unheard: readonly HealthMember[];
 }
 
+/** What the member list says of a Raft peer. An `unseen` one may be in a part of the list that we lack. */
+type PeerStatus = "running" | "gone" | "unlisted" | "unseen";
+
+/** What Raft says of a running server. */
+type FollowerStatus = "following" | "notFollowing" | "unheard";
+
 /** Whether the answer is about the cluster that has these members. */
 export function isAnswerOf(answer: RaftAnswer, members: readonly HealthMember[]): boolean {
   const servers = members.filter((member) => isServer(member) || member.known === "nothing");
@@ -58,12 +65,19 @@ export function raftClusterOf(
   const [best] = [...answers].sort((a, b) => compareAuthority(a, b, removed));
   if (best === undefined) return undefined;
   const { peers, hasOnlyAddresses = false } = best;
+
+  const statusOf = (peer: RaftPeer): PeerStatus => {
+    const server = serverOf(peer, servers);
+    if (server !== undefined) return hasGone(server) ? "gone" : "running";
+
+    // The server that answered has the whole list, and prints "(unknown)" for a peer that isn't in it.
+    return isComplete || (peer.node === UNKNOWN_NODE && !hasOnlyAddresses) ? "unlisted" : "unseen";
+  };
+  const unlisted = peers.filter((peer) => statusOf(peer) === "unlisted");
+  const missing = peers.filter((peer) => ["gone", "unlisted"].includes(statusOf(peer)));
+
   const running = servers.filter(isPresent);
-  const isUnknown = ({ node }: RaftPeer): boolean =>
-    isComplete || (node === UNKNOWN_NODE && !hasOnlyAddresses);
-  const unlisted = peers.filter((peer) => isUnknown(peer) && serverOf(peer, servers) === undefined);
-  const follows = running.map((server) => isFollowing(server, answers));
-  const missing = peers.filter((peer) => unlisted.includes(peer) || hasGone(serverOf(peer, servers)));
+  const byStatus = groupBy(running, (server) => followerStatus(server, answers));
   const moved = running.filter((server) => hasMoved(server, best, answers, unlisted));
   const leader = leaderName(best, servers);
   return {
@@ -77,8 +91,8 @@ export function raftClusterOf(
     unlisted,
     moved,
     mismatched: running.filter((server) => isMismatched(server, peers)),
-    notFollowing: running.filter((_, at) => follows[at] === false),
-    unheard: running.filter((_, at) => follows[at] === undefined),
+    notFollowing: byStatus.get("notFollowing") ?? [],
+    unheard: byStatus.get("unheard") ?? [],
   };
 }
 
@@ -140,16 +154,17 @@ function leaderName(answer: RaftAnswer, servers: readonly HealthMember[]): strin
   return server?.name ?? address;
 }
 
-function isFollowing(server: HealthMember, answers: readonly RaftAnswer[]): boolean | undefined {
+function followerStatus(server: HealthMember, answers: readonly RaftAnswer[]): FollowerStatus {
   const own = answers.find(({ member }) => member === server.name);
-  if (own !== undefined && leaderOf(own) === "") return own.isRecent === true ? undefined : false;
+  if (own !== undefined && leaderOf(own) === "") return own.isRecent === true ? "unheard" : "notFollowing";
+
   for (const { peers, health = [] } of answers) {
     const peer = peers.find((each) => isSameServer(each, server));
     const checked = health.find(({ address }) => address === peer?.address);
     // "Healthy" proves nothing: Autopilot may keep the last figures of a server that it can't reach.
-    if (checked?.isHealthy === false) return false;
+    if (checked?.isHealthy === false) return "notFollowing";
   }
-  return own === undefined ? undefined : true;
+  return own === undefined ? "unheard" : "following";
 }
 
 /** Whether the server runs with its data at a new address. An empty replacement has a new ID and no peers instead. */
@@ -160,12 +175,18 @@ function hasMoved(
   unlisted: readonly RaftPeer[],
 ): boolean {
   if (isWanSelf(server) || server.ip === "") return false;
+
+  // Raft has its node ID at 10.1.0.1, and it runs at 10.1.0.7.
   const peer = best.peers.find((each) => serverOf(each, [server]) !== undefined);
   if (peer !== undefined) return ipOf(peer.address) !== server.ip;
+
+  // Without IDs, it may be a peer that matches no member. It still has peers then, but isn't among them.
   const areIdsKnown = best.hasOnlyAddresses !== true && server.agent.nodeId !== "";
   if (areIdsKnown || unlisted.length === 0) return false;
   const own = answers.find(({ member }) => member === server.name);
   if (own !== undefined) return own.peers.length > 0 && !isPeer(server, own);
+
+  // It wasn't asked, but all peers are at unknown addresses, or it leads without being one.
   return unlisted.length === best.peers.length || rpcAddressOf(server) === best.leader;
 }
 

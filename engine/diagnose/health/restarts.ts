@@ -14,38 +14,45 @@ const STARTS_MIN = 4;
 const STARTS_WITHIN_MS = 300_000;
 
 export function crashLoop(tally: Tally): Found[] {
-  const found = (members: readonly string[], who: Message, evidence: readonly Message[]): Found => ({
-    kind: "crashLoop",
-    certainty: "likely",
-    members,
-    sentence: msg`${who} keeps restarting.`,
-    evidence,
-    toBeCertain: msg`Its uptime shows whether it does.`,
-  });
-  // Alertmanager and the rings take a new name at each start.
-  const byAddress = [...groupBy(tally.all("started"), ({ address }) => address)].flatMap(([address, all]) => {
-    const starts = all.filter(({ atMs = 0 }) => (all.at(-1)?.atMs ?? 0) - atMs <= STARTS_WITHIN_MS);
-    if (starts.length < STARTS_MIN) return [];
-    const names = [...new Set(starts.map(({ name }) => name))];
-    const who = names.length === 1 ? tally.described(names) : msg`The agent at ${address}`;
-    const evidence = msg`It joined ${starts.length} times in 5 minutes, as ${tally.names(names)}.`;
-    return [{ ...found(names, who, [evidence]), ...(names.length > 1 && { about: address }) }];
-  });
-  const refusing = tally.subjects.filter((member) => {
-    const stops = stopsOf(tally, member);
-    const isReturning = tally.count("returned", member) >= RETURNS_MIN;
-    const isRefuting = tally.count("rise", member) >= REFUTATIONS_MIN;
-    return stops >= RETURNS_MIN || (stops > 0 && isReturning) || (stops > 1 && isRefuting);
-  });
+  const stopping = tally.subjects.filter((member) => keepsStopping(tally, member));
+  const refused = msg`In between, its host refused connections, so the agent wasn't running.`;
   return [
-    ...byAddress,
-    ...refusing.map((member) =>
-      found([member], tally.described([member]), [
-        msg`In between, its host refused connections, so the agent wasn't running.`,
-        ...doubtsAbout(tally, member),
-      ]),
+    ...startsAtOneAddress(tally),
+    ...stopping.map((one) =>
+      restarting([one], tally.described([one]), [refused, ...doubtsAbout(tally, one)]),
     ),
   ];
+}
+
+function restarting(members: readonly string[], who: Message, evidence: readonly Message[]): Found {
+  const sentence = msg`${who} keeps restarting.`;
+  const toBeCertain = msg`Its uptime shows whether it does.`;
+  return { kind: "crashLoop", certainty: "likely", members, sentence, evidence, toBeCertain };
+}
+
+/** Four agents joined at 10.1.0.3:7946 in five minutes. Alertmanager and the rings take a new name at each start. */
+function* startsAtOneAddress(tally: Tally): Generator<Found> {
+  for (const [address, all] of groupBy(tally.all("started"), (start) => start.address)) {
+    const lastMs = all.at(-1)?.atMs ?? 0;
+    const starts = all.filter(({ atMs = 0 }) => lastMs - atMs <= STARTS_WITHIN_MS);
+    if (starts.length < STARTS_MIN) continue;
+
+    const names = [...new Set(starts.map(({ name }) => name))];
+    const evidence = [msg`It joined ${starts.length} times in 5 minutes, as ${tally.names(names)}.`];
+    if (names.length === 1) yield restarting(names, tally.described(names), evidence);
+    else yield { ...restarting(names, msg`The agent at ${address}`, evidence), about: address };
+  }
+}
+
+/** We saw it stopped three times. Fewer are enough if the pool has noticed more. */
+function keepsStopping(tally: Tally, member: string): boolean {
+  const stops = stopsOf(tally, member);
+  if (keepsReturning(tally, member)) return stops >= 1;
+  return tally.count("rise", member) >= REFUTATIONS_MIN ? stops >= 2 : stops >= RETURNS_MIN;
+}
+
+function keepsReturning(tally: Tally, member: string): boolean {
+  return tally.count("returned", member) >= RETURNS_MIN;
 }
 
 /** How often its host began to refuse connections. */
@@ -60,6 +67,7 @@ function stopsOf(tally: Tally, member: string): number {
 export function vanished(tally: Tally): Found[] {
   const { kind, members } = tally.pool;
   if (hasForceLeave(kind) && members.every(({ system }) => system === undefined)) return [];
+
   // Each start under a new name counts as the replacement for one forgotten member.
   const gone = tally.all("forgotten").slice(tally.all("started").length);
   return gone.map(({ member, address }) => ({
@@ -73,18 +81,24 @@ export function vanished(tally: Tally): Found[] {
   }));
 }
 
-export function flapping(tally: Tally): Found[] {
-  const refutations = tally.all("rise").length;
+function keepsRefuting(tally: Tally, member: string): boolean {
   // A sick member makes the healthy ones refute, so only a member with most of the refutations counts.
-  const isRefuting = (member: string): boolean => {
-    const count = tally.count("rise", member);
-    if (count < REFUTATIONS_MIN || 2 * count <= refutations) return false;
-    const accusers = sendersOf(tally.all("suspected").filter(({ to }) => to === member));
-    const isAlone = tally.explained.size === 0 && accusers.length !== 1;
-    return tally.count("suspected", member) >= 2 && (isAlone || accusers.length >= 2);
-  };
-  const returning = tally.subjects.filter((member) => tally.count("returned", member) >= RETURNS_MIN);
-  const refuting = tally.subjects.filter(isRefuting);
+  const refutations = tally.count("rise", member);
+  if (refutations < REFUTATIONS_MIN || 2 * refutations <= tally.all("rise").length) return false;
+
+  // A reload raises the incarnation too.
+  if (tally.count("suspected", member) < 2) return false;
+
+  // A single accuser may be the sick one. So may unknown accusers, if another member is known to be sick.
+  const accusers = sendersOf(tally.all("suspected").filter(({ to }) => to === member));
+  return accusers.length === 0 ? tally.explained.size === 0 : accusers.length >= 2;
+}
+
+export function flapping(tally: Tally): Found[] {
+  const returning = tally.subjects.filter((member) => keepsReturning(tally, member));
+  const refuting = tally.subjects.filter((member) => keepsRefuting(tally, member));
+
+  // web-1, web-2 and web-3 all come and go, and none stands out.
   if (returning.length >= 3 && refuting.length === 0) {
     return [
       {
@@ -98,6 +112,8 @@ export function flapping(tally: Tally): Found[] {
       },
     ];
   }
+
+  // If many come and go, the one that keeps refuting is at fault: it accuses the others.
   const members = returning.length >= 3 ? refuting : [...new Set([...returning, ...refuting])];
   return members.map((member) => ({
     kind: "flapping",

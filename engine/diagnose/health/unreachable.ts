@@ -1,12 +1,12 @@
 /** Members that are running but can't be reached at the address that they advertise. */
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import { isDown, isInPool } from "../../view/memberStates.ts";
 import { clusterName } from "../evidence/member.ts";
-import { doubtsAbout, type Found } from "./cause.ts";
 import type { HealthMember, Signal } from "../evidence/signals.ts";
+import { doubtsAbout, type Found } from "./cause.ts";
 import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
-import { PRODUCTS } from "../../base/products.ts";
 
 /** Addresses that usually work only on their own host. */
 const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
@@ -17,10 +17,13 @@ const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
 ];
 
 export function unreachableAddress(tally: Tally): Found[] {
+  // web-3 advertises 172.17.0.2, and the others miss it.
   const troubled = tally.pool.members.filter(
     ({ name, state }) => isDown(state) || tally.about(name).length > 0,
   );
   const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, troubled, pattern));
+
+  // Its address looks fine, but nothing answers there. A whole datacenter is for `datacenterUnreachable`.
   const lost = new Set(lostDatacenters(tally).flatMap(({ servers }) => servers.map(({ name }) => name)));
   const others = tally.subjects.filter(
     (name) => !local.includes(name) && !lost.has(name) && isRunningUnreached(tally, name),
@@ -47,6 +50,7 @@ function unreachedIn(tally: Tally, troubled: readonly HealthMember[], network: R
     .map(({ name }) => name)
     .filter((name) => tally.isDoubted(name) || tally.peerProbes(name).some(isUnanswered));
   if (unreached.length === 0) return [];
+
   const healthy = members.filter(({ name, ip }) => ip !== "" && !tally.isDoubted(name));
   if (healthy.length === 0) return unreached.filter((name) => isTimingOutAlive(tally, name));
   return 2 * healthy.filter(({ ip }) => !network.test(ip)).length > healthy.length ? unreached : [];
@@ -72,39 +76,54 @@ function reachedOverTcpBy(tally: Tally, member: string): string[] {
 /** A member is assumed to be still running for this long after a sign of life, ms. */
 const STILL_RUNNING_MS = 15_000;
 
+/** Whether the member shows signs of life, while nothing answers at its address. */
 function isRunningUnreached(tally: Tally, member: string): boolean {
-  const all = tally.about(member);
-  // A host that refuses connections is reachable, and its agent is down.
-  const sinceContact = all.slice(all.map((each) => isContact(each) || isRefusal(each)).lastIndexOf(true) + 1);
-  const wasEverReached = sinceContact.length < all.length;
-  if (tally.ownProbes(member).length === 0) {
-    const failures = tally.count("failed", member);
-    if (wasEverReached || !sinceContact.some(isSignOfLife)) return false;
-    const isDialingOut = reachedOverTcpBy(tally, member).length >= 2;
-    return (failures > 0 && isDialingOut) || (failures >= 3 && isTimingOutAlive(tally, member));
-  }
-  // Pings with the wrong key get no answer either.
-  if (!sinceContact.some((each) => each.kind === "probe" && each.over === "tcp")) return false;
-  // A member that loses packets has answered some of them.
-  const signsNeeded = wasEverReached ? 2 : 1;
-  const missedSigns = sinceContact.filter((sign, at) => {
-    if (!isSignOfLife(sign)) return false;
-    const since = sinceContact.slice(at);
-    const missed = since.filter(({ kind }) => kind === "probe");
-    const isPrompt = (missed[0]?.atMs ?? 0) - (sign.atMs ?? 0) <= STILL_RUNNING_MS;
-    return (
-      isPrompt && missed.length >= 3 && since.some(({ kind }) => kind === "failed" || kind === "suspected")
-    );
-  });
-  return missedSigns.length >= signsNeeded && tally.othersAnswering([member], "udp") > 0;
+  return tally.ownProbes(member).length === 0
+    ? isUnreachedInLogs(tally, member)
+    : isUnreachedFromHere(tally, member);
+}
+
+function isUnreachedInLogs(tally: Tally, member: string): boolean {
+  const signals = tally.about(member);
+  if (signals.some(reachesHost) || !signals.some(isSignOfLife)) return false;
+
+  // web-3 was declared failed, although its own connections to web-1 and web-2 work.
+  const failures = tally.count("failed", member);
+  if (failures > 0 && reachedOverTcpBy(tally, member).length >= 2) return true;
+
+  // It keeps failing and coming back, and connections to it time out.
+  return failures >= 3 && isTimingOutAlive(tally, member);
+}
+
+function isUnreachedFromHere(tally: Tally, member: string): boolean {
+  const signals = tally.about(member);
+  const lastContact = signals.map(reachesHost).lastIndexOf(true);
+  const since = signals.slice(lastContact + 1);
+
+  // Pings with the wrong key get no answer either, so TCP must have failed too.
+  if (!since.some((each) => each.kind === "probe" && each.over === "tcp")) return false;
+
+  // A member that has answered before may only be losing packets, so it must happen twice.
+  const times = since.filter((sign, at) => isSignOfLife(sign) && isMissedAfter(sign, since.slice(at))).length;
+  return times >= (lastContact < 0 ? 1 : 2) && tally.othersAnswering([member], "udp") > 0;
+}
+
+/** It refutes a suspicion, misses three probes right after that, and is suspected again. */
+function isMissedAfter(sign: Signal, later: readonly Signal[]): boolean {
+  const missed = later.filter(({ kind }) => kind === "probe");
+  const isPrompt = (missed[0]?.atMs ?? 0) - (sign.atMs ?? 0) <= STILL_RUNNING_MS;
+  return (
+    isPrompt && missed.length >= 3 && later.some(({ kind }) => kind === "failed" || kind === "suspected")
+  );
 }
 
 function isSignOfLife({ kind }: Signal): boolean {
   return kind === "returned" || kind === "rise";
 }
 
-function isRefusal(signal: Signal): boolean {
-  return signal.kind === "probe" && signal.outcome === "refused";
+/** A host that refuses connections is reachable, and its agent is down. */
+function reachesHost(signal: Signal): boolean {
+  return isContact(signal) || (signal.kind === "probe" && signal.outcome === "refused");
 }
 
 function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
@@ -176,11 +195,14 @@ function lostDatacenters(tally: Tally): LostDatacenter[] {
   const listed = tally.pool.members.filter(
     (server) => clusterName(server) !== "" && isInPool(server.state) && !tally.explained.has(server.name),
   );
+
+  // One server of dc2 is lost, and the others have at least missed their last ping.
   const isLost = ({ name, state }: HealthMember): boolean =>
     state === "failed" || isSilent(tally, name) || isRunningUnreached(tally, name);
   const isMissed = (server: HealthMember): boolean =>
     isLost(server) || tally.ownProbes(server.name).at(-1)?.outcome === "silent";
   if (listed.every(isMissed)) return [];
+
   const lostBy = (field: "region" | "datacenter"): LostDatacenter[] =>
     [...groupBy(listed, ({ agent }) => agent[field])]
       .filter(([place, servers]) => place !== "" && servers.some(isLost) && servers.every(isMissed))

@@ -13,7 +13,7 @@ import {
   type Case,
   type Gap,
 } from "./gaps.ts";
-import { emptyLanes, openQuestions, unexplainedServers } from "./groupGaps.ts";
+import { emptyLanes, failedLanes, openQuestions, serversOutsideRaft, tooManyServers } from "./groupGaps.ts";
 import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
 import type { NextStart } from "./nextStart.ts";
 import { unusedPods } from "./podGaps.ts";
@@ -27,8 +27,10 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   incompleteLists,
   // The lists agree with each other, with Raft, the lanes and the pods.
   unexplainedDifferences,
-  unexplainedServers,
+  tooManyServers,
+  serversOutsideRaft,
   serversOutsideWan,
+  failedLanes,
   emptyLanes,
   unusedPods,
   idleInstances,

@@ -2,6 +2,7 @@
 import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
 import type { ServerSummary } from "../../view/servers.ts";
+import type { Seen } from "../../view/unchecked.ts";
 import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
@@ -37,6 +38,7 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
   const all = poolsOf(evidence, lanes);
   const findings = detect(all);
   const servers = serverSummaries(all);
+
   const verdict: Examination["verdict"] = (gaps, shown, reasons = []) =>
     judge({
       findings,
@@ -49,17 +51,22 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
         ...reasons,
       ],
       shown,
-      seen: {
-        kind: poolKindOf(all.program),
-        poolTypes: all.pools.map(({ poolType }) => poolType),
-        servers,
-        isAnonymous: all.program === "alertmanager" && lanes.length + evidence.pods.length === 0,
-        mayHavePartitions: all.program === "ring" && ringProduct(evidence) !== "loki",
-        hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
-        hasLogs: evidence.logs.length > 0,
-      },
+      seen: seenIn(all, servers),
     });
   return { all, findings, servers, verdict };
+}
+
+/** What the evidence covers, so that the verdict can say what wasn't checked. */
+function seenIn({ program, pools, lanes, evidence }: Pools, servers: readonly ServerSummary[]): Seen {
+  return {
+    kind: poolKindOf(program),
+    poolTypes: pools.map(({ poolType }) => poolType),
+    servers,
+    isAnonymous: program === "alertmanager" && lanes.length + evidence.pods.length === 0,
+    mayHavePartitions: program === "ring" && ringProduct(evidence) !== "loki",
+    hasProbes: evidence.signals.some(({ signals }) => signals.some(({ kind }) => kind === "probe")),
+    hasLogs: evidence.logs.length > 0,
+  };
 }
 
 /** From the signals that a source gathered, or else from pasted lists and peers. */

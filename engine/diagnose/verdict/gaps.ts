@@ -52,35 +52,44 @@ export interface Case extends Pools {
 }
 
 export function* unreadLines(given: Case): Generator<Gap> {
-  const { evidence, lanes, texts } = given;
-  const { lists, raft, logs } = evidence;
+  const { lists, raft, logs } = given.evidence;
   const ask = askFor(given.program);
-  // Without its address, a member can't be placed in a range.
-  const isByRange = lanes.some(({ ranges }) => ranges.length > 0);
-  const masked = isByRange ? lists.flatMap(({ members }) => members.filter(({ ip }) => ip === "")) : [];
-  const unplaced = masked.filter((member) => !lanes.some((lane) => isInLane(lane, member)));
-  const rows = [...damagedLines(lists), ...unplaced.flatMap(({ row }) => row ?? [])];
   const gaps = [
-    ...unreadGap(rows, ask.members),
+    ...unreadGap([...damagedLines(lists), ...unplacedRows(given)], ask.members),
     ...unreadGap(damagedLines(raft), ask.raft),
     ...unreadGap(damagedLines(logs), ask.log),
   ];
   yield* gaps.length > 0 ? gaps : unreadGap(linesWithUnknownAddress(given), ask.members);
-  for (const { name } of texts.filter(({ isCutOff }) => isCutOff))
-    yield { kind: "unread", what: tooLong(name), ask: ask.members };
-  // Logs, metrics and the pages of single rings only add to a ring's member list.
-  const hasRingMembers = lists.some(({ ring }) => ring === "members");
-  const showsPool = ({ evidence: own, isArchive }: ReadText): boolean =>
-    (isArchive === true && own.counts.length > 0) ||
-    own.lists.length + own.raft.length + own.pods.length > 0 ||
-    own.logs.some(showsMembers) ||
-    (hasRingMembers && (own.stores.length > 0 || own.logs.some(({ product }) => product === "ring")));
-  for (const { name } of texts.filter((text) => !text.isCutOff && !showsPool(text)))
-    yield {
-      kind: "excerpt",
-      what: msg`Nothing in ${name} shows the members of a pool.`,
-      ask: ask.members,
-    };
+
+  for (const text of given.texts) {
+    if (text.isCutOff) yield { kind: "unread", what: tooLong(text.name), ask: ask.members };
+    else if (!showsPool(text, given))
+      yield {
+        kind: "excerpt",
+        what: msg`Nothing in ${text.name} shows the members of a pool.`,
+        ask: ask.members,
+      };
+  }
+}
+
+/** With `--lane 10.1.0.0/16`, the row `web-1 xx.xx.xx.xx:8301` can't be placed. */
+function unplacedRows({ lanes, evidence }: Case): TextLine[] {
+  if (lanes.every(({ ranges }) => ranges.length === 0)) return [];
+
+  return evidence.lists
+    .flatMap(({ members }) => members)
+    .filter((member) => member.ip === "" && !lanes.some((lane) => isInLane(lane, member)))
+    .flatMap(({ row }) => row ?? []);
+}
+
+function showsPool({ evidence, isArchive }: ReadText, { pools }: Case): boolean {
+  const { lists, raft, pods, logs, counts, stores } = evidence;
+  if (lists.length + raft.length + pods.length > 0 || logs.some(showsMembers)) return true;
+  if (isArchive === true && counts.length > 0) return true;
+
+  // A ring's logs and metrics only add to its member list.
+  const isOfRing = stores.length > 0 || logs.some(({ product }) => product === "ring");
+  return isOfRing && pools.some(({ ring }) => ring === "members");
 }
 
 export function tooLong(name: string): Message {
@@ -159,6 +168,8 @@ export function* idleInstances({ pools }: Case): Generator<Gap> {
 export function* incompleteLists(given: Case): Generator<Gap> {
   const { pools, evidence } = given;
   const ask = askFor(given.program).members;
+
+  // The page /ring without /memberlist.
   if (!pools.some(({ ring }) => ring === "members"))
     for (const { from } of pools.filter(({ ring }) => ring === "instances"))
       yield {
@@ -166,7 +177,8 @@ export function* incompleteLists(given: Case): Generator<Gap> {
         what: msg`${from} shows the instances of one ring. Members of another product may be in the pool without being in this ring.`,
         ask: askMembers("ring"),
       };
-  // An agent counts all its members, whatever a token may read.
+
+  // `consul info` counts 43 members, whatever a token may read, and the list has 5.
   for (const { from, poolType, members: all, isDeployed } of evidence.counts) {
     if (isDeployed === true) continue;
     const lists = pools.filter((pool) => pool.poolType === poolType && !pool.isPartial);
@@ -178,6 +190,8 @@ export function* incompleteLists(given: Case): Generator<Gap> {
         ask: ASK.allMembers,
       };
   }
+
+  // A list of Consul with only clients.
   const serverless = pools.filter(lacksServers).map(({ from }) => from);
   if (serverless.length > 0)
     yield {
@@ -185,6 +199,8 @@ export function* incompleteLists(given: Case): Generator<Gap> {
       what: msg`No servers are in ${listed(serverless)}, but every datacenter has some. ACLs may hide them, and other members too.`,
       ask: ASK.allMembers,
     };
+
+  // `consul members | grep web`
   const filtered = pools.filter(({ isPartial, coverage }) => isPartial && coverage.unread.length === 0);
   if (filtered.length > 0)
     yield {
@@ -192,6 +208,8 @@ export function* incompleteLists(given: Case): Generator<Gap> {
       what: msg`Filtered or incomplete: ${listed(filtered.map(({ from }) => from))}. Members that are missing there may still be in the pool.`,
       ask,
     };
+
+  // web-1 and web-2 are both at xx.1.0.4:8301.
   for (const { from, present } of pools) {
     for (const [address, members] of grouped(present, maskedAddressOf))
       if (members.length > 1)
@@ -234,6 +252,8 @@ function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
   const isOneJoin = missing.length === 1 && pool.reporter !== "" && pool.reporter === other.reporter;
   if (missing.length > 0 && !isOneJoin)
     return msg`${pool.from} has ${namesOf(missing)}, and ${other.from} doesn't. They may be new, or another cluster.`;
+
+  // web-3 has another address and another node ID in each list.
   const replaced = pool.present.filter(({ name, ip, agent }) => {
     const twin = membersByName(other).get(name);
     if (twin === undefined || twin.ip === ip) return false;
@@ -241,6 +261,8 @@ function differenceBetween(pool: Pool, other: Pool): Gap["what"] | undefined {
   });
   if (replaced.length > 0)
     return msg`${pool.from} and ${other.from} have ${namesOf(replaced)} with different node IDs. That may be a replacement, or two agents with one name.`;
+
+  // The prompts are prod-1 and test-1.
   const environments = new Set([environmentOf(pool.reporter), environmentOf(other.reporter)]);
   return environments.size === 2 && !environments.has("")
     ? msg`${pool.reporter} and ${other.reporter} are named for two environments, but list the same members.`

@@ -1,14 +1,14 @@
 /** What only the user can say: whether groups of members belong together. */
+import { groupBy } from "../../base/collections.ts";
 import { either, msg } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { areInOneLane, isInLane, peerPlace, type Placed } from "../census/sides.ts";
+import { areInOneLane, isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
-import { isPeer } from "../evidence/raft.ts";
 import { askFor, type Ask } from "./checks.ts";
 import type { Case, Gap, ReadText } from "./gaps.ts";
-import { grouped, type Pool } from "./pools.ts";
+import type { Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
 import { namesOf } from "./words.ts";
 
@@ -36,37 +36,27 @@ export function openQuestions({ censuses, texts }: Case): Gap[] {
   }));
 }
 
-/** Gaps for similar-looking servers that are too many for one cluster, or aren't all in its Raft. */
-export function* unexplainedServers({ censuses, pools, lanes, evidence, texts }: Case): Generator<Gap> {
+/** srv-1 to srv-6 look alike, so the census has no question, but they are enough for two clusters. */
+export function* tooManyServers({ censuses, lanes, evidence, texts }: Case): Generator<Gap> {
   const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
+
   for (const { pool, question } of censuses) {
     if (question !== undefined) continue;
+
+    // Alertmanagers count as servers, unless the text says how many there should be.
     const servers =
       pool.program === "alertmanager" && !isCounted ? pool.present : pool.present.filter(isServer);
     const canRaftTell = hasRaft(poolKindOf(pool.program)) && !isCounted && evidence.raft.length === 0;
-    const clusters = grouped(servers, ({ agent }) => agent.region || agent.datacenter || "-");
-    for (const members of clusters.values())
-      if (
-        areTooMany(pool, members.length, members[0]?.agent.expect ?? 0) &&
-        !areInOneLane(lanes, members) &&
-        !areOneRelease(members)
-      )
-        yield {
-          kind: "question",
-          what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
-          ask: canRaftTell ? askFor(pool.program).raft : askWithLanes([ONE_POOL], texts),
-        };
-  }
-  for (const pool of pools)
-    for (const { servers } of raftGroups(pool, pool.present)) {
-      const outside = servers.filter((server) => !evidence.raft.some((raft) => isPeer(server, raft)));
-      if (outside.length > 0 && outside.length < servers.length)
-        yield {
-          kind: "mismatch",
-          what: msg`${pool.from} lists ${namesOf(outside)} among the servers, but Raft doesn't. Such a server has just joined, or has a Raft of its own.`,
-          ask: { ...askFor(pool.program).raft, where: msg`on every server` },
-        };
+
+    for (const members of groupBy(servers, ({ agent }) => agent.region || agent.datacenter).values()) {
+      if (!areTooMany(pool, members) || areInOneLane(lanes, members) || areOneRelease(members)) continue;
+      yield {
+        kind: "question",
+        what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
+        ask: canRaftTell ? askFor(pool.program).raft : askWithLanes([ONE_POOL], texts),
+      };
     }
+  }
 }
 
 function areOneRelease(members: readonly Member[]): boolean {
@@ -75,46 +65,77 @@ function areOneRelease(members: readonly Member[]): boolean {
 }
 
 /** A cluster has an odd number of servers up to seven, and one more during a replacement. */
-function areTooMany({ program }: Pool, count: number, expect: number): boolean {
+function areTooMany({ program }: Pool, servers: readonly Member[]): boolean {
+  const count = servers.length;
   if (program === "alertmanager") return count > 3;
-  return count === 6 || count > 7 || (expect > 1 && count >= 2 * expect);
+  return (
+    count === 6 || count > 7 || servers.some(({ agent: { expect } }) => expect > 1 && count >= 2 * expect)
+  );
 }
 
-/** Gaps for lanes with only failed members, and for empty lanes (perhaps misspelled) if some member is in no lane. */
-export function* emptyLanes({ censuses, lanes, pools, evidence, texts }: Case): Generator<Gap> {
-  const declared = lanes.filter(({ allBut }) => allBut === undefined);
-  if (declared.length === 0) return;
-  for (const { from, members, present } of pools) {
+/** The list has srv-1 to srv-4, and Raft only srv-1 to srv-3. */
+export function* serversOutsideRaft(given: Case): Generator<Gap> {
+  for (const pool of given.pools)
+    for (const { rafts, outside } of raftGroups(pool, given))
+      if (rafts.length > 0 && outside.length > 0)
+        yield {
+          kind: "mismatch",
+          what: msg`${pool.from} lists ${namesOf(outside)} among the servers, but Raft doesn't. Such a server has just joined, or has a Raft of its own.`,
+          ask: askFor(pool.program).raft,
+        };
+}
+
+/** With `--lane dc1 --lane dc2`, a list has members of dc2, but only failed ones. */
+export function* failedLanes({ lanes, pools }: Case): Generator<Gap> {
+  for (const { from, program, members, present } of pools) {
     const failed = members.filter(({ state }) => state === "failed");
-    const gone = declared.find(
-      (lane) => failed.some((one) => isInLane(lane, one)) && !present.some((one) => isInLane(lane, one)),
-    );
+    const gone = declared(lanes).find((lane) => hasAny(lane, failed) && !hasAny(lane, present));
     if (gone !== undefined)
       yield {
         kind: "mismatch",
         what: msg`${from} lists members of lane ${gone.name} as failed. They rejoin as soon as they can be reached.`,
-        ask: askFor(pools[0]?.program ?? "consul").members,
+        ask: askFor(program).members,
       };
   }
-  // The last entry for an address wins, so those with a datacenter come last.
-  const named = [
-    ...evidence.raft.flatMap(({ peers }) => peers.map(peerPlace)),
-    ...evidence.logs
-      .flatMap(({ facts }) => facts.flatMap((fact) => ("name" in fact && "ip" in fact ? [fact] : [])))
-      .sort((a, b) => Number("datacenter" in a) - Number("datacenter" in b)),
-  ];
-  const unlistedByIp = new Map<string, Placed>(named.map((member) => [member.ip, member]));
-  const listedMembers = pools.flatMap((pool) => pool.members);
-  for (const { ip } of listedMembers) unlistedByIp.delete(ip);
-  unlistedByIp.delete("");
-  const members = [...listedMembers, ...unlistedByIp.values()];
-  const empty = declared.filter((lane) => !members.some((member) => isInLane(lane, member)));
-  const outside = members.filter((member) => !declared.some((lane) => isInLane(lane, member)));
+}
+
+/** `--lane prdo-*` matches no member, and prod-1 is in no lane: the lane may be misspelled. */
+export function* emptyLanes(given: Case): Generator<Gap> {
+  const lanes = declared(given.lanes);
+  if (lanes.length === 0) return;
+
+  const members = allMentioned(given);
+  const empty = lanes.filter((lane) => !hasAny(lane, members));
+  const outside = members.filter((member) => !lanes.some((lane) => isInLane(lane, member)));
   if (empty.length === 0 || outside.length === 0) return;
-  const groups = (censuses[0]?.groups ?? []).flatMap(({ selector }) => selector || []);
+
+  const names = namesOf(outside.map(({ name, ip }) => ({ name: name || ip })));
+  const groups = (given.censuses[0]?.groups ?? []).flatMap(({ selector }) => selector || []);
   yield {
     kind: "mismatch",
-    what: msg`No member is in lane ${either(empty.map(({ name }) => name))}, and ${namesOf(outside.map(({ name, ip }) => ({ name: name || ip })))} ${outside.length}{is|are} in no lane.`,
-    ask: askWithLanes(groups.length > 1 ? groups : [ONE_POOL], texts),
+    what: msg`No member is in lane ${either(empty.map(({ name }) => name))}, and ${names} ${outside.length}{is|are} in no lane.`,
+    ask: askWithLanes(groups.length > 1 ? groups : [ONE_POOL], given.texts),
   };
+}
+
+/** The members of all lists, and those that only Raft or a log names. */
+function allMentioned({ pools, evidence }: Case): Placed[] {
+  const listed = pools.flatMap((pool) => pool.members);
+  const peers = evidence.raft.flatMap((raft) => raft.peers.map(peerPlace));
+  const logged = evidence.logs.flatMap(({ facts }) => facts.filter((fact) => "ip" in fact));
+
+  // The last entry for an address wins, so those with a datacenter come last.
+  logged.sort((a, b) => Number("datacenter" in a) - Number("datacenter" in b));
+  const unlisted = new Map<string, Placed>([...peers, ...logged].map((member) => [member.ip, member]));
+  for (const { ip } of listed) unlisted.delete(ip);
+  unlisted.delete("");
+  return [...listed, ...unlisted.values()];
+}
+
+function declared(lanes: readonly Lane[]): Lane[] {
+  return lanes.filter(({ allBut }) => allBut === undefined);
+}
+
+function hasAny(lane: Lane, members: readonly Placed[]): boolean {
+  return members.some((member) => isInLane(lane, member));
 }

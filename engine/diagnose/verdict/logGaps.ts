@@ -33,6 +33,8 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
   const { pools, evidence, history } = given;
   for (const log of evidence.logs.filter(({ isOutdated }) => !isOutdated)) {
     const ask = askFor(programOfLog(log, pools));
+
+    // "(LAN) joining", and no line after it.
     const join = factsOf(log, "joinStarted", "joinSucceeded", "joinFailed", "memberJoined").at(-1);
     if (join?.kind === "joinStarted" && pools.length === 0)
       yield {
@@ -40,6 +42,8 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
         what: msg`${log.from} ends before it shows whether the join in line ${join.line} worked.`,
         ask: ask.members,
       };
+
+    // "entering follower state: leader=", and no election.
     const state = factsOf(log, "raftFollows", "raftWon", "leaderElected").at(-1);
     const endsWithoutLeader = state?.kind === "raftFollows" && state.leader === "";
     if (endsWithoutLeader && evidence.raft.length === 0 && !history.hasLeaderAfter(log, state))
@@ -64,10 +68,12 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
         where: msg`on one server (with the time of the trouble)`,
       },
     };
+
   for (const log of evidence.logs) {
     const what = areInOneLane(lanes, memberEvents(log)) ? undefined : unclearMassJoin(log);
     if (what !== undefined) yield { kind: "question", what, ask: askFor(programOfLog(log, pools)).raft };
   }
+
   // A whole list shows who is there now. Logs alone have to show more.
   if (pools.some(({ isPartial }) => !isPartial)) return;
   yield* failedServers(given);
@@ -82,8 +88,10 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
         what: msg`${namesOf(same)} advertise one address, ${ip}. That works only on one host.`,
         ask: ask.members,
       };
+
   const unknown = given.texts.flatMap(({ messages }) => messages.groups).find(mayBeMemberEvent);
   yield* unreadGap(unknown?.lines.slice(0, 1) ?? [], ask.members);
+
   for (const [from, logs] of grouped(evidence.logs, (log) => log.from)) {
     if (!logs.some(showsMembers)) continue;
     const unaccounted = logs.some(({ isPartial }) => isPartial)
@@ -186,29 +194,38 @@ const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
 function unaccountedMember(from: string, logs: readonly AgentLog[]): Message | undefined {
   const joins = logs.flatMap((log) => factsOf(log, "memberJoined", "serverSeen"));
   const hasStart = logs.some((log) => log.hasStart);
+
   // Swarm's names are random, and a single speaker of MetalLB may be of any cluster.
   const isSingle = joins.every(({ name }) => name === joins[0]?.name);
   const isAnonymous = logs.some(({ program }) => program === "swarm" || (program === "metallb" && isSingle));
   if (joins.length === 0 || (isAnonymous && !hasStart))
     return msg`Nothing in ${from} shows the members of a pool.`;
+
   const known = new Set(joins.flatMap(({ name, ip }) => [/^[\w.-]*/.exec(name)?.[0], subnetOf(ip)]));
-  const [first] = logs.flatMap((log) => {
-    const events = memberEvents(log);
-    const rolled = new Set(
-      events.flatMap(({ name, ip }) => (rolledMembers(log).has(name) ? [name, ip] : [])),
-    );
-    const firstEvents = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
-    const goneWithoutJoin = firstEvents.filter(
-      ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
-    );
-    const isAccounted = (key: string): boolean => known.has(key) || rolled.has(key);
-    const onlyMentioned = log.mentioned.filter(
-      ({ name }) => !isAccounted(name) && !isAccounted(subnetOf(name)),
-    );
-    return [...goneWithoutJoin, ...onlyMentioned];
-  });
+  const [first] = logs.flatMap((log) => namedWithoutJoin(log, known, hasStart));
   if (first === undefined) return undefined;
   return msg`${from}, line ${first.line} names ${first.name}, but the log doesn't show when it joined.`;
+}
+
+/** `known`: the names and subnets of the members that joined anywhere in the text. */
+function namedWithoutJoin(
+  log: AgentLog,
+  known: ReadonlySet<string | undefined>,
+  hasStart: boolean,
+): AgentLog["mentioned"] {
+  const events = memberEvents(log);
+  const rolled = new Set(events.flatMap(({ name, ip }) => (rolledMembers(log).has(name) ? [name, ip] : [])));
+
+  // The first news of web-3 is "EventMemberFailed". Only an earlier run of the agent can have its join.
+  const firstEvents = [...grouped(events, ({ name }) => name).values()].flatMap((own) => own.slice(0, 1));
+  const gone = firstEvents.filter(
+    ({ kind, name }) => kind !== "memberJoined" && !rolled.has(name) && !(hasStart && known.has(name)),
+  );
+
+  // Only "Suspect web-3 has failed", or a call to 10.2.0.3:8300.
+  const isAccounted = (key: string): boolean => known.has(key) || rolled.has(key);
+  const mentioned = log.mentioned.filter(({ name }) => !isAccounted(name) && !isAccounted(subnetOf(name)));
+  return [...gone, ...mentioned];
 }
 
 /** A set of servers may join at once. A larger burst is a whole pool: the agent's own, or another one. */
@@ -225,6 +242,8 @@ function unclearNetworks(from: string, logs: readonly AgentLog[]): Message | und
   const isRollingRestart = logs.length === 1 && logs.every(isRolling);
   if (networks.size > Math.max(1, explained.size) && !isRollingRestart)
     return msg`${from}: members of ${listed([...networks])} joined. Without the agent's start and the times, the lines don't show whether a whole pool came at once.`;
+
+  // The excerpt begins with five joins in one second.
   const burst = logs
     .map((log) => (log.hasStart || beginsWithOwnJoin(log) ? [] : burstFrom(memberEvents(log), 0)))
     .find(({ length }) => length > BURST_MAX);

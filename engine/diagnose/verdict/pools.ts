@@ -4,7 +4,7 @@ import { isWanPool, PRODUCTS, type Product, type ProductId } from "../../base/pr
 import { compareNames } from "../../view/nameOrder.ts";
 import { isAlertmanager, isNamedAtStart, systemOfName } from "../../view/ring.ts";
 import type { PoolType } from "../../view/view.ts";
-import { placeMembers, type ReusedAddress } from "../census/releases.ts";
+import { placeMembers, type PodAtAddress } from "../census/releases.ts";
 import { laneAmong, withOthers, type Lane } from "../census/sides.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
 import type { Evidence, MemberCount, MemberList } from "../evidence/evidence.ts";
@@ -22,7 +22,7 @@ export interface Pool extends Omit<MemberList, "poolType"> {
   /** Members that take part: alive, suspect or leaving, and known by more than their name. */
   readonly present: readonly Member[];
   /** Members whose address now belongs to a pod of another release; absent without pods. */
-  readonly reused?: readonly ReusedAddress[];
+  readonly reused?: readonly PodAtAddress[];
 }
 
 export interface Pools extends Setup {
