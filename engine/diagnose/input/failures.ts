@@ -111,10 +111,12 @@ export class FailureCounter {
 
     const { text, more } = splitMessage(message.text);
     // "Error getting peers: …" is the answer of a command, not a line of a log.
-    const isCurrent = message.level === "" && /^(?:Error|Failed to (?:retrieve|query))\b/.test(text);
+    const isOfCommand = message.level === "" && /^(?:Error|Failed to (?:retrieve|query))\b/.test(text);
     let hasFailure = false;
     const record = (attempt: Attempt, line: string, words: RegExp): void => {
       hasFailure = true;
+      // `join` also prints "Error joining" if it can't reach its own agent, so there only the reason counts.
+      const isCurrent = isOfCommand && attempt.error !== "notJoined";
       const key = JSON.stringify([attempt, isCurrent]);
       const known = this.failures.get(key);
       if (known !== undefined) {
@@ -161,5 +163,8 @@ export function upTo(words: RegExp, line: string): string {
 export function inOneLine(lines: readonly string[]): string {
   const whole = lines.join(": ").replaceAll(":: ", ": ");
   if (whole.length <= 3 * QUOTED_CHARS_MAX) return whole;
-  return `${whole.slice(0, 1.5 * QUOTED_CHARS_MAX)} … ${whole.slice(-QUOTED_CHARS_MAX)}`;
+
+  // Cut between words: half of a secret could no longer be recognized and hidden.
+  const start = whole.slice(0, 1.5 * QUOTED_CHARS_MAX).replace(/\S*$/, "");
+  return `${start}…${whole.slice(-QUOTED_CHARS_MAX).replace(/^\S*/, "")}`;
 }

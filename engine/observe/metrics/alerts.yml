@@ -69,7 +69,7 @@ groups:
       - alert: GossipMemberSick
         expr: >-
           max by (pool, kind) (lanekeeper_findings{certainty=~"certain|likely",
-          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|vanished|flapping|missingKey|unreachableAddress"}) > 0
+          kind=~"udpBlocked|tcpBlocked|packetLoss|slowMember|highLatency|crashLoop|vanished|clientsDown|flapping|missingKey|unreachableAddress"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -7,7 +7,6 @@ export const NOMAD_SERVERS = family("Nomad", [
     line: /^lost contact with Nomad quorum, falling back to Consul for server list$/,
     example: "lost contact with Nomad quorum, falling back to Consul for server list",
     weight: "act",
-    isEffect: true,
     means:
       "This server knows no leader, so it asks Consul for the service `nomad`, also in other datacenters. It joins all servers that it finds, whatever cluster they belong to.",
     todo: "If clusters share a Consul, or their Consuls are federated, set `server_auto_join = false` in the block `consul`, and join with `server_join`.",

@@ -190,9 +190,14 @@ describe("a network", () => {
     ["has a member that runs", clients("fffa", 2)],
     ["has one member", clients("f", 2)],
     ["was emptied by clients that left", clients("lll", 2)],
-    ["is as empty as terminations elsewhere explain", [...clients("ff", 2), ...clients("fffffa", 3)]],
   ])("is no finding if it %s", (_, others) => {
     expect(told(evidence([[...up, ...others]]))).toEqual([]);
+  });
+
+  it("isn't blamed if it is as empty as failures elsewhere explain", () => {
+    expect(told(evidence([[...up, ...clients("ff", 2), ...clients("fffffa", 3)]]))).toEqual([
+      "clientsDown: likely",
+    ]);
   });
 });
 

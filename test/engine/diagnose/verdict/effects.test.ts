@@ -21,6 +21,13 @@ it.each([
     [...repeating(NO_LEADER), at(4, "[INFO]  agent: Caught: signal=hangup")],
     "unknown",
   ],
+  [
+    "a join whose command can't reach its own agent",
+    [
+      "Error joining address '10.1.0.2': Put http://127.0.0.1:8500/v1/agent/join/10.1.0.2: dial tcp 127.0.0.1:8500: connect: connection refused",
+    ],
+    "unknown",
+  ],
   ["one call without TLS", [PLAIN_CALL], "unknown"],
   ["many calls without TLS", [PLAIN_CALL, PLAIN_CALL, PLAIN_CALL], "problem"],
 ])("%s", (_, lines, verdict) => {

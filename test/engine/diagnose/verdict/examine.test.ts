@@ -21,12 +21,12 @@ function servers(name: string, tens: number): string[] {
 }
 
 const OWN = servers("mail-srv", 1);
-const REUSED = [...OWN, "web-1  10.1.0.5:8301  failed  client", "web-2  10.1.0.5:8301  alive  client"];
+const REUSED = [...OWN, "web-1  10.1.0.5:8301  alive  client", "web-2  10.1.0.5:8301  alive  client"];
 
 describe("a list", () => {
   it.each([
     ["raft possible", [...OWN, ...servers("wiki-consul", 2)]],
-    ["renamed likely", REUSED],
+    ["sharedAddress certain", REUSED],
     ["sharedAddress likely", [...OWN, "web-1  127.0.0.1:8301  alive  client"]],
   ])("shows %s whether it was pasted or read live", (finding, rows) => {
     expect(found(rows, () => undefined)).toEqual([finding]);
