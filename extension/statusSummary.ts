@@ -71,7 +71,8 @@ export function barSummary(
     texts[reason.kind]?.() ??
     (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);
   const outcome = worst.pool.outcome === "merged" ? outcomeOf(reason) : worst.pool.outcome;
-  return { text, outcome, reason, poolId: worst.pool.id };
+  const isCalm = pools.every((pool) => pool.isCalm === true || pool.outcome === "well");
+  return { text, outcome: isCalm ? "well" : outcome, reason, poolId: worst.pool.id };
 }
 
 /** No sum for several pools, because a server is a member of two. */

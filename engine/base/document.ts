@@ -18,6 +18,7 @@ export type Block =
       readonly text: Text;
       readonly details: readonly Text[];
     }
+  | { readonly kind: "marked"; readonly mark: Mark; readonly text: Text; readonly name: Message }
   | { readonly kind: "command"; readonly line: string }
   | { readonly kind: "script"; readonly lines: readonly string[]; readonly language: "sh" | "text" }
   | { readonly kind: "table"; readonly head: readonly Text[]; readonly rows: readonly (readonly Cell[])[] };
@@ -106,6 +107,21 @@ export function section(heading: Block, texts: readonly Text[]): Block[] {
 export function rows(all: readonly Row[], nameWidth = 10): Block {
   return { kind: "rows", rows: all, nameWidth };
 }
+
+/** The results of a check, the worst first. JSON and metrics have these names. */
+export const MARKS = ["error", "warning", "unchecked", "ok"] as const;
+export type Mark = (typeof MARKS)[number];
+
+export function worstMark(marks: readonly Mark[]): Mark {
+  return MARKS.find((mark) => marks.includes(mark)) ?? "ok";
+}
+
+/** The result of the check `name`. Without a name, it is the headline of those below. */
+export function marked(mark: Mark, text: Text, name: Message = ""): Block {
+  return { kind: "marked", mark, text, name };
+}
+
+export const SIGNS: Readonly<Record<Mark, string>> = { error: "✖", warning: "!", unchecked: "?", ok: "✔" };
 
 /** An item of a checklist. */
 export function task(isDone: boolean, text: Text, details: readonly Text[]): Block {

@@ -4,6 +4,7 @@ import {
   CODE_PATTERN,
   joinParts,
   markedOf,
+  SIGNS,
   type Block,
   type Cell,
   type Document,
@@ -34,6 +35,12 @@ function linesOf(block: Block): string[] {
       return block.rows.flatMap(([name, ...texts]) => prefixed(`- **${markdownSentence(name)}:** `, texts));
     case "task":
       return [`- [${block.isDone ? "x" : " "}] ${inline(block.text)}`, ...prefixed("  - ", block.details)];
+    case "marked": {
+      const sign = SIGNS[block.mark];
+      return prefixed(block.name === "" ? `## ${sign} ` : `- ${sign} **${markdownSentence(block.name)}:** `, [
+        block.text,
+      ]);
+    }
     case "command":
       return [`    ${escapeControlChars(block.line)}`];
     case "script": {

@@ -3,6 +3,8 @@ import { escapeControlChars, escapeLines } from "./controlChars.ts";
 import {
   joinParts,
   markedOf,
+  SIGNS,
+  type Mark,
   type Block,
   type Cell,
   type Document,
@@ -14,6 +16,7 @@ import { joinMessages, textOf } from "./message.ts";
 
 export interface Terminal {
   readonly colours: boolean;
+  readonly hasUnicode?: boolean;
   /** Columns; undefined for a pipe or file. */
   readonly width?: number | undefined;
 }
@@ -41,6 +44,8 @@ function linesOf(block: Block, terminal: Terminal): string[] {
         ...prefixed(block.isDone ? "[x] " : "[ ] ", [block.text], terminal),
         ...prefixed("  - ", block.details, terminal),
       ];
+    case "marked":
+      return [markedLine(block, terminal)];
     case "command":
       return [`    ${escapeControlChars(block.line)}`];
     case "script":
@@ -59,6 +64,23 @@ function rowLines([name, ...texts]: Row, nameWidth: number, terminal: Terminal):
     ...prefixed(label, shown.slice(0, 1), terminal),
     ...prefixed(" ".repeat(label.length), shown.slice(1), terminal),
   ];
+}
+
+/** Stays English: scripts search for these. */
+const PLAIN_SIGNS: Readonly<Record<Mark, string>> = {
+  error: "[FAIL]",
+  warning: "[WARN]",
+  unchecked: "[ ?? ]",
+  ok: "[ OK ]",
+};
+/** Red, yellow, faint, and green. */
+const COLOURS: Readonly<Record<Mark, number>> = { error: 31, warning: 33, unchecked: 2, ok: 32 };
+
+function markedLine({ mark, name, text }: Extract<Block, { kind: "marked" }>, terminal: Terminal): string {
+  const sign = (terminal.colours && terminal.hasUnicode === true ? SIGNS : PLAIN_SIGNS)[mark];
+  const shown = terminal.colours ? `\u001b[${COLOURS[mark]}m${sign}\u001b[0m` : sign;
+  if (name === "") return `${shown} ${bold(plain(text), terminal)}`;
+  return wrapped(`  ${sign} ${plain(name).padEnd(8)} `, plain(text), terminal).replace(sign, shown);
 }
 
 function tableLines(head: readonly Text[], body: readonly (readonly Cell[])[]): string[] {

@@ -1,16 +1,7 @@
 /** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
-import {
-  detail,
-  paragraph,
-  rows,
-  table,
-  title,
-  type Block,
-  type Document,
-  type Row,
-} from "../base/document.ts";
+import { paragraph, rows, table, title, type Block, type Document, type Row } from "../base/document.ts";
 import { jsonText } from "../base/json.ts";
-import { distinct, joinMessages, listed, msg, t, textOf, type Message } from "../base/message.ts";
+import { listed, t, textOf, type Message } from "../base/message.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { agentFacts } from "../protocol/products/agentFacts.ts";
@@ -19,13 +10,12 @@ import { rosterOfView } from "../remediate/firewall/roster.ts";
 import { censusBlocks, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
 import { capital } from "../view/formatting.ts";
 import { isSeenWhole, poolVerdict } from "../view/poolVerdict.ts";
-import { leaderSentences } from "../view/servers.ts";
 import { datacentersOf } from "../view/clusterDatacenters.ts";
 import { datacenterLine } from "../view/datacenters.ts";
 import type { WholeCluster } from "../view/wholeCluster.ts";
-import { hasReason, mergesOf, outcomeOf, type ReasonKind, type Verdict } from "../view/verdict.ts";
+import type { Verdict } from "../view/verdict.ts";
 import type { PoolEvent } from "../view/event.ts";
-import { isAboutHealth } from "../view/findingKinds.ts";
+import { isAboutHealth, isMerge } from "../view/findingKinds.ts";
 import { isRingView } from "../view/ring.ts";
 import { mayBeOnePool } from "../view/poolStatus.ts";
 import { roleOf } from "../view/role.ts";
@@ -39,6 +29,9 @@ import {
 } from "../view/view.ts";
 import { preflightReport } from "../io/network/attach.ts";
 import { censusJson, toAssessment, toPublicFields, toPublicKind } from "../view/publicNames.ts";
+import { assignFailed, likelySides } from "../remediate/firewall/sideChoices.ts";
+import type { Hints } from "../view/report/report.ts";
+import type { PoolWords } from "./input/accessArguments.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
@@ -156,50 +149,20 @@ export function censusPart({ census, info }: PoolView): Block[] {
   return census === undefined ? [] : censusBlocks(census, info.name);
 }
 
-/** The verdict, to be printed before the findings; nothing for a merge, whose finding says it all. */
-export function verdictPart({ view, verdict }: WholeCluster): Block[] {
-  if (mergesOf(verdict).length > 0) return [];
-  const states = shownMembers(view).map(({ state }) => state);
-  const counts = [...new Set(states)]
-    .sort()
-    .map((state) => `${states.filter((each) => each === state).length} ${state}`);
-  const caution = hasReason(verdict, "question") ? view.census?.question?.caution : undefined;
-  const details = [
-    caution ?? "",
-    hasReason(verdict, "election") ? "" : joinMessages(leaderSentences(view.servers)),
-    view.findings.length === 0 ? verdict.unchecked.sentence : "",
-    sampleText(view),
-    view.info.attach === "api"
-      ? t`An API doesn't report suspicions: it lists a suspected member as alive.`
-      : "",
-  ];
-  return [
-    title(t`${verdictText(verdict)} Members: ${counts.join(", ")}.`),
-    detail(...details.filter((text) => text !== "")),
-  ];
-}
+/** The two sides, and the command that starts their runbook, if they are known. */
+export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides" | "separate"> {
+  const merge = view.findings.find(isMerge);
+  const choice = likelySides(view);
+  const sidesInQuestion = merge === undefined ? view.census?.question?.sides : undefined;
+  // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
+  const isUnmarked = view.census !== undefined && rosterOfView(view).kind === "serf";
+  const likely = merge !== undefined || isUnmarked ? [choice?.a.selector, choice?.b.selector] : [];
+  const [a, b] = sidesInQuestion ?? likely;
+  if (a === undefined || b === undefined) return {};
 
-/** Says how many members' lists were compared, if only some were. More than one API is asked only in Kubernetes. */
-function sampleText(view: PoolView): string {
-  const asked = view.reporters.length;
-  const { alive } = countStates(view);
-  return view.info.attach === "api" && asked > 1 && asked < alive
-    ? t`The lists of ${asked} of these members were compared.`
-    : "";
-}
-
-/** Counts the findings, because each is printed in full below. */
-function verdictText({ reasons, established = "" }: Verdict): Message {
-  const count = (wanted: ReasonKind): number => reasons.filter(({ kind }) => kind === wanted).length;
-  const sentences = reasons.map((reason, at) => {
-    const { kind, sentence } = reason;
-    if (kind === "problem") return msg`Found ${count(kind)}{a problem|# problems} in this pool.`;
-    if (kind === "doubt") return msg`Can't tell whether this pool is healthy.`;
-    if (kind === "question") return msg`Can't tell: ${sentence} If they are, there is nothing to do.`;
-    const isVerdict = at === 0 && outcomeOf(reason) === "unknown" && kind !== "incomplete";
-    return isVerdict ? msg`Can't tell: ${sentence}` : sentence;
-  });
-  return reasons.length === 0 ? established : joinMessages(distinct(sentences));
+  const kind = merge !== undefined && choice?.by.includes("origin") === true ? `--kind ${merge.kind}` : "";
+  const failed = choice?.a.selector === a && choice.b.selector === b ? assignFailed(choice) : [];
+  return { sides: [a, b], separate: words.separating([a, b], view, [...failed, kind]) };
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

@@ -3,6 +3,7 @@ import { escapeControlChars } from "../base/controlChars.ts";
 import type { ProgressLine } from "../workers/progressLine.ts";
 
 let line: ProgressLine | undefined;
+let newLine: (() => ProgressLine) | undefined;
 
 /** Called once, before any command. Does nothing unless standard error is a terminal. */
 export async function startProgress(command: string): Promise<void> {
@@ -10,7 +11,8 @@ export async function startProgress(command: string): Promise<void> {
   if (!stderr.isTTY || process.env["TERM"] === "dumb") return;
   const { ProgressLine } = await import("../workers/progressLine.ts");
   const program = new URL("progressWorker.mjs", import.meta.url);
-  line = new ProgressLine(program, `lanekeeper ${command} is working`, stderr.columns || 80);
+  newLine = () => new ProgressLine(program, `lanekeeper ${command} is working`, stderr.columns || 80);
+  resumeProgress();
   process.once("exit", endProgress);
   for (const stream of [stdout, stderr]) {
     const write = stream.write.bind(stream) as (...args: unknown[]) => boolean;
@@ -25,6 +27,11 @@ export async function startProgress(command: string): Promise<void> {
 /** Says how far the work is, in place of the command's name. */
 export function showProgress(text: string): void {
   line?.update(escapeControlChars(text));
+}
+
+/** Brings the line back after a message. */
+export function resumeProgress(): void {
+  line ??= newLine?.();
 }
 
 function endProgress(): void {

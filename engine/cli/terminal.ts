@@ -43,7 +43,9 @@ export function terminalOf({
   isTTY = false,
   columns,
 }: Writable & { readonly isTTY?: boolean; readonly columns?: number }): Terminal {
-  return { colours: isTTY && !process.env["NO_COLOR"], width: isTTY ? columns : undefined };
+  const { NO_COLOR, TERM, LC_ALL, LC_CTYPE, LANG, WT_SESSION } = process.env;
+  const hasUnicode = /utf-?8/i.test(LC_ALL || LC_CTYPE || LANG || "") || WT_SESSION !== undefined;
+  return { colours: isTTY && !NO_COLOR && TERM !== "dumb", hasUnicode, width: isTTY ? columns : undefined };
 }
 
 /** The exit codes that a shell reports for SIGINT and SIGPIPE. */
@@ -82,7 +84,7 @@ export async function untilStopped(
   return hasFailed ? code : (stoppedWith ?? code);
 }
 
-/** The last line of `check-pool` and `observe --once`. */
+/** The last line of `check-pool` and `observe --once` in a pipe, where scripts read it. */
 export function verdictLine(outcome: Outcome): string {
   return {
     merged: t`Verdict: merged.`,

@@ -1,5 +1,6 @@
 /** The groups that a pool's members fall into, in a few lines. `diagnose/census` makes it. */
 import type { Message } from "../base/message.ts";
+import type { Step } from "./report/parts.ts";
 
 export interface CensusView {
   /** What tells the groups apart, such as `name` and `network`; empty if there is one group. */
@@ -29,4 +30,6 @@ export interface CensusQuestion {
   readonly sides: readonly string[];
   /** What to know before answering with no; "" if nothing. */
   readonly caution: Message;
+  /** The same for a report, if the groups may share Raft. */
+  readonly step?: Step;
 }

@@ -1,5 +1,13 @@
 /** The result of a check as the dashboard shows it: the document of the command line, in plain texts. */
-import { markedOf, unbroken, type Block, type Cell, type Document, type LineKind } from "../base/document.ts";
+import {
+  markedOf,
+  SIGNS,
+  unbroken,
+  type Block,
+  type Cell,
+  type Document,
+  type LineKind,
+} from "../base/document.ts";
 import { joinMessages, textOf } from "../base/message.ts";
 import type { Outcome } from "./verdict.ts";
 
@@ -38,6 +46,10 @@ export function toPage(document: Document, hide = (text: string): string => text
         return { kind: "table", head: block.head.map(plain), rows: block.rows.map((row) => row.map(plain)) };
       case "task":
         return { kind: "list", texts: filled([block.text, ...block.details]) };
+      case "marked":
+        return block.name === ""
+          ? { kind: "title", texts: [`${SIGNS[block.mark]} ${plain(block.text)}`] }
+          : { kind: "rows", rows: [[`${SIGNS[block.mark]} ${plain(block.name)}`, plain(block.text)]] };
       case "command":
         return { kind: "paragraph", texts: filled([unbroken(block.line)]) };
       case "script":
@@ -47,9 +59,15 @@ export function toPage(document: Document, hide = (text: string): string => text
     }
   };
   return document
-    .flat()
-    .map(write)
+    .flatMap((part) => asOneTable([part].flat().map(write)))
     .filter((block) => ("texts" in block ? block.texts : block.rows).length > 0);
+}
+
+/** The rows of a report line up only within one block. */
+function asOneTable(blocks: readonly PageBlock[]): readonly PageBlock[] {
+  return blocks.every((block) => block.kind === "rows")
+    ? [{ kind: "rows", rows: blocks.flatMap(({ rows }) => rows) }]
+    : blocks;
 }
 
 const LOOKS: Partial<Record<LineKind, "title" | "list">> = {

@@ -6,9 +6,13 @@ import { isMerge, isOutage } from "./findingKinds.ts";
 import { isInPool } from "./memberStates.ts";
 import { isRaftOnly, poolVerdict, seenIn, leadershipIn, type PoolVerdict } from "./poolVerdict.ts";
 import { isApiOf } from "./sameCluster.ts";
-import { uncheckedBy, type Seen, type Unchecked } from "./unchecked.ts";
+import { placesOf, type Seen } from "./seen.ts";
+import type { Leadership } from "./servers.ts";
+import { uncheckedBy } from "./unchecked.ts";
 import { aboutMembers, compareReasons, hasReason, outcomeOf, type Ranked, type Reason } from "./verdict.ts";
 import {
+  idsWith,
+  stateCode,
   memberDatacenter,
   memberName,
   stateOf,
@@ -16,6 +20,7 @@ import {
   type MemberId,
   type PoolView,
 } from "./view.ts";
+import { rpcAddressOf } from "./role.ts";
 
 export interface JudgedPool {
   readonly view: PoolView;
@@ -62,7 +67,7 @@ export function clusterVerdict(cluster: JoinedPools, findings: readonly FindingR
     reasons: reasons.sort(byProminence),
     established:
       ofPools.length > 0 ? undefined : msg`No problem found (${asked.size}{one member|# members} asked).`,
-    unchecked: uncheckedIn(cluster),
+    ...coverageOf(cluster),
   };
 }
 
@@ -76,13 +81,16 @@ function reasonsOfPool(pool: JudgedPool, pools: readonly JudgedPool[]): ClusterR
   // The guest has the members, and gets all that this API says about Raft.
   if (hasListByGossip && isRaftOnly(view)) return [];
 
+  const isWanBeside = view.info.poolType === "wan" && pool !== pools[0];
+  const unread = isWanBeside && ({ effect: { check: "wan", status: "unchecked" } } as const);
   return verdict.reasons
     .filter(({ kind, names }) => names === undefined && !(isSilent(pool) && kind === "election"))
     .filter(({ kind }) => kind !== "incomplete" || !hasListByGossip)
     .map((reason) => {
       const { kind, finding } = reason;
       if (kind === "silent" && isAnyCurrent)
-        return { view, kind: "unheard", sentence: unheardSentence(view) };
+        return { view, kind: "unheard", sentence: unheardSentence(view), ...unread };
+      if (kind === "incomplete" || kind === "unheard") return { ...reason, view, isOutage: false, ...unread };
       const isCurrent = kind === "problem" && !isSilent(pool);
       return { ...reason, view, isOutage: isCurrent && finding !== undefined && isOutage(finding) };
     });
@@ -107,23 +115,59 @@ function reasonsOfMembers({ pools: [own], view, offWan }: JoinedPools): ClusterR
 }
 
 /** `more` is what a check has seen besides. */
-export function uncheckedIn({ pools, view }: JoinedPools, more: Partial<Seen> = {}): Unchecked {
-  const lans = pools.map((pool) => pool.view).filter(({ info }) => info.poolType === "lan");
-  const seen = { ...seenIn(view), ...more, poolTypes: pools.map((pool) => pool.view.info.poolType) };
-  if (lans.length === 0 || !hasWanPool(seen.kind)) return uncheckedBy(seen);
-  const local = lans.map(ownDatacenter);
+export function coverageOf(
+  { pools, view }: JoinedPools,
+  more: Partial<Seen> = {},
+): Pick<PoolVerdict, "seen" | "unchecked"> {
+  const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
+  const joined = { ...seenIn(view), ...more, poolTypes: pools.map((pool) => pool.view.info.poolType) };
+  if (lans.length === 0 || !hasWanPool(joined.kind)) return { seen: joined, unchecked: uncheckedBy(joined) };
+
+  const local = lans.map((pool) => ownDatacenter(pool.view));
   const remote = datacentersInWan(pools).filter((name) => !local.includes(name));
-  const named = [...local, ...remote].map((cluster) => ({
+  const wan = pools.find((pool) => !lans.includes(pool))?.view;
+  const counted = [...local, ...remote].map((cluster) => ({
+    ...wan?.servers?.find((each) => each.cluster === cluster),
     cluster,
     leader: undefined,
     areFollowersRead: false,
   }));
-  const { parts, sentence } = uncheckedBy({ ...seen, servers: [...lans.flatMap(leadershipIn), ...named] });
-  if (remote.length === 0) return { parts, sentence };
-  return {
-    parts: [...parts, "clients"],
-    sentence: joinMessages([msg`Of ${listed(remote)}, only the servers are seen.`, sentence]),
+  const asked = lans.filter((pool) => !isSilent(pool)).flatMap((pool) => leadershipIn(pool.view));
+  const servers = [...asked.map((each) => withLeaderName(each, wan)), ...counted];
+
+  const seen = {
+    ...joined,
+    ...placesOf(
+      lans.flatMap(({ verdict }) => verdict.seen.clusters),
+      servers,
+    ),
+    alive: remote.length === 0 ? joined.alive : aliveOutside(remote, view),
+    servers,
   };
+  const { parts, sentence } = uncheckedBy(seen);
+  if (remote.length === 0) return { seen, unchecked: { parts, sentence } };
+  const onlyServers = msg`Of ${listed(remote)}, only the servers are seen.`;
+  return {
+    seen,
+    unchecked: { parts: [...parts, "clients"], sentence: joinMessages([onlyServers, sentence]) },
+  };
+}
+
+/** Another datacenter's leader is known by its RPC address. The WAN pool has its name, unless it advertises another. */
+function withLeaderName(servers: Leadership, wan: PoolView | undefined): Leadership {
+  if (wan === undefined) return servers;
+  const id = [...Array(wan.count).keys()].find(
+    (each) =>
+      memberDatacenter(wan, each) === servers.cluster &&
+      stateOf(wan.columns.state[each]) === "alive" &&
+      rpcAddressOf(wan, each) === servers.leader,
+  );
+  return id === undefined ? servers : { ...servers, leader: memberName(wan, id) };
+}
+
+function aliveOutside(datacenters: readonly string[], view: PoolView): number {
+  const alive = idsWith(view, view.columns.state, stateCode("alive"));
+  return alive.filter((id) => !datacenters.includes(memberDatacenter(view, id))).length;
 }
 
 function datacentersInWan(pools: readonly JudgedPool[]): string[] {

@@ -13,6 +13,7 @@ import { durationText } from "./formatting.ts";
 import { compareNames } from "./nameOrder.ts";
 import { lastAnswerMs, poolVerdict } from "./poolVerdict.ts";
 import { edgeOfFinding } from "./remediation.ts";
+import { isCalm } from "./report/checks.ts";
 import { hasReason, type Outcome, type ReasonKind } from "./verdict.ts";
 import {
   countStates,
@@ -48,6 +49,8 @@ export interface PoolStatus {
   /** Undefined if it is not known. */
   readonly isEncrypted: boolean | undefined;
   readonly outcome: Outcome;
+  /** Only a few clients are down, so the cluster keeps the mark of a healthy one. */
+  readonly isCalm?: boolean;
   /** The first reason of each kind, ordered by urgency. */
   readonly reasons: readonly BriefReason[];
   /** ms since 1970 of the last answer; 0 before the first. */
@@ -101,13 +104,14 @@ export function poolStatus(
   cluster: (JoinedPools & { readonly verdict: ClusterVerdict }) | undefined,
 ): PoolStatus {
   const { view, pools = [] } = cluster ?? {};
-  const { outcome, reasons }: ClusterVerdict = cluster?.verdict ?? poolVerdict(undefined, title);
+  const { outcome, reasons, seen }: ClusterVerdict = cluster?.verdict ?? poolVerdict(undefined, title);
   const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
   return {
     ...title,
     isTest: view !== undefined && isTest(view),
     isEncrypted: view?.info.encrypted,
     outcome,
+    isCalm: isCalm(reasons, seen),
     reasons: reasons
       .filter(({ kind }, at) => kind !== reasons[at - 1]?.kind)
       .map((reason) => ({

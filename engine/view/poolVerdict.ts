@@ -1,15 +1,17 @@
 /** Derives the verdict on a live or recorded pool from its view. */
 import { listed, msg } from "../base/message.ts";
-import { productOfRole } from "../base/products.ts";
-import { ownDatacenter } from "./datacenters.ts";
+import { hasRaft, hasWanPool, productOfRole } from "../base/products.ts";
+import { isServer, ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { isGone } from "./memberStates.ts";
 import { ALERTMANAGER, isRingView, systemOf } from "./ring.ts";
-import type { Seen } from "./unchecked.ts";
+import type { Effect } from "./report/parts.ts";
+import { placesOf, type DownMember, type Seen } from "./seen.ts";
 import { aboutMembers, judge, type Reason, type Verdict } from "./verdict.ts";
 import { roleOf } from "./role.ts";
-import type { Leadership } from "./servers.ts";
+import { isLeaderRead, type Leadership } from "./servers.ts";
 import { SETTLED_MS } from "./timings.ts";
 import {
+  countStates,
   idsWith,
   memberName,
   stateCode,
@@ -53,7 +55,6 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
   if (view === undefined)
     return judge({
       findings: [],
-      failed: [],
       reasons: [circumstances.isFailing ? SILENT : WAITING],
       shown: "",
     });
@@ -62,11 +63,9 @@ export function poolVerdict(view: PoolView | undefined, circumstances: Circumsta
   const isAnswered = circumstances.meant?.some(({ finding }) => finding === question?.id) === true;
   return judge({
     findings: view.findings,
-    questions: question === undefined || isAnswered ? [] : [question.sentence],
+    questions: question === undefined || isAnswered ? [] : [question],
     seen: seenIn(view),
     isOver: (merge) => isOver(view, merge),
-    failed: namesIn(view, "failed"),
-    suspect: namesIn(view, "suspect"),
     reasons: [...reasonsOf(view, circumstances)],
     shown: msg`No problem found (${asked}{one member|# members} asked).`,
   });
@@ -80,10 +79,21 @@ export function seenIn(view: PoolView): Seen {
   // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
   const tags = tagRecord(view, Math.max(0, states.indexOf(alive)));
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
+  const servers = leadershipIn(view);
+  // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded.
+  const isForwarded = (cluster: string): boolean =>
+    view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) === true;
+  const own = servers
+    .filter(({ cluster, running }) => running || !isForwarded(cluster))
+    .map(({ cluster }) => cluster);
   return {
     kind: isRing ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
-    servers: leadershipIn(view),
+    ...placesOf([ownDatacenter(view), ...own], servers),
+    alive: countStates(view).alive,
+    down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
+    servers,
+    rings: isRing ? ringsIn(view) : "none",
     isAnonymous:
       isRing &&
       states.some(
@@ -92,6 +102,36 @@ export function seenIn(view: PoolView): Seen {
     mayHavePartitions: isRing && !states.some((_, id) => [ALERTMANAGER, "loki"].includes(systemOf(view, id))),
     hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
     hasLogs: false,
+  };
+}
+
+function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
+  return idsWith(view, view.columns.state, stateCode(state)).map((id) => ({
+    name: memberName(view, id),
+    state,
+    cluster: shownDatacenter(view, id),
+    isServer: isServer(view, id),
+  }));
+}
+
+function ringsIn(view: PoolView): Seen["rings"] {
+  if (systemOf(view, 0) === ALERTMANAGER) return "none";
+  // Through Kubernetes, a ring's page that can't be read is a problem of the view.
+  const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
+  return isOfPods || view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
+}
+
+/** With the whole list read, what an API withholds is about Raft, or about the rings. */
+function effectOfGap(view: PoolView): Effect {
+  const { kind, rings, servers, clusters } = seenIn(view);
+  const status = "unchecked";
+  if (!hasRaft(kind)) return { check: rings === "none" ? "members" : "rings", status };
+
+  const own = servers.filter(({ cluster }) => clusters.includes(cluster));
+  if (own.length === 0 || !own.every(isLeaderRead)) return { check: "leader", status };
+  return {
+    check: own.some(({ mayFail }) => mayFail === undefined) || !hasWanPool(kind) ? "servers" : "wan",
+    status,
   };
 }
 
@@ -126,7 +166,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     };
   else
     for (const { kind, message } of view.problems)
-      if (kind === "partial") yield { kind: "gap", sentence: message };
+      if (kind === "partial") yield { kind: "gap", sentence: message, effect: effectOfGap(view) };
   const states = view.columns.state.subarray(0, view.count);
   const has = (state: MemberState): boolean => states.includes(stateCode(state));
   if (!isRaftOnly(view) && !has("alive") && !has("suspect") && !has("failed"))
@@ -176,11 +216,7 @@ export function returnedIds(
   return ids;
 }
 
-function namesIn(
-  view: PoolView,
-  state: MemberState,
-  isWanted: (id: MemberId) => boolean = () => true,
-): string[] {
+function namesIn(view: PoolView, state: MemberState, isWanted: (id: MemberId) => boolean): string[] {
   return idsWith(view, view.columns.state, stateCode(state))
     .filter(isWanted)
     .map((id) => memberName(view, id));

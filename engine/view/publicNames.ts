@@ -6,6 +6,8 @@ import type { Message } from "../base/message.ts";
 import { hasReason, type Outcome, type Reason, type Verdict } from "./verdict.ts";
 import { isOnlyInformation, MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 import type { CensusView } from "./census.ts";
+import type { CheckRow } from "./report/checks.ts";
+import { reportOf, type Report } from "./report/report.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -71,16 +73,27 @@ export interface Assessment {
   readonly reasons: readonly string[];
   readonly unchecked: readonly string[];
   readonly uncheckedText: Message;
+  readonly status: Report["status"];
+  readonly headline: Message;
+  readonly checks: readonly (Omit<CheckRow, "reasons"> & Pick<Assessment, "reasons">)[];
 }
 
-export function toAssessment({ outcome, reasons, unchecked }: Verdict): Assessment {
-  const kinds = reasons.map(({ kind, finding }) => toPublicKind(finding?.kind ?? kind));
+export function toAssessment(verdict: Verdict): Assessment {
+  const { outcome, reasons, unchecked } = verdict;
+  const { status, headline, rows } = reportOf(verdict);
   return {
     outcome,
-    reasons: [...new Set(kinds)],
+    reasons: kindsOf(reasons),
     unchecked: unchecked.parts,
     uncheckedText: unchecked.sentence,
+    status,
+    headline,
+    checks: rows.map((row) => ({ ...row, reasons: kindsOf(row.reasons) })),
   };
+}
+
+function kindsOf(reasons: readonly Reason[]): string[] {
+  return [...new Set(reasons.map(({ kind, finding }) => toPublicKind(finding?.kind ?? kind)))];
 }
 
 export type DiagnoseVerdict = "mix" | "problem" | "apart" | "unknown";

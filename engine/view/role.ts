@@ -30,6 +30,10 @@ function readRole(view: PoolView, id: MemberId): string {
   return role === raftProductOf(product).roles.server ? "server" : "client";
 }
 
+export function rpcAddressOf(view: PoolView, id: MemberId): string {
+  return addressOf(view, id).replace(/\d+$/, () => tagRecord(view, id)["port"] ?? "");
+}
+
 export type RaftRole = "leader" | "voter" | "nonvoter";
 
 /**
@@ -41,7 +45,7 @@ export function raftRoleOf(view: PoolView, id: MemberId): RaftRole | undefined {
   if (view.servers?.some(({ leader }) => leader === memberName(view, id)) === true) return "leader";
   if (view.raft === undefined) return undefined;
   const tags = tagRecord(view, id);
-  const rpc = addressOf(view, id).replace(/\d+$/, () => tags["port"] ?? "");
+  const rpc = rpcAddressOf(view, id);
   const listed = view.raft.flatMap(({ peers }) =>
     peers.filter((peer) => peer.id === tags["id"] || peer.address === rpc),
   );

@@ -66,10 +66,13 @@ export interface ServerSummary {
   readonly mayFail: number | undefined;
   /** True if we know for every running server whether it follows the leader. */
   readonly areFollowersRead: boolean;
+  /** Autopilot finds every running server healthy, and no log stands still. Without writes, that proves less. */
+  readonly isNoneBehind?: boolean;
 }
 
-/** The part of a summary that a verdict needs. */
-export type Leadership = Pick<ServerSummary, "cluster" | "leader" | "mayHaveLeader" | "areFollowersRead">;
+/** A recording, or a datacenter that is only named, has no counts. */
+export type Leadership = Pick<ServerSummary, "cluster" | "leader" | "areFollowersRead"> &
+  Partial<ServerSummary>;
 
 /** Whether the servers have said who leads, even if nobody does. */
 export function isLeaderRead({ leader }: Leadership): boolean {

@@ -1,30 +1,8 @@
-/** What a source inherently can't see. Every verdict lists these parts, but they don't prevent an all-clear. */
+/** What a source inherently can't see. These parts are released in JSON. People read the rows of `report/`. */
 import { listed, msg, term, type Message } from "../base/message.ts";
-import {
-  hasForceLeave,
-  hasRaft,
-  hasWanPool,
-  PRODUCTS,
-  raftProductOf,
-  type PoolKind,
-  type PoolType,
-} from "../base/products.ts";
-import { isLeaderRead, type Leadership } from "./servers.ts";
-
-/** What a source has looked at. */
-export interface Seen {
-  readonly kind: PoolKind;
-  /** The pools of which it has a member list. */
-  readonly poolTypes: readonly PoolType[];
-  /** Each datacenter or region has a Raft of its own. One may have several entries, from several member lists. */
-  readonly servers: readonly Leadership[];
-  /** Members have random names, and neither tags nor pods, so two clusters that have merged look like one. */
-  readonly isAnonymous: boolean;
-  /** Mimir or Tempo, whose data may be in partitions of Kafka. No source reads who owns those. */
-  readonly mayHavePartitions?: boolean;
-  readonly hasProbes: boolean;
-  readonly hasLogs: boolean;
-}
+import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../base/products.ts";
+import type { Seen } from "./seen.ts";
+import { isLeaderRead } from "./servers.ts";
 
 function unreadLeaders({ kind, servers }: Seen): Message | false {
   if (!hasRaft(kind)) return false;

@@ -1,14 +1,17 @@
 /**
  * Is this cluster all right? Only `judge` answers that: for an examination (`diagnose/verdict/examine.ts`), and
- * for a view at its age (`poolVerdict.ts`). Screens put the verdict of their `WholeCluster` into words.
+ * for a view at its age (`poolVerdict.ts`). `report/` puts a verdict into words.
  *
  * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
  */
 import { joinMessages, listed, msg, type Message } from "../base/message.ts";
 import { CERTAINTIES, isMerge, isOutage, severityOf } from "./findingKinds.ts";
 import { leaderSentences } from "./servers.ts";
-import { uncheckedBy, type Seen, type Unchecked } from "./unchecked.ts";
+import { uncheckedBy, type Unchecked } from "./unchecked.ts";
 import type { FindingRow } from "./view.ts";
+import type { CensusQuestion } from "./census.ts";
+import type { Effect, Step } from "./report/parts.ts";
+import { namesIn, NOTHING_SEEN, type Seen } from "./seen.ts";
 
 /** `unknown` is "can't tell". */
 export const OUTCOMES = ["merged", "trouble", "unknown", "well"] as const;
@@ -51,7 +54,8 @@ const OUTCOME_OF = {
 
 export type ReasonKind = keyof typeof OUTCOME_OF;
 
-type Finding = Pick<FindingRow, "kind" | "certainty" | "sentence"> & {
+type Finding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "brief"> & {
+  readonly firstStep?: Message;
   readonly isByLooks?: boolean | undefined;
 };
 
@@ -61,16 +65,18 @@ export interface Reason<Found = Finding> {
   readonly finding?: Found;
   /** The members that it is about, unless it has a finding. */
   readonly names?: readonly string[];
+  /** Its row in the report, if its kind doesn't say. */
+  readonly effect?: Effect;
+  /** What protects data while a question is open. */
+  readonly step?: Step | undefined;
 }
 
 export interface VerdictFacts<Found> {
   readonly findings: readonly Found[];
   /** Whether the other side of a merge is gone. */
   readonly isOver?: (merge: Found) => boolean;
-  readonly failed: readonly string[];
-  readonly suspect?: readonly string[];
   /** Open questions on whether some groups are meant to be one pool. Ignored if a merge was found. */
-  readonly questions?: readonly Message[];
+  readonly questions?: readonly Pick<CensusQuestion, "sentence" | "step">[];
   readonly seen?: Seen;
   /** What only this source knows, above all what it couldn't see. */
   readonly reasons: readonly Reason<never>[];
@@ -84,14 +90,17 @@ export interface Verdict<Found = Finding> {
   readonly reasons: readonly Reason<Found>[];
   /** What was proved about the members that run. It may hold although others are down. */
   readonly established: Message | undefined;
+  readonly seen: Seen;
   readonly unchecked: Unchecked;
 }
 
 export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdict<Found> {
-  const { findings, failed, suspect = [], isOver = () => false } = facts;
+  const { findings, seen = NOTHING_SEEN, isOver = () => false } = facts;
+  const failed = namesIn(seen.down, "failed");
+  const suspect = namesIn(seen.down, "suspect");
   const questions = findings.some(isMerge) ? [] : (facts.questions ?? []);
   const open = [
-    ...questions.map((sentence) => ({ kind: "question", sentence }) as const),
+    ...questions.map(({ sentence, step }) => ({ kind: "question", sentence, step }) as const),
     ...facts.reasons,
     ...elections(facts),
   ];
@@ -106,6 +115,7 @@ export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdic
     outcome: first === undefined ? "well" : outcomeOf(first),
     reasons,
     established: findings.length + open.length === 0 ? facts.shown : undefined,
+    seen,
     unchecked: uncheckedBy(facts.seen),
   };
 }

@@ -10,6 +10,7 @@ import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
 import type { RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Vitals } from "./vitals.ts";
+import type { Brief } from "./report/parts.ts";
 
 /** Serf's states, as on screen; the position is the code in the `state` column. */
 export const MEMBER_STATES = ["unknown", "alive", "suspect", "failed", "leaving", "left", "reaped"] as const;
@@ -194,6 +195,8 @@ export interface FindingRow {
   readonly mayCut?: true;
   /** The first safe step. */
   readonly firstStep: Message;
+  /** Absent in recordings. */
+  readonly brief?: Brief;
   readonly members: readonly MemberId[];
   readonly sinceMs: number;
 }

@@ -79,7 +79,7 @@ export function poolRow(facts: MainFacts): TreeRow {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: iconOf(status?.reasons ?? [{ kind: "waiting" }]),
+    icon: status?.isCalm ? ICONS.well : iconOf(status?.reasons ?? [{ kind: "waiting" }]),
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,

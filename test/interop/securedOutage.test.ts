@@ -47,12 +47,12 @@ describe.skipIf(lacksConsul)("a secured cluster", () => {
         token,
       );
       expect(code, err + out).toBe(0);
-      expect(out.match(/srv-\d leads dc1/g)).toHaveLength(1);
+      expect(out.match(/Leader +srv-\d/g)).toHaveLength(1);
     }
   });
 
   it("gives its leader to a check by gossip, through the API in the variables", async () => {
-    expect((await run(`check-pool ${gossip}`)).out).toMatch(/srv-\d leads dc1/);
+    expect((await run(`check-pool ${gossip}`)).out).toMatch(/Leader +srv-\d/);
   });
 
   it("gets no all-clear by gossip if the API of one of its servers can't be read", async () => {
@@ -77,7 +77,7 @@ describe.skipIf(lacksConsul)("a secured cluster", () => {
     const variables = security.variables(ipOf(1));
     await printed(user.start("exec lanekeeper observe", variables), /depends on one agent.*--cidr/);
     const watch = user.start(`exec lanekeeper observe ${ranges}`, variables);
-    await printed(watch, /leads dc1/);
+    await printed(watch, /Leader +srv-\d|leads dc1/);
 
     for (const server of servers.slice(0, 2)) server.signal("SIGKILL");
     expect(await printed(watch, /healthFound.*/)).toMatch(/knows a leader/);

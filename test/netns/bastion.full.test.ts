@@ -136,7 +136,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("a laptop
 
   it("is asked for the key's passphrase in a terminal", async () => {
     const command = `./lanekeeper observe ${A1} --via ssh://locked --once`;
-    const typing = `until grep -qs "Enter passphrase" screen; do sleep 0.2; done; echo ${PASSPHRASE}; until grep -qs "Members:" screen; do sleep 0.2; done`;
+    const typing = `until grep -qs "Enter passphrase" screen; do sleep 0.2; done; echo ${PASSPHRASE}; until grep -qs "Merges" screen; do sleep 0.2; done`;
     const { stdout } = await operator.type(`timeout 60 sh -c '${typing}' | script -qfec "${command}" screen`);
     expect(stdout).toMatch(/Enter passphrase[^]*3 alive/);
     await bastion.idle();
@@ -177,7 +177,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("a laptop
     await printed("receiver", "ready");
     const [{ logins }, before] = [bastion, await bastion.listening()];
     watch("watcher", `observe ${A1} --cidr 10.77.0.0/16 --via ssh://bastion --webhook http://127.0.0.1:9000`);
-    await printed("watcher", "No problem found");
+    await printed("watcher", "is healthy");
     expect(await bastion.listening()).toBe(before);
     expect(sockets().map((name) => statSync(path.join(temporary, name)).mode & 0o777)).toEqual([0o700]);
     for (const [pid, command] of bastion.processes()) if (command.includes(" -M ")) process.kill(pid);

@@ -147,7 +147,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? "")).each(
 
     it("lets the plugin ask in a terminal", async () => {
       const command = `ASKS=1 ${variables()} lanekeeper observe --kube prod --once`;
-      const typing = `until grep -qs "Second factor" screen; do sleep 0.2; done; echo 4711; until grep -qs "Members:" screen; do sleep 0.2; done`;
+      const typing = `until grep -qs "Second factor" screen; do sleep 0.2; done; echo 4711; until grep -qs "Merges" screen; do sleep 0.2; done`;
       const { stdout } = await kube.run(
         "oncall",
         `timeout 60 sh -c '${typing}' | script -qfec "${command}" screen`,

@@ -99,7 +99,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
       "prod/loki",
       "prod/prod-consul",
     ]);
-    expect(stdout.match(/No problem found/g), stdout).toHaveLength(3);
+    expect(stdout.match(/\] (No problem found|\S+ is healthy)/g), stdout).toHaveLength(3);
     expect(stdout).toMatch(/node-1 +10\.77\.1\.13:8301 +alive/);
     expect(code).toBe(0);
   });
@@ -134,13 +134,13 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
     expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("token")]);
     kube.lab.write("rt", "token", TOKEN);
     const { code, stdout, stderr } = await run("lanekeeper observe --kube secure --token-file token --once");
-    expect([code, stdout]).toEqual([0, expect.stringContaining("No problem found")]);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/\] (No problem found|\S+ is healthy)/)]);
     expect(`${stdout}${stderr}${kube.requestsOf("oncall").join()}`).not.toContain(TOKEN);
   });
 
   it("of Consul get a warning when an address is reused, and then merge with their two sides", async () => {
     kube.watch("consul", "lanekeeper observe --kube prod/prod-consul");
-    await printed("consul", /No problem found/);
+    await printed("consul", /\] (No problem found|\S+ is healthy)/);
     await kube.losePod("prod/agents-x7k2p", "a3");
     kube.addPod("consulClient", "dev/dev-consul-client-q4m8z", "a3", { release: "dev", node: "node-2" });
     await printed("consul", /node-1, 10\.77\.1\.13, now belongs to pod dev\/dev-consul-client-q4m8z/);
@@ -178,7 +178,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
 
   it("of Alertmanager get the warning even for a peer that is no longer listed, and then merge", async () => {
     kube.watch("alertmanager", "lanekeeper observe --kube prod/alertmanager");
-    await printed("alertmanager", /No problem found/);
+    await printed("alertmanager", /\] (No problem found|\S+ is healthy)/);
     await kube.losePod("prod/alertmanager-2", "a6");
     await printed("alertmanager", /memberReaped/);
     kube.addPod("alertmanager", "dev/alertmanager-1", "a6");
@@ -204,7 +204,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("pool
   it("get no all-clear from a user who can't see the other namespace", async () => {
     const { stdout, stderr } = await run("lanekeeper observe --kube prod/alertmanager --once", "tenant");
     expect(stderr).toContain("may not list the pods of all namespaces");
-    expect(stdout).toMatch(/Can't tell.*no pod seen/);
+    expect(stdout).toMatch(/WARN\] Merges.*no pod seen/);
   });
 
   it("can be read by their page without Kubernetes", async () => {

@@ -30,7 +30,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   [`${DOCS}/observe.md`]: { host: "rt" },
   [`${DOCS}/merges.md`]: { host: "rt" },
   [`${DOCS}/automation.md`]: { host: "rt" },
-  [`${DOCS}/alerts.md`]: { host: "rt", readyAt: "Members: " },
+  [`${DOCS}/alerts.md`]: { host: "rt", readyAt: "Members  " },
   [`${DOCS}/remote.md`]: { host: "laptop" },
   [`${DOCS}/test-clusters.md`]: { host: "a3", readyAt: "Ctrl-C" },
   [`${DOCS}/lint.md`]: { host: "a4" },

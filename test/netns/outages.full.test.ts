@@ -139,7 +139,7 @@ interface Scene {
   /** The finding that `observe` ends with, and those that may come before it. */
   readonly finds: string;
   readonly onTheWay?: RegExp;
-  /** What the first line of `check-pool` says a minute later, and whether `observe --once` then exits with 4. */
+  /** What the marked lines of `check-pool` say a minute later, and whether `observe --once` then exits with 4. */
   readonly checked?: RegExp;
   readonly isTrouble?: true;
 }
@@ -261,7 +261,7 @@ describe.skipIf(isSkipped).concurrent("an outage", { timeout: 600_000 }, () => {
     const checked = await run("check-pool", "--cidr=10.77.0.0/16");
     const once = await run("observe", "--once", "--alarm-on=trouble");
     note(`-- ${name}: ${found().join(" ")}`, checked.stdout, once.stdout, `exit ${once.code}`);
-    expect(checked.stdout.split("\n")[0]).toMatch(scene.checked);
+    expect(checked.stdout.match(/^ *\[(FAIL|WARN).*/gm)?.join("\n")).toMatch(scene.checked);
     expect(checked.code).not.toBe(0);
     if (scene.isTrouble) expect(once.code, once.stdout).toBe(4);
   });

@@ -69,7 +69,7 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
 
   it("a gone instance may be forgotten, but not where rights hide pods", async () => {
     const check = "lanekeeper check-pool --kube prod/loki";
-    expect((await until(check, /No problem found/)).code).toBe(0);
+    expect((await until(check, /\] (No problem found|\S+ is healthy)/)).code).toBe(0);
     kube.lab.write("rt", "ring", ringPage([...lokis(), "loki-write-3 10.77.1.99 UNHEALTHY"]));
     kube.lab.write("rt", "metrics", "loki_distributor_replication_factor 3\n");
     const { code, stdout } = await run(check);
@@ -105,14 +105,14 @@ describe.skipIf(skip("platforms", obstacle === undefined, obstacle ?? ""))("in K
     await kube.lab.stop("a3");
     kube.startAlertmanager("a3", ["a1"]);
     // Blocked UDP wouldn't show.
-    expect((await until(check, /Not checked:[^]*blocked\s+ports[^]*3 of 3/)).code).toBe(0);
+    expect((await until(check, /3 alive[^]*Network +not checked/)).code).toBe(0);
   });
 
   it("the warning before a merge reaches a webhook and the metrics", async () => {
     kube.lab.start("rt", "receiver", process.execPath, ["-e", RECEIVER]);
     const observe = "lanekeeper observe --kube prod/alertmanager --alarm-on trouble";
     kube.watch("watcher", `${observe} --metrics 9461 --webhook http://127.0.0.1:9000/`);
-    await logged("watcher", /No problem found/);
+    await logged("watcher", /\] (No problem found|\S+ is healthy)/);
     await kube.losePod("prod/alertmanager-2", "a3");
     kube.addPod("alertmanager", "dev/alertmanager-1", "a3");
     await logged("receiver", /reusedAddress[^]*dev\/alertmanager-1|dev\/alertmanager-1[^]*reusedAddress/);

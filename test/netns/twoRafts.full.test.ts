@@ -33,7 +33,7 @@ class PatientOperator extends Operator {
 
   async followCheck(): Promise<void> {
     const { stdout } = await this.type(`lanekeeper check-pool ${this.clusters.laptopFlags("a1")}`);
-    const [next] = /lanekeeper observe .*? --once/.exec(stdout.replace(/\s+/g, " ")) ?? [];
+    const [next] = /lanekeeper unmix plan .*/.exec(stdout) ?? [];
     await this.follow(next ?? expect.fail(stdout), COMMANDS_MAX);
   }
 }

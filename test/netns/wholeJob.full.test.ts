@@ -88,7 +88,7 @@ async function followFromCheck(
   const operator = new Operator({ ...clusters.driven, choosesClean }, "rt", (step) => user.read(step));
   const { stdout } = await operator.type(`lanekeeper check-pool ${clusters.laptopFlags("a1")}`);
   expect(stdout).toContain("Verdict: merged");
-  await operator.follow(/run `(lanekeeper observe .*?)`/.exec(stdout)?.[1] ?? "false", 16);
+  await operator.follow(/lanekeeper unmix plan .*/.exec(stdout)?.[0] ?? "false", 16);
 
   const transcript = operator.transcript();
   expect(new Set(operator.shownSteps()).size, transcript).toBe(STEPS_MAX);

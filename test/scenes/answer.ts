@@ -16,6 +16,7 @@ export interface Assessment {
   readonly outcome: "merged" | "trouble" | "unknown" | "well";
   readonly reasons: readonly string[];
   readonly unchecked: readonly Unchecked[];
+  readonly checks?: readonly { readonly check: string; readonly status: string }[];
 }
 
 export interface Answer {

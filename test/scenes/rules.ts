@@ -57,8 +57,31 @@ const TROUBLES = {
 
 export type Trouble = keyof typeof TROUBLES;
 
+/** The rows of the report that no source may call ok. */
+const ROWS: Readonly<Record<Trouble, readonly string[]>> = {
+  merged: ["merges"],
+  quorumLost: ["servers", "leader"],
+  noLeader: ["servers", "leader"],
+  allExpired: ["servers", "leader"],
+  notFollowing: ["servers"],
+  serverDown: ["servers"],
+  memberDown: ["members"],
+  udpBlocked: ["network"],
+  tcpBlocked: ["network"],
+  peersMerged: ["merges"],
+  peerGone: ["members"],
+  alone: ["members"],
+};
+
 export interface Failure {
-  readonly rule: "notNamed" | "silentAllClear" | "falseAlarm" | "worseWithMore" | "exitCode" | "noOutput";
+  readonly rule:
+    | "notNamed"
+    | "silentAllClear"
+    | "wrongRow"
+    | "falseAlarm"
+    | "worseWithMore"
+    | "exitCode"
+    | "noOutput";
   readonly answer: Answer;
 }
 
@@ -77,6 +100,8 @@ function brokenRule(troubles: readonly Trouble[], answer: Answer): Failure["rule
   const said = assess(answer);
   const isAmong = (sources: readonly Source[]): boolean => overlap(answer.sources, sources);
   if (isFalseAlarm(troubles, said)) return "falseAlarm";
+  const okRows = (said.checks ?? []).filter(({ status }) => status === "ok").map(({ check }) => check);
+  if (troubles.some((trouble) => overlap(okRows, ROWS[trouble]))) return "wrongRow";
   if (troubles.length === 0 && isAmong(LISTS) && said.outcome !== "well") return "notNamed";
   for (const trouble of troubles) {
     // A trouble that is named may hide the lesser ones.

@@ -54,7 +54,7 @@
       aria-describedby="merge-obstacle"
       onclick={steer("merge")}
     />
-    <Button label={t`Make a Member Sick`} look="tool" onclick={steer("sicken")} />
+    <Button label={t`Make a Member Unhealthy`} look="tool" onclick={steer("sicken")} />
   {:else if scenario.verdict === undefined}
     <button type="button" class="tool is-primary" onclick={steer("nextStep")} use:passFocus>
       {t`Next Step`}

@@ -2,14 +2,13 @@
  * `lanekeeper check-pool`: pings the members of a pool, asks them to ping each other, and names what is
  * wrong. Exit codes: 0 healthy, 1 a problem, 2 can't tell or wrong use.
  */
-import type { Command } from "commander";
+import { Option, type Command } from "commander";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
 import { t } from "../../base/message.ts";
 import type { CheckReport } from "../../observe/check/report.ts";
-import { hasTwoSides } from "../../view/findingKinds.ts";
 import { OUTCOMES, type Outcome } from "../../view/verdict.ts";
-import { fromPublicKind } from "../../view/publicNames.ts";
+import { reportOf } from "../../view/report/report.ts";
 import {
   apiOptions,
   askServersOption,
@@ -25,7 +24,7 @@ import {
 } from "../options.ts";
 import { exitWith, terminalOf, untilStopped, warn, streams, verdictLine } from "../terminal.ts";
 import { PoolWords } from "../input/accessArguments.ts";
-import type { CheckPoolOptions } from "../input/checkCluster.ts";
+import type { CheckedCluster, CheckPoolOptions } from "../input/checkCluster.ts";
 import { usualApis, type UsualApi } from "../input/poolArguments.ts";
 
 const EXIT_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
@@ -46,6 +45,13 @@ export function addCommand(program: Command): void {
     .addOption(poolTypeOption())
     .addOption(ringOption())
     .option("--one-pool", "the groups of members that look like two clusters are meant to share this pool")
+    .addOption(
+      new Option(
+        "--fail-on <level>",
+        "exit with 1 if a row is at this level or worse, else with 2 if the members or the leader couldn't be read",
+      ).choices(["error", "warning"]),
+    )
+    .option("--verbose", "also print all findings with their evidence, all pings, and the traffic")
     .addOption(formatOption())
     .addHelpText(
       "after",
@@ -77,10 +83,21 @@ export async function runCheckPool(
   // One line for all, so that no script takes one cluster's verdict for both.
   const outcomes = reports.map((report): Outcome => report?.assessment.outcome ?? "unknown");
   const worst = OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? "unknown";
-  if (options.output === "text" && reports.some(Boolean)) streams().stdout.write(`${verdictLine(worst)}\n`);
+  if (options.output === "text" && streams().stdout.isTTY !== true && reports.some(Boolean))
+    streams().stdout.write(`${verdictLine(worst)}\n`);
 
-  const codes = reports.map((report) => EXIT_CODES[report?.verdict ?? "unknown"]);
+  const codes = reports.map(
+    (report) => EXIT_CODES[report === undefined ? "unknown" : resultOf(report, options)],
+  );
   return codes.includes(EXIT_CODES.problem) ? EXIT_CODES.problem : Math.max(...codes);
+}
+
+function resultOf({ verdict, judged }: CheckReport, { failOn }: CheckPoolOptions): keyof typeof EXIT_CODES {
+  if (failOn === undefined) return verdict;
+
+  const { status, isRead } = reportOf(judged);
+  if (status === "error" || status === failOn) return "problem";
+  return isRead ? "healthy" : "unknown";
 }
 
 function announce({ name }: UsualApi, isHeading: boolean): void {
@@ -95,26 +112,36 @@ async function printCheck(
   stopped: Promise<void>,
 ): Promise<CheckReport | undefined> {
   const { checkCluster } = await import("../input/checkCluster.ts");
-  const report = await checkCluster(addresses, options, stopped);
-  if (!report.ok) {
-    warn(report.error);
+  const { checkJson } = await import("../../observe/check/report.ts");
+  const checked = await checkCluster(addresses, options, stopped);
+  if (!checked.ok) {
+    warn(checked.error);
     return undefined;
   }
 
-  streams().stdout.write(
+  const { report } = checked.value;
+  const text =
     options.output === "json"
-      ? `${jsonText({ version: 1, ...report.value })}\n`
-      : await reportText(report.value, new PoolWords(addresses[0], options)),
-  );
-  return report.value;
+      ? jsonText(checkJson(report))
+      : await reportText(checked.value, addresses, options);
+  streams().stdout.write(`${text}\n`);
+  return report;
 }
 
-async function reportText(report: CheckReport, words: PoolWords): Promise<string> {
+async function reportText(
+  { report, view }: CheckedCluster,
+  [address]: readonly string[],
+  options: CheckPoolOptions,
+): Promise<string> {
   const { checkReportText } = await import("../../observe/check/reportText.ts");
-  const { outcome } = report.assessment;
-  const hasRunbook = report.findings.some(({ kind }) => hasTwoSides({ kind: fromPublicKind(kind) }));
-  const next = t`After the first step, run \`lanekeeper observe ${words.observing()} --once\` to see how to separate the pools.`;
-  const scope = outcome === "merged" && hasRunbook ? [...report.scope, next] : report.scope;
-  const text = checkReportText({ ...report, scope }, terminalOf(streams().stdout));
-  return `${hideSecrets(text)}\n`;
+  const { separation } = await import("../poolOutput.ts");
+
+  const words = new PoolWords(address, options);
+  const hints = {
+    ...words.hints(view),
+    ...(view ? separation(view, words) : { separate: report.sides && words.separating(report.sides) }),
+    onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
+  };
+  const terminal = terminalOf(streams().stdout);
+  return hideSecrets(checkReportText(report, { terminal, isVerbose: options.verbose === true, hints }));
 }

@@ -130,7 +130,9 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   if (empty !== undefined) return exitWith(1, emptyText(isOneSided, empty, sides.value[empty].name));
   const { plan, sets, obstacle } = requestForceLeave(source.value, sides.value, { batchSize, pauseSeconds });
   for (const { sideName, targets, refused } of sets) {
-    warn(`${sideName}: ${targets.length} to force-leave, ${refused.length} left out`);
+    warn(
+      `${plan.isCleanUp ? roster.name : sideName}: ${targets.length} to force-leave, ${refused.length} left out`,
+    );
     for (const { name, reason } of refused.slice(0, 20)) warn(`  left out: ${name}: ${textOf(reason)}`);
   }
   if (obstacle !== "") return exitWith(1, obstacle);

@@ -8,6 +8,8 @@ import { FINDING_KINDS } from "../../view/findingKinds.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
 import { UNCHECKED_PARTS } from "../../view/unchecked.ts";
 import { OUTCOMES } from "../../view/verdict.ts";
+import { MARKS } from "../../base/document.ts";
+import { CHECKS } from "../../view/report/parts.ts";
 
 export interface Schema {
   readonly description?: string;
@@ -124,12 +126,21 @@ const verdict = record({
 });
 const assessment = about(
   "the verdict, in the same form for every command",
-  record({
-    outcome: { enum: OUTCOMES },
-    reasons: about("kinds of findings and of other reasons, the most urgent first", texts),
-    unchecked: about("what this source didn't look at", list({ enum: UNCHECKED_PARTS })),
-    uncheckedText: text,
-  }),
+  record(
+    {
+      outcome: { enum: OUTCOMES },
+      reasons: about("kinds of findings and of other reasons, the most urgent first", texts),
+      unchecked: about("what this source didn't look at", list({ enum: UNCHECKED_PARTS })),
+      uncheckedText: text,
+      status: about("the mark of the headline", { enum: MARKS }),
+      headline: text,
+      checks: about(
+        "the rows of the report",
+        list(record({ check: { enum: CHECKS }, status: { enum: MARKS }, facts: text, reasons: texts })),
+      ),
+    },
+    ["status", "headline", "checks"],
+  ),
 );
 const pings = record({ sent: whole, answered: whole, late: whole });
 const rehearsed = {

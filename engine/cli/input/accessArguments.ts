@@ -11,9 +11,10 @@ import type { PoolAccess } from "../../io/network/clusterAccess.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
-import { missingRanges } from "../../observe/client/ranges.ts";
+import { rangesToType } from "../../observe/client/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
+import type { Hints } from "../../view/report/report.ts";
 
 interface Access extends ApiFlags {
   readonly keyFile?: string;
@@ -50,15 +51,16 @@ export class PoolWords {
   }
 
   /** For commands that read the pool. */
-  reading(view: PoolView): string {
+  reading(view?: PoolView): string {
     return this.place === undefined ? joined(wordsOf(API, this.access), this.poolType) : this.gossip(view);
   }
 
   /** For `unmix plan`, which asks the servers only in the ranges that it is given. */
-  planning(view: PoolView): string {
+  planning(view?: PoolView): string {
     const { cidr, askServers } = this.access;
     if (askServers === false) return joined(this.reading(view), "--no-ask-servers");
-    const wereAsked = this.place !== undefined && cidr.length > 0 && view.raftAnswers !== undefined;
+    const wereAsked =
+      this.place !== undefined && cidr.length > 0 && (view === undefined || view.raftAnswers !== undefined);
     return joined(this.reading(view), wereAsked ? `--cidr ${cidr.join(",")}` : "");
   }
 
@@ -69,7 +71,7 @@ export class PoolWords {
     const running = members.find(({ state, ip }) => state === "alive" && ip !== "");
     const ranges = [
       ...access.cidr,
-      ...missingRanges(
+      ...rangesToType(
         members.map(({ ip }) => ip),
         access.cidr,
       ),
@@ -100,18 +102,51 @@ export class PoolWords {
     );
   }
 
-  howToPing(view: PoolView): string {
-    const key = this.place === undefined ? t`If gossip is encrypted, add --key-file.` : "";
+  /** What a report needs to print commands with the user's own arguments. `view` is absent after pings. */
+  hints(view?: PoolView): Hints {
+    const { place, access } = this;
+    const isInKubernetes = access.kube !== undefined;
+    const ranges = access.cidr.length > 0 ? `--cidr ${access.cidr.join(",")}` : "";
+    const source =
+      place === undefined
+        ? wordsOf(API, access)
+        : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), ranges);
+    return {
+      leader: place === undefined ? undefined : t`add the URL of an agent`,
+      wan: t`add the URL of a server`,
+      network: isInKubernetes
+        ? t`in a pod, run \`lanekeeper check-pool POD-IP:PORT --cidr POD-RANGE\``
+        : view && this.howToPing(view),
+      source: isInKubernetes ? "URL" : source,
+      leaveAll: isInKubernetes
+        ? undefined
+        : `lanekeeper force-leave --filter state:failed ${this.reading(view)}`,
+    };
+  }
+
+  /** The command that starts the runbook. `more` are further options. */
+  separating([a = "", b = ""]: readonly string[], view?: PoolView, more: readonly string[] = []): string {
+    const sides = `--a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}`;
+    return joined("lanekeeper unmix plan", this.planning(view), sides, ...more, "-o unmix");
+  }
+
+  private howToPing(view: PoolView): string {
+    const { place, access } = this;
+    const needsKey = place === undefined && access.keyFile === undefined && view.info.encrypted !== false;
     // A tunnel carries no UDP.
-    const command = `lanekeeper check-pool ${new PoolWords(this.place, { ...this.access, via: undefined }).checking(view)}`;
-    const where = this.access.via === undefined ? "" : t`Do so on a host that reaches the members.`;
-    return joined(t`To find blocked ports and slow members, run \`${command}\`.`, where, key);
+    const words = joined(
+      new PoolWords(place, { ...access, via: undefined }).checking(view),
+      needsKey ? "--key-file FILE" : "",
+    );
+    const command = `\`lanekeeper check-pool ${words}\``;
+    return access.via === undefined ? command : t`on a host that reaches the members, run ${command}`;
   }
 
   /** For commands that need a gossip address. */
-  gossip(view: PoolView): string {
+  gossip(view?: PoolView): string {
     const { place, access } = this;
-    const from = place === undefined ? "HOST:PORT" : quoteIfNeeded(bestInformedAddress(view, place));
+    const from =
+      place === undefined ? "HOST:PORT" : quoteIfNeeded(view ? bestInformedAddress(view, place) : place);
     return joined(
       "--from",
       from,

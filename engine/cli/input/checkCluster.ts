@@ -1,5 +1,5 @@
 /** Checks one cluster from all that the user gave: it reads the APIs, and pings the members behind gossip addresses. */
-import { joinMessages, t } from "../../base/message.ts";
+import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { checkPool, refusalToCheck } from "../../io/network/checkPool.ts";
@@ -17,19 +17,29 @@ import { asOnePool } from "../../view/poolStatus.ts";
 import { isIncomplete, isRaftOnly } from "../../view/poolVerdict.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
 import { problemText, streams, warn } from "../terminal.ts";
-import { PoolWords } from "./accessArguments.ts";
+import { gap, UNLISTED } from "../../observe/check/gaps.ts";
+import type { PoolView } from "../../view/view.ts";
+import { resumeProgress, showProgress } from "../progress.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess {
   readonly onePool?: boolean;
+  readonly verbose?: boolean;
+  readonly failOn?: "error" | "warning";
   readonly output: "text" | "json";
+}
+
+export interface CheckedCluster {
+  readonly report: CheckReport;
+  /** Absent if the members were pinged. */
+  readonly view?: PoolView;
 }
 
 export async function checkCluster(
   addresses: readonly string[],
   options: CheckPoolOptions,
   stopped: Promise<void>,
-): Promise<Result<CheckReport, string>> {
+): Promise<Result<CheckedCluster, string>> {
   const startedAtMs = Date.now();
   const access = await parseClusterAccess(addresses, options);
   if (!access.ok) return access;
@@ -54,18 +64,16 @@ export async function checkCluster(
     // There is no gossip address, or none answers.
     if (reading?.whole.own.info.attach === "api") {
       const { whole, gaps } = reading;
-      const howToPing =
-        options.kube === undefined ? new PoolWords(addresses[0], options).howToPing(whole.own) : undefined;
-      return ok(apiReport(whole, Date.now() - startedAtMs, howToPing, gaps));
+      return ok({ report: apiReport(whole, Date.now() - startedAtMs, gaps), view: whole.own });
     }
     if (pings === undefined) return fail(failuresIn(cluster).join(" "));
 
     const report = await checkPool(
-      { ...pings, readBeside },
+      { ...pings, readBeside, onProgress },
       stopped,
-      options.output === "text" ? showFirstLook : undefined,
+      options.output === "text" ? firstLookPrinter() : undefined,
     );
-    return report.ok ? report : fail(problemText(report.error));
+    return report.ok ? ok({ report: report.value }) : fail(problemText(report.error));
   } finally {
     await cluster?.end();
   }
@@ -95,12 +103,16 @@ function readingOf(cluster: WatchedCluster, { onePool }: CheckPoolOptions): Besi
   const strangers = answering.filter((each) => each !== found && !guests.includes(each));
   const unread = [main, ...parts].flatMap((session) => cluster.watch.unreadOf(session));
   const gaps = [
-    ...cluster.gaps,
-    ...failuresIn(cluster, guests.length > 0),
-    ...strangers.map(
-      (each) => t`${each.main.pool.name} isn't in the cluster of ${main.pool.name}. Check it by itself.`,
+    ...cluster.gaps.map((text) => gap(text, { check: "leader", status: "unchecked" })),
+    ...failuresIn(cluster, guests.length > 0).map((text) =>
+      gap(text, { check: own?.view.servers?.length ? "servers" : "members", status: "unchecked" }),
     ),
-    ...unread.filter(({ cause }) => cause === "failed").map(({ sentence }) => sentence),
+    ...strangers.map((each) =>
+      gap(t`${each.main.pool.name} isn't in the cluster of ${main.pool.name}. Check it by itself.`, UNLISTED),
+    ),
+    ...unread
+      .filter(({ cause }) => cause === "failed")
+      .map(({ sentence }) => gap(sentence, { check: "wan", status: "unchecked" })),
   ];
   return own && { whole: new WholeCluster(own, others), raft: cluster.watch.raftFor(main).answers, gaps };
 }
@@ -123,9 +135,18 @@ function notesOn({ named, notes, gaps }: WatchedCluster, reading: BesideGossip |
   return [...notes.filter((note) => !gaps.includes(note)), ...problems.map(problemText)];
 }
 
-/** Without a terminal, only trouble is worth a message. */
-function showFirstLook({ poolSize, troubles }: FirstLook): void {
-  if (troubles.length > 0) warn(t`before the pings, the member list shows: ${joinMessages(troubles)}`);
-  if (streams().stderr.isTTY === true)
-    warn(t`${poolSize}{1 member is|# members are} listed. Checking, for up to two minutes…`);
+/** Prints each trouble once, as soon as it is known. */
+function firstLookPrinter(): (look: FirstLook) => void {
+  const shown = new Set<string>();
+  return ({ poolSize, troubles }) => {
+    const size = streams().stderr.isTTY === true ? [t`${poolSize}{1 member is|# members are} listed.`] : [];
+    const news = [...size, ...troubles].map((each) => textOf(each)).filter((text) => !shown.has(text));
+    for (const text of news) shown.add(text);
+    if (news.length > 0) warn(t`before the pings: ${news.join(" ")}`);
+  };
+}
+
+function onProgress(sent: number): void {
+  resumeProgress();
+  showProgress(t`Checking, for up to two minutes: ${sent}{1 request|# requests} sent`);
 }

@@ -158,13 +158,17 @@ function followerStatus(server: HealthMember, answers: readonly RaftAnswer[]): F
   const own = answers.find(({ member }) => member === server.name);
   if (own !== undefined && leaderOf(own) === "") return own.isRecent === true ? "unheard" : "notFollowing";
 
-  for (const { peers, health = [] } of answers) {
-    const peer = peers.find((each) => isSameServer(each, server));
-    const checked = health.find(({ address }) => address === peer?.address);
-    // "Healthy" proves nothing: Autopilot may keep the last figures of a server that it can't reach.
-    if (checked?.isHealthy === false) return "notFollowing";
-  }
+  // "Healthy" proves nothing: Autopilot may keep the last figures of a server that it can't reach.
+  if (healthOf(server, answers).includes(false)) return "notFollowing";
   return own === undefined ? "unheard" : "following";
+}
+
+/** Whether Autopilot finds the server healthy, for each answer that says so. */
+export function healthOf(server: HealthMember, answers: readonly RaftAnswer[]): boolean[] {
+  return answers.flatMap(({ peers, health = [] }) => {
+    const peer = peers.find((each) => isSameServer(each, server));
+    return health.find(({ address }) => address === peer?.address)?.isHealthy ?? [];
+  });
 }
 
 /** Whether the server runs with its data at a new address. An empty replacement has a new ID and no peers instead. */

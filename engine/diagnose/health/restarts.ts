@@ -108,7 +108,7 @@ export function flapping(tally: Tally): Found[] {
         affected: returning,
         sentence: msg`Many members keep failing and coming back: ${tally.names(returning)}.`,
         evidence: returning.slice(0, 3).flatMap((member) => doubtsAbout(tally, member)),
-        toBeCertain: msg`The cause is probably the network, or one sick member that accuses the others.`,
+        toBeCertain: msg`The cause is probably the network, or one unhealthy member that accuses the others.`,
       },
     ];
   }

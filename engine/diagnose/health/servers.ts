@@ -7,7 +7,7 @@ import type { ServerSummary } from "../../view/servers.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
-import { haveAllMoved, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
+import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
 
 export interface Servers {
   readonly cluster: string;
@@ -50,6 +50,9 @@ export function summaryOf({ cluster, size, running, gone, down, tolerance, raft 
     mayHaveLeader: raft?.mayHaveLeader === true,
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
     areFollowersRead: running.length > 0 && raft?.unheard.length === 0,
+    isNoneBehind:
+      raft?.notFollowing.length === 0 &&
+      raft.unheard.every((server) => healthOf(server, raft.answers).includes(true)),
   };
 }
 

@@ -15,6 +15,7 @@ import { groupingOf, takeCensus, type Group } from "../census/census.ts";
 import { findClusters, sidesOfPause, type Clusters } from "../census/clusters.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
 import { networkOf, PREFIXES, tagsOf } from "../census/traits.ts";
+import { saveRaft } from "./brief.ts";
 
 const SHOWN_MAX = 5;
 
@@ -49,7 +50,7 @@ export function summarizeCensus(
       ? {
           question: {
             ...ask(shown, labelOf, byTraits === undefined),
-            caution: cautionFor(pool, shown, raft),
+            ...withStep(cautionFor(pool, shown, raft), pool),
           },
         }
       : {}),
@@ -88,6 +89,10 @@ function ask(
     ]),
     sides,
   };
+}
+
+function withStep(caution: Message, pool: Pool): Pick<CensusQuestion, "caution" | "step"> {
+  return { caution, step: caution === "" || isRing(pool) ? [] : saveRaft({ program: pool.product }) };
 }
 
 function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftConfiguration[]): Message {

@@ -20,6 +20,7 @@ import type { CensusView } from "../../view/census.ts";
 import { isMerge, titleOf } from "../../view/findingKinds.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import { fromPublicKind } from "../../view/publicNames.ts";
+import { reportDocument, reportOf } from "../../view/report/report.ts";
 import { hasReason } from "../../view/verdict.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
@@ -46,7 +47,33 @@ export function diagnosisText(
   terminal = PIPE,
   isVerbose = false,
 ): string {
-  return toTerminal(diagnosisDocument(diagnosis, files, isVerbose), terminal);
+  if (!isOfLists(diagnosis)) return toTerminal(diagnosisDocument(diagnosis, files, isVerbose), terminal);
+
+  const { verdict, sides, gaps, findings } = diagnosis;
+  const census = openQuestion(diagnosis);
+  const report = reportOf(verdict, {
+    sides: census?.question?.sides ?? sides,
+    source: files.map(quoteIfNeeded).join(" "),
+    toSettle: [{ text: gaps[0]?.todo ?? "" }],
+  });
+  const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
+  const evidence = findings.map((each) =>
+    findingBlocks(each, each === surestMerge(findings) ? confirm : [], true),
+  );
+  const more = isVerbose
+    ? [
+        paragraph(verdict.established ?? ""),
+        census ? questionBlocks(census, findings) : [],
+        ...evidence,
+        ...details(diagnosis),
+      ]
+    : [paragraph(mayBeHidden(diagnosis))];
+  return toTerminal([...reportDocument(report), ...more, nextCommands(diagnosis, files)], terminal);
+}
+
+/** A log has no rows, because it doesn't show the cluster. Neither does a data folder. */
+function isOfLists({ read, warnings, nextStart }: Diagnosis): boolean {
+  return read.lists > 0 && read.logs + warnings.length === 0 && nextStart === undefined;
 }
 
 export function diagnosisMarkdown(diagnosis: Diagnosis): string {
@@ -88,6 +115,13 @@ function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVer
   ];
 }
 
+/** The limit of an all-clear for a list that ACLs may have filtered. */
+function mayBeHidden({ verdict, unknowns }: Diagnosis): Message {
+  return verdict.established === undefined
+    ? ""
+    : (unknowns.find(({ check }) => check === "allNames")?.what ?? "");
+}
+
 const OTHERS_MAX = 2;
 
 function cautionOf({ question }: CensusView, findings: readonly Finding[]): Message {
@@ -112,19 +146,18 @@ function groupsText({ groups }: CensusView): Message {
 
 /** An all-clear, failed members, or what rules out an all-clear. */
 function withoutFinding(diagnosis: Diagnosis): Block[] {
-  const { verdict, gaps, censuses, program, unknowns, nextStart } = diagnosis;
+  const { verdict, gaps, censuses, program, nextStart } = diagnosis;
   // The next start has a paragraph of its own.
   const reason = verdict.reasons.find((each) => !nextStart?.reasons.some((own) => own === each));
   const why = censuses[0] === undefined ? whatWasRead(diagnosis) : groupsText(censuses[0]);
   if (verdict.established !== undefined) {
-    const hidden = unknowns.find(({ check }) => check === "allNames")?.what ?? "";
     return [
       title(joinMessages([verdict.established, verdict.unchecked.sentence])),
       rows([
         [t`Why`, why],
         [t`Earlier`, pastTrouble(diagnosis)],
         [t`Do first`, stepWithoutFinding(verdict, program)],
-        [t`Not seen`, hidden],
+        [t`Not seen`, mayBeHidden(diagnosis)],
       ]),
     ];
   }

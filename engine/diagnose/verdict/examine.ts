@@ -1,12 +1,13 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
 import { msg, type Message } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
+import { placesOf, type Seen } from "../../view/seen.ts";
 import type { ServerSummary } from "../../view/servers.ts";
-import type { Seen } from "../../view/unchecked.ts";
 import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
+import { clusterName, isServer, memberByName } from "../evidence/member.ts";
 import { failedAtEnd } from "../evidence/memberEvents.ts";
 import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
@@ -42,9 +43,7 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
   const verdict: Examination["verdict"] = (gaps, shown, reasons = []) =>
     judge({
       findings,
-      failed: namesIn(evidence, "failed"),
-      suspect: namesIn(evidence, "suspect"),
-      questions: censusesOf(all).flatMap(({ question }) => question?.sentence ?? []),
+      questions: censusesOf(all).flatMap(({ question }) => question ?? []),
       reasons: [
         ...countedAsFailed(all),
         ...gaps.map((sentence) => ({ kind: "gap", sentence }) as const),
@@ -57,8 +56,10 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
 }
 
 /** What the evidence covers, so that the verdict can say what wasn't checked. */
-function seenIn({ program, pools, lanes, evidence }: Pools, servers: readonly ServerSummary[]): Seen {
+function seenIn(all: Pools, servers: readonly ServerSummary[]): Seen {
+  const { program, pools, lanes, evidence } = all;
   return {
+    ...headCount(all, servers),
     kind: poolKindOf(program),
     poolTypes: pools.map(({ poolType }) => poolType),
     servers,
@@ -77,6 +78,42 @@ function serverSummaries(all: Pools): ServerSummary[] {
       ? evidence.signals.flatMap(allServers)
       : allServers({ kind: poolKindOf(all.program), signals: statesOf(pools, evidence) });
   return servers.filter(({ size, raft }) => size > 0 || raft !== undefined).map(summaryOf);
+}
+
+function headCount(
+  { evidence, pools, program }: Pools,
+  servers: readonly ServerSummary[],
+): Pick<Seen, "clusters" | "remote" | "alive" | "down" | "rings" | "lacksTags"> {
+  const lans = pools.filter(({ poolType }) => poolType === "lan");
+  const present = (lans.length > 0 ? lans : pools).flatMap((pool) => pool.present);
+  const byName = new Map(
+    [...pools, ...evidence.signals].flatMap(({ members }) => members).map((each) => [each.name, each]),
+  );
+  const goneServers = new Set(servers.flatMap(({ gone = [] }) => gone));
+
+  const down = (["failed", "suspect"] as const).flatMap((state) =>
+    namesIn(evidence, state).map((name) => {
+      const member = byName.get(name) ?? memberByName(name);
+      return {
+        name,
+        state,
+        cluster: clusterName(member),
+        isServer: isServer(member) || goneServers.has(name),
+      };
+    }),
+  );
+  const alive = new Set(present.map(({ name }) => name));
+  for (const { name } of down) alive.delete(name);
+
+  const areRingsRead = evidence.stores.some(({ keys }) => keys.length > 0) && evidence.signals.length > 0;
+  const rings = areRingsRead || pools.some(({ ring = "members" }) => ring !== "members") ? "read" : "unread";
+  return {
+    ...placesOf([...new Set(present.map(clusterName))], servers),
+    alive: alive.size,
+    down,
+    rings: program === "ring" ? rings : "none",
+    lacksTags: !present.some(({ known }) => known === "tags"),
+  };
 }
 
 function countedAsFailed(all: Pools): Reason<never>[] {

@@ -12,6 +12,7 @@ import {
   type MergeKind,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
+import type { Brief } from "../../view/report/parts.ts";
 import type { FindingRow, RaftPeer } from "../../view/view.ts";
 import type { LoggedWarning, RaftConfiguration } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
@@ -34,6 +35,7 @@ export interface Finding extends Pick<Facts, "isEffect"> {
   /** The first safe step, and its words for this case. */
   readonly step: FirstStep;
   readonly firstStep: Message;
+  readonly brief: Brief;
   /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
   readonly members: readonly Member[];
   /** ms since 1970; undefined when the evidence has no times. */
@@ -69,7 +71,7 @@ export interface Situation extends Facts {
 export type StepWords = Sentence | ((situation: Situation) => Message);
 
 /** A finding before its step is chosen. */
-export type Report = Omit<Finding, "step" | "firstStep"> & Situation;
+export type Report = Omit<Finding, "step" | "firstStep" | "brief"> & Situation;
 
 type Optional = "checks" | "members" | "sinceMs" | "program";
 
@@ -103,6 +105,7 @@ export function toPlain(finding: Finding): PlainFinding {
     evidence: finding.evidence.map(escape),
     toBeCertain: escape(checksText(checks, finding.program)),
     firstStep: escape(finding.firstStep),
+    brief: finding.brief,
     members: finding.members.map(({ name }) => name),
   };
 }

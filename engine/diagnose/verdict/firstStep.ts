@@ -10,6 +10,7 @@ import {
 } from "../../view/findingKinds.ts";
 import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
 import { FIRST } from "./steps.ts";
+import { briefOf, shortStep } from "./brief.ts";
 
 const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KINDS;
 
@@ -28,12 +29,17 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
         compareCertainty(a.report, b.report),
     )
     .map(({ report, reason }) => {
-      const { step, firstStep: words } = chooseStep(reason);
-      const firstStep =
-        SEPARATING.includes(step) && report.checks.includes("lanes")
-          ? msg`If these members are meant to share one pool, change nothing. Otherwise: ${words}`
-          : words;
-      return { ...report, step, firstStep };
+      const chosen = chooseStep(reason);
+      const mayBeMeant = SEPARATING.includes(chosen.step) && report.checks.includes("lanes");
+      const firstStep = mayBeMeant
+        ? msg`If these members are meant to share one pool, change nothing. Otherwise: ${chosen.firstStep}`
+        : chosen.firstStep;
+      return {
+        ...report,
+        ...chosen,
+        firstStep,
+        brief: briefOf(report, shortStep(reason, chosen), mayBeMeant),
+      };
     });
 }
 

@@ -22,7 +22,7 @@ export function replaceKey(kind: ProductId): Message {
   return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
 }
 
-function gossipPort(port = 0): Message {
+export function gossipPort(port = 0): Message {
   return port === 0 ? msg`the gossip port` : msg`port ${port}`;
 }
 

@@ -50,7 +50,7 @@ function howAndWhy(kind: ProductId): Sentence {
  * that is the other side's data. The time in the name keeps a second run from replacing the first, better
  * snapshot.
  */
-function saveSnapshot(kind: ProductId): string {
+export function saveSnapshot(kind: ProductId): string {
   // Stays English: it is a command.
   return `${raftProductOf(kind).raft.snapshot} save -stale saved-$(date +%s).snap`;
 }
@@ -114,7 +114,7 @@ export const FIRST = {
       ? msg`Start the ingesters, and check that they have the same \`join_members\` as the distributors. If none is missing, \`replication_factor\` is too high for this ring.`
       : msg`Start the instances again, with their data, and restart no other until they are active. This shows why a pod doesn't run: \`${kubectl(page, "describe", "pod", member.name)}\`.`,
   startOrForget: ({ members: [member] = [], page }) =>
-    msg`If such an instance is yours, start it again: its volume may have data that was never flushed. Only if it belongs to another cluster or is gone for good, forget it: run \`${kubectl(page, "port-forward", page?.pod.name ?? "POD", `${FORWARDED_PORT}:${page?.pod.agent?.api.port ?? "PORT"}`)}\`, and beside it \`${forgetCommand(page, member?.name)}\`.`,
+    msg`If such an instance is yours, start it again: its volume may have data that was never flushed. Only if it belongs to another cluster or is gone for good, forget it: run \`${forwardCommand(page)}\`, and beside it \`${forgetCommand(page, member?.name)}\`.`,
   correctSelector: msg`Compare the Service's selector with the labels of the pods: it must match this installation's pods and no others. If it does, delete the Service's EndpointSlices, which Kubernetes then writes again.`,
   renameInRing: ({ program }) =>
     program === "alertmanager"
@@ -164,14 +164,23 @@ export function stepWithoutFinding({ reasons: [reason] }: Verdict, program: Prod
 }
 
 /** Builds a `kubectl` command. It names the context, because another cluster may have a pod of the same name. */
-function kubectl(page: RingPage | undefined, ...words: readonly string[]): string {
+export function kubectl(page: RingPage | undefined, ...words: readonly string[]): string {
   const context = page === undefined || page.context === "" ? [] : ["--context", page.context];
   return ["kubectl", ...context, "-n", page?.pod.namespace ?? "NAMESPACE", ...words]
     .map(quoteIfNeeded)
     .join(" ");
 }
 
-function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
+export function forwardCommand(page: RingPage | undefined): string {
+  return kubectl(
+    page,
+    "port-forward",
+    page?.pod.name ?? "POD",
+    `${FORWARDED_PORT}:${page?.pod.agent?.api.port ?? "PORT"}`,
+  );
+}
+
+export function forgetCommand(page: RingPage | undefined, instance = "NAME"): string {
   const { isTls = false, pathPrefix = "" } = page?.pod.agent?.api ?? {};
   const url = `${isTls ? "-k https" : "http"}://127.0.0.1:${FORWARDED_PORT}${pathPrefix}${page?.path ?? "/PAGE"}`;
   return `curl -d ${quoteIfNeeded(`forget=${encodeURIComponent(instance)}`)} ${url}`;

@@ -24,6 +24,7 @@ export interface CheckRequest extends Pick<
   readonly seeds: readonly AttachRequest["seed"][];
   readonly isOnePool?: boolean | undefined;
   readonly readBeside?: CheckOptions["readBeside"];
+  readonly onProgress?: CheckOptions["onProgress"];
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }
 
@@ -71,6 +72,7 @@ export async function checkPool(
       security: guestSecurity(request),
       confirmed: validCidrs(request.confirmedCidrs),
       onListed,
+      onProgress: request.onProgress,
       readBeside: request.readBeside,
       asksServers: request.asksServers,
       isRing: request.kind === "ring",

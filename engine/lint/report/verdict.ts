@@ -33,7 +33,7 @@ export interface LintVerdict {
 }
 
 export function lintVerdict(facts: LintFacts): LintVerdict {
-  const { outcome, reasons } = judge({ findings: [], failed: [], reasons: [...reasonsOf(facts)], shown: "" });
+  const { outcome, reasons } = judge({ findings: [], reasons: [...reasonsOf(facts)], shown: "" });
   return { outcome, reasons: reasons.map(({ kind, sentence }) => ({ kind, sentence: textOf(sentence) })) };
 }
 

@@ -1,17 +1,17 @@
 /** What a check by gossip takes from the cluster's APIs: Raft's answers, the WAN pool, and what they couldn't read. */
-import type { Message } from "../../base/message.ts";
 import type { PlainFinding } from "../../diagnose/verdict/finding.ts";
-import { uncheckedIn, type ClusterReason } from "../../view/clusterVerdict.ts";
+import { coverageOf, type ClusterReason } from "../../view/clusterVerdict.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { hasReason, withReasons, type Verdict } from "../../view/verdict.ts";
 import { memberName, type FindingRow } from "../../view/view.ts";
 import type { WholeCluster } from "../../view/wholeCluster.ts";
+import type { Gap } from "./gaps.ts";
 
 export interface BesideGossip {
   /** Its own pool is the one that is pinged. */
   readonly whole: WholeCluster;
   readonly raft: readonly RaftAnswer[];
-  readonly gaps: readonly Message[];
+  readonly gaps: readonly Gap[];
 }
 
 interface Judged {
@@ -32,11 +32,22 @@ export function withRestOfCluster({ verdict, findings }: Judged, { whole }: Besi
     reasons.some(({ finding }) => finding === whole.sourceOf(shown).finding),
   );
 
-  const unchecked = whole.pools.length > 1 ? uncheckedIn(whole, { hasProbes: true }) : verdict.unchecked;
   return {
-    verdict: { ...withReasons(verdict, reasons), unchecked },
+    verdict: {
+      ...withReasons(verdict, reasons),
+      ...(whole.pools.length > 1 && withFederation(verdict, whole)),
+    },
     findings: [...findings, ...plainFindings(whole, added)],
   };
+}
+
+function withFederation({ seen: own }: Verdict, whole: WholeCluster): Pick<Verdict, "seen" | "unchecked"> {
+  const { seen, unchecked } = coverageOf(whole, { hasProbes: true });
+  const { poolTypes, remote } = seen;
+  const isRemote = ({ cluster }: { readonly cluster: string }): boolean => remote.includes(cluster);
+  const servers = [...own.servers.filter((each) => !isRemote(each)), ...seen.servers.filter(isRemote)];
+  const down = [...own.down, ...seen.down.filter(isRemote)];
+  return { seen: { ...own, poolTypes, remote, servers, down }, unchecked };
 }
 
 export function plainFindings({ view }: WholeCluster, findings: readonly FindingRow[]): PlainFinding[] {

@@ -2,10 +2,13 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { adviceWithFlags } from "../client/problems.ts";
-import { coveringRanges } from "../client/ranges.ts";
+import { rangesToType } from "../client/ranges.ts";
 import type { KnownMember } from "./memberList.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
+import { isGone } from "../../view/memberStates.ts";
+import type { Effect } from "../../view/report/parts.ts";
+import type { Reason } from "../../view/verdict.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
 const MISSED_SHARE_MAX = 0.1;
@@ -15,46 +18,58 @@ const LOST_PINGS_MAX = 4;
 const SCREENING_MISSES = 2;
 const NAMES_MAX = 6;
 
+export type Gap = Reason<never> & { readonly effect: Effect };
+
+export const UNPINGED: Effect = { check: "network", status: "unchecked" };
+export const UNLISTED: Effect = { check: "members", status: "unchecked" };
+const UNRELIABLE: Effect = { check: "network", status: "warning" };
+/** It adds nothing to the report that a failed member doesn't answer. */
+const EXPECTED: Effect = { check: "members", status: "ok" };
+
+export function gap(sentence: Message, effect: Effect): Gap {
+  return { kind: "gap", sentence, effect };
+}
+
 /** The members that couldn't be asked, unless a finding is about them. */
-export function notChecked(
-  results: Results,
-  checked: readonly Peer[],
-  findings: readonly Finding[],
-): Message[] {
+export function notChecked(results: Results, checked: readonly Peer[], findings: readonly Finding[]): Gap[] {
   const hasNoFinding = ({ name }: Named): boolean =>
     !findings.some(({ members }) => members.some((member) => member.name === name));
   const members = results.members.filter(hasNoFinding);
   const outside = members.filter((each) => each.ip !== "" && results.peerOf(each) === undefined);
-  const ranges = coveringRanges(outside.map(({ ip }) => ip));
+  const ranges = rangesToType(outside.map(({ ip }) => ip));
   const isLeftOut = (member: KnownMember): boolean => {
     const peer = results.peerOf(member);
     if (peer === undefined || checked.some(({ name }) => name === member.name)) return false;
     return member.state !== "alive" || results.missesOf(peer) >= SCREENING_MISSES;
   };
   return [
-    ...seedProblems(results),
+    ...seedProblems(results).map((sentence) => gap(sentence, UNLISTED)),
     ...about(
       results.unsettledLists.map(({ reporter, from }) => ({ name: reporter || from })).filter(hasNoFinding),
       (names) => msg`The member lists differ, and Lanekeeper couldn't read them a second time from ${names}.
         Run the check again.`,
+      UNLISTED,
     ),
     ...about(
       outside,
       (names) => msg`Not contacted, because outside the allowed ranges: ${names}. To include them, add
         --cidr ${ranges.join(",")}.`,
+      unlessFailed(results, outside, UNPINGED),
     ),
     ...about(
       members.filter(({ ip }) => ip === ""),
       (names) => msg`Listed as failed, and gossip no longer has the address: ${names}. To see whether they
         still run, add their addresses to the check. An agent's \`members\` command shows them.`,
+      EXPECTED,
     ),
     ...about(
       members.filter(isLeftOut),
       (names) => msg`Also suspicious, but not checked closely: ${names}. To check one, give its address.`,
+      unlessFailed(results, members.filter(isLeftOut), UNRELIABLE),
     ),
     ...checked
       .filter((peer) => hasNoFinding(peer) && results.isUnusable(peer))
-      .map((peer) => unusable(results, peer)),
+      .map((peer) => gap(unusable(results, peer), unlessFailed(results, [peer], UNRELIABLE))),
   ];
 }
 
@@ -78,7 +93,7 @@ export function unexplained(
   results: Results,
   checked: readonly Peer[],
   pairs: readonly CheckedPair[],
-): Message[] {
+): Gap[] {
   const usable = checked.filter((peer) => !results.isUnusable(peer));
   const has = (peer: Peer, wanted: Exchange["result"]): boolean =>
     results.sentTo(peer).some(({ result }) => result === wanted);
@@ -115,11 +130,13 @@ export function unexplained(
     ...about(
       refusing.filter((peer) => !has(peer, "answered")),
       (names) => msg`Not running: ${names}. The host answers, but refuses connections to the gossip port.`,
+      unlessFailed(results, refusing, UNRELIABLE),
     ),
     ...about(
       silent,
       (names) => msg`No answer from ${names}: stopped, or not reachable at the advertised address. Check
         whether the agent runs.`,
+      unlessFailed(results, silent, UNRELIABLE),
     ),
     ...about(answering.filter(isUnreliable), (names) => msg`Answers from ${names} were missing or late.`),
     ...about(answering.filter(isDoubted), (names) => msg`Running, but not alive in every list: ${names}.`),
@@ -135,7 +152,12 @@ interface Named {
   readonly name: string;
 }
 
-function about(members: readonly Named[], sentence: (names: Message) => Message): Message[] {
+function unlessFailed({ members }: Results, some: readonly Named[], effect: Effect): Effect {
+  const running = new Set(members.filter(({ state }) => !isGone(state)).map(({ name }) => name));
+  return some.some(({ name }) => running.has(name)) ? effect : EXPECTED;
+}
+
+function about(members: readonly Named[], sentence: (names: Message) => Message, effect = UNRELIABLE): Gap[] {
   const names = members.map(({ name }) => name);
-  return names.length === 0 ? [] : [sentence(listed(names, NAMES_MAX))];
+  return names.length === 0 ? [] : [gap(sentence(listed(names, NAMES_MAX)), effect)];
 }

@@ -27,7 +27,9 @@ export interface CheckOptions extends CheckTarget {
   readonly asksServers?: boolean | undefined;
   /** Called for the first look and for the report. */
   readonly readBeside?: (() => BesideGossip | undefined) | undefined;
-  /** Called once, when the first member list has been read. */
+  /** Called with the number of requests, whenever it has grown. */
+  readonly onProgress?: ((sent: number) => void) | undefined;
+  /** Called when the first member list has been read, and again when the servers have said who leads. */
   readonly onListed?: ((look: FirstLook) => void) | undefined;
 }
 
@@ -92,10 +94,12 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     const durationMs = now - this.startedAt;
     if (input.kind === "command" || now >= this.startedAt + this.limitMs)
       return this.finish(durationMs, false, out);
+    const { sentCount } = this.requests;
     this.requests.step(now, input, out);
+    if (this.requests.sentCount > sentCount) this.options.onProgress?.(this.requests.sentCount);
     if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
       this.isListed = true;
-      this.options.onListed?.(firstLook(this.resultsWith(this.options.readBeside?.())));
+      this.showFirstLook();
       if (this.options.asksServers === true)
         this.serverPoll = new ServerPoll(
           this.transport,
@@ -116,7 +120,18 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
 
   protected handleRaft(reports: readonly RaftReport[], now: Instant): void {
     const { members, left } = this.results();
+    const isFirst = this.raft === undefined;
     this.raft = this.raftAnswers.update(now, reports, () => [...members, ...left]);
+    if (isFirst && this.raft.length > 0) this.showFirstLook();
+  }
+
+  /** Half of the pings would mislead, so it has only the first list. */
+  private showFirstLook(): void {
+    const { onListed, readBeside } = this.options;
+    if (onListed === undefined) return;
+    const { exchanges, raft } = this.resultsWith(readBeside?.());
+    const first = exchanges.filter(({ result }) => result === "answered").slice(0, 1);
+    onListed(firstLook(new Results(this.options, this.transport, first, raft)));
   }
 
   private results(): Results {

@@ -3,18 +3,20 @@ import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { EVERYBODY } from "../../diagnose/census/sides.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
-import { toPlain, type PlainFinding } from "../../diagnose/verdict/finding.ts";
+import { toPlain, type Finding, type PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { mayBeOnePool } from "../../view/poolStatus.ts";
 import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../../view/publicNames.ts";
 import { leaderSentences } from "../../view/servers.ts";
-import { outcomeOf, type Verdict } from "../../view/verdict.ts";
+import { hasReason, outcomeOf, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import { withRestOfCluster, type BesideGossip } from "./besideGossip.ts";
-import { notChecked, unexplained } from "./gaps.ts";
+import { gap, notChecked, unexplained, UNPINGED } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 import { evidenceOf } from "./evidence.ts";
+import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
+import { hasTwoSides } from "../../view/findingKinds.ts";
 
 export interface PingCount {
   readonly sent: number;
@@ -31,6 +33,9 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
 }
 
 export interface CheckReport {
+  /** What the text is made from. JSON has neither of these two. */
+  readonly judged: Verdict;
+  readonly sides?: readonly string[] | undefined;
   readonly verdict: ReturnType<typeof toCheckVerdict>;
   readonly assessment: Assessment;
   readonly summary: Message;
@@ -63,21 +68,40 @@ export function buildReport(
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
   const { findings: found, servers, verdict } = examineResults(results);
-  const symptoms = found.length === 0 && isComplete ? unexplained(results, peers, pairs) : [];
+  const missed = isComplete ? unexplained(results, peers, pairs) : [];
+  const symptoms = found.length === 0 ? missed : [];
   const gaps = [
-    ...(isComplete ? [] : [msg`The check was stopped before it had sent all its requests.`]),
+    ...(isComplete ? [] : [gap(msg`The check was stopped before it had sent all its requests.`, UNPINGED)]),
     ...notChecked(results, peers, found),
     ...symptoms,
     ...(beside?.gaps ?? []),
   ];
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
-  const own = { verdict: verdict(gaps, shownBy(results, members.length)), findings: found.map(toPlain) };
+
+  const judged = verdict([], shownBy(results, members.length), gaps);
+  const pinged = missed.every(({ effect }) => effect.status === "ok")
+    ? pingedText(results, members)
+    : undefined;
+  const own = { verdict: { ...judged, seen: { ...judged.seen, pinged } }, findings: found.map(toPlain) };
   const all = beside === undefined ? own : withRestOfCluster(own, beside);
-  const answer = answerOf(all.verdict, all.findings, symptoms);
+  const answer = answerOf(
+    all.verdict,
+    all.findings,
+    symptoms.map(({ sentence }) => sentence),
+  );
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
-  return { ...answer, scope, poolSize, members, pairs, pairsTried, cost };
+  return {
+    ...answer,
+    sides: sidesOf(results, found, judged),
+    scope,
+    poolSize,
+    members,
+    pairs,
+    pairsTried,
+    cost,
+  };
 }
 
 /** What the lists show before any ping is answered. It is never an all-clear. */
@@ -102,15 +126,16 @@ export function answerOf(
   verdict: Verdict,
   findings: readonly PlainFinding[],
   symptoms: readonly Message[] = [],
-): Pick<CheckReport, "verdict" | "assessment" | "summary" | "findings" | "gaps"> {
+): Pick<CheckReport, "judged" | "verdict" | "assessment" | "summary" | "findings" | "gaps"> {
   const open = verdict.reasons.filter(
     (reason) => reason.finding === undefined && outcomeOf(reason) === "unknown",
   );
   return {
+    judged: verdict,
     verdict: toCheckVerdict(verdict),
     assessment: toAssessment(verdict),
     summary: summaryOf(verdict, symptoms),
-    findings: findings.map((finding) => ({
+    findings: findings.map(({ brief: _notInJson, ...finding }) => ({
       ...finding,
       kind: toPublicKind(finding.kind),
       ...(mayBeOnePool(finding) && {
@@ -121,6 +146,31 @@ export function answerOf(
       kind === "question" ? msg`${sentence} If they are, say so with --one-pool.` : sentence,
     ),
   };
+}
+
+export function checkJson({ judged: _judged, sides: _sides, ...published }: CheckReport): object {
+  return { version: 1, ...published };
+}
+
+/** The two sides of a merge, or of an open question, as `--a` and `--b` take them. */
+function sidesOf(results: Results, findings: readonly Finding[], verdict: Verdict): string[] | undefined {
+  const merge = findings.find(hasTwoSides);
+  if (merge === undefined && !hasReason(verdict, "question")) return undefined;
+
+  const named = new Set(merge?.members.map(({ name }) => name));
+  const placed = results.members.filter(({ ip }) => ip !== "");
+  const pair = sidesOfMerge(placed, evidenceOf(results).raft, ({ name }) => named.has(name));
+  return pair && [pair.a.selector, pair.b.selector];
+}
+
+function pingedText({ kind, members }: Results, checked: readonly CheckedMember[]): Message | undefined {
+  const count = checked.filter(({ state }) => state === "alive").length;
+  if (count === 0) return undefined;
+
+  const facts = PRODUCTS[kind].isTcpOnly
+    ? msg`${count}{1 member answers|# members answer} over TCP; the paths between them weren't tested`
+    : msg`${count}{1 member answers|# members answer and reach each other}`;
+  return count < members.filter(({ state }) => state === "alive").length ? msg`${facts} (a sample)` : facts;
 }
 
 function shownBy({ kind, members }: Results, checked: number): Message {

@@ -9,14 +9,15 @@ import {
   type Block,
   type Document,
 } from "../../base/document.ts";
-import { PIPE, toTerminal } from "../../base/terminal.ts";
-import { joinMessages, t, textOf } from "../../base/message.ts";
+import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
+import { t, textOf } from "../../base/message.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import type { PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { toPage, type CheckResult } from "../../view/checkResult.ts";
 import { capital } from "../../view/formatting.ts";
 import type { CheckReport, PingCount } from "./report.ts";
 import type { CheckedPair } from "./results.ts";
+import { reportDocument, reportOf, type Hints } from "../../view/report/report.ts";
 
 const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
   reached: "+",
@@ -26,32 +27,54 @@ const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
   unknown: "?",
 };
 
-export function checkReportText(report: CheckReport, terminal = PIPE): string {
-  return toTerminal(documentOf(report), terminal);
+export function checkReportText(
+  report: CheckReport,
+  { terminal = PIPE, isVerbose = false, hints = {} }: TextOptions = {},
+): string {
+  return toTerminal(documentOf(report, hints, isVerbose), terminal);
+}
+
+interface TextOptions {
+  readonly terminal?: Terminal;
+  readonly isVerbose?: boolean;
+  readonly hints?: Hints;
 }
 
 export function checkResult(report: CheckReport, atMs: number): CheckResult {
   return {
     atMs,
     health: { outcome: report.assessment.outcome, summary: hideSecrets(textOf(report.summary)) },
-    blocks: toPage(documentOf(report), hideSecrets),
+    blocks: toPage(documentOf(report, {}, true), hideSecrets),
   };
 }
 
-function documentOf(report: CheckReport): Document {
+/** A larger matrix would push the headline off the screen. */
+const MATRIX_ROWS_MAX = 5;
+
+function documentOf(report: CheckReport, hints: Hints, isVerbose: boolean): Document {
+  const { judged, sides, members, pairs } = report;
+  const afterPings = members.length > 0 && {
+    network: t`some pings were lost; check again after the step below`,
+  };
+  const summary = reportDocument(reportOf(judged, { sides, ...hints, ...afterPings }));
+  const matrix = [...memberTable(report), paragraph(...legend(report))];
+
+  if (!isVerbose) {
+    const isAlive = (name: string): boolean =>
+      members.some((each) => each.name === name && each.state === "alive");
+    const hasFault = pairs.some(({ to, result }) => result === "notReached" && isAlive(to));
+    return hasFault && members.length <= MATRIX_ROWS_MAX ? [...summary, matrix] : summary;
+  }
+
   const { requests, bytes, durationMs } = report.cost;
   const cost = t`Sent ${requests}{1 request|# requests} (${Math.ceil(bytes / 1_000)} kB) in
     ${Math.ceil(durationMs / 1_000)} s.`;
   return [
+    ...summary,
     ...report.findings.map(findingBlocks),
-    [
-      ...(report.findings.length === 0
-        ? [title(joinMessages([report.summary, report.assessment.uncheckedText]))]
-        : []),
-      list(report.gaps.filter((gap) => gap !== report.summary)),
-    ],
-    memberTable(report),
-    paragraph(...legend(report), ...report.scope, cost),
+    list(report.gaps),
+    matrix,
+    paragraph(...report.scope, cost),
   ];
 }
 

@@ -20,6 +20,8 @@ interface Trailing {
   /** If it is still at `index` then, it stands still. */
   readonly dueAt: Instant;
   isStuck: boolean;
+  /** Its index in the reading before was another. */
+  isMoving: boolean;
 }
 
 export class Followers {
@@ -49,16 +51,18 @@ export class Followers {
       // At index 0, Autopilot has no figures yet, and calls the server unhealthy by itself.
       if (!peer.voter || index === 0 || index >= leaderIndex(servers)) continue;
       const known = before.get(peer.address);
-      const trailing = known?.index === index ? known : { index, dueAt, isStuck: false };
+      const trailing = known?.index === index ? known : { index, dueAt, isStuck: false, isMoving: false };
+      trailing.isMoving = this.readings > 1 && trailing !== known;
       trailing.isStuck ||= isRenewed && now >= trailing.dueAt;
       this.trailing.set(peer.address, trailing);
     }
   }
 
-  /** Leaves out servers that only just became unhealthy, as after a start. `atMs` is the agent's time. */
+  /** Leaves out servers that only just became unhealthy, or may yet prove to stand still. `atMs` is the agent's time. */
   healthOf(servers: readonly ServerHealth[], atMs: number): PeerHealth[] {
     return servers.flatMap(({ peer: { address }, index, isHealthy, sinceMs }) => {
       if (this.trailing.get(address)?.isStuck === true) return { address, isHealthy: false, stuckAt: index };
+      if (isHealthy && this.trailing.get(address)?.isMoving === false) return [];
       return isHealthy || atMs - sinceMs >= SETTLED_MS ? { address, isHealthy } : [];
     });
   }

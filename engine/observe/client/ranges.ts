@@ -4,6 +4,8 @@ import {
   cidrContains,
   formatAddress,
   isLoopback,
+  isPrivateIp,
+  networkBase,
   parseCidr,
   subnetOf,
   type Address,
@@ -45,8 +47,26 @@ export function coveringRanges(ips: readonly string[]): string[] {
 
 /** The ranges of the addresses that no confirmed range covers. Members there are never contacted. */
 export function missingRanges(ips: readonly string[], confirmed: readonly string[]): string[] {
+  return coveringRanges(outsideOf(confirmed, ips));
+}
+
+const TYPED_MAX = 3;
+
+/** The same for a command to type. Private networks are widened, up to /16, until the ranges are few. */
+export function rangesToType(ips: readonly string[], confirmed: readonly string[] = []): string[] {
+  const outside = outsideOf(confirmed, ips);
+  const mayWiden = (ip: string): boolean => !ip.includes(":") && (isPrivateIp(ip) || isLoopback(ip));
+  const rangesOf = (bits: number): string[] => [
+    ...new Set(outside.map((ip) => (mayWiden(ip) ? `${networkBase(ip, bits)}/${bits}` : subnetOf(ip)))),
+  ];
+
+  const bits = [24, 22, 20, 18].find((each) => rangesOf(each).length <= TYPED_MAX) ?? 16;
+  return rangesOf(bits).sort().slice(0, RANGES_MAX);
+}
+
+function outsideOf(confirmed: readonly string[], ips: readonly string[]): string[] {
   const cidrs = validCidrs(confirmed);
-  return coveringRanges(ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip))));
+  return ips.filter((ip) => ip !== "" && !cidrs.some((cidr) => cidrContains(cidr, ip)));
 }
 
 export function validCidrs(texts: readonly string[]): Cidr[] {

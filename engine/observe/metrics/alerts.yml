@@ -73,7 +73,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A member of {{ $labels.pool }} is sick ({{ $labels.kind }})."
+          summary: "A member of {{ $labels.pool }} is unhealthy ({{ $labels.kind }})."
           description: The output of `lanekeeper observe` names the member, the evidence and what to do.
       - alert: GossipMembersFailed
         expr: >-

@@ -12,6 +12,8 @@ import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
 import { areOnePool } from "../../diagnose/detectors/onePool.ts";
+import { MARKS } from "../../base/document.ts";
+import { reportOf } from "../../view/report/report.ts";
 
 /** One pool at one moment. */
 export interface PoolReading {
@@ -71,6 +73,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
         OUTCOMES.map((verdict) => gauge({ ...labels, verdict }, Number(verdict === outcome))),
       ),
     ),
+    checkFamily(labelled),
     infoFamily(seen),
     ...stateFamilies(current),
     ...answerFamilies(seen),
@@ -90,6 +93,19 @@ function verdictOn({ id, name, view, nowMs }: PoolReading, all: readonly PoolRea
       areOnePool({ name, view }, { name: other.name, view: other.view }),
   );
   return poolVerdict(view, { nowMs: nowMs ?? view.atMs, sameAs });
+}
+
+function checkFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
+  return family(
+    "lanekeeper_check",
+    "gauge",
+    "1 for the status of each row of the report: error, warning, unchecked, or ok.",
+    pools.flatMap(({ labels, verdict }) =>
+      reportOf(verdict).rows.flatMap((row) =>
+        MARKS.map((status) => gauge({ ...labels, check: row.check, status }, Number(status === row.status))),
+      ),
+    ),
+  );
 }
 
 function infoFamily(seen: readonly Seen[]): MetricFamily {
@@ -147,7 +163,7 @@ function answerFamilies(seen: readonly Seen[]): MetricFamily[] {
     family(
       "lanekeeper_seen_whole",
       "gauge",
-      "0 while members may be missing, as under ACLs, or a right in Kubernetes is. Then a merge, or the warning before it, may be missed.",
+      "0 while members may be missing, as under ACLs, or a permission in Kubernetes is. Then a merge, or the warning before it, may be missed.",
       seen.map(({ labels, view }) => gauge(labels, Number(isSeenWhole(view)))),
     ),
     family(

@@ -11,7 +11,7 @@ import { agentCount, type Roster } from "../firewall/roster.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { lineText } from "../firewall/plainText.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
-import { copyFirst, RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { copyIfSo, copyFirst, RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
 import { lanWanMerge } from "../firewall/refusal.ts";
 import type { SideKey, Split } from "../../diagnose/census/sides.ts";
@@ -58,6 +58,7 @@ export interface LeavePlan {
   readonly batchSize: number;
   readonly pauseSeconds: number;
   readonly notes: readonly string[];
+  readonly isCleanUp?: boolean | undefined;
 }
 
 /** One agent's list and side. An undefined side is inferred from the members that the list shows as alive. */
@@ -73,6 +74,8 @@ type SidedList = AgentList & { readonly side: SideKey };
 export interface LeaveOptions {
   /** Lists that were read. If there are none, the roster's own states are used as one list. */
   readonly lists: readonly AgentList[];
+  /** Failed members leave a pool that shows no merge, so there are no sides and no firewall rules. */
+  readonly isCleanUp?: boolean;
   /** Whether `lists` are those of all agents of both sides. */
   readonly listsAreComplete: boolean;
   readonly prune: boolean;
@@ -131,7 +134,10 @@ export function planForceLeave(
   };
   const a = set("a", split.b);
   const b = set("b", split.a);
-  const unread = (["a", "b"] as const).filter((side) => !lists.some((list) => list.side === side));
+  const { isCleanUp } = options;
+  const unread = (["a", "b"] as const).filter(
+    (side) => !isCleanUp && !lists.some((list) => list.side === side),
+  );
   return {
     kind: roster.kind,
     poolType: roster.poolType,
@@ -140,8 +146,9 @@ export function planForceLeave(
     settleSeconds: settleMs(roster.poolType) / 1_000,
     batchSize: Math.max(1, options.batchSize),
     pauseSeconds: Math.max(0, options.pauseSeconds),
+    isCleanUp,
     notes: [
-      ...(mayShareRaft(roster, split) ? [sharedRaftNote(roster)] : []),
+      ...(mayShareRaft(roster, split) ? [isCleanUp ? serversNote(roster) : sharedRaftNote(roster)] : []),
       ...(partition === "" ? [] : [partitionNote(partition)]),
       ...unread.map((side) => unreadNote(lineText(names[side], 40))),
       ...notesOf(roster, options),
@@ -305,6 +312,10 @@ function mayPrune({ id }: RosterMember, { prune, lists, listsAreComplete }: Leav
 
 function sharedRaftNote({ kind }: Roster): string {
   return t`The two sides may share Raft. ${copyFirst(kind)} If \`${listPeers(kind)}\` shows servers of both sides, force-leave them only when ${CLI.runbook} says so.`;
+}
+
+function serversNote({ kind }: Roster): string {
+  return t`Servers may be among them. A force-leave takes a server out of Raft, and doesn't restore a lost quorum. Don't run this if they are another cluster's. ${copyIfSo(kind)}`;
 }
 
 function unreadNote(side: string): string {

@@ -39,7 +39,9 @@ export function forceLeaveFiles(
 export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string {
   return `${[
     ...comments([
-      `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}. Run them on one of its agents, once it shows each name as failed or left.`,
+      plan.isCleanUp
+        ? CLEAN_UP
+        : `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}. Run them on one of its agents, once it shows each name as failed or left.`,
     ]),
     ...set.targets.map(({ name, prune }) =>
       forceLeaveLine({ ...plan, kind: set.kind }, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
@@ -48,6 +50,20 @@ export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): st
 }
 
 function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
+  return [
+    ...(plan.isCleanUp ? [CLEAN_UP] : aboutSides(plan, set)),
+    ...plan.notes,
+    ...(set.refused.length === 0 ? [] : ["", "Left out:"]),
+    ...set.refused.map(
+      ({ name, reason, advice }) => `  ${lineText(name, 60)}: ${textOf(reason)}. ${textOf(advice)}`,
+    ),
+  ];
+}
+
+const CLEAN_UP =
+  "Lanekeeper force-leave commands for failed members. If they are gone for good, run this on one live agent of their pool.";
+
+function aboutSides(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
   const count = set.targets.length === 1 ? "one name" : `${set.targets.length} names`;
   return [
     `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}: ${count} of the other side.`,
@@ -59,11 +75,6 @@ function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
     `After gossip is blocked, that takes up to ${failureText(plan.poolType, set)}.`,
     "Read all agents again afterwards, and run this again on each that still shows a name as failed.",
     "Keep the firewall rules for 20 s more: a connection attempt that is still in progress overrides a force-leave.",
-    ...plan.notes,
-    ...(set.refused.length === 0 ? [] : ["", "Left out:"]),
-    ...set.refused.map(
-      ({ name, reason, advice }) => `  ${lineText(name, 60)}: ${textOf(reason)}. ${textOf(advice)}`,
-    ),
   ];
 }
 
@@ -86,19 +97,19 @@ function nothingToDo({ refused }: LeaveSet): string[] {
 
 function commands(plan: Omit<LeavePlan, "sets">, set: LeaveSet, style: LeaveStyle): string[] {
   return [
-    `settle=\${LANEKEEPER_SETTLE:-${plan.settleSeconds}}`,
+    ...(plan.isCleanUp ? [] : [`settle=\${LANEKEEPER_SETTLE:-${plan.settleSeconds}}`]),
     `pause=\${LANEKEEPER_PAUSE:-${plan.pauseSeconds}}`,
     `say() { printf 'lanekeeper: %s\\n' "$*" >&2; }`,
     `refuse() { say "$*"; exit 1; }`,
     ...styleFunctions(style, plan.poolType === "wan", plan.partition),
     ...READING,
-    ...forAll("all_out", set.targets, "failed | left | ''"),
+    ...(plan.isCleanUp ? [] : forAll("all_out", set.targets, "failed | left | ''")),
     ...forAll("none_failed", set.targets, "left | ''"),
     ...forAll("all_shown", set.targets, "?*"),
     // Checked before any force-leave, because a member that ACLs hide may still be alive here.
     `culprit=${shellWord(set.targets[0]?.name ?? "")}; look`,
     `all_shown || whole || refuse "this agent does not show $culprit, which does not prove that it left: ACLs may hide it. No member was force-left. This needs $needs"`,
-    ...waiting(set, plan.poolType),
+    ...(plan.isCleanUp ? [canBroadcast(set)] : waiting(set, plan.poolType)),
     ...LEAVING,
     ...inBatches(set.targets, plan.batchSize).flatMap((batch, index) => [
       ...(index === 0 ? [] : ['sleep "$pause"']),
@@ -162,6 +173,10 @@ function waiting({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string
     `[ "$(count alive)" -ge ${Math.min(2, ownCount)} ] || refuse 'this agent shows no other member of its own side as alive; choose another agent'`,
     `[ "$(count leaving)" -eq 0 ] || refuse 'a member is leaving here, so nothing would be broadcast; on its node, join another member of its own side again, or choose another agent'`,
   ];
+}
+
+function canBroadcast({ ownCount }: LeaveSet): string {
+  return `[ "$(count alive)" -ge ${Math.min(2, ownCount)} ] && [ "$(count leaving)" -eq 0 ] || refuse 'this agent is alone, or a member is leaving; choose another agent, or try again'`;
 }
 
 const LEAVING = [

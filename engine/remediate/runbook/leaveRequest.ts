@@ -1,4 +1,7 @@
 /** Force-leave commands outside a runbook, for the command line and for the editor: whom they name, or why not. */
+import { isGone } from "../../view/memberStates.ts";
+import { poolVerdict } from "../../view/poolVerdict.ts";
+import { hasReason } from "../../view/verdict.ts";
 import { forceLeaveObstacle } from "../../view/remediation.ts";
 import type { PoolView } from "../../view/view.ts";
 import type { ReportedList, Roster } from "../firewall/roster.ts";
@@ -34,6 +37,9 @@ export function requestForceLeave(
   pace: Pick<LeaveOptions, "batchSize" | "pauseSeconds">,
 ): LeaveAnswer {
   const split = splitMembers(roster.members, sides);
+  const leaving = sides.rest === "b" ? split.a : split.b;
+  const isUnmerged =
+    view !== undefined && !hasReason(poolVerdict(view), "merge", "pastMerge", "question", "split");
   const plan = planForceLeave(
     roster,
     split,
@@ -41,11 +47,11 @@ export function requestForceLeave(
     {
       ...LEAVE_DEFAULTS,
       ...pace,
+      isCleanUp: sides.rest !== undefined && isUnmerged && leaving.every(({ state }) => isGone(state)),
       lists: view === undefined ? reportedLists(lists, split) : agentLists(view, split),
     },
   );
   const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
-  const leaving = sides.rest === "b" ? split.a : split.b;
   const isOne = sides.rest !== undefined && leaving.length === 1;
   // A script for several names checks each one again where it runs, and leaves out those that still answer.
   const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);

@@ -1,15 +1,11 @@
 /** A pool as `observe` prints it. */
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
-import {
-  eventText,
-  findingParts,
-  membersPart,
-  poolJson,
-  verdictPart,
-} from "../../../engine/cli/poolOutput.ts";
+import { eventText, findingParts, membersPart, poolJson } from "../../../engine/cli/poolOutput.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { wholeOf } from "../view/judged.ts";
+import { reportDocument, reportOf } from "../../../engine/view/report/report.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
 
 it("says which members are servers, and what they run", () => {
   expect(toTerminal(membersPart(samplePool(5))).trimEnd()).toMatchInlineSnapshot(`
@@ -69,19 +65,18 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
   });
 });
 
-it("gives an all-clear only for a whole list without a merge", () => {
+it("rules out a merge only with a whole list", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
-  expect(toTerminal(verdictPart(wholeOf(pool))).trimEnd()).toMatch(
-    /^srv-2 is suspected\. Members: 3 alive, 1 suspect\.\n\n {2}Not checked: Raft's leader/,
-  );
+  const textOf = (view: PoolView): string => toTerminal(reportDocument(reportOf(wholeOf(view).verdict)));
+  expect(textOf(pool)).toMatch(/3 alive; srv-2 suspected\n.*Leader +not checked.*OK \] Merges/s);
+
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
-  expect(toTerminal(verdictPart(wholeOf({ ...pool, reporters }))).trimEnd()).toMatch(
-    /^srv-2 is suspected\. Can't tell[^.]*\. Members/,
-  );
   const problems = [{ kind: "tooLarge", message: "", advice: "" }] as const;
-  expect(toTerminal(verdictPart(wholeOf({ ...pool, problems }))).trimEnd()).toMatch(
-    /^srv-2 is suspected\. Can't tell[^.]*\. Members/,
-  );
+  for (const view of [
+    { ...pool, reporters },
+    { ...pool, problems },
+  ])
+    expect(textOf(view)).toMatch(/srv-2 suspected\. Can't tell.*Merges +not checked/s);
 });
 
 it("prints the finding's own first step, also where two sides may be meant as one pool", () => {

@@ -5,7 +5,7 @@ import { ok } from "../../../engine/base/result.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
 import { PoolAlarm } from "../../../engine/cli/commands/observe/poolAlarm.ts";
-import { poolJson, verdictPart } from "../../../engine/cli/poolOutput.ts";
+import { poolJson } from "../../../engine/cli/poolOutput.ts";
 import { allHidden, filteredByHeader, leaderUnknown } from "../../../engine/observe/client/apiProblems.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
@@ -25,6 +25,7 @@ import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
 import { answersTo } from "./sources.ts";
 import { runsOf } from "../../support/longRun.ts";
 import { statusAt, wholeOf } from "./judged.ts";
+import { reportDocument, reportOf } from "../../../engine/view/report/report.ts";
 
 const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
 
@@ -124,12 +125,12 @@ function shownOutcomes(view: PoolView): Record<string, string> {
   const metrics = expositionText(poolFamilies([{ name: "a", id: "a", view, counters: new PoolMeter() }]));
   const [headline] = headlinesOf(pictureOf(wholeOf({ view })));
   return {
-    // Also what assistants get. The findings follow, and say it all for a merge.
-    terminal: reading(toTerminal(verdictPart(wholeOf(view))).trim(), {
-      merged: /^$/,
-      trouble: /^(Found a problem|node-.* failed\.)/,
-      unknown: /^Can't tell/,
-      well: /^No problem found/,
+    // Also what assistants get.
+    terminal: reading(toTerminal(reportDocument(reportOf(wholeOf(view).verdict))), {
+      merged: /^\[FAIL.*merged/,
+      trouble: /^\[(FAIL\] Slow member|WARN\] .* ha(s|ve) failed)/,
+      unknown: /^.*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
+      well: /^.* is healthy/,
     }),
     json: (poolJson(view) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(headline?.kind ?? "", {
@@ -176,10 +177,16 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
       met.add(truth);
       expect(poolVerdict(view).outcome).toBe(truth);
       const shown = shownOutcomes(view);
-      expect(shown).toEqual(Object.fromEntries(Object.keys(shown).map((surface) => [surface, truth])));
+      const areFewDown = scene.failed > 0 && 3 * scene.failed < scene.size;
+      const calm = areFewDown &&
+        truthOf({ ...scene, failed: 0 }) === "well" && { tree: "well", statusBar: "well" };
+      expect(shown).toEqual({
+        ...Object.fromEntries(Object.keys(shown).map((surface) => [surface, truth])),
+        ...calm,
+      });
       expect(isAlarmSent(view)).toBe(truth === "merged");
       const summary = toTerminal(new HealthSummary(view).document(view, ""));
-      expect(summary.includes("No sick member")).toBe(truth === "well");
+      expect(summary.includes("No unhealthy member")).toBe(truth === "well");
     }),
     { numRuns: runsOf(300), seed: 56 },
   );
@@ -273,7 +280,7 @@ describe("a finding", () => {
     ["thisMachine", "certain", "unknown"],
   ] as const)("of the kind %s that is %s gives %s, and establishes nothing", (kind, certainty, outcome) => {
     const findings = [{ kind, certainty, sentence: "" }];
-    const verdict = judge({ findings, failed: [], reasons: [], shown: "All is well." });
+    const verdict = judge({ findings, reasons: [], shown: "All is well." });
     expect(verdict).toMatchObject({ outcome, established: undefined });
   });
 });

@@ -13,7 +13,7 @@ export function addCommand(program: Command): void {
     .description(
       "answer questions of an assistant over standard input and output (MCP); every tool only reads",
     )
-    .addOption(cidrOption("IP ranges of members that may be contacted too, to find sick ones"))
+    .addOption(cidrOption("IP ranges of members that may be contacted too, to find unhealthy ones"))
     .addOption(askServersOption())
     .addOption(viaOption())
     .addOption(keyFileOption())

@@ -78,7 +78,7 @@ export const TOOLS: readonly Tool[] = [
   },
   {
     name: "find_sick_members",
-    title: "Find sick members of a pool",
+    title: "Find unhealthy members of a pool",
     description:
       "Check a live gossip pool for up to 50 seconds, and name members with blocked ports, packet loss, pauses or an unreachable address. Pings only members in the ranges that the user gave this server with --cidr. Joins nothing.",
     parameters: { pool: POOL },

@@ -48,7 +48,7 @@ export class HealthSummary {
       .filter(({ names }) => !names?.every((name) => sickNames.has(name)))
       .map(({ sentence }) => sentence);
     const withoutFindings =
-      outcome === "well" ? t`No sick member found in ${duration}.` : t`After ${duration}:`;
+      outcome === "well" ? t`No unhealthy member found in ${duration}.` : t`After ${duration}:`;
     const headline =
       count > 0 ? t`${count}{One health finding|# health findings} in ${duration}.` : withoutFindings;
     const answer = textOf(joinMessages([headline, ...otherReasons, count > 0 ? "" : coverage(last, words)]));

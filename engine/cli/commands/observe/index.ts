@@ -44,6 +44,7 @@ export function addCommand(program: Command): void {
       ),
     )
     .option("--webhook-test", "send a test message to the webhook and exit (exit code 1: not accepted)")
+    .option("--verbose", "also print all findings with their evidence, and the groups of members")
     .addOption(formatOption())
     .action(async (addresses: string[], options: GivenOptions) => {
       const { runObserve } = await import("./observe.ts");

@@ -174,7 +174,6 @@ export class Observation {
       words: new PoolWords(address, { ...options, ...api, poolType: session.pool.poolType }),
       // In Kubernetes, the pods show whether two pools are one.
       comparison: typed && tables > 1 && !isInKubernetes ? this.comparison : undefined,
-      mayBePinged: !isInKubernetes,
       whole,
     };
   }

@@ -1,20 +1,19 @@
 /** What `observe` prints about one pool: its members, then a line for each change, and a summary at the end. */
 import { escapeControlChars } from "../../../base/controlChars.ts";
-import { paragraph, type Document } from "../../../base/document.ts";
+import { list, paragraph, type Document } from "../../../base/document.ts";
 import { jsonText } from "../../../base/json.ts";
 import { t, textOf } from "../../../base/message.ts";
-import { quoteIfNeeded } from "../../../base/shell.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import type { OnePoolFinding } from "../../../diagnose/verdict/twoPools.ts";
 import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/updateSink.ts";
-import { rosterOfView } from "../../../remediate/firewall/roster.ts";
-import { assignFailed, likelySides } from "../../../remediate/firewall/sideChoices.ts";
 import type { ViewDelta } from "../../../view/delta.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { eventSentence } from "../../../view/eventWords.ts";
 import { isMerge } from "../../../view/findingKinds.ts";
 import { clockText } from "../../../view/formatting.ts";
 import { leadershipIn } from "../../../view/poolVerdict.ts";
+import { reportDocument, reportOf } from "../../../view/report/report.ts";
+import { hasReason } from "../../../view/verdict.ts";
 import { isRingView } from "../../../view/ring.ts";
 import { isLastElected } from "../../../view/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/servers.ts";
@@ -30,7 +29,7 @@ import {
   clusterJson,
   poolJson,
   membersPart,
-  verdictPart,
+  separation,
 } from "../../poolOutput.ts";
 import { problemText, streams, terminalOf, verdictLine, warn } from "../../terminal.ts";
 import { HealthSummary } from "./healthSummary.ts";
@@ -39,6 +38,7 @@ import type { PoolComparison } from "./poolComparison.ts";
 export interface PrintOptions {
   readonly output: "json" | "text";
   readonly once?: boolean;
+  readonly verbose?: boolean;
   readonly federation?: boolean;
   /** The table ends after this many members. */
   readonly rowsMax?: number;
@@ -50,8 +50,6 @@ export interface ShownPool {
   readonly words: PoolWords;
   /** Compares this pool with the others; absent if it is the only one. */
   readonly comparison: PoolComparison | undefined;
-  /** Whether `check-pool` could ping its members from here. */
-  readonly mayBePinged: boolean;
   /** The pool as it is now, with the other pools of its cluster. */
   readonly whole: () => WholeCluster;
 }
@@ -153,22 +151,11 @@ function printForPeople(event: PoolEvent, pool: string, finding: FindingRow | un
 
 /** The command that starts the runbook, with both sides; "" if they are not known. */
 function planCommand(view: PoolView, { words }: ShownPool): string {
-  const merge = view.findings.find(isMerge);
-  const choice = likelySides(view);
-  const sidesInQuestion = merge === undefined ? view.census?.question?.sides : undefined;
-  // Serf pools without tags merge without any sign, so the groups that the census shows are all there is to go by.
-  const isUnmarked = view.census !== undefined && rosterOfView(view).kind === "serf";
-  const likely = merge !== undefined || isUnmarked ? [choice?.a.selector, choice?.b.selector] : [];
-  const [a, b] = sidesInQuestion ?? likely;
-  if (a === undefined || b === undefined) return "";
-  const kind = merge !== undefined && choice?.by.includes("origin") === true ? ` --kind ${merge.kind}` : "";
-  const source = words.planning(view);
-  const failed = choice?.a.selector === a && choice.b.selector === b ? assignFailed(choice) : [];
-  const sides = [`--a ${quoteIfNeeded(a)} --b ${quoteIfNeeded(b)}`, ...failed].join(" ");
-  const plan = `lanekeeper unmix plan ${source} ${sides}${kind} -o unmix`;
-  const condition = sidesInQuestion === undefined ? "If these are two pools:" : "If not   ";
-  const label = merge === undefined ? condition : "Then     ";
-  return escapeControlChars(`  ${label} ${plan}`);
+  const { separate } = separation(view, words);
+  if (separate === undefined) return "";
+
+  const condition = view.census?.question === undefined ? "If these are two pools:" : "If not   ";
+  return escapeControlChars(`  ${view.findings.some(isMerge) ? "Then     " : condition} ${separate}`);
 }
 
 /** Prints and returns what comparing this pool with the others shows. */
@@ -197,20 +184,28 @@ export function printFirst(whole: WholeCluster, options: PrintOptions, shown: Sh
     return [first, ...leader, ...others.reverse(), ...cluster].forEach(print);
   }
   const title = options.federation === true ? "" : shown.title;
-  const document = [
-    [paragraph(title), ...membersPart(view, options.rowsMax)],
-    pools.length > 1 && own.census?.groups.length === 1 ? [] : censusPart(own),
+  const table = [paragraph(title), ...membersPart(view, options.rowsMax)];
+  // A pool that looks fine by itself may still be the same as the next one, so it gets no report.
+  const isAlone = shown.comparison === undefined;
+  const isVerbose = options.verbose === true || !isAlone;
+  const parting = separation(own, shown.words);
+  const groups = [
+    isVerbose || parting.sides !== undefined ? censusPart(own) : [],
     pools.length > 1 ? datacentersPart(whole) : [],
-    // A pool that looks fine by itself may still be the same as the next one.
-    shown.comparison === undefined ? verdictPart(whole) : [],
-    ...findingParts(view.findings),
   ];
-  print(`${toTerminal(document, terminalOf(streams().stdout))}${planCommand(own, shown)}`.trimEnd());
+  const document = [table, ...groups, ...(isVerbose ? findingParts(view.findings) : [])];
+  const plan = isAlone && hasReason(verdict, "merge", "pastMerge", "question") ? "" : planCommand(own, shown);
+  print(`${toTerminal(document, terminalOf(streams().stdout))}${plan}`.trimEnd());
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
-  if (options.once !== true || shown.comparison !== undefined) return;
-  const line = verdictLine(verdict.outcome);
-  const next = view.findings.length === 0 && shown.mayBePinged ? shown.words.howToPing(own) : undefined;
-  printBelow([[paragraph(next ?? ""), paragraph(title === "" ? line : `${title}: ${line}`)]]);
+  if (!isAlone) return;
+
+  const wan = options.federation !== true && { wan: t`add --federation` };
+  const report = reportOf(verdict, { ...shown.words.hints(own), ...parting, ...wan });
+  const others =
+    options.verbose === true ? verdict.reasons.filter(({ finding }) => finding === undefined) : [];
+  printBelow([list(others.map(({ sentence }) => sentence)), ...reportDocument(report)]);
+  if (options.once === true && streams().stdout.isTTY !== true)
+    printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(verdict.outcome)}`)]);
 }
 
 function printBelow(document: Document): void {

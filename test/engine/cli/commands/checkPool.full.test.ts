@@ -53,22 +53,22 @@ it.concurrent(
     const { code, out, err } = await eventually(
       "a check that can tell",
       async () => {
-        const checked = await checkPool(address, "--cidr", range);
+        const checked = await checkPool(address, "--cidr", range, "--verbose");
         return checked.code !== 2 && checked;
       },
       110_000,
     );
     expect(err).toBe("");
     expect((await checkPool("--help")).out).toMatch(/at most 50 requests a second.*within two minutes/);
-    expect(out).toMatch(/^Gossip is healthy[^]*Tried 20 of 20 pairs/);
+    expect(out).toMatch(/^.* is healthy[^]*Tried 20 of 20 pairs/);
     expect(code).toBe(0);
   },
 );
 
 it.concurrent("without --cidr, asks only the given member, names the range, and exits with 2", async () => {
   const [address] = await startPool();
-  const { code, out } = await checkPool(address);
-  expect(out).toMatch(/^Can't tell[^]*Checked 1 of 5 members/);
+  const { code, out } = await checkPool(address, "--verbose");
+  expect(out).toMatch(/^.* Can't tell[^]*Checked 1 of 5 members/);
   expect(out).toContain(address.replace(/\d+:\d+$/, "0/24"));
   expect(code).toBe(2);
 });
@@ -87,13 +87,12 @@ it.concurrent("leads from a merge to its runbook", async () => {
   const last = cluster.agents.at(-1);
   assert(first !== undefined && last !== undefined);
   cluster.joinThrough(first, last);
-  const [, printed = ""] = /`lanekeeper (observe [^`]+)`/.exec(await reportOfMerge(address, range)) ?? [];
-  expect((await lanekeeper(...printed.split(" "))).out).toContain("lanekeeper unmix plan --from");
+  expect(await reportOfMerge(address, range)).toContain(`lanekeeper unmix plan --from ${address}`);
 });
 
 it.concurrent("promises no runbook for a single stray agent", async () => {
   const [address, range] = await startPool({ kind: "rogueJoin", targets: ["dc1"] });
-  expect(await reportOfMerge(address, range)).not.toContain("lanekeeper observe");
+  expect(await reportOfMerge(address, range)).not.toContain("lanekeeper unmix");
 });
 
 const targets = ["dc1-client-3"];
@@ -113,6 +112,6 @@ it.concurrent.each<[Fault, string]>([
 
 it.concurrent("exits with 2 when nothing listens at the address", async () => {
   const { code, out } = await checkPool(`${LOOPBACK}.250.1:7946`);
-  expect(out).toMatch(/^Can't tell[^]*Nothing listens/);
+  expect(out).toMatch(/^.* Can't tell[^]*Nothing listens/);
   expect(code).toBe(2);
 });

@@ -23,7 +23,7 @@ afterEach(() => vi.unstubAllEnvs());
 describe("a secured Consul 1.21", () => {
   it("shows its whole list and its leader to a token that reads agent, node and operator", async () => {
     const { stdout, stderr } = await run("reading", "observe", "--once");
-    expect(stdout).toMatch(/^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*srv leads dc1/m);
+    expect(stdout).toMatch(/^cli .* client +1\.21\.4 .*\nsrv .* server +1\.21\.4 [^]*Leader +srv$/m);
     expect(stderr).toBe("");
   });
 
@@ -45,6 +45,38 @@ describe("a secured Consul 1.21", () => {
       stderr: expect.stringContaining(reason),
     });
   });
+
+  it.each([
+    ["reading", "alive", "warning", 0],
+    ["reading", "failed", "error", 0],
+    ["reading", "failed", "warning", 1],
+    ["reading", "failed", undefined, 2],
+    ["one-node", "alive", "error", 2],
+  ] as const)(
+    "with the %s token and a client that is %s, --fail-on %s exits with %i",
+    async (token, state, level, code) => {
+      const captured = answersTo(token);
+      const [path = "", list] =
+        Object.entries(captured).find(([each]) => /members(?!.*wan)/.test(each)) ?? [];
+      const members = (JSON.parse(list?.body ?? "") as { Name: string }[]).map((member) =>
+        member.Name === "cli" && state === "failed" ? { ...member, Status: 4 } : member,
+      );
+      const answers = {
+        ...captured,
+        [path]: { ...list, status: 200, body: JSON.stringify(members) },
+        "/v1/agent/members?wan=1": { status: 200, body: "null" },
+        "/v1/catalog/datacenters": { status: 200, body: '["dc1"]' },
+      };
+      const flag = level === undefined ? [] : ["--fail-on", level];
+      await withCapturedApi(answers, async (url) => {
+        expect((await runInProcess("check-pool", url, ...flag)).status).toBe(code);
+        if (level !== undefined) return;
+        const { stdout } = await runInProcess("force-leave", "--filter", "state:failed", url);
+        expect(stdout).toMatch(/^leave '?cli/m);
+        expect(stdout).not.toMatch(/side|firewall/);
+      });
+    },
+  );
 
   it("can force a failed server out of the WAN pool alone", async () => {
     expect(await run("reading", "force-leave", "far.dc2")).toMatchObject({
@@ -71,7 +103,7 @@ describe("a secured Consul 1.21", () => {
   );
 
   it.each([
-    [200, '"10.9.0.1:8300"', 0, "10.9.0.1:8300 leads dc3"],
+    [200, '"10.9.0.1:8300"', 0, "dc3 (led by 10.9.0.1:8300)"],
     [200, '""', 1, "no leader in dc3"],
     [500, "No path to datacenter", 2, "No path to datacenter"],
   ])("asks through a client who leads another datacenter (%i %s)", async (status, body, code, words) => {

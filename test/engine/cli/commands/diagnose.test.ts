@@ -45,8 +45,8 @@ describe("exit codes", () => {
   it("1 when a mix is found", async () => {
     const { code, out } = await run(["-"], {}, MIXED);
     expect(code).toBe(1);
-    expect(out).toContain("Merged pools (likely): ");
-    expect(out).toContain("Do first");
+    expect(out).toContain("dc1 and dc2 have probably merged");
+    expect(out).toContain("Remove the other side's addresses");
   });
 
   it("0 when nothing is found", async () => {
@@ -78,7 +78,7 @@ describe("exit codes", () => {
 });
 
 it("ends with commands that work as they are printed", async () => {
-  const { out } = await run([fileWith("both sides.txt", MIXED)]);
+  const { stdout: out } = await runInProcess("diagnose", "--verbose", fileWith("both sides.txt", MIXED));
   const printed = [/^ {2}Confirm +(lanekeeper .+)$/m.exec(out)?.[1], out.trimEnd().split("\n").at(-1)];
   const results = printed.map((command = "") =>
     spawnSync(
@@ -92,7 +92,7 @@ it("ends with commands that work as they are printed", async () => {
   );
   expect(results.map(({ status }) => status)).toEqual([1, 0]);
   expect(results.map(({ stdout }) => stdout.split("\n", 1)[0])).toEqual([
-    expect.stringContaining("Merged pools (certain): "),
+    expect.stringContaining("dc1 and dc2 have merged"),
     expect.stringContaining("dc1 (2 members) and dc2 (one member)"),
   ]);
 });

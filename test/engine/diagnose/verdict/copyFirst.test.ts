@@ -73,9 +73,7 @@ it("that question comes before the advice of a finding", () => {
     ...[...BLUE, ...GREEN].map(({ name, ip }) => row(name.padEnd(7), ip)),
     "web      0.0.0.0:8301   alive   client  1.16.2  2         dc1",
   ].join("\n");
-  const [before, after] = diagnosisText(diagnose([{ name: "members", text }])).split(
-    "An address that can't be right",
-  );
+  const [before, after] = diagnosisText(diagnose([{ name: "members", text }])).split("On that member");
   expect(before).toContain(copyRaft("consul"));
   expect(after).toContain("advertise_addr");
 });

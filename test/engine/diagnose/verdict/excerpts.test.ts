@@ -53,7 +53,7 @@ it("the all-clear of a WAN pool names the datacenters that are federated", () =>
     (dc, at) => `s1.${dc}  10.${at}.0.1:8302  alive  server  1.18.0  2  ${dc}\n`,
   );
   expect(diagnosisText(diagnose([{ name: "paste", text: HEADER + rows.join("") }]))).toMatch(
-    /^Nothing wrong.* oslo and riga /,
+    /is healthy.* oslo and riga are federated/s,
   );
 });
 

@@ -9,7 +9,7 @@ const SCENES = "test/fixtures/scenes";
 it("doesn't take the leader of one region for that of all", async () => {
   const folder = `${SCENES}/nomad-new-leader`;
   const { stdout } = await runInProcess("diagnose", `${folder}/detailed.txt`, `${folder}/peers.txt`);
-  expect(stdout).toContain("Not checked: Raft's leader in west (");
+  expect(stdout).toContain("Leader   west (not checked");
 });
 
 it("doesn't count the leader as checked if the pasted peers name one that has failed", async () => {

@@ -172,21 +172,21 @@ it.each<[Fault, string]>([
 it("prints the answer first, and then who reaches whom", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
   expect(checkReportText(report)).toMatchInlineSnapshot(`
-    "Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
-      Do first  Check routes and firewall rules between dc1-client-3 and dc1-client-4, in both directions, for TCP and UDP on port 7946.
-      Confirm   Try to connect from each of the two hosts to the other.
-      Evidence  20 pings between the two got no answer.
+    "[FAIL] Broken link in dc1: dc1-client-3 and dc1-client-4
+
+      [ OK ] Members  4 alive
+      [ OK ] Merges   none seen
+      [FAIL] Network  Likely: The link between dc1-client-3 (127.90.1.3) and dc1-client-4 (127.90.1.4) is cut. Both reach other members.
+
+    Check routes and firewall rules between dc1-client-3 and dc1-client-4, in both directions, for TCP and UDP on port 7946.
 
        MEMBER        ADDRESS          STATE  TCP  UDP  LARGE  1 2 3 4
     1  dc1-client-1  127.90.1.1:7946  alive  5/5  8/8  4/4    . + + +
     2  dc1-client-2  127.90.1.2:7946  alive  5/5  8/8  4/4    + . + +
     3  dc1-client-3  127.90.1.3:7946  alive  5/5  8/8  4/4    + + . X
     4  dc1-client-4  127.90.1.4:7946  alive  5/5  8/8  4/4    + + X .
-
     TCP, UDP, LARGE: answers to this machine's requests.
     Numbered columns: whether the row's member reaches that member (+ reaches it, X doesn't reach it).
-    Checked 4 of 4 members. Tried 12 of 12 pairs over UDP, counting each direction.
-    Sent 138 requests (29 kB) in 11 s.
     "
   `);
 });
@@ -195,11 +195,23 @@ it("gives the dashboard the same answer, in the same words", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
   const { health, blocks } = checkResult(report, 0);
   expect(health?.outcome).toBe("trouble");
-  expect(blocks.map(({ kind }) => kind)).toEqual(["title", "rows", "table", "paragraph"]);
+  expect(blocks.map(({ kind }) => kind)).toEqual([
+    "title",
+    "rows",
+    "paragraph",
+    "title",
+    "rows",
+    "table",
+    "paragraph",
+    "paragraph",
+  ]);
   const texts = blocks.flatMap((block) =>
     "texts" in block ? block.texts : [...("head" in block ? block.head : []), ...block.rows.flat()],
   );
-  expect(texts.join(" ").match(/[^\s`]+/g)).toEqual(checkReportText(report).match(/\S+/g));
+  const printed = checkReportText(report, { isVerbose: true })
+    .replaceAll("[FAIL]", "✖")
+    .replaceAll("[ OK ]", "✔");
+  expect(texts.join(" ").match(/[^\s`]+/g)).toEqual(printed.match(/\S+/g));
 });
 
 const HALF = [n(4), n(5), n(6)];
@@ -269,7 +281,7 @@ it("sends no UDP to a ring, and says that it tested no pairs", () => {
   const report = scene.check([n(1)], { isRing: true });
   expect(report).toMatchObject({ verdict: "healthy", pairs: [], pairsTried: 0 });
   expect(scene.sent.filter(({ bytes }) => bytes !== undefined)).toEqual([]);
-  expect(checkReportText(report)).toContain("paths between its members weren't tested");
+  expect(checkReportText(report)).toContain("paths between them weren't tested");
   expect(scene.after({ kind: "blockTcp", targets }, 0).check([n(1)], { isRing: true }).verdict).toBe(
     "unknown",
   );
@@ -401,8 +413,8 @@ it("finds the suspect in a large pool, and says how many pairs it tried", () => 
   const scene = new Scene(60);
   const healthy = scene.check();
   expect(healthy).toMatchObject({ verdict: "healthy", poolSize: 60, pairsTried: 240 });
-  expect(checkReportText(healthy)).toMatch(
-    /in a sample[^]*Checked 16 of 60 members.*Tried 240 of 3540 pairs/,
+  expect(checkReportText(healthy, { isVerbose: true })).toMatch(
+    /a sample[^]*Checked 16 of 60 members.*Tried 240 of 3540 pairs/,
   );
   scene.after({ kind: "dropLarge", targets: [n(47)], bytesMax: 400 }, 0);
   expect(causes(scene.check())).toEqual([`largePacketsDropped ${n(47)}`]);

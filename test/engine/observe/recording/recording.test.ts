@@ -82,7 +82,9 @@ describe("a recording", () => {
         }));
     expect(events(entries)).toEqual(events(sink));
     expect(lastView(entries)?.reporters).toEqual(lastView(sink)?.reporters);
-    expect(lastView(entries)?.findings).toEqual(lastView(sink)?.findings);
+    expect(lastView(entries)?.findings).toEqual(
+      lastView(sink)?.findings.map((finding) => ({ ...finding, brief: undefined })),
+    );
   });
 
   it("keeps unknown times unknown, although live times have fractions", () => {

@@ -24,7 +24,7 @@ const blocked = viewAfter(60_000);
 it("names the check only if some members that run were never pinged", () => {
   const words = new PoolWords("10.1.0.1:7946", { cidr: ["10.1.0.0/24"], poolType: "lan" });
   const summary = (last: PoolView): string => toTerminal(new HealthSummary(start).document(last, "", words));
-  expect(summary(healthy)).toBe("No sick member found in 20 s.\n");
+  expect(summary(healthy)).toBe("No unhealthy member found in 20 s.\n");
   expect(summary(start)).toMatch(/Only \d of the 5 members .*check-pool 10.1.0.1:7946 --cidr 10.1.0.0\/24/);
   expect(summary({ ...start, info: { ...start.info, attach: "api" } })).not.toMatch(/ping/);
 });

@@ -1,0 +1,170 @@
+/** What each check shows by itself, before any finding. It is `ok` only for what was read. */
+import { worstMark, type Mark } from "../../base/document.ts";
+import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
+import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { areFewClientsDown, namesIn, type Seen } from "../seen.ts";
+import { isLeaderRead, type Leadership } from "../servers.ts";
+import type { Check } from "./parts.ts";
+
+export interface Facts {
+  readonly status: Mark;
+  readonly facts: Message;
+}
+
+/** What would check a row, where the caller knows better than the general advice. */
+export type HowToCheck = Readonly<Partial<Record<"leader" | "wan" | "network", Message | undefined>>>;
+
+export const FACTS: Readonly<Record<Check, (seen: Seen, how: HowToCheck) => Facts>> = {
+  members,
+  servers: (seen) => ofEach(ownServers(seen), (each) => servers(each, seen)),
+  leader: (seen, how) => ofEach(ownServers(seen), (each) => leader(each, seen, how)),
+  wan,
+  rings,
+  merges,
+  network: ({ pinged }, { network = msg`give \`lanekeeper check-pool\` a gossip address and --cidr` }) =>
+    pinged === undefined ? notChecked(network) : { status: "ok", facts: pinged },
+};
+
+export function notChecked(how: Message): Facts {
+  return { status: "unchecked", facts: msg`not checked: ${how}` };
+}
+
+function clauses(...parts: readonly Message[]): Message {
+  return joinMessages(parts, "; ");
+}
+
+/** `40 alive; web-7 and web-9 failed` */
+function members(seen: Seen): Facts {
+  const { kind, alive, remote, rings } = seen;
+  const down = seen.down.filter(({ cluster }) => !remote.includes(cluster));
+  const failed = namesIn(down, "failed");
+  const suspect = namesIn(down, "suspect");
+  const facts = clauses(
+    msg`${alive} alive`,
+    failed.length === 0 ? "" : msg`${listed(failed)} failed`,
+    suspect.length === 0 ? "" : msg`${listed(suspect)} suspected`,
+    PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
+  );
+
+  // For Consul and Nomad, and for rings, a finding says when too many are down.
+  if (down.length > 0)
+    return { status: kind === "serf" && !areFewClientsDown(seen) ? "error" : "warning", facts };
+  if (hasWanPool(kind) && !seen.poolTypes.includes("lan"))
+    return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
+  if (hasForceLeave(kind) || rings === "read") return { status: "ok", facts };
+  return {
+    status: "unchecked",
+    facts: clauses(facts, msg`this pool forgets failed members, so check that number`),
+  };
+}
+
+export function ownServers(seen: Seen): Leadership[] {
+  return (seen.clusters.length === 0 ? [""] : seen.clusters).map((cluster) => serversOf(cluster, seen));
+}
+
+/** One list may have the leader, and another the count. */
+function serversOf(cluster: string, { servers }: Seen): Leadership {
+  const all = servers.filter((each) => each.cluster === cluster);
+  const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
+  const { size = 0, running = 0 } = [best, ...all].find((each) => each?.size) ?? {};
+  return { cluster, leader: undefined, areFollowersRead: false, ...best, size, running };
+}
+
+/** One row for several datacenters. It has room for a few, so those that aren't ok come first. */
+function ofEach(all: readonly Leadership[], factsOf: (each: Leadership) => Facts, isRemote = false): Facts {
+  const rows = all.map((each) => ({ cluster: each.cluster, ...factsOf(each) }));
+  const status = worstMark(rows.map((row) => row.status));
+  const [same, ...others] = distinct(rows.map(({ facts }) => facts));
+  if (same !== undefined && others.length === 0 && rows.length > 1 && !isRemote)
+    return { status, facts: same };
+
+  const isNamed = isRemote || rows.length > 1;
+  const texts = rows
+    .sort((a, b) => Number(b.status === status) - Number(a.status === status))
+    .map(({ cluster, facts }) => (isNamed ? msg`${cluster} (${facts})` : facts));
+  return { status, facts: series(texts, 2) };
+}
+
+/** `3 of 3 run; none is behind; one may fail` */
+function servers(each: Leadership, { down }: Seen): Facts {
+  const { cluster, size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
+  if (size === 0) return notChecked(msg`this needs a list that shows the servers`);
+
+  const count = msg`${running} of ${size} ${running}{runs|run}`;
+  const spare = mayFail === undefined ? "" : mayFailText(mayFail);
+  const isAnyDown = running < size || down.some((member) => member.isServer && member.cluster === cluster);
+  if (isAnyDown || leader === "") return { status: "warning", facts: clauses(count, spare) };
+  if (leader === undefined)
+    return { status: "unchecked", facts: clauses(count, msg`their votes are read with the leader`) };
+
+  if (areFollowersRead || size === 1) return { status: "ok", facts: clauses(count, spare) };
+  if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, spare) };
+  return {
+    status: "unchecked",
+    facts: clauses(count, spare, msg`to see who follows, Autopilot must be read by URL`),
+  };
+}
+
+function mayFailText(count: number): Message {
+  return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
+}
+
+function leader({ leader, mayHaveLeader }: Leadership, { kind }: Seen, how: HowToCheck): Facts {
+  if (leader === undefined)
+    return notChecked(how.leader ?? msg`run \`${raftProductOf(kind).raft.listPeers}\``);
+  if (leader !== "") return { status: "ok", facts: leader };
+  return { status: "error", facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none` };
+}
+
+/** `ams (3 of 3 servers, led by ams-server-1)` */
+function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: HowToCheck): Facts {
+  const { kind, poolTypes, clusters, remote } = seen;
+  const others = ofEach(
+    remote.map((cluster) => serversOf(cluster, seen)),
+    remoteServers,
+    true,
+  );
+
+  if (hasWanPool(kind) && !poolTypes.includes("wan"))
+    return {
+      status: worstMark([others.status, "unchecked"]),
+      facts: clauses(others.facts, notChecked(how).facts),
+    };
+  if (remote.length > 0) return others;
+  return {
+    status: "ok",
+    facts: clusters.length > 1 ? msg`${listed(clusters)} are federated` : msg`no other datacenter`,
+  };
+}
+
+function remoteServers({ size = 0, running = 0, leader }: Leadership): Facts {
+  const count = size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`;
+  const withCount = (status: Mark, text: Message): Facts => ({
+    status: worstMark([status, running < size ? "warning" : "ok"]),
+    facts: series([count, text]),
+  });
+
+  if (leader === undefined) return withCount("unchecked", msg`for its leader, check it there`);
+  return leader === "" ? withCount("error", msg`no leader`) : withCount("ok", msg`led by ${leader}`);
+}
+
+function rings({ rings, mayHavePartitions }: Seen): Facts {
+  const partitions = mayHavePartitions
+    ? msg`with Kafka, see on the partition ring's page whether each partition has an owner`
+    : "";
+  if (rings !== "read") return notChecked(clauses(msg`open the ring page of the ingesters`, partitions));
+  return {
+    status: mayHavePartitions ? "unchecked" : "ok",
+    facts: clauses(msg`no unhealthy instance`, partitions),
+  };
+}
+
+function merges({ kind, isAnonymous, lacksTags, servers }: Seen): Facts {
+  if (isAnonymous) return notChecked(msg`peers have random names, so compare their addresses with yours`);
+  if (lacksTags === true && hasRaft(kind) && !servers.some(isLeaderRead))
+    return {
+      status: "unchecked",
+      facts: msg`none seen without tags: add \`${raftProductOf(kind).commands.membersWithTags}\``,
+    };
+  return { status: "ok", facts: msg`none seen` };
+}

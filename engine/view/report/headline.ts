@@ -1,0 +1,168 @@
+/** The first line of a report: its worst row in a dozen words, with what is wrong and where. */
+import { worstMark, type Mark } from "../../base/document.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import { hasRaft } from "../../base/products.ts";
+import { isMerge, titleOf, type FindingKind } from "../findingKinds.ts";
+import type { Seen } from "../seen.ts";
+import { CHECK_TITLES, isCalm, isMergeInDoubt, type CheckRow, type RowReason } from "./checks.ts";
+import type { Check } from "./parts.ts";
+
+export interface Headline {
+  /** It can be `ok` while the WAN or the network weren't checked. */
+  readonly status: Mark;
+  readonly headline: Message;
+}
+
+interface Subject {
+  readonly place: Message;
+  readonly who: Message;
+  readonly count: number;
+  readonly isCertain: boolean;
+}
+
+/** Other kinds get their title, with place and names. */
+const FINDINGS: Readonly<Partial<Record<string, (subject: Subject) => Message>>> = {
+  quorumLost: ({ place, who, count, isCertain }) => {
+    const why = count === 0 ? msg`too few servers run` : msg`${who} ${count}{is|are} down`;
+    return isCertain
+      ? msg`${place} has lost its quorum and leader: ${why}`
+      : msg`${place} has probably lost its quorum: ${why}`;
+  },
+  noLeader: ({ place, isCertain }) =>
+    isCertain
+      ? msg`There is no leader in ${place}, so writes fail`
+      : msg`There is probably no leader in ${place}, so writes fail`,
+  serversDown: ({ place, who, count }) =>
+    count === 0
+      ? msg`${place} has too few servers`
+      : msg`${count}{Server|Servers} ${who} of ${place} ${count}{is|are} down`,
+  notFollowing: ({ place, who, count }) =>
+    msg`${count}{Server|Servers} ${who} of ${place} ${count}{doesn't|don't} follow the leader`,
+  udpBlocked: ({ place, who, count }) =>
+    count === 0 ? msg`UDP is blocked between members of ${place}` : msg`UDP is blocked at ${who} in ${place}`,
+  tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
+  clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
+  cutOff: ({ place, who }) => msg`${who} runs, but is probably cut off from ${place}`,
+} satisfies Partial<Record<FindingKind, (subject: Subject) => Message>>;
+
+const NAMES_MAX = 2;
+
+/** `reasons` has the most urgent first. `sides` are those of a merge. */
+export function headlineOf(
+  reasons: readonly RowReason[],
+  rows: readonly CheckRow[],
+  seen: Seen,
+  sides: readonly string[] = [],
+): Headline {
+  const place = placeOf(seen);
+  const status = worstMark(rows.map((row) => row.status));
+  const [first] = reasons;
+
+  if (first !== undefined && first.status !== "unchecked") {
+    const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
+    return { status, headline: isCalm(reasons, seen) ? withAllElse(headline, rows) : headline };
+  }
+
+  const worst = rows.find((row) => row.status === status && isTrouble(status));
+  if (worst !== undefined)
+    return { status, headline: msg`${CHECK_TITLES[worst.check]} of ${place}: ${worst.facts}` };
+  return withoutTrouble(reasons, rows, seen);
+}
+
+export function placeOf({ clusters }: Seen): Message {
+  return clusters.length === 0 ? msg`this pool` : listed(clusters, NAMES_MAX);
+}
+
+function isTrouble(status: Mark): boolean {
+  return status === "error" || status === "warning";
+}
+
+function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): boolean {
+  return rows.some(({ check, status }) => checks.includes(check) && status === "unchecked");
+}
+
+function withoutTrouble(reasons: readonly RowReason[], rows: readonly CheckRow[], seen: Seen): Headline {
+  const place = placeOf(seen);
+  const count = Math.max(1, seen.clusters.length);
+  const open = (headline: Message) => ({ status: "unchecked", headline }) as const;
+
+  if (seen.alive === 0 || reasons.some(({ check }) => check !== "leader"))
+    return open(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
+  if (isUnchecked(rows, "leader")) return open(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
+  if (isUnchecked(rows, "servers"))
+    return open(
+      msg`${place} ${count}{has a leader|have leaders} and healthy gossip; the followers weren't checked`,
+    );
+  if (isUnchecked(rows, "members", "merges", "rings"))
+    return open(msg`No problem found in the ${seen.alive}{one member|# members} of ${place}`);
+
+  const headline =
+    seen.clusters.length === 0 ? msg`This pool is healthy` : msg`${place} ${count}{is|are} healthy`;
+  return { status: "ok", headline };
+}
+
+function withAllElse(headline: Message, rows: readonly CheckRow[]): Message {
+  if (rows.some(({ check, status }) => check !== "members" && isTrouble(status))) return headline;
+  if (isUnchecked(rows, "leader")) return msg`${headline}; the leader wasn't checked`;
+  return isUnchecked(rows, "servers")
+    ? msg`${headline}; no other problem found`
+    : msg`${headline}; all else is healthy`;
+}
+
+function question({ finding, status }: RowReason, place: Message, sides: readonly string[]): Message {
+  if (finding?.kind === "federation") return msg`Is the federation of ${place} intended?`;
+  if (status === "error") return msg`Has another cluster joined ${place}? Raft's data may be at risk`;
+  return sides.length < 2
+    ? msg`Do all members of ${place} belong in one pool?`
+    : msg`Are ${listed(sides)} meant to be one pool?`;
+}
+
+function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Message {
+  const { kind, finding, check, sentence, names = finding?.brief?.names ?? [] } = reason;
+  const place = finding?.brief?.place || placeOf(seen);
+  const count = names.length;
+  const who = listed(names, NAMES_MAX);
+
+  if (kind === "pastMerge") return msg`Failed members of another pool are still listed in ${placeOf(seen)}`;
+  if (finding !== undefined) {
+    const { kind, certainty } = finding;
+    const isCertain = certainty === "certain";
+    if (kind === "pools" || kind === "raft") return merged(kind, isCertain, placeOf(seen), sides);
+
+    const where = isMerge(finding) ? placeOf(seen) : place;
+    const title = count === 0 ? msg`${titleOf(kind)} in ${where}` : msg`${titleOf(kind)} in ${where}: ${who}`;
+    if (certainty === "possible") return msg`${title}?`;
+    if (check === "wan" && count > 0 && (kind === "wanUnreachable" || kind === "serversDown"))
+      return msg`${who} ${count}{is|are} down, or out of reach over the WAN`;
+    return FINDINGS[kind]?.({ place, who, count, isCertain }) ?? title;
+  }
+
+  if ((kind === "failed" || kind === "suspect") && count > 0) {
+    const down = check === "wan" ? who : membersOf(names, seen);
+    return kind === "failed"
+      ? msg`${down} ${count}{has|have} failed`
+      : msg`${down} ${count}{is|are} suspected`;
+  }
+  if (kind === "split") return msg`Gossip in ${place} is split in two`;
+  return kind === "gap" ? msg`Some members of ${place} don't answer reliably` : sentence;
+}
+
+function merged(
+  kind: "pools" | "raft",
+  isCertain: boolean,
+  place: Message,
+  sides: readonly string[],
+): Message {
+  const both = sides.length < 2 ? msg`Two pools in ${place}` : msg`Pools ${listed(sides)}`;
+  const what = isCertain ? msg`${both} have merged` : msg`${both} have probably merged`;
+  return kind === "raft" ? msg`${what}; Raft's data is at risk` : what;
+}
+
+/** `Client web-7 of fra`, `2 members of fra` */
+function membersOf(names: readonly string[], seen: Seen): Message {
+  const place = placeOf(seen);
+  const areClients = hasRaft(seen.kind) && !seen.down.some(({ isServer }) => isServer);
+  if (names.length > 1)
+    return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;
+  return areClients ? msg`Client ${listed(names)} of ${place}` : msg`Member ${listed(names)} of ${place}`;
+}

@@ -1,0 +1,119 @@
+/** The one step below a report. `diagnose/verdict/brief.ts` has the words of those that findings bring along. */
+import { listed, msg, type Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
+import { isMerge } from "../findingKinds.ts";
+import { namesIn, type Seen } from "../seen.ts";
+import { CHECK_TITLES, isMergeInDoubt, type RowReason } from "./checks.ts";
+import { placeOf } from "./headline.ts";
+import { isUrgent, type Step, type StepPart } from "./parts.ts";
+
+/** The parts of commands that only the caller knows. */
+export interface Commands {
+  /** The arguments that reach the cluster, or name the pasted files. */
+  readonly source?: string;
+  /** The two sides of a merge or a question, and the command that goes on with them. */
+  readonly sides?: readonly string[] | undefined;
+  readonly separate?: string | undefined;
+  /** The command that declares all members to be one pool. */
+  readonly onePool?: string;
+  /** The command that removes all failed members. */
+  readonly leaveAll?: string | undefined;
+  /** What to do if something couldn't be read. */
+  readonly toSettle?: Step;
+}
+
+/** `reasons` has the most urgent first. */
+export function nextStep(
+  reasons: readonly RowReason[],
+  seen: Seen,
+  isListRead: boolean,
+  commands: Commands,
+): Step {
+  const [first] = reasons;
+  if (first === undefined) return [];
+
+  const own = stepOf(first);
+  const urgent = own.some(isUrgent) ? [] : (reasons.map(stepOf).find((step) => step.some(isUrgent)) ?? []);
+  const step = [...urgent.filter(isUrgent), ...own].map((part) => withSource(part, commands));
+
+  if (isMergeInDoubt(first))
+    return [
+      ...step,
+      ...run(msg`If they are one pool:`, commands.onePool),
+      ...run(msg`If they should be two, separate them:`, commands.separate),
+    ];
+  if (first.finding !== undefined)
+    return isMerge(first.finding) ? [...step, ...run(msg`Then separate them:`, commands.separate)] : step;
+
+  const isCleanUp =
+    isListRead &&
+    reasons.every(({ kind, status }) => kind === "failed" || kind === "suspect" || status === "unchecked");
+  return [
+    ...step,
+    ...(first.kind === "failed" ? aboutFailed(seen, isCleanUp, commands) : withoutFinding(first, commands)),
+  ];
+}
+
+function stepOf({ finding, step }: RowReason): Step {
+  if (step !== undefined) return step;
+  return finding?.brief?.step ?? (finding?.firstStep === undefined ? [] : [{ text: finding.firstStep }]);
+}
+
+function withSource(part: StepPart, { source = "" }: Commands): StepPart {
+  const { needsSource, commands = [] } = part;
+  return needsSource && source !== ""
+    ? { ...part, commands: commands.map((line) => msg`${line} ${source}`) }
+    : part;
+}
+
+function run(text: Message, line: string | undefined): Step {
+  return line === undefined ? [] : [{ text, commands: [line] }];
+}
+
+function withoutFinding({ kind, check, status }: RowReason, { toSettle }: Commands): Step {
+  if (status === "unchecked")
+    return toSettle ?? [{ text: msg`Fix what the ${CHECK_TITLES[check]} row names, and check again.` }];
+  if (kind === "split")
+    return [
+      {
+        text: msg`Check routes and firewalls between the two sides. Don't force-leave the failed members: they are running.`,
+      },
+    ];
+  if (kind === "offWan")
+    return [{ text: msg`Open the WAN gossip port between all servers, for TCP and UDP.` }];
+  return [{ text: msg`Check again in a minute. If it lasts, read the logs of those agents.` }];
+}
+
+const COMMANDS_MAX = 3;
+/** Any other name could be taken for an option, or needs quotes. */
+const PLAIN_NAME = /^\w[\w.-]*$/;
+
+/** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
+function aboutFailed(seen: Seen, isCleanUp: boolean, { leaveAll }: Commands): Step {
+  const { kind, down, clusters } = seen;
+  const names = namesIn(down, "failed");
+  const count = names.length;
+  const forceLeave = PRODUCTS[kind].commands?.forceLeave;
+  const areOwnClients = down.every(
+    ({ name, cluster, isServer }) =>
+      !isServer && PLAIN_NAME.test(name) && ["", clusters[0]].includes(cluster),
+  );
+
+  if (count === 0) return [{ text: msg`List the members, to see which have failed.` }];
+  if (!isCleanUp || !areOwnClients || clusters.length > 1 || forceLeave === undefined)
+    return [
+      {
+        text: msg`Check whether ${listed(names)} still ${count}{runs|run}, and read ${count}{its log|their logs}.`,
+      },
+    ];
+
+  const start = msg`Start ${count}{its agent|their agents} again, or read ${count}{its log|their logs}.`;
+  if (count > COMMANDS_MAX && leaveAll !== undefined)
+    return run(msg`${start} If they are gone for good, this writes a script that removes them:`, leaveAll);
+  return [
+    {
+      text: msg`${start} ${count}{If it|For each that} is gone for good, run this in ${placeOf(seen)}:`,
+      commands: names.slice(0, COMMANDS_MAX).map((name) => `${forceLeave} ${name}`),
+    },
+  ];
+}

@@ -1,0 +1,52 @@
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { memberByName } from "../../../../engine/diagnose/evidence/member.ts";
+import { shortStep } from "../../../../engine/diagnose/verdict/brief.ts";
+import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
+import { copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
+import {
+  FINDING_KINDS,
+  type FindingKind,
+  KINDS,
+  type KindRow,
+} from "../../../../engine/view/findingKinds.ts";
+
+const USUAL = {
+  program: "consul",
+  certainty: "likely",
+  platform: "unknown",
+  members: [memberByName("a"), memberByName("b")],
+  who: "a and b",
+  host: "c",
+  port: 8301,
+} as const;
+
+/** A log gets no report. */
+const ONLY_IN_LOGS = ["foreignJoin", "nothingListens"];
+
+const STEPS = (FINDING_KINDS as FindingKind[]).flatMap((kind) => {
+  const { when = [] }: KindRow = KINDS[kind];
+  return [{}, ...when].map((facts) => {
+    const situation = { ...USUAL, ...facts, kind };
+    const chosen = chooseStep(situation);
+    return { kind, name: chosen.step, long: textOf(chosen.firstStep), parts: shortStep(situation, chosen) };
+  });
+});
+
+it("has at most 25 words, besides commands and cautions", () => {
+  const tooLong = STEPS.filter(({ kind }) => !ONLY_IN_LOGS.includes(kind)).filter(
+    ({ parts }) => parts.flatMap(({ text, caution }) => (caution ? [] : textOf(text).split(" "))).length > 25,
+  );
+  expect(tooLong.map(({ kind, name }) => `${kind} ${name}`)).toEqual([]);
+});
+
+it("keeps the copy of Raft's folder, and every warning against force-leave", () => {
+  for (const { name, long, parts } of STEPS) {
+    const short = parts
+      .flatMap(({ text, commands = [] }) => [text, ...commands].map((each) => textOf(each)))
+      .join(" ");
+    for (const copy of [copyRaft("consul"), copyRaft("nomad")])
+      expect(short.includes(copy), name).toBe(long.includes(copy));
+    if (/Don't[^.]*force-leave/.test(long)) expect(short, name).toMatch(/Don't[^.]*force-leave/);
+  }
+});

@@ -1,0 +1,116 @@
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { toTerminal } from "../../../../engine/base/terminal.ts";
+import { rangesToType } from "../../../../engine/observe/client/ranges.ts";
+import { reportDocument, reportOf, type Report } from "../../../../engine/view/report/report.ts";
+import { NOTHING_SEEN, type DownMember, type Seen } from "../../../../engine/view/seen.ts";
+import { judge, type Reason } from "../../../../engine/view/verdict.ts";
+
+const FRA = { cluster: "fra", size: 3, running: 3, leader: "srv-2", mayFail: 1, areFollowersRead: true };
+const HEALTHY: Seen = {
+  ...NOTHING_SEEN,
+  kind: "consul",
+  poolTypes: ["lan", "wan"],
+  clusters: ["fra"],
+  alive: 40,
+  servers: [FRA],
+};
+
+function report(
+  seen: Partial<Seen>,
+  findings: NonNullable<Reason["finding"]>[] = [],
+  reasons: Reason<never>[] = [],
+): Report {
+  return reportOf(judge({ findings, reasons, shown: "", seen: { ...HEALTHY, ...seen } }));
+}
+
+function printed(shown: Report): string {
+  return toTerminal(reportDocument(shown));
+}
+
+function okRows({ rows }: Report): string[] {
+  return rows.filter(({ status }) => status === "ok").map(({ check }) => check);
+}
+
+function failed(length: number, more: Partial<DownMember> = {}): DownMember[] {
+  return Array.from({ length }, (_, at) => ({
+    name: `web-${at}`,
+    state: "failed",
+    cluster: "fra",
+    isServer: false,
+    ...more,
+  }));
+}
+
+it("takes a few failed clients for a warning", () => {
+  expect(printed(report({ down: failed(2) }))).toMatchInlineSnapshot(`
+    "[WARN] 2 clients of fra have failed; all else is healthy
+
+      [WARN] Members  40 alive; web-0 and web-1 failed
+      [ OK ] Servers  3 of 3 run; one may fail
+      [ OK ] Leader   srv-2
+      [ OK ] WAN      no other datacenter
+      [ OK ] Merges   none seen
+      [ ?? ] Network  not checked: give \`lanekeeper check-pool\` a gossip address and --cidr
+
+    Start their agents again, or read their logs. For each that is gone for good, run this in fra:
+        consul force-leave web-0
+        consul force-leave web-1
+    "
+  `);
+});
+
+it("is as long for 1,000 members as for five, and suggests few ranges", () => {
+  const lines = (seen: Partial<Seen>): number => printed(report(seen)).split("\n").length;
+  expect(lines({ alive: 900, down: failed(100) })).toBe(lines({ alive: 2, down: failed(3) }));
+
+  const ips = (network: string): string[] => Array.from({ length: 48 }, (_, at) => `${network}.${at}.7`);
+  expect(rangesToType(ips("10.1"))).toEqual(["10.1.0.0/20", "10.1.16.0/20", "10.1.32.0/20"]);
+  expect(rangesToType(ips("8.1"))).toHaveLength(48);
+});
+
+it("advises no force-leave for a server or a stranger, during a merge, or from half a list", () => {
+  const down = failed(1);
+  for (const shown of [
+    report({ down: failed(1, { isServer: true }) }),
+    report({ down: failed(1, { cluster: "ams" }) }),
+    report({ down: failed(1, { name: "-prune" }) }),
+    report({ down }, [{ kind: "pools", certainty: "possible", sentence: "" }]),
+    report({ down }, [], [{ kind: "question", sentence: "" }]),
+    report({ down }, [], [{ kind: "incomplete", sentence: "" }]),
+  ])
+    expect(printed(shown)).not.toContain("force-leave");
+});
+
+it("calls no cluster healthy whose leader wasn't read", () => {
+  const shown = report({ servers: [{ ...FRA, leader: undefined }] });
+  expect(textOf(shown.headline)).toBe("Gossip in fra is healthy; the leader wasn't checked");
+  expect([shown.isRead, okRows(shown)]).toEqual([false, ["members", "wan", "merges"]]);
+});
+
+it("has no row that is ok once no member answers", () => {
+  expect(okRows(report({}, [], [{ kind: "silent", sentence: "" }]))).toEqual([]);
+});
+
+it("puts another datacenter's trouble into the WAN row", () => {
+  const shown = report({ remote: ["ams"], servers: [FRA, { ...FRA, cluster: "ams", leader: "" }] });
+  expect([shown.status, okRows(shown)]).toEqual(["error", ["members", "servers", "leader", "merges"]]);
+});
+
+it.each([
+  ["always", "warning"],
+  ["urgent", "error"],
+] as const)("asks about a possible merge; with a caution that is %s, its level is %s", (caution, status) => {
+  const brief = { place: "fra", names: [], step: [{ text: "Copy.", caution }] };
+  const shown = report({}, [{ kind: "raft", certainty: "possible", sentence: "", brief }]);
+  expect([shown.status, textOf(shown.headline)]).toEqual([status, expect.stringContaining("?")]);
+  expect(printed(shown)).not.toContain("merged");
+});
+
+it("has plain marks unless the terminal has both color and Unicode", () => {
+  const on = (colours: boolean, hasUnicode: boolean): string =>
+    toTerminal(reportDocument(report({})), { colours, hasUnicode });
+  expect(on(true, true)).toContain("\u001b[32m✔");
+  expect(on(true, false)).toContain("\u001b[32m[ OK ]");
+  expect(on(false, true)).toMatch(/^\[ OK \] fra is healthy\n[ -~\n]+$/);
+});
