@@ -38,6 +38,10 @@ export interface RaftAnswer {
   readonly forwardedTo?: string | undefined;
 }
 
+export function isFromRpcPort({ apiHost, forwardedTo }: RaftAnswer): boolean {
+  return apiHost === undefined && forwardedTo === undefined;
+}
+
 export interface PeerHealth {
   readonly address: string;
   readonly isHealthy: boolean;

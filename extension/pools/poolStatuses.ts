@@ -91,7 +91,7 @@ export class PoolStatuses implements vscode.Disposable {
     const address = seedText(pool);
     const name = isMain ? nameOf(cluster) : pool.name;
     const isNamesake = this.clusters.some((other) => other.main !== session && nameOf(other) === name);
-    const dependence = dependenceOf(session);
+    const dependence = dependenceOf(session, main);
     const title = {
       id: pool.id,
       name: isNamesake ? `${name} (${address})` : name,

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { printed, User, type Ended } from "../promises/user.ts";
+import { interrupted, printed, User, type Ended } from "../promises/user.ts";
 import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Security, startSecured } from "../support/agents/secured.ts";
@@ -49,6 +49,19 @@ describe.skipIf(lacksConsul)("a secured cluster", () => {
       expect(code, err + out).toBe(0);
       expect(out.match(/Leader +srv-\d/g)).toHaveLength(1);
     }
+  });
+
+  it("is well in the metrics of both", async () => {
+    const watch = user.start(
+      `exec lanekeeper observe ${security.url(ipOf(1))} ${gossip} --metrics ${ipOf(9)}:9464`,
+      security.variables(ipOf(1)),
+    );
+    const [url] = await Promise.all([printed(watch, /metrics at (\S+)/), printed(watch, /srv-3/)]);
+    await eventually("two verdicts of well", async () => {
+      const metrics = await (await fetch(url)).text();
+      return metrics.match(/^lanekeeper_verdict.*"well".* 1$/gm)?.length === 2;
+    });
+    await interrupted(watch);
   });
 
   it("gives its leader to a check by gossip, through the API in the variables", async () => {

@@ -2,6 +2,7 @@
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
 import { raftFor, type SharedRaft } from "../../view/sameCluster.ts";
+import { isFromRpcPort } from "../../view/servers.ts";
 import { missingRanges } from "../client/ranges.ts";
 import { ClusterFinder, type ObservedCluster } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
@@ -56,8 +57,14 @@ export class ClusterWatch<Own extends Session> {
 }
 
 /** A warning if the watch would go blind with its agent, and the ranges in which it could ask other servers. */
-export function dependenceOf({ pool, view }: Session): { sentence: string; ranges: string[] } | undefined {
+export function dependenceOf(
+  { pool, view }: Session,
+  main?: Session,
+): { sentence: string; ranges: string[] } | undefined {
   if (view === undefined || pool.api?.kind !== "consulHttp" || !isNamed(pool)) return undefined;
+
+  // A guest asks servers without TLS by itself.
+  if (main?.view?.info.attach === "shadow" && main.view.raftAnswers?.some(isFromRpcPort)) return undefined;
 
   const others = serversOf(view).filter(({ state, ip }) => state === "alive" && ip !== pool.host);
   const ips = others.map(({ ip }) => ip);

@@ -5,6 +5,7 @@
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { isAnswering, isSeenWhole, poolVerdict, type PoolVerdict } from "../../view/poolVerdict.ts";
+import { isApiOf } from "../../view/sameCluster.ts";
 import { mergesOf, OUTCOMES } from "../../view/verdict.ts";
 import { EVENT_KINDS } from "../../view/event.ts";
 import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/view.ts";
@@ -84,12 +85,18 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   ];
 }
 
+/** Such a pair is read as one cluster. */
+function areGuestAndApi(one: PoolView, other: PoolView): boolean {
+  return one.info.attach !== other.info.attach && (isApiOf(one, other) || isApiOf(other, one));
+}
+
 function verdictOn({ id, name, view, nowMs }: PoolReading, all: readonly PoolReading[]): PoolVerdict {
   if (view === undefined) return poolVerdict(view);
   const sameAs = all.filter(
     (other) =>
       other.id !== id &&
       other.view !== undefined &&
+      !areGuestAndApi(view, other.view) &&
       areOnePool({ name, view }, { name: other.name, view: other.view }),
   );
   return poolVerdict(view, { nowMs: nowMs ?? view.atMs, sameAs });

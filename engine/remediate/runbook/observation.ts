@@ -19,6 +19,7 @@ import {
   type RaftPeer,
   type Reporter,
 } from "../../view/view.ts";
+import { isFromRpcPort } from "../../view/servers.ts";
 import {
   addressesOf,
   isLabelRunbook,
@@ -181,7 +182,7 @@ function raftIn(view: PoolView, runbookCase: RunbookCase, reporters: readonly Re
     }));
   return raftAnswers
     .filter(({ hasOnlyAddresses }) => areAddressesEnough(runbookCase) && hasOnlyAddresses === true)
-    .filter(({ apiHost, forwardedTo }) => (apiHost ?? forwardedTo) === undefined)
+    .filter(isFromRpcPort)
     .map(({ member = "", peers }) => ({ row: findMember(view, member), readAtMs: atMs, peers }));
 }
 
