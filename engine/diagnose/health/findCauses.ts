@@ -10,7 +10,8 @@ import { blockedBetweenGroups, linkCut, lossBetweenMembers } from "./betweenMemb
 import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
 import type { Cause, Found } from "./cause.ts";
 import { clientsDown } from "./clientsDown.ts";
-import { aloneInList, excluded, networkDown, serversDown } from "./down.ts";
+import { aloneInList, excluded } from "./cutOff.ts";
+import { networkDown, serversDown } from "./down.ts";
 import { missingKey } from "./missingKey.ts";
 import { notJoined, split, viewsDiffer } from "./partitions.ts";
 import { deadPeers, noLeader, notFollowing } from "./raftTroubles.ts";

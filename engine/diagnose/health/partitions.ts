@@ -4,7 +4,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { Listing } from "../evidence/signals.ts";
 import type { Found } from "./cause.ts";
-import { cutOff } from "./down.ts";
+import { cutOff } from "./cutOff.ts";
 import type { Tally } from "./tally.ts";
 
 /** The maximum number of distinct lists to compare, since they are compared in pairs. */

@@ -6,9 +6,10 @@ import { expectedServers } from "../evidence/member.ts";
 import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { namesOf } from "../verdict/words.ts";
 import type { Found } from "./cause.ts";
-import { hasSettled, outageGoesOn, placeOf, quorumLost, rpcPort, whoIsDown, whomToStart } from "./down.ts";
+import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
 import type { RaftCluster } from "./raftCluster.ts";
 import { allServers, whyNoLeader, type Servers } from "./servers.ts";
+import { placeOf, whoIsDown, whomToStart } from "./serverWords.ts";
 import type { Tally } from "./tally.ts";
 
 /** At most one finding per cluster. Reports a lost majority at once, and other causes after time for an election. */
@@ -100,6 +101,7 @@ const SENTENCES = {
   },
 };
 
+/** kv-3 gossips, but knows no leader, or its Raft log stands still behind the leader's. */
 export function notFollowing(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap((servers) => {
     const { raft, tolerance } = servers;
@@ -107,6 +109,7 @@ export function notFollowing(tally: Tally): Found[] {
       .filter((server) => server.state === "alive" && hasSettled(server) && !tally.explained.has(server.name))
       .map(({ name }) => name);
     if (!raft?.leader || names.length === 0) return [];
+
     const behind = msg`${names.length}{Server|Servers} ${tally.described(names)} ${names.length}{gossips, but doesn't|gossip, but don't} follow the leader, ${raft.leader}.`;
     const found: Found = {
       kind: "notFollowing",
@@ -121,6 +124,7 @@ export function notFollowing(tally: Tally): Found[] {
       port: rpcPort(tally, servers),
     };
     if (!names.includes(raft.leader)) return found;
+
     // Servers are asked at different moments, so an election can fall between two answers.
     const sentence = msg`The answers disagree on whether ${raft.leader} leads. An election may be under way.`;
     return { ...found, certainty: "possible", sentence };
@@ -143,10 +147,12 @@ function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[]
 export function deadPeers(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap(({ raft, down }) => {
     if (raft === undefined || raft.leader === "" || raft.isRecent) return [];
+
     const dead = raft.unlisted.filter(({ voter, leader }) => voter && !leader);
     // These are the peers of servers that have moved, or whose addresses gossip has forgotten.
     const accounted = raft.areVotersRead ? 0 : raft.moved.length + down.filter(({ ip }) => ip === "").length;
     if (dead.length <= accounted || dead.length === raft.peers.length) return [];
+
     const addresses = dead.map(({ address }) => address).sort();
     return {
       id: `raft/stranger/${addresses.join("/")}`,

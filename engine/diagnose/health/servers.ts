@@ -3,10 +3,11 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import { hasRaft } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import { isGone } from "../../view/memberStates.ts";
-import type { ServerSummary } from "../../view/servers.ts";
+import type { RaftPeer, ServerSummary } from "../../view/servers.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
+import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
 
 export interface Servers {
@@ -40,6 +41,20 @@ export function missingServers(pool: PoolSignals, states?: States): Servers[] {
   );
 }
 
+/** The Raft peers; undefined if they weren't read, or there are none. */
+export function peersOf({ raft }: Servers): readonly RaftPeer[] | undefined {
+  return raft?.peers.length === 0 ? undefined : raft?.peers;
+}
+
+/** Undefined unless an answer says which peers vote. */
+export function knownVoters(servers: Servers): RaftPeer[] | undefined {
+  return servers.raft?.areVotersRead === true ? peersOf(servers)?.filter(({ voter }) => voter) : undefined;
+}
+
+export function lacksLeader({ raft, states }: Servers): boolean {
+  return raft?.leader === undefined ? states.isLeaderMissed === true : raft.leader === "";
+}
+
 export function summaryOf({ cluster, size, running, gone, down, tolerance, raft }: Servers): ServerSummary {
   return {
     cluster,
@@ -59,17 +74,25 @@ export function summaryOf({ cluster, size, running, gone, down, tolerance, raft 
 /** Undefined unless a leader is missing. Without an answer of a server, only a lost majority can be detected. */
 export function whyNoLeader({ raft, tolerance, running, down, states }: Servers): Facts["cause"] {
   if (raft?.leader !== "") return tolerance < 0 ? "majorityGone" : undefined;
+
+  // kv-1's own log has it among its peers at another address or ID, or not at all.
   const wrongEntry = raft.answers[0]?.wrongEntry;
   if (wrongEntry !== undefined) return wrongEntry.fault === "ip" ? "oldAddresses" : "ownEntry";
-  // An empty replacement has no peers either.
+
+  // There are no peers: a new cluster, or an empty replacement beside dead servers.
   if (raft.peers.length === 0) return tolerance < 0 && down.length > 0 ? "majorityGone" : "neverElected";
+
+  // Without a member list, peers that have all moved would pass for peers that are down.
   if (states.members.length === 0 && haveAllMoved(raft)) return "oldAddresses";
   if (tolerance < 0) return "majorityGone";
-  // One server with a correct entry could still win an election.
+
+  // Raft has a wrong ID or port for every server. One with a correct entry could still win an election.
   if (running.length > 0 && running.every((server) => raft.mismatched.includes(server))) return "ownEntry";
+
   // Consul's list of peers doesn't mark a leader that it has at an old address.
   const mayHideLeader = raft.answers.every(({ leader }) => leader === undefined);
   if (mayHideLeader && raft.moved.some(({ agent }) => agent.product === "consul")) return "oldAddresses";
+
   // If the servers that kept their addresses are a majority, the move isn't the cause.
   return raft.moved.length > tolerance ? "oldAddresses" : "portBlocked";
 }
@@ -126,30 +149,31 @@ function countServers(
   const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
   const goneVoters = gone.filter((server) => isStillVoter(server, raft));
   const removed = gone.filter((server) => !goneVoters.includes(server));
+
+  // How many there should be. A filtered list says nothing about that.
   const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
-  const leftCount = new Set([...removed, ...(running.length < 3 ? untagged : [])]).size;
-  const isChanging = isReplacing(running, gone, expected) || isTakenOver(running, gone, expected);
-  const usual =
-    isComplete && !isChanging ? usualSize(running.length, goneVoters.length, leftCount, expected) : 0;
-  const size = Math.max(usual, running.length + goneVoters.length, raft?.leader === "" ? voters.length : 0);
+  const left = new Set([...removed, ...(running.length < 3 ? untagged : [])]).size;
+  const intended = isComplete
+    ? intendedSize({ running, gone, failed: goneVoters.length, left, expected })
+    : 0;
+  const size = Math.max(
+    intended,
+    running.length + goneVoters.length,
+    raft?.leader === "" ? voters.length : 0,
+  );
+
+  // Which are missing: the voters that are gone, else all servers that are, else as many members without tags.
   const missing = size - running.length;
   const knownDown = goneVoters.length < missing ? gone : goneVoters;
+  const down = knownDown.length === 0 && untagged.length === missing ? untagged : knownDown;
+
+  // How many more may fail. A filtered list may lack the servers that run, so it can't show a lost quorum.
   const silent = Math.max(goneVoters.length, missing - removed.length);
   const spare = spareVotes(running.length + silent, silent);
-  // A filtered list may lack the servers that run, so it can't show a lost quorum.
-  const estimatedTolerance = isComplete && size > 0 ? spare : Math.max(0, spare);
-  return {
-    cluster,
-    size,
-    expected,
-    running,
-    gone,
-    down: knownDown.length === 0 && untagged.length === missing ? untagged : knownDown,
-    untagged,
-    tolerance: raft === undefined || voters.length === 0 ? estimatedTolerance : toleranceOf(raft),
-    raft,
-    states,
-  };
+  const estimate = isComplete && size > 0 ? spare : Math.max(0, spare);
+  const tolerance = raft === undefined || voters.length === 0 ? estimate : toleranceOf(raft);
+
+  return { cluster, size, expected, running, gone, down, untagged, tolerance, raft, states };
 }
 
 /** Whether a server that is gone still counts for the quorum. Autopilot marks those that it removes as left. */
@@ -163,52 +187,16 @@ function isStillVoter(server: HealthMember, raft: RaftCluster | undefined): bool
 function toleranceOf({ peers, leader, missing, moved, notFollowing }: RaftCluster): number {
   const voters = peers.filter(({ voter }) => voter);
   const isVoter = (server: HealthMember): boolean => voters.some((peer) => isSameServer(peer, server));
+
   // Without IDs, a server that has moved can't be matched with its peer, which then looks missing.
   const unmatched = moved.filter((server) => !isVoter(server)).length;
   const silent = Math.max(0, missing.filter(({ voter }) => voter).length - unmatched);
   if (!leader) return spareVotes(voters.length, silent);
+
+  // A leader proves a quorum, however few servers seem to follow it.
   return Math.max(0, spareVotes(voters.length, silent + notFollowing.filter(isVoter).length));
 }
 
 function spareVotes(votes: number, silent: number): number {
   return votes - silent - (Math.floor(votes / 2) + 1);
-}
-
-/** A rolling replacement briefly has one extra server, and all departures predate the newest server. */
-function isReplacing(
-  running: readonly HealthMember[],
-  gone: readonly HealthMember[],
-  expected: number,
-): boolean {
-  const newestMs = Math.min(...running.map(({ ageMs = Infinity }) => ageMs));
-  return (
-    running.length >= Math.max(3, expected) &&
-    gone.every(({ forMs = Infinity }) => forMs > newestMs) &&
-    newestMs < Infinity
-  );
-}
-
-/** Whether a full set of new servers joined a full set of old ones, and only old ones have left since. */
-function isTakenOver(
-  running: readonly HealthMember[],
-  gone: readonly HealthMember[],
-  expected: number,
-): boolean {
-  const isOld = ({ ageMs }: HealthMember): boolean => ageMs === undefined;
-  const old = running.filter(isOld).length;
-  const isWhole = (count: number): boolean => count >= Math.max(3, expected);
-  return (
-    isWhole(running.length - old) &&
-    isWhole(old + gone.length) &&
-    gone.every((server) => isOld(server) && server.state === "left")
-  );
-}
-
-/** Estimates the intended size: normally odd, and at least `expected`. Further servers that left were replaced. */
-function usualSize(running: number, failed: number, left: number, expected: number): number {
-  const isOdd = running >= 3 && running % 2 === 1;
-  if (isOdd || (expected > 1 && running === expected)) return Math.max(running, expected);
-  const listed = running + failed;
-  if (listed % 2 === 0) return Math.max(expected, listed + Math.min(1, left));
-  return Math.max(expected, listed === 1 && left >= 2 && expected === 0 ? 3 : listed);
 }

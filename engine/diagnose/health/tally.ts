@@ -3,6 +3,7 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/memberStates.ts";
+import { compareNames } from "../../view/nameOrder.ts";
 import { clusterName } from "../evidence/member.ts";
 import {
   THIS_MACHINE,
@@ -131,6 +132,10 @@ export class Tally {
       (signal): signal is Probe => signal.kind === "probe" && (over === undefined || signal.over === over),
     );
   }
+}
+
+export function sortedNames(members: readonly HealthMember[]): string[] {
+  return members.map(({ name }) => name).sort(compareNames);
 }
 
 function subjectOf(signal: Signal): string {

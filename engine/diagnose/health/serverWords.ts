@@ -1,0 +1,108 @@
+/** The sentences from which findings about missing servers are put together. */
+import { either, listed, msg, type Message } from "../../base/message.ts";
+import { isWanPool } from "../../base/products.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import { peerName } from "../evidence/raft.ts";
+import { serverOf } from "./raftCluster.ts";
+import { knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
+import { sortedNames, type Tally } from "./tally.ts";
+
+export function placeOf({ cluster }: Servers): Message {
+  return cluster || msg`the cluster`;
+}
+
+/** Those that have left come last, because they have probably lost their votes. */
+export function whomToStart(tally: Tally, servers: Servers): Message {
+  const left = servers.down.filter(({ state }) => state === "left");
+  const names = [
+    ...sortedNames(servers.down.filter((server) => !left.includes(server))),
+    ...sortedNames(left),
+  ];
+  return names.length > 0 ? tally.names(names) : missingPeers(servers);
+}
+
+function missingPeers({ raft }: Servers): Message {
+  const names = raft?.missing.map(peerName).sort(compareNames) ?? [];
+  return names.length === 0 ? msg`the missing servers` : listed(names);
+}
+
+/** "2 of 3 servers run". */
+export function headCount({ running, size, raft, tolerance }: Servers): Message {
+  const showsLostQuorum = raft?.leader === "" && raft.peers.length > 0 && tolerance < 0;
+  // Servers that aren't peers have no vote.
+  if (showsLostQuorum && raft.missing.length > size - running.length)
+    return msg`${raft.missing.length} of Raft's ${raft.peers.length} peers ${raft.missing.length}{is|are} missing`;
+  return msg`${running.length} of ${size}{1 server|# servers} ${running.length}{runs|run}`;
+}
+
+export function whatIsLeft(servers: Servers): Message {
+  const { tolerance, raft, untagged, down } = servers;
+  const count = msg`In ${placeOf(servers)}, ${headCount(servers)}`;
+
+  // Gossip has only the name of the failed db-7, so it may have been a server.
+  const unplaced = untagged.filter((member) => member.state === "failed" && !down.includes(member));
+  if (raft === undefined && down.length + unplaced.length >= servers.running.length && unplaced.length > 0)
+    return msg`${count}. The quorum may be lost, if ${listed(sortedNames(unplaced))} ${unplaced.length}{was a server|were servers}.`;
+
+  if (tolerance !== 0 || lacksLeader(servers)) return msg`${count}.`;
+  return raft?.areVotersRead !== true
+    ? msg`${count}, so one more failure would probably cost the quorum.`
+    : msg`${count}, so one more failure would cost the quorum.`;
+}
+
+/** More candidates than this are no help. */
+const CANDIDATES_MAX = 4;
+
+export function whoIsDown(tally: Tally, servers: Servers): Message {
+  const { down, untagged, running, size, raft } = servers;
+  const names = tally.described(sortedNames(down));
+  if (down.length > 0)
+    return isWanPool(tally.pool.kind, tally.pool.poolType)
+      ? msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down, or out of reach over the WAN.`
+      : msg`${down.length}{Server|Servers} ${names} ${down.length}{is|are} down.`;
+
+  // Gossip has forgotten the server, but Raft still has it.
+  if (raft !== undefined && raft.missing.length > 0) return msg`No server runs at ${missingPeers(servers)}.`;
+
+  // Only the number of servers shows that one is missing.
+  const missing = msg`${size - running.length}{A server is|# servers are} missing`;
+  return untagged.length === 0 || untagged.length > CANDIDATES_MAX
+    ? msg`${missing}.`
+    : msg`${missing}, perhaps ${either(sortedNames(untagged))}.`;
+}
+
+export function whoHasNoVote(tally: Tally, servers: Servers): Message {
+  const voters = peersOf(servers)?.filter(({ voter }) => voter);
+  if (voters === undefined) return "";
+
+  const names = sortedNames(
+    servers.running.filter(
+      (server) => !servers.raft?.moved.includes(server) && !voters.some((peer) => serverOf(peer, [server])),
+    ),
+  );
+  return names.length === 0
+    ? ""
+    : msg`${tally.names(names)} ${names.length}{runs, but has|run, but have} no vote.`;
+}
+
+export function signsOfMissing(tally: Tally, servers: Servers): Message[] {
+  const { down, expected, untagged } = servers;
+  const names = tally.names(sortedNames(down));
+  const signs: Message[] = [];
+
+  const left = down.filter(({ state }) => state === "left");
+  if (left.length > 0)
+    signs.push(msg`${tally.names(sortedNames(left))} ${left.length}{is|are} listed as left, which Autopilot also does
+      to a server that crashed.`);
+  else if (down.length > 0) signs.push(msg`The pool lists ${names} as failed.`);
+
+  if (expected > 1) signs.push(msg`The servers expect ${expected} (\`bootstrap_expect\`).`);
+
+  if (down.some((server) => untagged.includes(server)))
+    signs.push(msg`Gossip no longer says whether ${names} ${down.length}{was a server|were servers}: that is
+      inferred from names and numbers.`);
+
+  const voters = knownVoters(servers);
+  if (voters !== undefined) signs.push(msg`Raft has ${voters.length}{one voter|# voters}.`);
+  return signs;
+}
