@@ -6,11 +6,13 @@ export const HIDDEN = "•••";
 const SECRET_WORD =
   "token|secret|passw|passphrase|passcode|(?<![a-z])(?:pass|pwd?)(?![a-z])|encrypt|credential|authorization|cookie|" +
   "(?:api|access|private|auth|account|gossip|serf|master|shared|signing|routing|service|license)[_-]?key|(?:rpc|http|basic)[_-]?auth|(?<![a-z])auth(?![\\w-])|sas[_-]?url|(?:consul|nomad|vault)_license";
-const SECRET_NAME = String.raw`(?<name>(?=[\w.-]{0,60}?(?:${SECRET_WORD}))[\w.-]{1,100})`;
+const WITH_SECRET_WORD = String.raw`(?=[\w.-]{0,60}?(?:${SECRET_WORD}))[\w.-]{1,100}`;
+const SECRET_NAME = `(?<name>${WITH_SECRET_WORD})`;
 
 /** Name endings whose value is no secret despite a secret word: a file, a switch, a name, a count. */
-const HARMLESS_NAME =
-  /(?:file|path|dir|name|names|ref|verify\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address|existing[_-]?secret)$/i;
+const HARMLESS_ENDING =
+  "file|path|dir|name|names|ref|verify\\w*|incoming|outgoing|ttl|type|policy|policies|enabled?|disabled?|count|length|format|header|mount|role|accessor|accessor_?id|persistence|replication|encryption|encrypted|url|endpoint|addr|address|existing[_-]?secret";
+const HARMLESS_NAME = new RegExp(`(?:${HARMLESS_ENDING})$`, "i");
 
 /**
  * Values that are no secrets even after a secret name: switches, short numbers, paths, and placeholders of
@@ -109,9 +111,11 @@ const CONTEXTS: readonly RegExp[] = [
   [String.raw`(?<![\w.+/:@-])[\w.+-]{1,100}:`, String.raw`(?!//)[^\s"'/]{1,400}(?=@(?!sha\d)[\w[])`],
   ["://", String.raw`[\w-]{20,300}(?=@)`],
   [String.raw`\b\w{1,100}:`, String.raw`[^\s"']{1,400}(?=@(?:tcp|unix)\()`],
-  [String.raw`[?&](?:key|sig|[\w-]{0,20}signature)=`, String.raw`[^\s"'&]{1,1000}`],
-  [`[?&]${SECRET_NAME}=`, String.raw`[^\s"'&\x60]{1,1000}(?<![,;:.)\\])`],
-  [String.raw`%(?:3F|26)${SECRET_NAME}%3D`, String.raw`(?:(?!%26)[^\s"'&]){1,1000}`],
+  // All the rest of a query, because a secret may look like a path, or have an unescaped `&`.
+  [
+    String.raw`(?:[?&]|%3F|%26)(?:key|sig|[\w-]{0,20}signature|${WITH_SECRET_WORD}(?<!${HARMLESS_ENDING}))(?:=|%3D)`,
+    String.raw`[^\s"'\x60]{1,4000}(?<![,;:.)\\])`,
+  ],
   [
     String.raw`hooks\.slack\.com/services/|/api/webhooks/|/webhookb2/|telegram\.org/bot|/module/httptrap/`,
     String.raw`[^\s"']{1,400}`,

@@ -1,4 +1,5 @@
 /** GM212: a malformed join address. */
+import { HIDDEN } from "../../base/hideSecrets.ts";
 import { msg, series, t } from "../../base/message.ts";
 import { AGENT_KINDS } from "../../base/products.ts";
 import { replaceJoin } from "../fixes/edits.ts";
@@ -22,14 +23,14 @@ export const joinAddressMalformed: Rule = {
       if (agent.product !== "nomad" && join.text.startsWith("exec=")) {
         yield {
           at: join.at,
-          message: t`Join entry "${join.text}" is a command. Only Nomad runs commands there. Write an address.`,
+          message: t`Join entry "${withoutQuery(join)}" is a command. Only Nomad runs commands there. Write an address.`,
         };
         continue;
       }
       if (target.kind === "malformed") {
         const repair = target.repair?.map((address) => withoutHttpPort(address, join));
         const fix = repair === undefined ? undefined : fixOf(join, repair, texts);
-        const message = t`Join entry "${join.text}" ${target.reason}.`;
+        const message = t`Join entry "${withoutQuery(join)}" ${target.reason}.`;
         yield { at: join.at, severity: target.severity, message, ...(fix === undefined ? {} : { fix }) };
       } else if (isBareIpv6(join)) {
         yield {
@@ -41,6 +42,11 @@ export const joinAddressMalformed: Rule = {
     }
   },
 };
+
+/** A query may hold a secret, and in a malformed address no pattern can tell where that ends. */
+function withoutQuery({ text }: Join): string {
+  return text.replace(/\?.+/s, `?${HIDDEN}`);
+}
 
 function isBareIpv6({ text, target }: Join): boolean {
   return (
