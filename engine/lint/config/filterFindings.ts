@@ -261,13 +261,13 @@ function lineText({ path, line }: FindingLocation, fleet: Fleet): string {
   return fleet.text(path).split("\n", line)[line - 1] ?? "";
 }
 
-/** Of two warnings that point at each other, drops the second unless it has a fix. Editing either place is enough. */
+/** Of two findings that point at each other, drops the second unless it has a fix. Editing either place is enough. */
 function withoutOtherSides(findings: readonly LintFinding[]): LintFinding[] {
   const kept = new Map<string, LintFinding[]>();
   return findings.filter((finding) => {
-    const { severity, fix, choices } = finding;
+    const { fix, choices } = finding;
     const isNamed = otherSideOf(finding, kept)?.related.map(lineOf).includes(lineOf(finding)) === true;
-    if (isNamed && severity === "warning" && (fix ?? choices) === undefined) return false;
+    if (isNamed && (fix ?? choices) === undefined) return false;
     addTo(kept, lineOf(finding), finding);
     return true;
   });
