@@ -21,7 +21,7 @@ import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
-import { environmentWord, refineByCopies, refineByNamespace, sitesOf } from "./model/site.ts";
+import { environmentWord, sitesByDepth, sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
@@ -35,6 +35,8 @@ export interface SessionOptions {
    * recognize.
    */
   readonly named?: ReadonlySet<string>;
+  /** The name of the folder that paths are relative to. A unit file may refer to it, as in `/etc/consul.d`. */
+  readonly rootName?: string;
   /** Converts a path for display in messages. By default it is unchanged. */
   readonly shownPath?: (path: string) => string;
 }
@@ -97,7 +99,7 @@ export class FleetSession {
   /** The sorted keys of `openFiles`, cached until a file is added or closed. */
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
-  private readonly sitesOf = memoizeLast(sitesOf);
+  private readonly sitesByDepth = memoizeLast(sitesByDepth);
   private readonly neighborhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighborhood(files));
   private readonly ansible = new AnsibleEvaluator();
   private readonly waryAnsible = new AnsibleEvaluator();
@@ -234,7 +236,10 @@ export class FleetSession {
     facts: readonly FileFacts[],
     ansible: AnsibleRun,
   ): { drafts: AgentDraft[]; sitePaths: string[] } {
-    const drafts = groupFiles(ansible.agents.length === 0 ? facts : facts.map(ansible.remainderOf));
+    const drafts = groupFiles(
+      ansible.agents.length === 0 ? facts : facts.map(ansible.remainderOf),
+      this.options.rootName,
+    );
     return {
       drafts: [...drafts, ...ansible.agents.map(({ draft }) => draft)],
       sitePaths: [...drafts.map(({ home }) => home.path), ...ansible.agents.map(({ sitePath }) => sitePath)],
@@ -258,7 +263,7 @@ export class FleetSession {
 
   private agentsOf(facts: ListIndex<FileFacts>, ansible: AnsibleRun): LintResult["agents"] {
     const { drafts, sitePaths } = this.draftsOf(facts.items, ansible);
-    const sites = refineByCopies(refineByNamespace(this.sitesOf(sitePaths, this.paths()), drafts), drafts);
+    const sites = sitesOf(drafts, this.sitesByDepth(sitePaths, this.paths()));
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
     drafts.forEach((draft, at) => {
       const site = sites[at] ?? "";

@@ -267,7 +267,8 @@ export class LintService implements LintQuestions {
   }
 
   private openSession(): FleetSession {
-    return new FleetSession({ rules: RULES, settings: this.config.settings });
+    const rootName = path.basename(this.start.roots.find(({ prefix }) => prefix === "")?.folder ?? "");
+    return new FleetSession({ rules: RULES, settings: this.config.settings, rootName });
   }
 
   private scheduleRound(): void {

@@ -31,10 +31,11 @@ export interface ConfigPathEntry {
 export function indexByName(
   folders: Iterable<string>,
   files: Iterable<string>,
+  rootName: string,
 ): ReadonlyMap<string, readonly ConfigPathEntry[]> {
   const byName = new Map<string, ConfigPathEntry[]>();
   const add = (path: string, isFile: boolean): void => {
-    const parts = segments(withoutTemplateEnding(path));
+    const parts = segments(withoutTemplateEnding(path || rootName));
     addTo(byName, parts.at(-1) ?? "", { path, parts, isFile });
   };
   for (const path of folders) add(path, false);

@@ -100,7 +100,7 @@ function unique<T>(items: readonly T[]): T[] {
 }
 
 /** Groups files into agents: by command line first, then by what the files of a folder set. Sorted by path. */
-export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
+export function groupFiles(files: readonly FileFacts[], rootName = ""): AgentDraft[] {
   const all = flattened(files, (file) => file.fragments);
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
   let index: ConfigIndex | undefined;
@@ -109,7 +109,7 @@ export function groupFiles(files: readonly FileFacts[]): AgentDraft[] {
   const embedded = fragments.filter(({ configMap, writtenTo }) => (configMap ?? writtenTo) !== undefined);
   const started = launches
     .filter(isAgent)
-    .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments)), embedded, used));
+    .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments, rootName)), embedded, used));
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
   for (const launch of launches.filter((each) => !isAgent(each))) attachJoinScript(launch, drafts);
@@ -187,7 +187,7 @@ function isAgent({ lines }: Launch): boolean {
   return lines.some(({ kind }) => kind === "agent");
 }
 
-function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[]): ConfigIndex {
+function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[], rootName: string): ConfigIndex {
   const whole = fragments.filter(({ id, path }) => id === path);
   const byFolder = new Map<string, Fragment[]>();
   for (const fragment of whole) {
@@ -204,7 +204,9 @@ function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[]): C
   const images = new Map(
     files.flatMap(({ source, copies = [] }) => (copies.length > 0 ? [[source.path, copies]] : [])),
   );
-  return { byPath, byFolder, paths, folders, images, byName: indexByName(folders, byPath.keys()) };
+  // A repository may be called `consul` without being the folder of that name on the machine.
+  const byName = indexByName(folders, byPath.keys(), byFolder.has("") ? rootName : "");
+  return { byPath, byFolder, paths, folders, images, byName };
 }
 
 /**
@@ -363,7 +365,7 @@ function folderDrafts(files: readonly Fragment[]): AgentDraft[] {
 }
 
 /**
- * The files of each agent in a folder. The folder's name plays no part, because the top folder has none.
+ * The files of each agent in a folder, whatever the folder is called.
  *
  *     consul.hcl, server.hcl               one agent: they complete each other
  *     consul.hcl, server.hcl, client.hcl   two agents, which both read consul.hcl

@@ -47,8 +47,20 @@ export function siteOf(path: string, examples: ReadonlySet<string>): string {
   return `${prefix === "" ? "" : `${prefix}/`}${environmentOf(rest)}`;
 }
 
-/** The site of each agent's path, given the paths of all files in the workspace. */
-export function sitesOf(agentPaths: readonly string[], paths: readonly string[]): readonly string[] {
+/** One site for each agent. */
+type Sites = readonly string[];
+
+/** The agents' sites, at the first depth that shows more than one. */
+export function sitesOf(drafts: readonly Draft[], byDepth: readonly Sites[]): Sites {
+  const refined = byDepth.map((sites) => refineByCopies(refineByNamespace(sites, drafts), drafts));
+  return refined.find((sites) => new Set(sites).size > 1) ?? refined[0] ?? [];
+}
+
+/**
+ * The sites that the agents' paths name: from the top, and then from inside each folder that puts them all in one
+ * environment. Such a folder, like `consul-test`, may have environments of its own. `paths` are those of all files.
+ */
+export function sitesByDepth(agentPaths: readonly string[], paths: readonly string[]): readonly Sites[] {
   const examples = exampleFolders(paths);
   const byName = environmentsByName(agentPaths);
   const folders = new Map<string, string>();
@@ -59,23 +71,18 @@ export function sitesOf(agentPaths: readonly string[], paths: readonly string[])
   };
   const sites = agentPaths.map(siteAt);
 
-  // A folder that holds all agents, such as `consul-test`, may have environments inside.
   const top = /^[^/]+\//.exec(agentPaths[0] ?? "")?.[0];
   const isOneEnvironment = sites.every((site) => site === sites[0] && !lacksEnvironment(site));
   if (top === undefined || !isOneEnvironment || !agentPaths.every((path) => path.startsWith(top)))
-    return sites;
+    return [sites];
   const inside = (all: readonly string[]): string[] =>
     all.filter((path) => path.startsWith(top)).map((path) => path.slice(top.length));
-  const inner = sitesOf(inside(agentPaths), inside(paths));
-  return new Set(inner).size > 1 ? inner : sites;
+  return [sites, ...sitesByDepth(inside(agentPaths), inside(paths))];
 }
 
 /** Fills in missing environments from namespaces, if those name at least two, such as `logs-prod` and `logs-dev`. */
-export function refineByNamespace(
-  sites: readonly string[],
-  agents: readonly { readonly namespace?: string | undefined }[],
-): readonly string[] {
-  const words = agents.map(({ namespace }) =>
+function refineByNamespace(sites: Sites, drafts: readonly Draft[]): Sites {
+  const words = drafts.map(({ namespace }) =>
     namespace === undefined ? undefined : environmentWord(namespace),
   );
   if (new Set(words.filter((word) => word !== undefined)).size < 2) return sites;
@@ -96,6 +103,7 @@ export function isOriginalOf(site: string, other: string): boolean {
 
 type Draft = Pick<AgentSource, "product" | "home" | "isClosed" | "isPart"> & {
   readonly assignments: readonly Assignment[];
+  readonly namespace?: string | undefined;
 };
 
 /** Files that others build on or are copied from, and that aren't deployed themselves. */
@@ -106,7 +114,7 @@ const BASE_OR_SAMPLE =
  * The first cluster seldom has an environment in its path. If `staging/consul.hcl` or `consul-staging.hcl` is a whole
  * config for the same role as `consul.hcl`, the files without an environment are one of their own.
  */
-export function refineByCopies(sites: readonly string[], drafts: readonly Draft[]): readonly string[] {
+function refineByCopies(sites: Sites, drafts: readonly Draft[]): Sites {
   const placed = drafts.map((draft, at) => {
     const site = sites[at] ?? "";
     const { role, word } = copyMarksOf(draft);

@@ -65,6 +65,16 @@ function rulesOf(name: string): string[] {
   return (shown().get(name)?.findings ?? []).map(({ rule }) => rule);
 }
 
+it("knows the open folder by its name when a unit file refers to it", async () => {
+  write("consul.hcl", 'datacenter = "dc3"\ndata_dir = "/d"\nretry_join = ["10.3.0.1"]\n');
+  write(
+    "consul.service",
+    `[Service]\nExecStart=/usr/bin/consul agent -advertise=127.0.0.1 -config-dir=/etc/${path.basename(folder)}\n`,
+  );
+  await start();
+  expect(rulesOf("consul.service")).toContain("gossip-advertise-unreachable");
+});
+
 it("compares an edit with HEAD only in a trusted workspace, and until it is committed", async () => {
   commit(folder, TERRAFORM);
   await service.handle({ kind: "text", path: STAGING, text: COPIED, version: 2 });

@@ -82,7 +82,12 @@ export async function prepareRun(
   const found = discover(places, isIgnored);
   const workspace = await withPipedInput(found, piped, streams.stdin, args.stdinFilename);
   const { texts } = workspace;
-  const options = { rules: RULES, settings: config.value.config.settings, named: found.named };
+  const options = {
+    rules: RULES,
+    settings: config.value.config.settings,
+    named: found.named,
+    rootName: path.basename(root),
+  };
   return ok({
     workspace,
     isIgnored,
