@@ -169,6 +169,21 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
     }
   });
 
+  it("have the fixes of all selected findings before any way to disable one", async () => {
+    const { page } = workbench;
+    await workbench.openFile("dc2/server.hcl");
+    await goTo(7, 34);
+    await workbench.showFix("Generate a new gossip key", { selectAll: true });
+    const titles = await page.locator(".action-widget .monaco-list-row.action").allTextContents();
+    await page.keyboard.press("Escape");
+
+    const [beforeDisable, ...disables] = titles.join("\n").split("Disable ");
+    expect(disables).toHaveLength(2);
+    expect(beforeDisable).toContain("Generate a new gossip key");
+    expect(beforeDisable).toContain("Remove this address");
+    expect(beforeDisable).toContain("Join 10.1.0.10 over the WAN pool instead");
+  });
+
   it("are kept apart by the quick fix, and the finding goes away", async () => {
     const { page } = workbench;
     await workbench.openFile("dc2/server.hcl");

@@ -246,10 +246,11 @@ export class Workbench {
    * Opens the quick fixes at the cursor, and waits for the one with that text. While the editor still looks for fixes
    * at the cursor's previous place, it says "No code actions available".
    */
-  async showFix(text: string): Promise<void> {
+  async showFix(text: string, { selectAll = false } = {}): Promise<void> {
     await this.until(this.page.locator(".action-widget .monaco-list-row", { hasText: text }), async () => {
       // In a menu that opened late, the same keys would apply its first fix.
       await this.page.keyboard.press("Escape");
+      if (selectAll) await this.page.keyboard.press("Control+A");
       await this.page.keyboard.press("Control+.");
     });
   }
