@@ -13,9 +13,10 @@ import { fileKind } from "./sources/readFacts.ts";
 import { NOT_DEPLOYED } from "./sources/programCode.ts";
 import type { Agent } from "./model/agent.ts";
 import { expectedServers } from "./model/clusters.ts";
+import type { JoinContact } from "./model/contacts.ts";
 import type { FileFacts, Unread } from "./model/facts.ts";
 import type { Fleet } from "./model/fleet.ts";
-import { isLoopbackHost } from "./model/host.ts";
+import { isLoopbackHost, isShortName } from "./model/host.ts";
 import { portOf, type Join } from "./model/join.ts";
 import type { ConfigLane } from "./model/lane.ts";
 import { isBelowAny, overlaysOf } from "./model/overlay.ts";
@@ -32,11 +33,8 @@ export interface Coverage {
   readonly incomplete: readonly Location[];
 }
 
-export function coverageOf(
-  { agents, lanes }: Fleet,
-  files: readonly FileFacts[],
-  more: readonly Unread[],
-): Coverage {
+export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: readonly Unread[]): Coverage {
+  const { agents, lanes } = fleet;
   const joins = agents.flatMap((agent) => agent.joins);
   const computed = distinct(joins.filter(isComputed)).map(({ at }) => at);
   const unread = distinct([...files.flatMap((file) => file.unread), ...more]);
@@ -53,7 +51,9 @@ export function coverageOf(
     unread: [
       ...unread,
       ...unappliedOverlays(files, agents),
-      ...(pathsWithGaps.size + openAgents.length === 0 ? lanes.flatMap(missingJoin) : []),
+      ...(pathsWithGaps.size + openAgents.length === 0
+        ? lanes.flatMap((lane) => missingJoin(lane, fleet))
+        : []),
       ...distinct(lanes.flatMap(joinsBesidePort)),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
@@ -137,16 +137,35 @@ function strayJoins(files: readonly FileFacts[]): Unread[] {
 }
 
 /** Consul's servers find each other only by a join. Its chart adds one, and Nomad's servers can ask Consul. */
-function missingJoin({ product, agents, servers, seeds }: ConfigLane): Unread[] {
-  const waiting = servers.find(
+function missingJoin(lane: ConfigLane, { contacts }: Fleet): Unread[] {
+  if (lane.product !== "consul") return [];
+
+  const waiting = lane.servers.filter(
     (server) => expectedServers(server) > 1 && !server.nameScope.startsWith("helm:"),
   );
-  if (product !== "consul" || waiting?.bootstrapExpect === undefined) return [];
+  const mayConnect = (server: Agent, joiner: Agent): boolean =>
+    contacts
+      .of(joiner)
+      .filter((contact) => !isDeadEnd(contact, joiner, lane))
+      .some(({ owners }) => joiner === server || owners.length === 0 || owners.includes(server));
+  const alone = waiting.find((server) => !lane.agents.some((joiner) => mayConnect(server, joiner)));
 
-  const isToItself = ({ target }: Join): boolean =>
-    agents.length === 1 && target.kind === "host" && isLoopbackHost(target.host);
-  const what = t`this server waits for others, but no file has a LAN join to them`;
-  return seeds.every(isToItself) ? [{ at: waiting.bootstrapExpect.at, what }] : [];
+  const what = t`this server waits for others, but no file has a LAN join between it and them`;
+  return alone?.bootstrapExpect === undefined ? [] : [{ at: alone.bootstrapExpect.at, what }];
+}
+
+/** Whether the join leads back to the joiner, or names none of the servers although Compose starts them all. */
+function isDeadEnd(
+  { join: { target }, owners }: JoinContact,
+  joiner: Agent,
+  { agents, servers }: ConfigLane,
+): boolean {
+  if (target.kind !== "host") return false;
+  if (isLoopbackHost(target.host)) return agents.length === 1;
+  if (!target.isName) return owners.length === 1 && owners[0] === joiner;
+
+  const startsAll = joiner.nameScope.startsWith("compose:") && servers.length === expectedServers(joiner);
+  return startsAll && isShortName(target.host) && owners.length === 0;
 }
 
 /** Joins that miss the port to which all servers have moved. They work only if something that no file shows forwards them. */

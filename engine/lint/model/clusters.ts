@@ -110,6 +110,11 @@ export class Clusters {
     return { certainty: own === theirs ? "certain" : "likely" };
   }
 
+  /** Whether no file describes another server of its cluster. One file often serves them all. */
+  isOnlyServer(server: Agent): boolean {
+    return !this.of(server).agents.some((other) => other !== server && other.isServer);
+  }
+
   /** Whether the agent's own files say which cluster it is in. */
   isNamed(agent: Agent): boolean {
     return !isFollower(agent);

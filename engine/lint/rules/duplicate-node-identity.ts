@@ -3,10 +3,11 @@ import { msg, t } from "../../base/message.ts";
 import type { Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, type Known, type Located } from "../model/source.ts";
-import type { Rule } from "../rule.ts";
+import type { Report, Rule } from "../rule.ts";
 
 export const duplicateNodeIdentity: Rule = {
   code: "GM303",
@@ -32,8 +33,29 @@ export const duplicateNodeIdentity: Rule = {
         };
       }
     }
+
+    for (const server of fleet.index.filter(mayServeSeveralServers))
+      if (fleet.clusters.isOnlyServer(server)) yield* ifShared(server);
   },
 };
+
+/** Whether it waits for other servers and joins them, and nothing but its node name ties it to one machine. */
+function mayServeSeveralServers(agent: Agent): boolean {
+  const { isServer, isDev, joins, addresses, nodeName } = agent;
+  const joinsPeers = expectedServers(agent) > 1 && joins.some(({ list }) => list === "lan");
+  const hasOwnAddress = addresses.some(
+    ({ at }) => nodeName === undefined || !isSameLocation(at, nodeName.at),
+  );
+  return isServer === true && !isDev && joinsPeers && !hasOwnAddress;
+}
+
+function ifShared(server: Agent): Report[] {
+  return identitiesOf(server).map(([what, { at, value }]) => ({
+    at,
+    severity: "information",
+    message: t`This server waits for others. If they use this file too, all have the node ${what} "${value}" and can't form a cluster. Give each its own before their first start.`,
+  }));
+}
 
 /** Whether the two are connected. Unconnected agents with one name are usually separate examples. */
 function areMates(one: Agent, other: Agent, { clusters }: Fleet): boolean {
@@ -45,7 +67,7 @@ type Identity = readonly [what: "name" | "id", setting: Known<string>];
 /** Nomad clients aren't pool members, and one often has the name of the server on its machine. */
 function identitiesOf({ nodeName, nodeId, product, isServer }: Agent): Identity[] {
   const ifKnown = (what: "name" | "id", setting: Located<string> | undefined): Identity[] =>
-    setting?.known === true ? [[what, setting] as const] : [];
+    setting?.known === true && setting.value !== "" ? [[what, setting] as const] : [];
   if (product === "memberlist" || (PRODUCTS[product].onlyServersGossip && isServer !== true)) return [];
   return [...ifKnown("name", nodeName), ...ifKnown("id", nodeId)];
 }

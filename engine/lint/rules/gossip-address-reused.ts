@@ -1,4 +1,4 @@
-/** GM604: two clusters claim one gossip address. */
+/** GM604: two agents claim one gossip address. */
 import { msg, t } from "../../base/message.ts";
 import type { Agent, AgentAddress } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
@@ -11,7 +11,7 @@ import type { Report, Rule } from "../rule.ts";
 export const gossipAddressReused: Rule = {
   code: "GM604",
   id: "gossip-address-reused",
-  summary: msg`Agents of two clusters have the same gossip address`,
+  summary: msg`Two agents have the same gossip address`,
   severity: "error",
   scope: "fleet",
   *check(fleet) {
@@ -19,10 +19,13 @@ export const gossipAddressReused: Rule = {
     const earlier = new Map<string, Claim[]>();
     for (const claim of fleet.index.sharing(endpointsOf).flatMap(claimsOf)) {
       const endpoint = endpointOf(claim);
-      const others = earlier.get(endpoint) ?? [];
-      const first = others.find((other) => isSameEndpoint(other, claim) && areApart(other, claim, fleet));
+      const others = (earlier.get(endpoint) ?? []).filter((other) => isSameEndpoint(other, claim));
+      const first = others.find((other) => areApart(other, claim, fleet));
       addTo(earlier, endpoint, claim);
-      if (first === undefined) continue;
+      if (first === undefined) {
+        yield* withinCluster(claim, others, fleet);
+        continue;
+      }
       yield {
         at: claim.ip.at,
         message: t`${claim.ip.value}:${claim.port} is also the LAN gossip address of ${nameOf(first)} in ${clusterText(first)} (${fleet.describe(first.ip.at)}). Members that remember it can merge the two. Use another address.`,
@@ -31,6 +34,28 @@ export const gossipAddressReused: Rule = {
     }
   },
 };
+
+/** Only a warning, because the files may be alternatives for one machine. Those of a server and a client often are. */
+function* withinCluster(
+  { agent, ip, port }: Claim,
+  others: readonly Claim[],
+  fleet: Fleet,
+): Iterable<Report> {
+  const twin = others.find(
+    (other) =>
+      other.agent.isServer === agent.isServer &&
+      known(other.agent.nodeName) !== known(agent.nodeName) &&
+      fleet.clusters.relation(other.agent, agent).certainty === "certain",
+  );
+  if (twin === undefined) return;
+
+  yield {
+    at: ip.at,
+    severity: "warning",
+    message: t`${ip.value}:${port} is also the LAN gossip address of ${nameOf(twin)} (${fleet.describe(twin.ip.at)}). Other members can reach only one of the two. Give each agent its own address.`,
+    related: [{ at: twin.ip.at, message: t`the same address` }],
+  };
+}
 
 /** Compares the addresses that agents in containers advertise with those that their platform assigns. */
 function* addressesOfOthers(fleet: Fleet): Iterable<Report> {

@@ -1,6 +1,6 @@
 /** GM605: an advertised gossip address at which peers can't reach the agent. */
 import { msg, t } from "../../base/message.ts";
-import { AGENT_KINDS, hasWanPool } from "../../base/products.ts";
+import { hasWanPool } from "../../base/products.ts";
 import { BRIDGED } from "../sources/containers.ts";
 import { setValue } from "../fixes/edits.ts";
 import { endsIn, TEMPLATE_ENDINGS } from "../fileNames.ts";
@@ -17,10 +17,12 @@ export const gossipAdvertiseUnreachable: Rule = {
   summary: msg`The agent advertises an address that other members can't reach`,
   severity: "warning",
   scope: "agent",
-  products: AGENT_KINDS,
   *check(agent, texts) {
     if (!gossips(agent)) return;
     const advertised = advertisedAddress(agent);
+    // A ring often has a single member, which joins itself by its service's name.
+    if (agent.product === "memberlist" && (advertised === undefined || agent.joins.length < 2)) return;
+
     if (advertised === undefined) yield* bridgedReports(agent);
     yield* reportsOf(agent, advertised ?? boundAddress(agent), advertised !== undefined, ["lan"], texts);
     if (!hasWanPool(agent.product)) return;
@@ -82,7 +84,7 @@ function* reportsOf(
 
 function report(agent: Agent, address: Located<unknown>, message: string, texts: Texts): Report {
   const { at } = address;
-  if (agent.product === "serf" || isRendered(address)) return { at, message };
+  if (!["consul", "nomad"].includes(agent.product) || isRendered(address)) return { at, message };
   const edits = [setValue(address, "{{ GetPrivateIP }}", texts)];
   return { at, message, fix: { title: t`Advertise the machine's private address`, edits, isSafe: false } };
 }

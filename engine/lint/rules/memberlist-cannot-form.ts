@@ -1,10 +1,11 @@
 /** GM1006: settings with which the members of a memberlist system never form one working pool. */
 import { msg, t } from "../../base/message.ts";
-import type { Agent } from "../model/agent.ts";
+import { isSpellingVariant, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { isLoopbackHost, isShortName } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
-import { memberlistAgents, systemName } from "../model/memberlistSystem.ts";
+import { areTwoSystems, clusterLabel, memberlistAgents, systemName } from "../model/memberlistSystem.ts";
+import { configFolderOf } from "../model/relation.ts";
 import { known } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
 import { WITHOUT_UDP } from "../sources/compose.ts";
@@ -22,6 +23,7 @@ export const memberlistCannotForm: Rule = {
       yield* withoutJoins(agent, agents);
       yield* withOneSeed(agent, agents);
       yield* withoutUdp(agent, fleet);
+      yield* withOtherLabel(agent, fleet);
     }
   },
 };
@@ -59,6 +61,33 @@ function* withOneSeed(agent: Agent, agents: readonly Agent[]): Iterable<Report> 
     at: seed.at,
     message: t`\`${seed.text}\` is the only join address of ${systemName(agent)}. If that member restarts, it can stay alone. Add more addresses, or set \`rejoin_interval: 1m\`.`,
   };
+}
+
+/** Files of one system that join the same address under two labels. */
+function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<Report> {
+  const label = clusterLabel(agent);
+  if (label === undefined) return;
+
+  for (const { seed, join } of fleet.contacts.of(agent)) {
+    const first = fleet.contacts
+      .usersOf(seed)
+      .find(
+        (user) =>
+          configFolderOf(user) === configFolderOf(agent) &&
+          !areTwoSystems(user, agent) &&
+          user.joins.some(({ text }) => text === join.text),
+      );
+    const other = first && clusterLabel(first);
+    if (other === undefined || other.value === label.value) continue;
+
+    yield {
+      at: label.at,
+      // Two installations may each have their own service of that name.
+      severity: isSpellingVariant(label.value, other.value) ? "warning" : "information",
+      message: t`The label is "${label.value}" here, but "${other.value}" in ${fleet.describe(other.at)}, and both join \`${join.text}\`. Members that verify labels reject each other. If they are meant to be one pool, use one label.`,
+      related: [{ at: other.at, message: t`the other label` }],
+    };
+  }
 }
 
 function* withoutUdp(agent: Agent, fleet: Fleet): Iterable<Report> {

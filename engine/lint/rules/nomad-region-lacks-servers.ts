@@ -3,7 +3,7 @@ import { msg, t } from "../../base/message.ts";
 import { clusterLocation, clusterOf, isNomad, isNomadServer, type Agent } from "../model/agent.ts";
 import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
-import type { Rule } from "../rule.ts";
+import type { Report, Rule } from "../rule.ts";
 
 export const nomadRegionLacksServers: Rule = {
   code: "GM905",
@@ -20,6 +20,8 @@ export const nomadRegionLacksServers: Rule = {
       const joined = joinedServers(agent, fleet);
       const elsewhere = joined.filter((other) => clusterOf(other) !== region);
       const own = agents.filter((one) => isServerOf(one, agent));
+      if (joined.length === 0 && own.length === 1) yield* oddOneOut(agent, region, fleet);
+
       // A server that no file describes may be in this region.
       if (elsewhere.length === 0 || elsewhere.length < joined.length || own.length >= expected) continue;
       const names = [...new Set(elsewhere.flatMap((other) => clusterOf(other) ?? []))];
@@ -34,6 +36,25 @@ export const nomadRegionLacksServers: Rule = {
     }
   },
 };
+
+/** Without addresses in the files, only a count suggests the mistake: another region lacks exactly this server. */
+function* oddOneOut(server: Agent, region: string, fleet: Fleet): Iterable<Report> {
+  const users = fleet.contacts.of(server).flatMap(({ seed }) => fleet.contacts.usersOf(seed));
+  const others = [...new Set(users)].filter((user) => user !== server && isNomadServer(user));
+  const [first] = others;
+  const expected = expectedServers(server);
+  if (first?.site !== server.site || others.length !== expected - 1) return;
+
+  const theirs = clusterOf(first);
+  if (theirs === undefined || !others.every((other) => isServerOf(other, first))) return;
+
+  yield {
+    at: clusterLocation(server),
+    severity: "information",
+    message: t`This server is in region "${region}", but the others with its join addresses are in "${theirs}". If these ${expected} are all the servers, it never gets a leader. Give all servers of one cluster the same region.`,
+    related: [{ at: clusterLocation(first), message: t`region "${theirs}"` }],
+  };
+}
 
 /** The servers that the agent joins; empty if any join address belongs to no known agent. */
 function joinedServers(agent: Agent, { contacts }: Fleet): readonly Agent[] {

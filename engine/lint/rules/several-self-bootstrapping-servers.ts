@@ -35,8 +35,7 @@ export const severalSelfBootstrappingServers: Rule = {
 /** One file often serves all servers. Then only its join list shows how many there are. */
 function* withUndescribedPeers(server: Agent, fleet: Fleet): Iterable<Report> {
   const setting = bootstrapsAlone(server);
-  const hasPeerFile = fleet.clusters.of(server).agents.some((other) => other !== server && other.isServer);
-  if (setting === undefined || hasPeerFile) return;
+  if (setting === undefined || !fleet.clusters.isOnlyServer(server)) return;
 
   const seeds = fleet.contacts
     .of(server)

@@ -93,11 +93,13 @@ function settingsOf({ block, instead }: Block, document: Document): Assignment[]
 /** A synthetic setting: the replication factor of a ring that is kept in memberlist. */
 export const RING_REPLICAS = "ring replicas";
 
-/** The other ports of a ring's member, by their settings. */
-export const RING_PORTS: ReadonlyMap<string, string> = new Map([
-  ["server.http_listen_port", "HTTP"],
-  ["server.grpc_listen_port", "gRPC"],
-]);
+/** The other ports of a ring's member, by their settings, with the default if all systems share it. */
+export const RING_PORTS: ReadonlyMap<string, { readonly service: string; readonly usual?: number }> = new Map(
+  [
+    ["server.http_listen_port", { service: "HTTP" }],
+    ["server.grpc_listen_port", { service: "gRPC", usual: 9095 }],
+  ],
+);
 
 function readOutsideBlock(document: Document): Assignment[] {
   const settings = readAssignments(document);

@@ -1,6 +1,7 @@
 /** Turns a draft's settings into an `Agent`, with the defaults of its product. */
 import { unreachable } from "../../base/assert.ts";
 import { CONSUL, NOMAD, PRODUCTS, SERF } from "../../base/products.ts";
+import { RING_SYSTEMS } from "../../view/ring.ts";
 import type { Agent, AgentAddress, AgentPorts } from "../model/agent.ts";
 import { Assignments, type Assignment } from "../model/assignments.ts";
 import { autoJoinOf } from "../model/autoJoin.ts";
@@ -317,8 +318,9 @@ function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
   const settings = new Assignments(draft.assignments);
   const nodeName = textSetting(settings, "node_name");
   const others = new Map<number, string>();
-  for (const [key, service] of RING_PORTS) {
-    const port = known(numberSetting(settings, key));
+  for (const [key, { service, usual }] of RING_PORTS) {
+    const setting = numberSetting(settings, key);
+    const port = setting === undefined && RING_SYSTEMS.includes(draft.system) ? usual : known(setting);
     if (port !== undefined) others.set(port, service);
   }
   return agentOf(draft, site, {

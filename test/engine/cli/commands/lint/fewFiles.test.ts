@@ -6,6 +6,7 @@ import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { stripVTControlCharacters } from "node:util";
 import { runLint } from "../../../../../engine/cli/commands/lint/lint.ts";
+import { LINT_FORMATS } from "../../../../../engine/cli/options.ts";
 import type { LintFinding } from "../../../../../engine/lint/finding.ts";
 import { runInProcess } from "../../../../support/inProcess.ts";
 
@@ -60,38 +61,67 @@ const nomad = (top: string, inServer = ""): string =>
   `${top}\nserver {\n${inServer}\nenabled = true\nencrypt = "${KEY}"\n}\nregion = "bay"\ndata_dir = "/d"\n`;
 const chart = (more: string): string => `server: { replicas: 3 }\nglobal:\n  datacenter: quay\n${more}\n`;
 const loki = (more: string): string => `loki:\n  auth_enabled: false\n${more}\nwrite: { replicas: 3 }\n`;
-
-describe.each(["consul.d", "mesh-test"])("the folder %s, from above and by its name", (folder) => {
-  it.each<[string, Files, string, string]>([
-    [
-      "is one server",
-      {
-        "consul.hcl": consul('retry_join_wan = ["10.9.0.1"]'),
-        "server.hcl": `${SERVER}advertise_addr = "127.0.0.1"`,
-      },
-      "warning gossip-advertise-unreachable",
-      "server.hcl:3",
-    ],
-    [
-      "has a broken part",
-      { "consul.hcl": consul(), "log.hcl": 'log_level = "INFO\n' },
-      "error syntax",
-      "log.hcl:1",
-    ],
-    [
-      "has a staging copy",
-      { "consul.hcl": consul(SERVER), "staging/consul.hcl": consul(SERVER) },
-      "warning lan-join-other-environment",
-      "staging/consul.hcl:4",
-    ],
-  ])("%s", async (_, inside, what, where) => {
-    const files = Object.fromEntries(
-      Object.entries(inside).map(([name, text]) => [`${folder}/${name}`, text]),
-    );
-    for (const place of [".", folder])
-      expect(await found(files, place)).toEqual([`${what} ${folder}/${where}`]);
-  });
+const ring = (joins: string, label = "logs", more = ""): string =>
+  `schema_config: {}\nmemberlist:\n  cluster_label: ${label}\n  join_members: [${joins}]\n  ${more}\n`;
+const threeFiles = (textOf: (number: number) => string): Files =>
+  Object.fromEntries([1, 2, 3].map((number) => [`s${number}.hcl`, textOf(number)]));
+const compose = (...joins: string[]): Files => ({
+  "compose.yaml": joins.reduce(
+    (text, join, at) =>
+      `${text}  s${at + 1}:\n    image: hashicorp/consul\n    command: agent -server -bootstrap-expect=3 -datacenter=quay -encrypt=${KEY} -retry-join=${join}\n`,
+    "services:\n",
+  ),
 });
+
+describe.each(["consul.d", "mesh-test", "mesh-dev"])(
+  "the folder %s, from above and by its name",
+  (folder) => {
+    it.each<[string, Files, string, string]>([
+      [
+        "is one server",
+        {
+          "consul.hcl": consul('retry_join_wan = ["10.9.0.1"]'),
+          "server.hcl": `${SERVER}advertise_addr = "127.0.0.1"`,
+        },
+        "warning gossip-advertise-unreachable",
+        "server.hcl:3",
+      ],
+      [
+        "has a broken part",
+        { "consul.hcl": consul(), "log.hcl": 'log_level = "INFO\n' },
+        "error syntax",
+        "log.hcl:1",
+      ],
+      [
+        "has a staging copy",
+        { "consul.hcl": consul(SERVER), "staging/consul.hcl": consul(SERVER) },
+        "warning lan-join-other-environment",
+        "staging/consul.hcl:4",
+      ],
+      [
+        "has a copy with the environment in its name",
+        { "consul.hcl": consul(SERVER), "consul-dev.hcl": consul(SERVER) },
+        "warning lan-join-other-environment",
+        "consul-dev.hcl:4",
+      ],
+      [
+        "has the unit file that names it",
+        {
+          "consul.hcl": consul('retry_join_wan = ["10.9.0.1"]'),
+          "consul.service": `[Service]\nExecStart=/usr/bin/consul agent -server -advertise=127.0.0.1 -config-dir=/etc/${folder}/\n`,
+        },
+        "warning gossip-advertise-unreachable",
+        "consul.service:2",
+      ],
+    ])("%s", async (_, inside, what, where) => {
+      const files = Object.fromEntries(
+        Object.entries(inside).map(([name, text]) => [`${folder}/${name}`, text]),
+      );
+      for (const place of [".", folder])
+        expect(await found(files, place)).toEqual([`${what} ${folder}/${where}`]);
+    });
+  },
+);
 
 it.each<[string, Files, ...string[]]>([
   [
@@ -183,6 +213,58 @@ it.each<[string, Files, ...string[]]>([
     { "a.hcl": consul("", '["10.7.0.21:8500",\n"10.7.0.22:8500"]') },
     "error join-non-gossip-port a.hcl:4",
   ],
+  [
+    "a fixed name in the only file for three servers",
+    { "a.hcl": consul(`${SERVER}node_name = "a"`) },
+    "information duplicate-node-identity a.hcl:7",
+  ],
+  [
+    "a fixed name beside the machine's address",
+    { "a.hcl": consul(`${SERVER}node_name = "a"\nbind_addr = "10.7.0.21"`) },
+  ],
+  ["a fixed name in each server's file", threeFiles((n) => consul(`${SERVER}node_name = "s${n}"`))],
+  [
+    "two files with different keys",
+    { "a.hcl": consul(SERVER), "b.hcl": consul().replace(KEY, `b${KEY.slice(1)}`) },
+    "error encryption-inconsistent-in-datacenter a.hcl:3",
+  ],
+  [
+    "two servers with one address",
+    threeFiles((n) => consul(`${SERVER}node_name = "s${n}"\nadvertise_addr = "10.7.0.2${Math.min(n, 2)}"`)),
+    "warning gossip-address-reused s3.hcl:8",
+  ],
+  [
+    "one of three servers in another region",
+    threeFiles((n) =>
+      nomad("", `bootstrap_expect = 3\nserver_join { retry_join = ${THREE} }`).replace(
+        "bay",
+        n === 3 ? "bya" : "bay",
+      ),
+    ),
+    "information nomad-region-lacks-servers s3.hcl:8",
+  ],
+  [
+    "a ring that joins the default gRPC port",
+    { "a.yaml": ring("a:9095") },
+    "error join-non-gossip-port a.yaml:4",
+  ],
+  ["a ring that gossips on that port", { "a.yaml": ring("a:9095", "logs", "bind_port: 9095") }],
+  [
+    "a ring that advertises loopback",
+    { "a.yaml": ring("a, b", "logs", "advertise_addr: 127.0.0.1") },
+    "warning gossip-advertise-unreachable a.yaml:5",
+  ],
+  ["a single member that advertises loopback", { "a.yaml": ring("a", "logs", "advertise_addr: 127.0.0.1") }],
+  [
+    "one label in two spellings",
+    { "a.yaml": ring("a"), "b.yaml": ring("a", "Logs") },
+    "warning memberlist-cannot-form b.yaml:3",
+  ],
+  [
+    "two labels for one join address",
+    { "a.yaml": ring("a"), "b.yaml": ring("a", "audit") },
+    "information memberlist-cannot-form b.yaml:3",
+  ],
 ])("%s", async (_, files, ...findings) => {
   expect(await found(files)).toEqual(findings);
 });
@@ -220,8 +302,33 @@ it.each<[string, Files]>([
     "clients that miss the servers' port",
     { "a.hcl": consul(`${SERVER}ports { serf_lan = 9301 }`), "b.hcl": consul() },
   ],
+  [
+    "servers that each join their own address",
+    threeFiles((n) => consul(`${SERVER}bind_addr = "10.7.0.2${n}"`, `["10.7.0.2${n}"]`)),
+  ],
+  ["containers of which one joins a mistyped name", compose("s1", "s1", "s-1")],
 ])("%s get no all-clear", async (_, files) => {
   expect(await printed(files)).toContain("can't tell");
+});
+
+it.each<[string, Files]>([
+  ["servers", threeFiles((n) => consul(`${SERVER}bind_addr = "10.7.0.2${n}"`, '["10.7.0.21"]'))],
+  ["containers", compose("s1", "s1", "s1")],
+])("%s that all join the first one get an all-clear", async (_, files) => {
+  expect(await printed(files)).toContain("nothing found");
+});
+
+it.each(LINT_FORMATS)("--format %s shows nothing after a secret's name in a query", async (format) => {
+  const queries = ["token=/hush", "token=$HUSH", "token=a&hush", "token_file=/a&token=./hush"];
+  const root = workspace({
+    "a.hcl": consul("", JSON.stringify([...queries, "token=a hush"].map((query) => `quay?${query}`))),
+    "b.hcl": consul("", JSON.stringify(["10.7.0.21:8500", ...queries.map((query) => `quay?${query}`)])),
+  });
+
+  const { stdout, stderr } = await runInProcess("lint", root, `--format=${format}`, "--fix", "--dry-run");
+  expect(stdout).toContain("has a query");
+  expect(stdout + stderr).toContain("+retry_join");
+  expect(stdout + stderr).not.toMatch(/hush/i);
 });
 
 describe("the source line", () => {
