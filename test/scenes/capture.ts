@@ -1,7 +1,7 @@
 /** A capture is a folder with a scene's truth and evidence. README.md lists its files. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { HttpAnswer } from "../support/agents/curl.ts";
+import type { CapturedApi } from "../support/agents/captured.ts";
 import type { Gathered } from "./replay.ts";
 import type { Source, Trouble } from "./rules.ts";
 import type { Scene } from "./scene.ts";
@@ -12,7 +12,7 @@ export interface Capture {
   /** The names of the files that `diagnose` gets. */
   readonly pastes: Partial<Record<Source, string>>;
   /** By IP address and route. */
-  readonly http: Record<string, Record<string, HttpAnswer>>;
+  readonly http: Record<string, CapturedApi>;
   readonly gathered: Gathered;
 }
 

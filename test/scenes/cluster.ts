@@ -51,8 +51,9 @@ export class Cluster {
     writeFileSync(this.file("key.txt"), GOSSIP_KEY);
 
     const foreign = this.at("foreign");
-    await this.startCluster(this.agents.filter((agent) => !foreign.includes(agent)));
+    // Nomad makes a reading token for each cluster, and only the last one is kept.
     await this.startCluster(foreign);
+    await this.startCluster(this.agents.filter((agent) => !foreign.includes(agent)));
   }
 
   private async startCluster(agents: readonly Agent[]): Promise<void> {

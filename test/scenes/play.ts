@@ -9,7 +9,7 @@ import { ACTS } from "./acts.ts";
 import type { Answer } from "./answer.ts";
 import { ANSWERS_FILE, CAPTURE_FILE, pasteQuestions, type Capture } from "./capture.ts";
 import { Cluster, OPERATOR } from "./cluster.ts";
-import { GOSSIP_KEY } from "./products.ts";
+import { GOSSIP_KEY, HEALTH_ROUTE, statusRoutes } from "./products.ts";
 import type { Gathered, Target } from "./replay.ts";
 import type { Source } from "./rules.ts";
 import type { Scene } from "./scene.ts";
@@ -25,8 +25,8 @@ const SLEEP_MS_MIN = 40_000;
 /** A process that waits this long for a core would take a ping for lost. */
 const STALL_MS_MAX = 1_500;
 const CIDR = "10.77.0.0/16";
-/** These are captured of every server that runs. */
-const STATUS_ROUTES = ["/v1/status/leader?stale", "/v1/status/peers?stale"];
+/** Autopilot renews its figures every 2 s. */
+const SECOND_READING_MS = 3_000;
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -189,13 +189,17 @@ export class Play {
       ...cluster.product.routes.map((route) => ({ agent: cluster.witness, route })),
       ...cluster.pool
         .filter(({ isServer, isUp }) => isServer && isUp)
-        .flatMap((agent) => STATUS_ROUTES.map((route) => ({ agent, route }))),
+        .flatMap((agent) => statusRoutes().map((route) => ({ agent, route }))),
     ];
     const token = cluster.security?.readingToken;
     const http: Capture["http"] = {};
     for (const { agent, route } of requests) {
       const ip = cluster.ip(agent);
-      http[ip] = { ...http[ip], [route]: await cluster.http(agent, route, { token }) };
+      const ask = () => cluster.http(agent, route, { token });
+      const first = await ask();
+      const answer =
+        route === HEALTH_ROUTE ? { ...first, later: await pause(SECOND_READING_MS).then(ask) } : first;
+      http[ip] = { ...http[ip], [route]: answer };
     }
     return http;
   }

@@ -28,14 +28,20 @@ export interface Product {
   };
 }
 
+export const HEALTH_ROUTE = "/v1/operator/autopilot/health";
+
 const RAFT_ROUTES = [
   "/v1/agent/members",
   "/v1/agent/self",
   "/v1/status/leader",
   "/v1/status/peers",
   "/v1/operator/raft/configuration?stale",
-  "/v1/operator/autopilot/health",
+  HEALTH_ROUTE,
 ];
+
+export function statusRoutes(query = ""): string[] {
+  return ["leader", "peers"].map((fact) => `/v1/status/${fact}?stale${query}`);
+}
 
 const consul: Product = {
   program: "consul",
@@ -65,7 +71,7 @@ const consul: Product = {
     detailed: "consul members -detailed",
     peers: "consul operator raft list-peers -stale",
   },
-  routes: [...RAFT_ROUTES, "/v1/agent/members?wan=1"],
+  routes: [...RAFT_ROUTES, "/v1/agent/members?wan=1", "/v1/catalog/datacenters", ...statusRoutes("&dc=dc2")],
   raft: { port: 8300, folder: ".", writeRoute: "/v1/kv" },
 };
 
@@ -99,7 +105,7 @@ const nomad: Product = {
     detailed: "nomad server members -verbose",
     peers: "nomad operator raft list-peers -stale",
   },
-  routes: [...RAFT_ROUTES, "/v1/regions", "/v1/nodes?stale"],
+  routes: [...RAFT_ROUTES, "/v1/regions", "/v1/nodes?stale", ...statusRoutes("&region=west")],
   raft: { port: 4647, folder: "server", writeRoute: "/v1/var" },
 };
 

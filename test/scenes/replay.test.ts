@@ -18,10 +18,6 @@ const KNOWN: Record<string, readonly string[]> = {
     "worseWithMore members+detailed+peers+log+targetLog",
     "worseWithMore members+log",
   ],
-  // Autopilot still calls the server healthy. The answer says that the followers weren't checked.
-  "nomad-follower-blocked": ["notNamed api"],
-  // The same: a current Autopilot keeps stale figures, and only a second reading shows that the index stands still.
-  "consul-1.21-follower-blocked": ["notNamed api"],
   // The WAN pool really has two servers at their old addresses, which the scene's truth doesn't look at.
   "consul-moved-in-wan": [
     "worseWithMore members+detailed+peers+log+targetLog+clientLog",

@@ -30,7 +30,7 @@ import { summarizeRings } from "../../engine/observe/client/ringSummary.ts";
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
-import { withCapturedApi } from "../support/agents/captured.ts";
+import { withCapturedApi, type CapturedApi } from "../support/agents/captured.ts";
 import type { Answer } from "./answer.ts";
 import { pasteQuestions, readCapture, type Capture } from "./capture.ts";
 
@@ -173,13 +173,21 @@ async function replayApi({ gathered, http }: Capture): Promise<string> {
     observer.handleReading(atMs, serfReading);
     return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
   }
-  return withCapturedApi(http[seed.ip] ?? {}, observeHttp);
+  return withCapturedApi({ ...forwardedToWest(http), ...http[seed.ip] }, observeHttp);
+}
+
+/** Older captures of Nomad lack the forwarded questions, but have the answers of the other region's only server. */
+function forwardedToWest(http: Capture["http"]): CapturedApi {
+  const [, answers = {}] = Object.entries(http).find(([ip]) => ip.startsWith("10.77.2.")) ?? [];
+  return Object.fromEntries(
+    Object.entries(answers).map(([route, answer]) => [`${route}&region=west`, answer]),
+  );
 }
 
 async function observeHttp(url: string): Promise<string> {
   const request = await attachRequest(undefined, { http: url, poolType: "lan", cidr: [] }, {});
   assert(request.ok);
-  const pool = await attachPool(request.value);
+  const pool = await attachPool({ ...request.value, watch: "alone" });
   if (!pool.ok) return "";
   const view = pool.value.snapshot();
   await pool.value.detach();

@@ -4,13 +4,16 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { HttpAnswer } from "./curl.ts";
 
-/** By route, such as `/v1/agent/members?wan=1`. */
-export type CapturedApi = Readonly<Record<string, HttpAnswer>>;
+/** By route, such as `/v1/agent/members?wan=1`. `later` answers all requests but the first. */
+export type CapturedApi = Readonly<Record<string, HttpAnswer & { readonly later?: HttpAnswer }>>;
 
 /** Serves the answers while `use` runs. Any other route gets a 404. */
 export async function withCapturedApi<T>(answers: CapturedApi, use: (url: string) => Promise<T>): Promise<T> {
+  const asked = new Set<string>();
   const server = createServer(({ url = "" }, response) => {
-    const { status, body, headers } = answers[url] ?? { status: 404, body: "" };
+    const first = answers[url] ?? { status: 404, body: "" };
+    const { status, body, headers } = asked.has(url) ? (first.later ?? first) : first;
+    asked.add(url);
     if (status === 0) response.destroy();
     else response.writeHead(status, { ...headers, connection: "close" }).end(body);
   });
