@@ -1,6 +1,7 @@
 /** `check-pool URL` against the three commands of Consul that it stands for, on an idle and healthy cluster. */
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import { findAgent, startConsul, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { report } from "./rows.ts";
@@ -10,10 +11,10 @@ const CONSUL = findAgent("consul") ?? "consul";
 const ipOf = (agent: number): string => `${LOOPBACK}.1.${agent}`;
 const url = `http://${ipOf(1)}:8500`;
 
-function millisecondsOf(program: string, words: readonly string[]): number {
+/** Must not block: an agent stalls once its log's pipe is full. */
+async function millisecondsOf(program: string, words: readonly string[]): Promise<number> {
   const startedAt = performance.now();
-  const { status, stderr } = spawnSync(program, words, { env: { CONSUL_HTTP_ADDR: url }, encoding: "utf8" });
-  if (status !== 0) throw new Error(`${words.join(" ")} exited with ${status}: ${stderr}`);
+  await promisify(execFile)(program, words, { env: { CONSUL_HTTP_ADDR: url } });
   return performance.now() - startedAt;
 }
 
@@ -36,10 +37,16 @@ try {
   }
   await sleep(30_000);
 
-  const pairs = Array.from({ length: PAIRS }, () => ({
-    ours: millisecondsOf(process.execPath, ["dist/lanekeeper.mjs", "check-pool", url]),
-    theirs: commands.reduce((sum, words) => sum + millisecondsOf(CONSUL, words.split(" ")), 0),
-  }));
+  const pairs: { ours: number; theirs: number }[] = [];
+  while (pairs.length < PAIRS) {
+    const pair = {
+      ours: await millisecondsOf(process.execPath, ["dist/lanekeeper.mjs", "check-pool", url]),
+      theirs: 0,
+    };
+    for (const words of commands) pair.theirs += await millisecondsOf(CONSUL, words.split(" "));
+    pairs.push(pair);
+  }
+
   const ours = median(pairs.map((pair) => pair.ours));
   const theirs = median(pairs.map((pair) => pair.theirs));
   report({
