@@ -3,7 +3,7 @@
  * validates requests (`channel.ts`), because a webview's messages are untrusted.
  */
 import * as v from "valibot";
-import type { AgentMetricsAnswer, VitalsSample } from "../engine/view/vitals.ts";
+import type { AgentMetricsAnswer, RoundTripSample, VitalsSample } from "../engine/view/vitals.ts";
 import type { CheckResult } from "../engine/view/checkResult.ts";
 import type { ClusterStatus } from "../engine/view/cluster.ts";
 import type { EventLog } from "../engine/view/event.ts";
@@ -71,6 +71,7 @@ export type Push =
       readonly ids: readonly string[];
       readonly changed: readonly PostedView[];
       readonly logs?: readonly (readonly [poolId: string, log: EventLog])[];
+      readonly samples?: readonly (readonly [poolId: string, samples: readonly RoundTripSample[]])[];
     }
   | { readonly kind: "result"; readonly result: CheckResult }
   | { readonly kind: "remediation"; readonly remediation: Remediation }

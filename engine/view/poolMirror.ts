@@ -2,10 +2,11 @@
  * A reader's copy of a pool, kept current by updates. The extension, the page, its server and the metrics
  * each have one.
  */
+import { groupBy } from "../base/collections.ts";
 import { applyDelta, follows, type ViewDelta } from "./delta.ts";
 import { EventRing, type EventLog, type PoolEvent, type StateBefore } from "./event.ts";
-import type { PoolView } from "./view.ts";
-import { addVitals, type VitalsSample } from "./vitals.ts";
+import { idsWith, memberDatacenter, stateCode, type PoolView } from "./view.ts";
+import { addVitals, type RoundTrips, type Vitals, type VitalsSample } from "./vitals.ts";
 
 export type PoolUpdate =
   | { readonly kind: "view"; readonly view: PoolView }
@@ -42,13 +43,13 @@ export class PoolMirror {
       this.view = update.view;
       this.isViewAsked = false;
       this.events.begin(update.view.atMs, update.view);
-      this.vitals = addVitals(this.vitals, update.view.atMs, update.view.vitals);
+      this.sample(update.view, update.view.vitals);
       return update;
     }
     const { delta } = update;
     if (this.view !== undefined && follows(this.view, delta)) {
       this.view = applyDelta(this.view, delta);
-      this.vitals = addVitals(this.vitals, delta.atMs, delta.vitals);
+      this.sample(this.view, delta.vitals);
       return update;
     }
     if (!this.isViewAsked && delta.revision > (this.view?.revision ?? -Infinity)) {
@@ -65,4 +66,22 @@ export class PoolMirror {
     this.events = new EventRing(log);
     this.vitals = vitals;
   }
+
+  private sample(view: PoolView, vitals: Vitals | undefined): void {
+    this.vitals = addVitals(this.vitals, view.atMs, vitals, () => roundTripsIn(view));
+  }
+}
+
+function roundTripsIn(view: PoolView): RoundTrips[] {
+  const { state, rttMs } = view.columns;
+  const measured = idsWith(view, state, stateCode("alive")).filter((id) => Number.isFinite(rttMs[id]));
+
+  return [...groupBy(measured, (id) => memberDatacenter(view, id))].map(([datacenter, ids]) => {
+    const sorted = Float32Array.from(ids, (id) => rttMs[id] ?? NaN).sort();
+    return {
+      datacenter,
+      medianMs: sorted[Math.floor(ids.length / 2)] ?? NaN,
+      slowestMs: sorted.at(-1) ?? NaN,
+    };
+  });
 }

@@ -43,10 +43,21 @@ export interface Vitals {
   readonly health?: HealthScores;
 }
 
-/** Vitals at a moment, ms since 1970. */
-export interface VitalsSample extends Vitals {
-  readonly atMs: number;
+/** How long the alive members of a datacenter took to answer their latest pings. */
+export interface RoundTrips {
+  readonly datacenter: string;
+  readonly medianMs: number;
+  readonly slowestMs: number;
 }
+
+export interface RoundTripSample {
+  /** ms since 1970. */
+  readonly atMs: number;
+  /** Absent if no ping was answered since the sample before. */
+  readonly roundTrips?: readonly RoundTrips[] | undefined;
+}
+
+export interface VitalsSample extends Vitals, RoundTripSample {}
 
 /** Upper end of the first bucket, ms. Each bucket ends at `FACTOR` times the end of the one before it. */
 const FIRST_MS = 0.05;
@@ -127,6 +138,7 @@ export function addVitals(
   samples: readonly VitalsSample[],
   atMs: number,
   vitals: Vitals | undefined,
+  measure?: () => readonly RoundTrips[],
 ): readonly VitalsSample[] {
   if (vitals === undefined) return samples;
   const last = samples.at(-1);
@@ -141,7 +153,9 @@ export function addVitals(
   };
   if (last === undefined || atMs < last.atMs) return [sample];
   if (atMs - last.atMs < SAMPLE_MS) return samples;
-  return [...samples, sample].slice(-SAMPLES_MAX);
+
+  const roundTrips = stepBetween(last, sample)?.rtt && measure?.();
+  return [...samples, { ...sample, roundTrips }].slice(-SAMPLES_MAX);
 }
 
 // One gossip metric of an agent, as its API reports it.

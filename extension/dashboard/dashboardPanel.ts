@@ -200,7 +200,7 @@ export class DashboardPanel {
     const push = feed.next(
       related.flatMap((session) => this.viewOf(session) ?? []),
       Date.now(),
-      (id) => this.services.sessions.get(id)?.mirror.events.log(),
+      (id) => this.services.sessions.get(id)?.mirror,
     );
     if (push !== undefined) this.push(push);
   }

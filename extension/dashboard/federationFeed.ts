@@ -1,5 +1,5 @@
 /** The other pools that a dashboard shows too: those of its cluster. */
-import type { EventLog, PoolView } from "../../engine/index.ts";
+import type { PoolView } from "../../engine/index.ts";
 import { encodeView } from "../../webview/channel.ts";
 import type { Push } from "../../webview/protocol.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
@@ -12,13 +12,13 @@ function pauseMs({ count }: PoolView): number {
 
 export class FederationFeed {
   private sent = new Map<string, { readonly view: PoolView; readonly atMs: number }>();
-  private readonly lastEvents = new Map<string, unknown>();
+  private readonly sentEnds = new Map<string, unknown>();
 
   /** The next push, with the views and events that the page doesn't have yet; undefined if nothing is due. */
   next(
     views: readonly PoolView[],
     nowMs: number,
-    logOf?: (poolId: string) => EventLog | undefined,
+    mirrorOf?: (poolId: string) => PoolSession["mirror"] | undefined,
   ): Push | undefined {
     const changed = views.filter((view) => {
       const last = this.sent.get(view.info.id);
@@ -28,13 +28,24 @@ export class FederationFeed {
     const ids = views.map(({ info }) => info.id);
     this.sent = new Map([...this.sent].filter(([id]) => ids.includes(id)));
     for (const view of changed) this.sent.set(view.info.id, { view, atMs: nowMs });
+
     const logs = changed.flatMap(({ info: { id } }) => {
-      const log = logOf?.(id);
-      if (log === undefined || log.events.at(-1) === this.lastEvents.get(id)) return [];
-      this.lastEvents.set(id, log.events.at(-1));
-      return [[id, log] as const];
+      const log = mirrorOf?.(id)?.events.log();
+      return log && this.isNew(`log ${id}`, log.events.at(-1) ?? log.fromMs) ? [[id, log] as const] : [];
     });
-    return { kind: "federation", ids, changed: changed.map(encodeView), logs };
+    const samples = changed.flatMap(({ info: { id } }) => {
+      const vitals = mirrorOf?.(id)?.vitals ?? [];
+      if (!this.isNew(`samples ${id}`, vitals.at(-1))) return [];
+      return [[id, vitals.map(({ atMs, roundTrips }) => ({ atMs, roundTrips }))] as const];
+    });
+    return { kind: "federation", ids, changed: changed.map(encodeView), logs, samples };
+  }
+
+  /** Whether a list ends differently than when it was last sent. */
+  private isNew(list: string, end: unknown): boolean {
+    const isNew = this.sentEnds.get(list) !== end;
+    this.sentEnds.set(list, end);
+    return isNew;
   }
 }
 

@@ -205,12 +205,16 @@ describe.skipIf(isSkipped)("Timeline and Health of a test cluster", () => {
   it("shows how gossip did meanwhile: messages by kind, round trips and health, with a table of each", async () => {
     await dashboard.getByTitle("Advanced").click();
     await dashboard.getByRole("button", { name: "Health Charts" }).click();
+    await dashboard.getByRole("img", { name: /^Members by state, members: alive 3, at most 3;/ }).waitFor();
+    await dashboard.getByRole("img", { name: /^Round trips, ms, .*: median \d/ }).waitFor();
+    expect(await dashboard.locator(".chart").count()).toBe(3);
+    await dashboard.getByText("Protocol counters").click();
     const messages = dashboard.getByRole("img", {
       name: /^Gossip messages received, by type, messages per second: suspect/,
     });
     await messages.waitFor();
     await dashboard.getByRole("img", { name: /^Lifeguard health score, .*: worst \d/ }).waitFor();
-    await dashboard.getByRole("img", { name: /^Suspicions, failures.* failed 0, at most 1;/ }).waitFor();
+    await dashboard.getByRole("img", { name: /^Suspicions and failures.* failed 0, at most 1;/ }).waitFor();
     expect(workbench.violations).toEqual([]);
     await workbench.screenshot("health");
     await fresh();

@@ -163,6 +163,24 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await page.getByRole("tab", { name: "Overview" }).click();
   });
 
+  it("charts each datacenter", async () => {
+    await page.getByTitle("Advanced").click();
+    await page.getByRole("button", { name: "Health Charts" }).click();
+    const west = page.locator(".chart-group", { hasText: "west" });
+    await west.getByRole("img", { name: /^Members by state/ }).waitFor();
+    await page
+      .getByRole("img", { name: /^Round trips.*median \d/ })
+      .first()
+      .waitFor();
+    expect(await page.locator(".chart-group > summary").allInnerTexts()).toEqual([
+      "east",
+      "west",
+      "Protocol counters",
+    ]);
+    await workbench.screenshot("federation-charts");
+    await page.getByRole("tab", { name: "Overview" }).click();
+  });
+
   it("gives the force-leave command of one failed member, which works", async () => {
     await agents.get("east-c1")?.stop();
     await workbench.row(/^1 client1 failed/).click();

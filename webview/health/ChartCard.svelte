@@ -65,6 +65,6 @@
     {#if chart.threshold !== undefined}{@const { text, origin } = chart.threshold}
       {t`The horizontal line marks ${text} (${origin}).`}{/if}
     {#if chart.source !== ""}{t`Source: ${chart.source}.`}{/if}
-    {t`In an agent's metrics: ${chart.metrics}.`}
+    {#if chart.metrics !== undefined}{t`In an agent's metrics: ${chart.metrics}.`}{/if}
   </HowToRead>
 </section>

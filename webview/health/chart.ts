@@ -75,8 +75,9 @@ function show(chart: Chart<"line">, { times, series, threshold }: HealthChart): 
     const dataset = chart.data.datasets[index];
     if (dataset === undefined) return;
     dataset.data = times.map((atMs, i) => ({ x: (atMs - lastMs) / 1_000, y: values[i] ?? NaN }));
-    // A line needs two points; a single one is drawn as a dot.
-    Object.assign(dataset, { pointRadius: times.length === 1 ? 3 : 0 });
+    // A line needs two points; one without a neighbour is drawn as a dot.
+    const pointRadius = values.map((_, i) => ((values[i - 1] ?? values[i + 1]) === undefined ? 2 : 0));
+    Object.assign(dataset, { pointRadius });
   });
   const line = chart.data.datasets[series.length];
   if (line !== undefined && threshold !== undefined)

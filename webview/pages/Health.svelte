@@ -1,17 +1,34 @@
 <script lang="ts">
-  /** The Health page: is gossip itself healthy? */
+  /** The Health page: how did each datacenter do over time? */
   import type { PoolView } from "../../engine/view/view.ts";
   import PictureSwitch from "../controls/PictureSwitch.svelte";
   import AgentMetrics from "../health/AgentMetrics.svelte";
   import ChartCard from "../health/ChartCard.svelte";
-  import { healthCharts, SPANS_MS } from "../health/series.ts";
+  import ChartGroup from "../health/ChartGroup.svelte";
+  import { counterCharts } from "../health/counterCharts.ts";
+  import { datacenterCharts, datacentersIn } from "../health/datacenterCharts.ts";
+  import { SPANS_MS } from "../health/series.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
   let { view }: { view: PoolView } = $props();
 
+  /** Further datacenters start folded. */
+  const OPEN_MAX = 3;
+
   let spanMs = $state<number>(SPANS_MS[2]);
-  const charts = $derived(healthCharts(view, dashboard.pool.vitals, dashboard.pool.log, spanMs));
+
+  const { pool, federation } = dashboard;
+  const datacenters = $derived(
+    datacentersIn(
+      (dashboard.whole?.pools ?? []).flatMap((each) => {
+        const { id } = each.view.info;
+        if (id === view.info.id) return { ...each, log: pool.log, samples: pool.vitals };
+        const log = federation.logs[id];
+        return log === undefined ? [] : { ...each, log, samples: federation.samples[id] ?? [] };
+      }),
+    ),
+  );
 </script>
 
 <div class="verdict health-head">
@@ -25,9 +42,12 @@
   </div>
   <PictureSwitch />
 </div>
-<div class="health-page">
+{#each datacenters as datacenter, index (datacenter.name)}
+  <ChartGroup title={datacenter.title} startsOpen={index < OPEN_MAX}>
+    {#each datacenterCharts(datacenter, spanMs) as chart (chart.id)}<ChartCard {chart} />{/each}
+  </ChartGroup>
+{/each}
+<ChartGroup title={t`Protocol counters`}>
   {#if dashboard.api !== undefined}<AgentMetrics />{/if}
-  {#each charts as chart (chart.id)}
-    <ChartCard {chart} />
-  {/each}
-</div>
+  {#each counterCharts(view, pool.vitals, spanMs) as chart (chart.id)}<ChartCard {chart} />{/each}
+</ChartGroup>

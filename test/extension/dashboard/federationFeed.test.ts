@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { PoolMirror } from "../../../engine/view/poolMirror.ts";
 import { FederationFeed } from "../../../extension/dashboard/federationFeed.ts";
 import { poolOf } from "../../webview/overview/scenes.ts";
 
@@ -12,4 +13,17 @@ it("sends a pool when it is new, at most once a second when it changes, and says
   expect(feed.next([changed], 1_000)).toMatchObject({ changed: [{ revision: 2 }] });
   expect(feed.next([changed], 9_000)).toBeUndefined();
   expect(feed.next([], 9_000)).toMatchObject({ ids: [], changed: [] });
+});
+
+it("sends a pool's log and round trips once, even if nothing has happened in it", () => {
+  const feed = new FederationFeed();
+  const view = { ...poolOf("wan", { east: "east-s1" }), vitals: { received: [], sent: [], rtts: [] } };
+  const mirror = new PoolMirror();
+  mirror.handle({ kind: "view", view });
+
+  expect(feed.next([view], 0, () => mirror)).toMatchObject({
+    logs: [["east WAN", { fromMs: view.atMs }]],
+    samples: [["east WAN", [{ atMs: view.atMs }]]],
+  });
+  expect(feed.next([{ ...view }], 1_000, () => mirror)).toMatchObject({ logs: [], samples: [] });
 });

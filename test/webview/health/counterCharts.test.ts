@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import type { PoolView } from "../../../engine/view/view.ts";
 import type { Vitals, VitalsSample } from "../../../engine/view/vitals.ts";
-import { chartSentence, healthCharts, valueText, type HealthChart } from "../../../webview/health/series.ts";
+import { counterCharts } from "../../../webview/health/counterCharts.ts";
+import { chartSentence, valueText, type HealthChart } from "../../../webview/health/series.ts";
 import { sampleVitals } from "../sampleDay.ts";
 import { samplePool, SAMPLE_MS } from "../samplePool.ts";
-import { confirmed, happened, logOf } from "../timeline/sampleLog.ts";
 
 const counts: Vitals = {
   received: [0, 0, 10, 0, 5, 0, 0, 0, 1],
@@ -35,7 +35,7 @@ function chart(charts: readonly HealthChart[], id: string): HealthChart {
 }
 
 it("draws messages by kind as a rate", () => {
-  const charts = healthCharts(pool("shadow", counts), samplesOf(), logOf([]));
+  const charts = counterCharts(pool("shadow", counts), samplesOf());
   const byLabel = Object.fromEntries(
     chart(charts, "messages").series.map(({ label, values }) => [label, values]),
   );
@@ -44,52 +44,24 @@ it("draws messages by kind as a rate", () => {
 });
 
 it("says that a guest cannot know a member's health, and draws no 0 for it", () => {
-  const health = chart(healthCharts(pool("shadow", counts), samplesOf(), logOf([])), "health");
+  const health = chart(counterCharts(pool("shadow", counts), samplesOf()), "health");
   expect(health.unknown).toContain("don't publish");
   const known = { members: 4, worst: 3, sum: 4 };
   const cluster = pool("cluster", { ...counts, health: known });
-  expect(chart(healthCharts(cluster, samplesOf(known), logOf([])), "health")).toMatchObject({
+  expect(chart(counterCharts(cluster, samplesOf(known)), "health")).toMatchObject({
     unknown: "",
     series: [{ values: [3] }, { values: [1] }],
   });
 });
 
-it("says of an agent's API that nobody counted, and leaves its suspicions out", () => {
-  const charts = healthCharts(pool("api"), [], logOf([]));
+it("says of an agent's API that nobody counted", () => {
+  const charts = counterCharts(pool("api"), []);
   for (const id of ["messages", "probes", "rtt", "health", "bytes"])
     expect(chart(charts, id).unknown).not.toBe("");
-  expect(chart(charts, "events").series.map(({ label }) => label)).toEqual([
-    "failed",
-    "joined",
-    "left",
-    "flapped",
-  ]);
-});
-
-it("counts what happened by the quarter of a minute, and a confirmed suspicion once", () => {
-  const at = (seconds: number): number => SAMPLE_MS - 60_000 + seconds * 1_000;
-  const log = logOf(
-    [
-      happened(at(1), "memberSuspected"),
-      confirmed(at(2)),
-      happened(at(14), "memberFailed"),
-      happened(at(31), "memberJoined"),
-    ],
-    [["web-1", "alive"]],
-    at(0),
-  );
-  const events = chart(healthCharts(pool("shadow"), [], log), "events");
-  const byLabel = Object.fromEntries(events.series.map(({ label, values }) => [label, values]));
-  expect(byLabel).toMatchObject({
-    suspected: [1, 0, 0, 0],
-    failed: [1, 0, 0, 0],
-    joined: [0, 0, 1, 0],
-    flapped: [0, 0, 1, 0],
-  });
 });
 
 it("reads a chart in one sentence", () => {
-  const charts = healthCharts(pool("shadow", counts), samplesOf(), logOf([]));
+  const charts = counterCharts(pool("shadow", counts), samplesOf());
   expect(chartSentence(chart(charts, "probes"))).toMatch(
     /^Probes and answers, messages per second: pings sent 2, at most 2;/,
   );
@@ -108,7 +80,7 @@ it("draws the time that was chosen, with as many points as can be read, and lose
   const samples = sampleVitals(cluster);
   const shown = { ...cluster, ...(samples[0] === undefined ? {} : { vitals: samples[0] }) };
   const [minute, quarter] = [60_000, 900_000].map((spanMs) =>
-    chart(healthCharts(shown, samples, logOf([]), spanMs), "health"),
+    chart(counterCharts(shown, samples, spanMs), "health"),
   );
   expect(minute?.times).toHaveLength(12);
   expect(quarter?.times.length).toBeLessThanOrEqual(60);
@@ -118,11 +90,11 @@ it("draws the time that was chosen, with as many points as can be read, and lose
 });
 
 it("draws thresholds with their origin: the probe's time of that kind of pool, and what a guest may send", () => {
-  const lan = healthCharts(pool("shadow", counts), samplesOf(), logOf([]));
+  const lan = counterCharts(pool("shadow", counts), samplesOf());
   expect(chart(lan, "rtt").threshold).toMatchObject({ value: 500, origin: expect.stringContaining("LAN") });
   expect(chart(lan, "bytes").threshold?.value).toBe(900);
   const member = pool("member", counts);
-  const wan = healthCharts({ ...member, info: { ...member.info, poolType: "wan" } }, samplesOf(), logOf([]));
+  const wan = counterCharts({ ...member, info: { ...member.info, poolType: "wan" } }, samplesOf());
   expect(chart(wan, "rtt").threshold?.value).toBe(3_000);
   expect(chart(wan, "bytes").threshold).toBeUndefined();
 });
