@@ -18,7 +18,7 @@ export class FederationFeed {
   next(
     views: readonly PoolView[],
     nowMs: number,
-    mirrorOf?: (poolId: string) => PoolSession["mirror"] | undefined,
+    mirrorOf?: (poolId: string) => Pick<PoolSession["mirror"], "events" | "vitals"> | undefined,
   ): Push | undefined {
     const changed = views.filter((view) => {
       const last = this.sent.get(view.info.id);

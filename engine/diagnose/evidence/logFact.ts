@@ -196,3 +196,6 @@ export interface Coverage {
 }
 
 export const ALL_READ: Coverage = { unread: [], truncated: [] };
+
+/** A message repeats once it occurs this many times. */
+export const REPEATED_MIN = 3;

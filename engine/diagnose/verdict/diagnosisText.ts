@@ -23,13 +23,13 @@ import { fromPublicKind } from "../../view/publicNames.ts";
 import { reportDocument, reportOf } from "../../view/report/report.ts";
 import { hasReason } from "../../view/verdict.ts";
 import type { FindingRow } from "../../view/view.ts";
+import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { wordsOf } from "./effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "./finding.ts";
 import type { Gap } from "./gaps.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-import { REPEATED_MIN } from "./history.ts";
 import { stepWithoutFinding } from "./steps.ts";
 
 export function findingTitle({

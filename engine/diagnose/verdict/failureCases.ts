@@ -4,9 +4,9 @@ import { groupBy, memoize } from "../../base/collections.ts";
 import { CONSUL, NOMAD } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { networkOf, PREFIXES } from "../census/traits.ts";
+import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { OF_CONNECTION, roleOf, roleOfPort, type Failure, type FailureError } from "../evidence/failure.ts";
 import { factsOf, memberEvents } from "../evidence/memberEvents.ts";
-import { REPEATED_MIN } from "./history.ts";
 import type { Pools } from "./pools.ts";
 
 /** The error itself, unless the two ends of the connection say more. */

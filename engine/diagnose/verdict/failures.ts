@@ -3,13 +3,13 @@ import { groupBy } from "../../base/collections.ts";
 import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import { OF_CONNECTION, roleOf, type Failure } from "../evidence/failure.ts";
-import type { AgentLog } from "../evidence/logFact.ts";
+import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import { ownName } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
 import type { LoggedFailure } from "../input/failures.ts";
 import type { Paste } from "../input/paste.ts";
-import { REPEATED_MIN, type History } from "./history.ts";
+import type { History } from "./history.ts";
 
 /** The failures that this text doesn't show to be over. */
 export function openFailures(text: Paste, history: History, evidence: Evidence): Failure[] {

@@ -10,7 +10,7 @@ import { startOfPeer } from "../../view/ring.ts";
 import type { Ending } from "../catalog/entry.ts";
 import type { TurnKind } from "../catalog/turns.ts";
 import type { Evidence } from "../evidence/evidence.ts";
-import type { AgentLog } from "../evidence/logFact.ts";
+import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import {
   factsOf,
   lastEventOf,
@@ -50,9 +50,6 @@ export interface Course {
   /** The logs in which it is open. */
   readonly logs: readonly AgentLog[];
 }
-
-/** A message repeats once it occurs this many times. */
-export const REPEATED_MIN = 3;
 
 /** Agents retry a join or a sync at least this often, ms. */
 const RETRY_MS = 60_000;

@@ -7,7 +7,7 @@ import { memoize } from "../../base/collections.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
 import { areInOneLane } from "../census/sides.ts";
-import type { AgentLog } from "../evidence/logFact.ts";
+import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import {
   BURST_MS,
   burstFrom,
@@ -23,7 +23,6 @@ import {
 import type { MessageGroup } from "../input/messageGroups.ts";
 import { askFor } from "./checks.ts";
 import { unreadGap, type Case, type Gap } from "./gaps.ts";
-import { REPEATED_MIN } from "./history.ts";
 import { grouped } from "./pools.ts";
 import { programOfLog } from "./setup.ts";
 import { namesOf } from "./words.ts";

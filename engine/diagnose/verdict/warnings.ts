@@ -4,13 +4,14 @@ import { compareNames } from "../../view/nameOrder.ts";
 import { CALL_ENDINGS, type Cause, type Ending } from "../catalog/entry.ts";
 import { symptomOf } from "../catalog/symptoms.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
+import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { isEffect, OF_CONNECTION } from "../evidence/failure.ts";
 import { inOneLine, upTo } from "../input/failures.ts";
 import { isHarmless, WARNING_LEVEL, type MessageGroup } from "../input/messageGroups.ts";
 import type { Paste } from "../input/paste.ts";
 import { endingsOfRestart } from "./failures.ts";
 import { adviceFor } from "./fillIn.ts";
-import { REPEATED_MIN, type Course, type History } from "./history.ts";
+import type { Course, History } from "./history.ts";
 
 type Severity = LoggedWarning["severity"];
 

@@ -18,8 +18,6 @@ import { MemberPool } from "./memberPool.ts";
 import { NomadAgent } from "./nomadAgent.ts";
 import { openTunnel } from "./openTunnel.ts";
 import { OtherServers } from "./otherServers.ts";
-import { RingAgent } from "./ringAgent.ts";
-import { KubeAgent } from "../kubernetes/kubeAgent.ts";
 import { KubeLogin } from "../kubernetes/kubeLogin.ts";
 import { SerfAgent } from "./serfAgent.ts";
 import type { Tunnel } from "./tunnel.ts";
@@ -110,10 +108,11 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
     }
     case "ringPage": {
       const wrong = api.url.startsWith("https:") ? tlsProblem(api.tls, Date.now()) : undefined;
-      return wrong === undefined ? startPolling(request, RingAgent.at(api, tunnel)) : fail(wrong);
+      return wrong === undefined ? startPolling(request, await ringAgentAt(api, tunnel)) : fail(wrong);
     }
     case "kubernetes": {
       KubeLogin.of(api.context).borrow(api.socket);
+      const { KubeAgent } = await import("../kubernetes/kubeAgent.ts");
       const agent = await KubeAgent.open(api, request.poolType);
       return agent.ok ? startPolling({ ...request, kind: agent.value.kind }, agent.value) : agent;
     }
@@ -124,6 +123,15 @@ async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result
     default:
       return unreachable(api);
   }
+}
+
+/** Loaded on demand, like `KubeAgent`: their parsers bring the whole catalog of log messages with them. */
+async function ringAgentAt(
+  api: Extract<ApiAccess, { kind: "ringPage" }>,
+  tunnel: Tunnel | undefined,
+): Promise<ApiAgent> {
+  const { RingAgent } = await import("./ringAgent.ts");
+  return RingAgent.at(api, tunnel);
 }
 
 type HttpAccess = Extract<ApiAccess, { kind: "consulHttp" }>;
@@ -137,7 +145,7 @@ async function attachHttp(
   const login = await loginFor(api, tunnel);
   const agent = login.ok ? await attachAgent(request, api, login.value, tunnel) : login;
   if (agent.ok || agent.error.kind !== "notAgent") return agent;
-  const page = RingAgent.at({ ...api, kind: "ringPage" }, tunnel);
+  const page = await ringAgentAt({ ...api, kind: "ringPage" }, tunnel);
   const ring = await startPolling({ ...request, kind: "ring" }, page);
   if (ring.ok) return ring;
   // A gateway may hide an agent from requests without a token.
