@@ -63,7 +63,7 @@ export {
   NO_REMEDIATION,
 } from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
-export type { EventLog, PoolEvent } from "./view/event.ts";
+export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";

@@ -31,11 +31,11 @@ export class FederationFeed {
 
     const logs = changed.flatMap(({ info: { id } }) => {
       const log = mirrorOf?.(id)?.events.log();
-      return log && this.isNew(`log ${id}`, log.events.at(-1) ?? log.fromMs) ? [[id, log] as const] : [];
+      return log && this.isNew(`log:${id}`, log.events.at(-1) ?? log.fromMs) ? [[id, log] as const] : [];
     });
     const samples = changed.flatMap(({ info: { id } }) => {
       const vitals = mirrorOf?.(id)?.vitals ?? [];
-      if (!this.isNew(`samples ${id}`, vitals.at(-1))) return [];
+      if (!this.isNew(`samples:${id}`, vitals.at(-1))) return [];
       return [[id, vitals.map(({ atMs, roundTrips }) => ({ atMs, roundTrips }))] as const];
     });
     return { kind: "federation", ids, changed: changed.map(encodeView), logs, samples };

@@ -1,17 +1,16 @@
 /** The charts of each datacenter: members by state, suspicions, and round trips. */
-import { groupBy } from "../../engine/base/collections.ts";
 import { ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
 import type { RoundTripSample } from "../../engine/view/vitals.ts";
 import {
   isTest,
   memberName,
-  stateOf,
   type MemberId,
   type MemberState,
   type PoolView,
 } from "../../engine/view/view.ts";
 import { t } from "../l10n.ts";
+import { countGroup } from "../overview/groups.ts";
 import { flapsOf, spanAt, swimlanesOf } from "../timeline/swimlanes.ts";
 import { datacenterText, STATE_WORDS } from "../words.ts";
 import type { HealthChart, Series } from "./series.ts";
@@ -34,15 +33,19 @@ export interface Datacenter extends ChartedPool {
 export function datacentersIn(pools: readonly ChartedPool[]): Datacenter[] {
   const all = pools.flatMap((pool) => {
     const { view } = pool;
-    const byName = groupBy([...Array(view.count).keys()], (id) => shownDatacenter(view, id));
+    const homes = Array.from({ length: view.count }, (_, id) => shownDatacenter(view, id));
+    const names = new Set(homes);
 
-    return [...byName].map(([name, ids]): Datacenter => {
-      const place = name === "" && byName.size === 1 ? view.info.name : datacenterText(name);
+    return [...names].map((name): Datacenter => {
+      const ids = [...homes.keys()].filter((id) => homes[id] === name);
+      const place = name === "" && names.size === 1 ? view.info.name : datacenterText(name);
       return { ...pool, name, ids, title: view.info.poolType === "wan" ? t`${place}, servers only` : place };
     });
   });
 
-  return [...groupBy(all, ({ name }) => name).values()].flatMap((same) => same.sort(bestFirst).slice(0, 1));
+  const best = new Map<string, Datacenter>();
+  for (const each of all) if (bestFirst(each, best.get(each.name) ?? each) <= 0) best.set(each.name, each);
+  return [...best.values()];
 }
 
 function bestFirst(a: Datacenter, b: Datacenter): number {
@@ -95,10 +98,8 @@ function statesChart(datacenter: Datacenter, times: readonly number[]): HealthCh
   // Most members have no event, and have been in their present state all along.
   const lanes = new Map(swimlanesOf(log, view.atMs).map((lane) => [lane.member, lane]));
   const changed = ids.flatMap((id) => lanes.get(memberName(view, id)) ?? []);
-  const unchanged = groupBy(
-    ids.filter((id) => !lanes.has(memberName(view, id))),
-    (id) => stateOf(view.columns.state[id]),
-  );
+  const unchanged = ids.filter((id) => !lanes.has(memberName(view, id)));
+  const steady = countGroup({ ids: unchanged, states: view.columns.state });
 
   const line = (state: MemberState): Series => ({
     label: STATE_WORDS[state],
@@ -106,9 +107,7 @@ function statesChart(datacenter: Datacenter, times: readonly number[]): HealthCh
     values: whileHeard(
       datacenter,
       times,
-      (atMs) =>
-        (unchanged.get(state)?.length ?? 0) +
-        changed.filter((lane) => spanAt(lane, atMs)?.state === state).length,
+      (atMs) => steady[state] + changed.filter((lane) => spanAt(lane, atMs)?.state === state).length,
     ),
   });
 
