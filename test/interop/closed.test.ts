@@ -114,7 +114,9 @@ describe.skipIf(skip("interop", consul !== undefined, "consul is not here"))("a 
   it("lets go of somebody who failed only with a token that may see and force out everybody", async () => {
     agents[1]?.signal("SIGKILL");
     await eventually("x-1 to fail", async () =>
-      (await agents[0]?.members())?.some(({ name, status }) => name === "x-1" && status === "failed"),
+      (await agents[0]?.members().catch(() => []))?.some(
+        ({ name, status }) => name === "x-1" && status === "failed",
+      ),
     );
     const token = (name: string): Record<string, string> => ({
       CONSUL_HTTP_TOKEN_FILE: file(`${name}.token`),

@@ -315,8 +315,8 @@ function nomadConfig(options: NomadOptions, folder: string): Record<string, unkn
     bind_addr: ip,
     advertise: { http: ip, rpc: ip, serf: ip },
     disable_update_check: true,
-    // Else a server without a leader looks for others in a Consul on this machine.
-    consul: { server_auto_join: false, auto_advertise: false },
+    // Else it calls a Consul on this machine, even with both switches off.
+    consul: { address: `${ip}:1`, server_auto_join: false, auto_advertise: false },
     server: {
       enabled: true,
       bootstrap_expect: bootstrapExpect,
