@@ -21,6 +21,8 @@ export { whoChanged } from "./io/files/whoChanged.ts";
 export { writeFiles } from "./io/files/writeFiles.ts";
 export { argumentsOf } from "./io/programs.ts";
 export { refusalToCheck } from "./io/network/checkPool.ts";
+export { attachRequest } from "./io/network/clusterAccess.ts";
+export { localApis, namedApis } from "./io/network/usualApis.ts";
 export { SshLogin } from "./io/network/sshLogin.ts";
 export { diagnose } from "./diagnose/verdict/diagnosis.ts";
 export { diagnosisMarkdown, firstAnswer } from "./diagnose/verdict/diagnosisText.ts";

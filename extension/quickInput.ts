@@ -112,7 +112,8 @@ export function inputStep(
   },
 ): Promise<StepResult<string>> {
   const box = vscode.window.createInputBox();
-  box.prompt = options.prompt;
+  // A prompt may quote an agent.
+  box.prompt = withoutLinks(options.prompt);
   box.value = options.value ?? "";
   box.placeholder = options.placeholder ?? "";
   box.password = options.isSecret ?? false;

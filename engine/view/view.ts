@@ -177,6 +177,10 @@ export interface PoolProblem {
   readonly advice: Message;
   /** Set if connecting through a bastion may help. A terminal then names its flag, and the editor has a button. */
   readonly mayNeedVia?: true;
+  /** What a TLS connection lacked, so that the editor can ask for just that. */
+  readonly needs?: "https" | "ca" | "serverName" | "clientCertificate";
+  /** The names in the agent's certificate, if the user's own CA has signed it and only its name was unexpected. */
+  readonly verifiedNames?: readonly string[];
 }
 
 /** A finding about the pool, and how certain it is. Made by `observe/client/liveFindings.ts`. */

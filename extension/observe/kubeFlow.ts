@@ -5,7 +5,7 @@
 import type { PoolProblem } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { poolId, type KnownPool } from "../pools/pool.ts";
-import type { PoolSecrets } from "../pools/secrets.ts";
+import { tokenProblem, type PoolSecrets } from "../pools/secrets.ts";
 import { requireNetwork, type Sessions } from "../pools/sessions.ts";
 import { askText, cancellable, chooseOne, pickOne } from "../quickInput.ts";
 import { showWarning } from "../showMessage.ts";
@@ -14,7 +14,6 @@ import { loadTools } from "../tools.ts";
 export const KUBERNETES_ITEM = {
   label: t`$(server) Kubernetes`,
   detail: t`Finds the pools of Consul, Loki, Tempo, Mimir, and Alertmanager with your kubectl. It only reads.`,
-  isKubernetes: true,
 };
 
 /** Returns the attached pool's id, or undefined if the user canceled. */
@@ -96,10 +95,7 @@ async function askToken({ message }: PoolProblem): Promise<string | undefined> {
   const token = await askText({
     prompt: t`${message} Enter an ACL token. It is stored in VS Code's secret storage`,
     password: true,
-    validateInput: (value) =>
-      /^[\x21-\x7e]+$/.test(value.trim())
-        ? undefined
-        : t`Invalid token. Use only letters, digits, and dashes.`,
+    validateInput: tokenProblem,
   });
   return token?.trim();
 }

@@ -1,6 +1,13 @@
 /** The answers that the user has given to the steps of *Observe Pool…* so far. */
 import { parseCidr, type PreflightReport, type Via } from "../../engine/index.ts";
-import { poolId, seedText, type AttachSecrets, type KnownApi, type KnownPool } from "../pools/pool.ts";
+import {
+  poolId,
+  seedText,
+  type AttachSecrets,
+  type KnownApi,
+  type KnownPool,
+  type KnownTls,
+} from "../pools/pool.ts";
 import { parseGossipKey, type PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import type { StepFrame, StepResult } from "../quickInput.ts";
@@ -24,16 +31,18 @@ export interface ObserveDraft {
   via: Via | undefined;
   asksVia: boolean;
   choice: PoolChoice;
-  /** The kind of pool came with the address, and the user chose to observe it at once. */
-  isChosen: boolean;
+  /** `choice` is a guess, which the pool's answer corrects. */
+  isKindOpen: boolean;
+  /** A gossip address is tried without a question. */
+  isAtOnce: boolean;
   /** The typed gossip key, which is stored once the pool is observed. Undefined keeps the stored key. */
   key: string | undefined;
-  /** The ACL token or RPC auth key that was typed; undefined keeps the stored one. */
+  /** The ACL token or RPC auth key that was typed; undefined keeps the stored one, and "" drops it. */
   token: string | undefined;
   /** memberlist label, "" for none; asked for only if the pool's answer suggests that it has one. */
   label: string;
   /** TLS files of an HTTPS address. */
-  tls: Omit<Extract<KnownApi, { kind: "consulHttp" }>, "kind" | "url">;
+  tls: KnownTls;
   cidrs: string;
   /** The remembered pool, if any. It passes on its name and environment unless the address changes. */
   known: KnownPool | undefined;
@@ -72,7 +81,8 @@ export function startDraft(known: KnownPool | undefined): ObserveDraft {
     via: known?.via,
     asksVia: known?.via !== undefined,
     choice: choice ?? POOL_CHOICES[0],
-    isChosen: false,
+    isKindOpen: false,
+    isAtOnce: false,
     key: undefined,
     token: undefined,
     label: known?.label ?? "",
@@ -82,6 +92,39 @@ export function startDraft(known: KnownPool | undefined): ObserveDraft {
     report: undefined,
     isKubernetes: way === "kubernetes",
   };
+}
+
+/** For observing a known pool again. Nothing is asked beforehand if the user has confirmed its ranges. */
+export function resumeDraft(known: KnownPool, sessions: Sessions): ObserveDraft {
+  const isConfirmed = sessions.originOf(known.id) === undefined && known.confirmedCidrs.length > 0;
+  return { ...startDraft(known), isAtOnce: isConfirmed && known.api === undefined };
+}
+
+/** If the address is that of a known pool, takes over what the user answered then. */
+export function recall(draft: ObserveDraft, pools: readonly KnownPool[]): void {
+  const typed = poolOf(draft);
+  // A Consul server's API serves both of its pools, and by itself means the LAN.
+  const mayBeMeant = ({ id, kind, poolType, api }: KnownPool): boolean =>
+    draft.isKindOpen &&
+    id === poolId({ ...typed, poolType }) &&
+    !(api && kind === "consul" && poolType === "wan");
+  draft.known = pools.find(({ id }) => id === typed.id) ?? pools.find(mayBeMeant);
+  if (draft.known === undefined) return;
+
+  const { choice, cidrs, tls } = startDraft(draft.known);
+  if (draft.isKindOpen) draft.choice = choice;
+  draft.cidrs = cidrs;
+  draft.tls = { ...tls, ...draft.tls };
+}
+
+/** Keeps the pool's answer, which says what kind of pool a new one is. */
+export function setReport(draft: ObserveDraft, report: PreflightReport): void {
+  draft.report = report;
+  const isTold = report.members > 0 && draft.sourceKind !== "serfRpc";
+  if (!draft.isKindOpen || draft.known !== undefined || !isTold) return;
+
+  const ofKind = POOL_CHOICES.filter(({ kind }) => kind === report.kind);
+  draft.choice = ofKind.find(({ poolType }) => poolType === report.poolType) ?? ofKind[0] ?? draft.choice;
 }
 
 /** Sets the address. If it is a new one, the answers about the old one are cleared. */
@@ -130,7 +173,7 @@ export function typedSecrets({ key, token }: ObserveDraft): Partial<AttachSecret
   const read = parseGossipKey(key ?? "");
   return {
     ...(read.ok ? { keys: [read.value] } : {}),
-    ...(token === undefined ? {} : { token: new TextEncoder().encode(token) }),
+    ...(token === undefined ? {} : { token: token === "" ? undefined : new TextEncoder().encode(token) }),
   };
 }
 
@@ -159,6 +202,6 @@ export function cidrsProblem(text: string): string | undefined {
     .find((cidr) => !cidr.ok)?.error;
 }
 
-function tlsOf(api: KnownApi): ObserveDraft["tls"] {
+function tlsOf(api: KnownApi): KnownTls {
   return Object.fromEntries(Object.entries(api).filter(([key]) => key !== "kind" && key !== "url"));
 }

@@ -81,69 +81,67 @@ export interface SourceChoice {
   /** The address with its port. Kept out of the label, or VS Code would sort the choices by where the text matches. */
   readonly location: string;
   readonly detail: string;
-  /** Undefined: the address is asked for in the next step. */
-  readonly source: PoolAddress | undefined;
-  /** Set if the row also says which kind of pool it is, so that this is not asked. */
+  readonly source: PoolAddress;
+  /** Set if the row also says which kind of pool it is, which is otherwise taken from its answer. */
   readonly pool?: PoolChoice;
+  /** The kind of pool and its key are asked for before anything is sent. */
+  readonly isStepByStep?: true;
   /** The address is reached through SSH or SOCKS, which the next step asks for. */
   readonly asksVia?: true;
 }
 
-export const SOURCE_EXAMPLES: Readonly<Record<SourceKind, string>> = {
-  gossip: "10.1.0.4:8301",
-  consulHttp: "https://10.1.0.4:8501",
-  serfRpc: "10.1.0.4:7373",
-};
-
-const NAMES: Readonly<Record<SourceKind, string>> = {
-  gossip: t`$(broadcast) Gossip address of a member`,
+const API_NAMES = {
   consulHttp: t`$(globe) HTTP API of a Consul or Nomad agent`,
   serfRpc: t`$(plug) RPC port of a Serf agent`,
 };
 
-const DETAILS: Readonly<Record<SourceKind, string>> = {
-  gossip: t`Observes as a guest, without joining. Shows suspicions, incarnations, and round-trip times.`,
-  consulHttp: t`Reads one agent's member list and the Raft peers, with an ACL token. Needs no gossip key, but shows no suspicions.`,
-  serfRpc: t`Reads one agent's member list, with its auth key if it has one. Needs no gossip key, but shows no suspicions.`,
+const API_DETAILS = {
+  consulHttp: t`Reads one agent's member list and the Raft peers. Needs no gossip key, but shows no suspicions.`,
+  serfRpc: t`Reads one agent's member list. Needs no gossip key, but shows no suspicions.`,
 };
 
-/** Choices for what was typed so far; without text, the three kinds of source. */
+/** What the text can mean, the likeliest first. */
 export function sourceChoices(text: string): readonly SourceChoice[] {
-  const kinds = likelyKinds(text.trim());
-  if (text.trim() === "") {
-    return kinds.map((kind) => ({
-      kind,
-      label: NAMES[kind],
-      location: t`such as ${SOURCE_EXAMPLES[kind]}`,
-      detail: DETAILS[kind],
-      source: undefined,
-    }));
-  }
-  return kinds.flatMap((kind): SourceChoice[] => {
-    const source = readSource(kind, text);
-    if (!source.ok) return [];
-    const { url, host, isPortOpen } = source.value;
-    const location = url ?? (isPortOpen ? host : seedText(source.value));
-    const choice = { kind, label: NAMES[kind], location, detail: DETAILS[kind], source: source.value };
-    const hasGossipPort = kind === "gossip" && isPortOpen !== true;
-    const poolsOnPort = POOL_CHOICES.filter(
-      ({ kind, poolType }) => hasGossipPort && gossipPortOf(kind, poolType) === source.value.port,
-    );
-    if (poolsOnPort.length === 0) return [choice];
-    return [
-      ...poolsOnPort.map((pool) => ({
-        ...choice,
-        pool,
-        label: `$(broadcast) ${pool.label}`,
-        detail: t`Observes now, as a guest, within ${ownRanges(host)[0] ?? host}: ${pool.detail}.`,
-      })),
-      {
-        ...choice,
-        label: t`$(broadcast) Step by step…`,
-        detail: t`Choose the kind of pool, its gossip key, and the IP ranges before anything is sent.`,
-      },
-    ];
+  return likelyKinds(text.trim()).flatMap((kind): SourceChoice[] => {
+    const read = readSource(kind, text);
+    if (!read.ok) return [];
+
+    const source = read.value;
+    if (kind === "gossip") return gossipChoices(source);
+    const location = source.url ?? seedText(source);
+    return [{ kind, source, location, label: API_NAMES[kind], detail: API_DETAILS[kind] }];
   });
+}
+
+function gossipChoices(source: PoolAddress): SourceChoice[] {
+  const { kind, host, port, isPortOpen } = source;
+  const row = { kind, source, location: seedText(source) };
+  const range = ownRanges(host)[0] ?? host;
+
+  const onPort = POOL_CHOICES.filter(
+    (pool) => !isPortOpen && gossipPortOf(pool.kind, pool.poolType) === port,
+  );
+  const named = onPort.map((pool) => ({
+    ...row,
+    pool,
+    label: `$(broadcast) ${pool.label}`,
+    detail: t`Observes now, as a guest, within ${range}: ${pool.detail}.`,
+  }));
+  const any = {
+    ...row,
+    label: t`$(broadcast) Gossip address of a member`,
+    detail: t`Observes now, as a guest, within ${range}.`,
+  };
+  return [
+    ...(named.length > 0 ? named : [any]),
+    {
+      ...row,
+      ...(isPortOpen && { location: host }),
+      isStepByStep: true,
+      label: t`$(broadcast) Step by step…`,
+      detail: t`Choose the kind of pool, its gossip key, and the IP ranges before anything is sent.`,
+    },
+  ];
 }
 
 export const VIA_ITEM = {
@@ -154,7 +152,7 @@ export const VIA_ITEM = {
 /** The choice to reach a typed address through SSH or SOCKS; none if the text isn't an address. */
 export function viaChoices(text: string): readonly SourceChoice[] {
   const [first] = sourceChoices(text);
-  if (first?.source === undefined) return [];
+  if (first === undefined) return [];
   return [{ kind: first.kind, source: first.source, location: "", ...VIA_ITEM, asksVia: true }];
 }
 
@@ -229,4 +227,11 @@ export function workspaceSeeds(fleet: FleetSummary | undefined): readonly FoundS
 /** The kind of pool that the seed's port suggests, as a label. */
 export function seedKind({ address }: FoundSeed): string {
   return guessPool(Number(/:(\d+)$/.exec(address)?.[1] ?? 0)).label;
+}
+
+/** A seed is tried at once, unless several kinds of pool share its port. */
+export function seedChoice({ address }: FoundSeed): SourceChoice | undefined {
+  const choices = sourceChoices(address).filter(({ kind }) => kind === "gossip");
+  const isPortShared = choices.filter(({ pool }) => pool !== undefined).length > 1;
+  return choices.find(({ isStepByStep = false }) => isStepByStep === isPortShared);
 }

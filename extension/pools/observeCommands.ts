@@ -13,6 +13,7 @@ import type { PoolsView } from "../trees/views.ts";
 import { confirmRanges } from "../unmix/grantAccess.ts";
 import { type KnownPool } from "./pool.ts";
 import { noPool, type PoolArgument } from "./poolPick.ts";
+import type { PoolSession } from "./poolSession.ts";
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {
   const { sessions, statuses, secrets, linting, clusters } = services;
@@ -23,7 +24,7 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
 
   const observeAgain = async (poolId: string): Promise<string | undefined> => {
     const session = sessions.get(poolId);
-    if (session?.isStuck === true) return observeInstead(services, session.pool);
+    if (session?.isStuck === true) return observeInstead(services, session);
     // For a running pool, the user wants more access, so ask for another address.
     if (session?.hasEnded === false) return askAndObserve();
     const ofCluster = await clusters.observeAgain(poolId);
@@ -82,12 +83,13 @@ async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Pro
   return statuses.get(poolId)?.partOf ?? poolId;
 }
 
-/** Asks how to observe a stuck pool. Starts at the address step, unless that step would drop the pool's bastion. */
+/** Asks how to observe a stuck pool. Skips the address if only a secret is missing, or if that step would drop the bastion. */
 async function observeInstead(
   { sessions, secrets }: Services,
-  stuck: KnownPool,
+  { pool: stuck, problem }: PoolSession,
 ): Promise<string | undefined> {
-  const poolId = await observePool(sessions, secrets, [], stuck, stuck.via !== undefined);
+  const isAddressRight = ["keyNeeded", "wrongKey", "forbidden"].includes(problem?.kind ?? "");
+  const poolId = await observePool(sessions, secrets, [], stuck, isAddressRight || stuck.via !== undefined);
   if (poolId !== undefined && poolId !== stuck.id) await sessions.detach(stuck.id);
   return poolId;
 }

@@ -8,16 +8,16 @@ import {
   type TlsIdentity,
 } from "../../engine/index.ts";
 
+export interface KnownTls {
+  readonly caFile?: string;
+  readonly clientCertFile?: string;
+  readonly clientKeyFile?: string;
+  readonly serverName?: string;
+}
+
 /** An agent's API through which a pool is observed. Files are kept as paths; secrets are in SecretStorage. */
 export type KnownApi =
-  | {
-      readonly kind: "consulHttp";
-      readonly url: string;
-      readonly caFile?: string;
-      readonly clientCertFile?: string;
-      readonly clientKeyFile?: string;
-      readonly serverName?: string;
-    }
+  | (KnownTls & { readonly kind: "consulHttp"; readonly url: string })
   | { readonly kind: "serfRpc" }
   /** Only the user picks such a pool, in *Observe Pool…*: no setting can name one. */
   | { readonly kind: "kubernetes"; readonly context: string; readonly target: string };
@@ -55,6 +55,8 @@ export interface AttachSecrets {
   readonly tls: TlsIdentity;
   /** The socket of this window's ssh or kubectl login. */
   readonly socket?: string | undefined;
+  /** What the environment has for this very address. The pool's own token and files come first. */
+  readonly inherited?: AttachRequest["api"];
 }
 
 /** Adds the secrets and the limits from the settings to a known pool. */
@@ -94,16 +96,28 @@ export function poolInfo({ id, name, kind, poolType, api, environment = "unknown
   return { id, name, kind, poolType, environment, attach, encrypted: undefined };
 }
 
-function apiOf({ api }: KnownPool, { token, tls, socket }: AttachSecrets): Pick<AttachRequest, "api"> {
+function apiOf(
+  { api }: KnownPool,
+  { token, tls, socket, inherited }: AttachSecrets,
+): Pick<AttachRequest, "api"> {
   if (api === undefined) return {};
   if (api.kind === "kubernetes")
     return { api: { ...api, socket, ...(token === undefined ? {} : { token }) } };
   if (api.kind === "serfRpc")
-    return { api: { kind: "serfRpc", ...(token === undefined ? {} : { authKey: token }) } };
-  const tlsFiles = { ca: api.caFile, clientCertificate: api.clientCertFile, clientKey: api.clientKeyFile };
-  return {
-    api: { kind: "consulHttp", url: api.url, tls, tlsFiles, ...(token === undefined ? {} : { token }) },
+    return { api: token === undefined ? (inherited ?? api) : { kind: "serfRpc", authKey: token } };
+
+  const { url, caFile, clientCertFile, clientKeyFile } = api;
+  const base = inherited?.kind === "consulHttp" ? inherited : undefined;
+  const tlsFiles = {
+    ca: caFile ?? base?.tlsFiles?.ca,
+    clientCertificate: clientCertFile ?? base?.tlsFiles?.clientCertificate,
+    clientKey: clientKeyFile ?? base?.tlsFiles?.clientKey,
   };
+  const access = { ...base, kind: api.kind, url, tls: { ...base?.tls, ...tls }, tlsFiles };
+  if (token === undefined) return { api: access };
+
+  const { tokenFile: _file, logins: _logins, ...rest } = access;
+  return { api: { ...rest, token } };
 }
 
 /** Reads the files at every call, because certificates are renewed; an error names the file. */

@@ -37,7 +37,7 @@ export class PoolSecrets {
   /** The ACL token or RPC auth key of a pool that is seen through an agent's API, as UTF-8. */
   async token(poolId: string): Promise<Uint8Array | undefined> {
     const stored = await this.read("token", poolId);
-    return stored === undefined ? undefined : new TextEncoder().encode(stored);
+    return stored ? new TextEncoder().encode(stored) : undefined;
   }
 
   async storeToken(poolId: string, token: string): Promise<void> {
@@ -100,4 +100,10 @@ export function parseGossipKey(text: string): Result<Uint8Array, string> {
 export function keyProblem(text: string): string | undefined {
   const key = parseGossipKey(text);
   return key.ok ? undefined : key.error;
+}
+
+export function tokenProblem(text: string): string | undefined {
+  return /^[\x21-\x7e]+$/.test(text.trim())
+    ? undefined
+    : t`Invalid token. Use only letters, digits, and dashes.`;
 }

@@ -23,6 +23,7 @@ import type { Log } from "../log.ts";
 import { cancellable } from "../quickInput.ts";
 import { readSettings } from "../settings.ts";
 import { declaredPools } from "./declaredPools.ts";
+import { environmentAccess, hasToken } from "./environment.ts";
 import { Logins } from "./logins.ts";
 import { readTlsFiles, createAttachRequest, seedText, type AttachSecrets, type KnownPool } from "./pool.ts";
 import { PoolMemories } from "./poolMemories.ts";
@@ -361,6 +362,7 @@ export class Sessions implements vscode.Disposable {
       keys: await this.secrets.keys(namedId(pool.id)),
       token: await this.secrets.token(namedId(pool.id)),
       tls: await readTlsFiles(pool.api),
+      inherited: await environmentAccess(pool),
     };
   }
 
@@ -412,8 +414,8 @@ export function requireNetwork(): void {
 }
 
 /** The number of secrets, never their values; for the log, so it stays English. */
-function secretsText({ keys, token }: AttachSecrets): string {
-  return `${keys.length} keys, ${token === undefined ? "no token" : "a token"}`;
+function secretsText({ keys, token, inherited }: AttachSecrets): string {
+  return `${keys.length} keys, ${token === undefined && !hasToken(inherited) ? "no token" : "a token"}`;
 }
 
 /**

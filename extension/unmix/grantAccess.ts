@@ -6,12 +6,12 @@ import { raftProductOf } from "../../engine/base/products.ts";
 import { isServer, missingRanges, rosterOfView, type RunbookCase, type SideKey } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
-import { setSource, startDraft } from "../observe/observeDraft.ts";
-import { askTls } from "../observe/steps.ts";
+import { startDraft } from "../observe/observeDraft.ts";
 import type { KnownPool } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { inputStep, pickOne, runSteps, typedPickStep, type StepFrame } from "../quickInput.ts";
 import type { Services } from "../services.ts";
+import { askTls } from "./askTls.ts";
 import { tokenId, type ServerApi } from "./raftReaders.ts";
 import type { OpenRunbook } from "./runbooks.ts";
 import { namesText } from "./sideOptions.ts";
@@ -37,8 +37,7 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
     .list()
     .map(({ pool }) => pool)
     .find(({ api, host }) => api?.kind === "consulHttp" && runbookCase.members.some(({ ip }) => ip === host));
-  const draft = startDraft(known);
-  draft.tls = runbook.api?.tls ?? draft.tls;
+  let tls = runbook.api?.tls ?? startDraft(known).tls;
   let endpoint: Endpoint | undefined;
   const tokens = new Map<SideKey, string>();
 
@@ -52,11 +51,10 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
     if (result.kind === "next") endpoint = result.value;
     return result;
   };
-  const askCertificates = (frame: StepFrame) => {
-    const { tls } = draft;
-    setSource(draft, "", { kind: "consulHttp", host: t`the server's IP address`, port: endpoint?.port ?? 0 });
-    draft.tls = tls;
-    return askTls(frame, draft, { sessions, secrets, seeds: [] });
+  const askCertificates = async (frame: StepFrame) => {
+    const result = await askTls(frame, tls);
+    if (result.kind === "next") tls = result.value;
+    return result;
   };
   const askToken = (side: SideKey) => async (frame: StepFrame) => {
     const result = await inputStep(frame, {
@@ -81,7 +79,7 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
     tokens.set(knownSide, new TextDecoder().decode(knownToken));
   for (const [side, token] of tokens) await secrets.storeToken(tokenId(runbookCase, side), token);
   const { scheme, port } = endpoint;
-  await runbooks.setApi(runbookCase.id, { scheme, port, tls: scheme === "https" ? draft.tls : {} });
+  await runbooks.setApi(runbookCase.id, { scheme, port, tls: scheme === "https" ? tls : {} });
 }
 
 type Endpoint = Pick<ServerApi, "scheme" | "port">;

@@ -10,7 +10,7 @@ import {
   type SideKey,
   type Via,
 } from "../../engine/index.ts";
-import { poolId, type KnownApi, type KnownPool } from "../pools/pool.ts";
+import { poolId, type KnownTls, type KnownPool } from "../pools/pool.ts";
 import type { PoolSession } from "../pools/poolSession.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import type { Tools } from "../tools.ts";
@@ -19,7 +19,7 @@ import type { Tools } from "../tools.ts";
 export interface ServerApi {
   readonly scheme: "http" | "https";
   readonly port: number;
-  readonly tls: Omit<Extract<KnownApi, { kind: "consulHttp" }>, "kind" | "url">;
+  readonly tls: KnownTls;
 }
 
 /** Each side has its own token, so that no cluster receives the token of the other. */

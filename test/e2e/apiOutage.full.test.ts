@@ -48,10 +48,7 @@ describe.skipIf(isSkipped)("a watch through one server's API", () => {
     await workbench.showViews();
     await workbench.run(OBSERVE);
     await enterAddress(workbench, security.url(ipOf(1)));
-    await workbench.choice("Consul LAN").click();
     await workbench.quickInput.locator('input[type="password"]').fill(token);
-    await workbench.answer();
-    await workbench.quickInput.locator(".monaco-list-row").first().waitFor();
     await workbench.answer();
 
     page = await workbench.webview(".drawing");

@@ -137,10 +137,6 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("takes the voters from an API of the same cluster, in the same row", async () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `http://${EAST}.2:8500`);
-    await workbench.choice("Consul LAN").click();
-    await workbench.quickInput.locator('input[type="password"]').waitFor();
-    await workbench.answer();
-    await workbench.choice("reads this agent every").click();
     await page.getByText("1 server to spare").waitFor();
     await expect
       .poll(() => topRows().allInnerTexts(), { timeout: PATIENCE_MS })

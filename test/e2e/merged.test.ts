@@ -139,11 +139,8 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
 
 describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
   it("shows the pool without gossip, and says where it is seen from", async () => {
-    await observe(`http://${LOOPBACK}.21.9:8500`, [
-      workbench.row("servers and clients of one datacenter"),
-      secretBox(),
-      workbench.row("Lanekeeper reads this agent every"),
-    ]);
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, `http://${LOOPBACK}.21.9:8500`);
     await workbench.row("dc9 LAN").first().waitFor();
     await workbench.row("1 alive · api").first().waitFor();
     await workbench.screenshot("api-tree");
@@ -171,10 +168,6 @@ describe.skipIf(isSkipped)("a Consul agent's HTTP API as the source", () => {
   it("says what is wrong with a gossip port, and how to go on", async () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `http://${LOOPBACK}.21.9:8301`);
-    for (const question of [workbench.row("servers and clients of one datacenter").first(), secretBox()]) {
-      await question.waitFor();
-      await workbench.answer();
-    }
     await workbench.row("Go back and change it").waitFor();
     await workbench.screenshot("api-problem");
     await workbench.row(/Consul's ?gossip ?port/).waitFor();
@@ -210,17 +203,3 @@ describe.skipIf(isSkipped)("a second pool whose seed is a member of the first", 
     await workbench.screenshot("mixed-one-pool");
   });
 });
-
-/** Types an address, then answers each question with Enter once it is there. */
-async function observe(address: string, questions: readonly Locator[]): Promise<void> {
-  await workbench.run(OBSERVE);
-  await enterAddress(workbench, address);
-  for (const question of questions) {
-    await question.first().waitFor();
-    await workbench.answer();
-  }
-}
-
-function secretBox(): Locator {
-  return workbench.quickInput.locator('input[type="password"]');
-}

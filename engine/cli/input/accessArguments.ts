@@ -2,7 +2,7 @@
  * Builds the arguments with which a printed command reaches a pool: the addresses and file names that the
  * user gave, never the files' content.
  */
-import { splitLogin } from "../../protocol/products/apiUrl.ts";
+import { withoutLogin } from "../../protocol/products/apiUrl.ts";
 import { sideArguments } from "../../diagnose/census/sidePairs.ts";
 import { likelySides } from "../../remediate/firewall/sideChoices.ts";
 import type { PoolView } from "../../view/view.ts";
@@ -189,11 +189,6 @@ function wordsOf<Name extends keyof Access>(options: Readonly<Record<Name, strin
       return [options[name], quoteIfNeeded(name === "http" ? withoutLogin(value) : value)];
     })
     .join(" ");
-}
-
-export function withoutLogin(url: string): string {
-  const bare = splitLogin(url);
-  return bare.ok ? bare.value.text : "";
 }
 
 /** `--a 10.1.0.0/24 --b 10.2.0.0/24` for the pool's likely sides; undefined if its members show none. */

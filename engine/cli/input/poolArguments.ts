@@ -1,10 +1,9 @@
 /** Picks a command's pool: the one in its arguments, else in a variable such as `CONSUL_HTTP_ADDR`, else the local agent. */
-import { once } from "node:events";
-import { connect } from "node:net";
-import { CONSUL, NOMAD } from "../../base/products.ts";
+import { CONSUL } from "../../base/products.ts";
 import { apiOf, hasApi, type ApiFlags, type RepeatedApis } from "../../io/network/apiAccess.ts";
+import { localApis, namedApis } from "../../io/network/usualApis.ts";
+import { withoutLogin } from "../../protocol/products/apiUrl.ts";
 import { warn } from "../terminal.ts";
-import { withoutLogin } from "./accessArguments.ts";
 
 /** An API that the products' own commands would ask. */
 export interface UsualApi {
@@ -15,32 +14,15 @@ export interface UsualApi {
 
 type PoolFlags = RepeatedApis & { readonly via?: string | undefined; readonly ring?: boolean };
 
-const LOCAL_AGENTS = [
-  { product: CONSUL, http: true },
-  { product: NOMAD, http: `http://127.0.0.1:${NOMAD.api.ports.http}` },
-] as const;
-
 /** None if the command names a pool. Two if there is both a Consul and a Nomad. */
 export async function usualApis(pools: readonly string[], options: PoolFlags): Promise<UsualApi[]> {
   if (pools.length > 0 || hasApi(options)) return [];
-  const valueOf = (variable: string): string => process.env[variable] ?? "";
-  const nameOf = (variable: string): string => `${variable} (${withoutLogin(valueOf(variable))})`;
 
-  // A bare flag reads the variable, and keeps printed commands short.
-  const set = [CONSUL, NOMAD].map(({ api }) => api.addressVariable).filter(valueOf);
-  if (set.length > 0)
-    return set.map((each) => ({ name: nameOf(each), flags: { http: set.length === 1 || valueOf(each) } }));
-  if (valueOf("SERF_RPC_ADDR")) return [{ name: nameOf("SERF_RPC_ADDR"), flags: { rpc: true } }];
+  const named = namedApis().map(({ origin, address, flags }) => ({ name: `${origin} (${address})`, flags }));
+  if (named.length > 0 || options.via !== undefined || options.ring === true) return named;
 
-  // Our tests set this variable, so that they never ask a contributor's own agent.
-  if (options.via !== undefined || options.ring === true || valueOf("LANEKEEPER_NO_LOCAL_AGENT")) return [];
-  const local: UsualApi[] = [];
-  for (const { product, http } of LOCAL_AGENTS) {
-    const port = product.api.ports.http;
-    if (await isListening(port))
-      local.push({ name: `the local ${product.name} (127.0.0.1:${port})`, flags: { http } });
-  }
-  return local;
+  const local = await localApis();
+  return local.map(({ origin, address, flags }) => ({ name: `the local ${origin} (${address})`, flags }));
 }
 
 /** If nothing names a pool, adds the usual API. It never chooses between two. */
@@ -59,18 +41,6 @@ export async function withDefaultPool<Given extends PoolFlags>(
   if (process.env[CONSUL.api.addressVariable]) return { ...options, http: true };
   warn(`both ${api.name} and ${another.name} answer`);
   return options;
-}
-
-async function isListening(port: number): Promise<boolean> {
-  const socket = connect({ host: "127.0.0.1", port, signal: AbortSignal.timeout(1_000) });
-  try {
-    await once(socket, "connect");
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
 }
 
 /** Moves the URLs in `--from` to `--http` and `--rpc`, which is how a runbook remembers them. */

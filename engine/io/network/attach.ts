@@ -28,7 +28,7 @@ import {
   type JoinIdentity,
 } from "../../observe/client/admission.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import { isTransient, withTriedKeys } from "../../observe/client/problems.ts";
+import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/problems.ts";
 import { isRemembered } from "../../observe/client/poolMemory.ts";
 import { contactable, coveringRanges, validCidrs } from "../../observe/client/ranges.ts";
 import { needsUdp, notThatMember } from "../../observe/client/tunnels.ts";
@@ -52,7 +52,7 @@ export function attachPool(
   return request.api === undefined ? attachAtAnyMember(request, trace) : attachApi(request, request.api);
 }
 
-/** If the seed is down, tries the remembered members. If all fail, returns the error of the user's own seed. */
+/** If the seed is down, tries the remembered members. If all fail, a refused key says more than the seed's silence. */
 async function attachAtAnyMember(
   request: AttachRequest,
   trace?: (line: string) => void,
@@ -60,14 +60,17 @@ async function attachAtAnyMember(
   const { memory, seed, confirmedCidrs } = request;
   const atSeed = await attachGuest(request, trace);
   if (atSeed.ok || memory === undefined || !isTransient(atSeed.error)) return atSeed;
+
+  let keyProblem: PoolProblem | undefined;
   for (const { ip, port } of memory.members.filter(contactable(seed.host, confirmedCidrs))) {
     if (ip === seed.host && port === seed.port) continue;
     const attached = await attachGuest({ ...request, seed: { host: ip, port } }, trace);
+    if (!attached.ok && isAboutKey(attached.error)) keyProblem ??= attached.error;
     if (!attached.ok) continue;
     if (isRemembered(memory, attached.value.snapshot())) return attached;
     await attached.value.detach();
   }
-  return atSeed;
+  return fail(keyProblem ?? atSeed.error);
 }
 
 /** Attaches as a guest; `trace` gets a line for each packet and stream. */

@@ -12,6 +12,7 @@ import {
   type OutgoingHttpHeaders,
 } from "node:http";
 import { request as tlsRequest, type RequestOptions } from "node:https";
+import { rootCertificates, type PeerCertificate } from "node:tls";
 import { gunzipSync } from "node:zlib";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { msg, type Message } from "../../base/message.ts";
@@ -28,6 +29,8 @@ export interface HostError {
   readonly message: Message;
   /** Set if a tunnel or a proxy has failed, and not the server. */
   readonly problem?: PoolProblem;
+  /** Of a certificate for another name, such as `DNS:server.dc1.consul, IP Address:127.0.0.1`. */
+  readonly altNames?: string | undefined;
 }
 
 export interface HttpAnswer {
@@ -84,7 +87,11 @@ export class HttpClient {
   }
 
   /** What to tell the user about a request to `url` that got no answer. */
-  explainFailure(url: string, { kind, message, problem }: HostError): PoolProblem {
+  explainFailure(url: string, { kind, message, problem, altNames }: HostError): PoolProblem {
+    // Node checks the name only after it has verified the chain.
+    if (altNames !== undefined && isOwnCa(this.tls.ca))
+      return this.withProxy({ ...apiFailure(url, kind, message), verifiedNames: hostNamesIn(altNames) });
+
     const isSilent = kind === "timeout" && this.tunnel !== undefined;
     return this.withProxy(
       problem ?? (isSilent ? silenceThrough(this.tunnel, url) : apiFailure(url, kind, message)),
@@ -245,10 +252,11 @@ const REFUSED_CERTIFICATE =
   /alert ((?:no|bad|unsupported) certificate|certificate (?:required|expired|revoked|unknown)|unknown ca|access denied|handshake failure)/i;
 
 /** Classifies an error of Node or OpenSSL. */
-function hostError(error: NodeJS.ErrnoException, isTls: boolean): HostError {
+function hostError(error: NodeJS.ErrnoException & { cert?: PeerCertificate }, isTls: boolean): HostError {
   const { code = "", message } = error;
   if (error instanceof TunnelError) return { kind: "unreachable", message, problem: error.problem };
   const known = KIND_OF_CODE[code];
+  if (known === "wrongName") return { kind: known, message, altNames: error.cert?.subjectaltname };
   if (known !== undefined) return { kind: known, message };
   if (code.startsWith("HPE_")) return { kind: "notHttp", message };
   // OpenSSL puts its reason into the code or, for errors while writing, only into the message.
@@ -260,13 +268,35 @@ function hostError(error: NodeJS.ErrnoException, isTls: boolean): HostError {
   return { kind: "failed", message: code === "" ? message : code };
 }
 
+/** A public CA signs for anybody's name, so a file with one of them vouches for no more than the system's roots. */
+function isOwnCa(ca = ""): boolean {
+  const bare = (pem: string): string => pem.replace(/\s/g, "");
+  const file = bare(ca);
+  return file !== "" && !rootCertificates.some((root) => file.includes(bare(root)));
+}
+
+/** Every agent's certificate has `localhost`, so that name counts only if there is no other. */
+function hostNamesIn(altNames: string): string[] {
+  const names = altNames.split(", ").flatMap((entry) => /^DNS:([\w.-]+)$/.exec(entry)?.[1] ?? []);
+  return names.length > 1 ? names.filter((name) => name !== "localhost") : names;
+}
+
 /** Finds what is wrong with the files for an HTTPS address before anything is sent. */
-export function tlsProblem(
-  { ca, clientCertificate, clientKey }: TlsIdentity,
+export function tlsProblem(tls: TlsIdentity, nowMs: number): PoolProblem | undefined {
+  if (tls.ca !== undefined && certificateIn(tls.ca) === undefined)
+    return {
+      ...problem(msg`The CA file has no PEM certificate.`, msg`Give the certificate of the CA as PEM.`),
+      needs: "ca",
+    };
+
+  const ofClient = clientProblem(tls, nowMs);
+  return ofClient && { ...ofClient, needs: "clientCertificate" };
+}
+
+function clientProblem(
+  { clientCertificate, clientKey }: TlsIdentity,
   nowMs: number,
 ): PoolProblem | undefined {
-  if (ca !== undefined && certificateIn(ca) === undefined)
-    return problem(msg`The CA file has no PEM certificate.`, msg`Give the certificate of the CA as PEM.`);
   if (clientCertificate === undefined && clientKey === undefined) return undefined;
   if (clientCertificate === undefined)
     return problem(msg`A client key was given without its certificate.`, msg`Give both.`);

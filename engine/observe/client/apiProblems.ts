@@ -76,9 +76,15 @@ export function apiFailure(address: string, failure: HostFailure, detail: Messag
     case "failed":
       return outOfReach("unreachable", msg`${hostAndPort} could not be asked: ${detail}.`, CHECK_ROUTE);
     default:
-      return problem("tls", ...tlsFailure(hostAndPort, failure, detail));
+      return { ...problem("tls", ...tlsFailure(hostAndPort, failure, detail)), ...TLS_NEEDS[failure] };
   }
 }
+
+const TLS_NEEDS: Partial<Record<TlsFailure, Pick<PoolProblem, "needs">>> = {
+  untrusted: { needs: "ca" },
+  wrongName: { needs: "serverName" },
+  clientCertificate: { needs: "clientCertificate" },
+};
 
 function tlsFailure(
   hostAndPort: string,
@@ -121,7 +127,10 @@ export function httpRefusal(
     );
   }
   if (status === 400 && /HTTP request to an HTTPS server/i.test(text)) {
-    return problem("tls", msg`${url} is an HTTPS port.`, msg`Use https:// for this address.`);
+    return {
+      ...problem("tls", msg`${url} is an HTTPS port.`, msg`Use https:// for this address.`),
+      needs: "https",
+    };
   }
   if (status === 400 && /Partitions (?:are|is) a Consul Enterprise feature/i.test(text)) {
     return problem(

@@ -36,6 +36,11 @@ export function splitLogin(text: string): Result<BareUrl, string> {
     : ok({ text: scheme + rest.slice(at + 1), login: decoded.includes(":") ? decoded : `${decoded}:` });
 }
 
+export function withoutLogin(url: string): string {
+  const bare = splitLogin(url);
+  return bare.ok ? bare.value.text : "";
+}
+
 function percentDecoded(text: string): string | undefined {
   try {
     return decodeURIComponent(text);

@@ -6,6 +6,7 @@ import {
   poolName,
   readSource,
   ownRanges,
+  seedChoice,
   sourceChoices,
   workspaceSeeds,
 } from "../../../extension/observe/sources.ts";
@@ -25,16 +26,25 @@ it.each([
 it.each([
   ["10.1.0.4:8301", ["consul lan", undefined]],
   ["10.1.0.4:7946", ["serf lan", "serf wan", "memberlist lan", "ring lan", undefined]],
-  ["10.1.0.4:9094", [undefined]],
-  ["10.1.0.4", [undefined]],
+  ["10.1.0.4:9094", [undefined, undefined]],
+  ["10.1.0.4", [undefined, undefined]],
 ])("offers with %s the pools that use its port, and a way to all others", (text, pools) => {
   const gossip = sourceChoices(text).filter(({ kind }) => kind === "gossip");
   expect(gossip.map(({ pool }) => pool && `${pool.kind} ${pool.poolType}`)).toEqual(pools);
 });
 
-it("offers three kinds of source if nothing was typed, and none for an invalid address", () => {
-  expect(sourceChoices(" ").map(({ source }) => source)).toEqual([undefined, undefined, undefined]);
+it("offers nothing for a text that is no address", () => {
+  expect(sourceChoices(" ")).toEqual([]);
   expect(sourceChoices("no address")).toEqual([]);
+});
+
+it.each([
+  ["10.1.0.4:8301", undefined],
+  ["10.1.0.4:9301", undefined],
+  ["10.1.0.4:7946", true],
+])("asks about the seed %s first only if several kinds of pool share its port", (address, isStepByStep) => {
+  const choice = seedChoice({ address, lane: "dc1", location: "agent.hcl:1" });
+  expect([choice?.kind, choice?.isStepByStep]).toEqual(["gossip", isStepByStep]);
 });
 
 it("shows an IPv6 address as it can be typed", () => {

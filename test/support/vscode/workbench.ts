@@ -146,7 +146,8 @@ export class Workbench {
       ...(extension.endsWith(".vsix") ? { vsix: extension } : { extension }),
       folder,
       trusted,
-      env,
+      // Benchmarks start an editor too, without the variables of vitest.config.ts.
+      env: { LANEKEEPER_NO_LOCAL_AGENT: "1", ...env },
       builtIns: BUILT_INS,
       keybindings: [...UNLISTED.values()].map((command) => ({ command, key: chordOf(command).join(" ") })),
       settings: { ...STILL, ...LEAN, ...(trusted ? {} : RESTRICTED), ...settings },

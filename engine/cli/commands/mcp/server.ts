@@ -2,7 +2,7 @@
 import { Server } from "@modelcontextprotocol/sdk/server/index.js";
 import { StdioServerTransport } from "@modelcontextprotocol/sdk/server/stdio.js";
 import { CallToolRequestSchema, ListToolsRequestSchema } from "@modelcontextprotocol/sdk/types.js";
-import { withoutLogin } from "../../input/accessArguments.ts";
+import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { callTool, TOOLS, type McpAccess, type Tool } from "./tools.ts";
 import { VERSION } from "../../../base/version.ts";
 

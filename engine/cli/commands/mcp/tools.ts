@@ -10,7 +10,7 @@ import { escapeLines } from "../../../base/controlChars.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
 import { apiOf } from "../../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
-import { withoutLogin } from "../../input/accessArguments.ts";
+import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { exitWith, redirectedStreams, streams } from "../../terminal.ts";
 import { runCheckJoin } from "../checkJoin.ts";
 import { runCheckPool } from "../checkPool.ts";

@@ -6,7 +6,7 @@ import { ok } from "../../../base/result.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
 import { parseClusterAccess } from "../../../io/network/clusterAccess.ts";
 import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
-import { withoutLogin } from "../../input/accessArguments.ts";
+import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
 import { exitWith, streams, warn } from "../../terminal.ts";
