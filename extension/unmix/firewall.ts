@@ -50,8 +50,8 @@ export function registerFirewall(services: Services): void {
   onClick(REMEDY_COMMANDS.saveRuleSet, (click) => writeUnseen(services, click, "folder"));
 }
 
-async function openPreview({ sessions }: Services, click: Click): Promise<void> {
-  const chosen = await chooseSides(sessions, click);
+async function openPreview({ sessions, statuses }: Services, click: Click): Promise<void> {
+  const chosen = await chooseSides(sessions, click, statuses);
   const session = chosen && sessions.get(chosen.view.info.id);
   if (chosen === undefined || session === undefined) return;
   const before = chosenSides.get(session) ?? [];
@@ -167,14 +167,14 @@ async function writePolicy(
 /**
  * The members of an observed pool, or the agents of two lanes in the workspace. For lanes, `poolId` is "".
  */
-async function subjectOf({ sessions, linting }: Services, click: Click) {
+async function subjectOf({ sessions, statuses, linting }: Services, click: Click) {
   if (click.kind === "lanes") {
     const lanes = await linting.ask()?.isolation(click.lanes);
     if (lanes === undefined)
       throw new Error(t`One of the two pools is no longer in the configs. Lint the workspace again.`);
     return { poolId: "", ...lanes };
   }
-  const chosen = await chooseSides(sessions, click);
+  const chosen = await chooseSides(sessions, click, statuses);
   return chosen && { poolId: chosen.view.info.id, roster: rosterOfView(chosen.view), sides: chosen.sides };
 }
 

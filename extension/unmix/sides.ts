@@ -19,6 +19,7 @@ import {
 import { t } from "../../webview/l10n.ts";
 import { onCommand } from "../log.ts";
 import { choosePool } from "../pools/poolPick.ts";
+import type { ObservedCluster, PoolStatuses } from "../pools/poolStatuses.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { pickOne, pickStep, typedPickStep, type StepFrame, type StepResult } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
@@ -41,18 +42,38 @@ export async function chooseView(sessions: Sessions, click: Click): Promise<Pool
   return view;
 }
 
-/** Undefined if the user cancelled. */
+interface ChosenSides {
+  /** The pool whose members the sides divide. */
+  readonly view: PoolView;
+  readonly sides: SidesRule;
+}
+
+/** Undefined if the user cancelled. With `statuses`, the datacenters of the pool's cluster are offered too. */
 export async function chooseSides(
   sessions: Sessions,
   click: Click,
-): Promise<{ readonly view: PoolView; readonly sides: SidesRule } | undefined> {
+  statuses?: PoolStatuses,
+): Promise<ChosenSides | undefined> {
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
   const selection = selectionIn(sessions, view);
   const sides = sidesOfClick(view, click) ?? evidentSides(view, selection);
   if (sides !== undefined) return { view, sides };
-  const result = await askForSides({ title: t`Choose Two Sides`, step: 1, totalSteps: 1 }, view, selection);
-  return result.kind === "next" ? { view, sides: result.value } : undefined;
+
+  const wan = view.info.poolType === "lan" ? wanOf(statuses?.clusterOf(view.info.id)) : undefined;
+  const result = await askForSides(
+    { title: t`Choose Two Sides`, step: 1, totalSteps: 1 },
+    view,
+    selection,
+    wan,
+  );
+  return result.kind === "next" ? result.value : undefined;
+}
+
+/** The cluster's WAN pool, if it links datacenters. */
+function wanOf(cluster: ObservedCluster | undefined): PoolView | undefined {
+  return cluster?.whole?.pools.find(({ view }) => view.info.poolType === "wan" && view.edges.length > 0)
+    ?.view;
 }
 
 export function selectionIn(sessions: Sessions, view: PoolView): readonly MemberId[] {
@@ -69,9 +90,10 @@ export async function askForSides(
   frame: StepFrame,
   view: PoolView,
   selection: readonly MemberId[],
-): Promise<StepResult<SidesRule>> {
+  wan?: PoolView,
+): Promise<StepResult<ChosenSides>> {
   const roster = rosterOfView(view);
-  if (roster.members.length < 2)
+  if (roster.members.length < 2 && wan === undefined)
     throw new Error(t`This pool has only one member, so there is nothing to separate.`);
   const { sideChoices, parseSide } = await loadTools();
   const enter = {
@@ -80,29 +102,43 @@ export async function askForSides(
     alwaysShow: true,
     sides: undefined,
   };
-  const options = [...sideOptions(view, sideChoices(roster), selection), enter];
-  const typeSide = (placeholder: string, a?: SideRule) =>
+  const options = [
+    ...sideOptions(view, sideChoices(roster), selection).map((option) => ({ ...option, view })),
+    ...(wan === undefined ? [] : sideOptions(wan, [], []).map((option) => ({ ...option, view: wan }))),
+    enter,
+  ];
+
+  const typedIn = (pool: PoolView, text: string, a?: SideRule) => {
+    const ofPool = pool === view ? roster : rosterOfView(pool);
+    const side = parseSide(ofPool.members, text);
+    const description = pool === wan ? t`federated over the WAN; firewall rules end the federation` : "";
+    return typedOptions(ofPool, side.ok ? side.value : undefined, a).map((option) => ({
+      ...option,
+      description,
+      view: pool,
+    }));
+  };
+  const typeSide = (placeholder: string, first?: ChosenSides) =>
     typedPickStep(
-      { ...frame, step: frame.step + (a === undefined ? 1 : 2), totalSteps: frame.totalSteps + 2 },
+      { ...frame, step: frame.step + (first === undefined ? 1 : 2), totalSteps: frame.totalSteps + 2 },
       {
         placeholder,
         value: "",
         whyNone: t`Enter what matches some members, but not all. Separate several entries with commas.`,
         items: (text) => {
-          const side = parseSide(roster.members, text);
-          return typedOptions(roster, side.ok ? side.value : undefined, a);
+          if (first !== undefined) return typedIn(first.view, text, first.sides.a);
+          const own = typedIn(view, text);
+          return own.length > 0 || wan === undefined ? own : typedIn(wan, text);
         },
       },
     );
   for (;;) {
     const picked = await pickStep(frame, t`Which two sides do you want to separate?`, options);
     if (picked.kind !== "next") return picked;
-    if (picked.value.sides !== undefined) return { kind: "next", value: picked.value.sides };
+    if (picked.value.sides !== undefined) return { kind: "next", value: picked.value };
     const a = await typeSide(t`Side A: IP ranges, patterns such as prod-*, exact names, or datacenters`);
-    const b =
-      a.kind === "next" ? await typeSide(t`Side B: the same, or all other members`, a.value.sides.a) : a;
-    if (b.kind === "next") return { kind: "next", value: b.value.sides };
-    if (b.kind === "cancelled") return b;
+    const b = a.kind === "next" ? await typeSide(t`Side B: the same, or all other members`, a.value) : a;
+    if (b.kind !== "back") return b;
   }
 }
 

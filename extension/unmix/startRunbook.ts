@@ -97,7 +97,7 @@ function setSides(draft: Draft, sides: SidesRule): void {
 
 const askSides: Step = async (frame, draft) => {
   const result = await askForSides(frame, draft.view, draft.selection);
-  if (result.kind === "next") setSides(draft, result.value);
+  if (result.kind === "next") setSides(draft, result.value.sides);
   return result;
 };
 

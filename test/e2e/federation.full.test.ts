@@ -205,4 +205,18 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     expect([await topRows().count(), await workbench.row("Include").count()]).toEqual([1, 0]);
     await workbench.screenshot("federation-reloaded");
   });
+
+  it("gives firewall rules for the datacenters on the screen, and says that they end the federation", async () => {
+    await workbench.run("Lanekeeper: Generate Firewall Rules…");
+    await workbench.choice("end the federation").waitFor();
+    await workbench.screenshot("federation-sides");
+    await workbench.choice("Enter Sides…").click();
+    await workbench.quickInput.getByPlaceholder("Side A").fill("north");
+    await workbench.choice("end the federation").click();
+    await workbench.choice("All other members").click();
+
+    const preview = await workbench.webview(".rules pre");
+    await workbench.screenshot("federation-rules");
+    expect(await preview.locator(".rules").innerText()).toContain("8302");
+  });
 });
