@@ -61,3 +61,4 @@ export { leaveOne } from "./remediate/runbook/leaveOne.ts";
 export { actionKey } from "./remediate/runbook/step.ts";
 export { mergedPool } from "./view/remediation.ts";
 export { portsOfScope, previewRules, requestedSides } from "./remediate/firewall/rulesView.ts";
+export { recoveryPage } from "./remediate/runbook/lostQuorum.ts";

@@ -141,7 +141,7 @@
       <Separate view={pool.view} />
     {:else if view === undefined}
       <NoPicture />
-    {:else if view.count === 0}
+    {:else if view.count === 0 && page !== "overview"}
       <div class="notice">
         <p>{t`The pool answered with an empty member list.`}</p>
         <p class="quiet">

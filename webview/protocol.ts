@@ -188,6 +188,8 @@ export function requestSchemas() {
     includeRanges: v.strictObject({ ranges: v.pipe(v.array(shortText), v.maxLength(RANGES_NAMED_MAX)) }),
     ...rulesSchemas(shortText, memberIds),
     forceLeaveCommands: v.strictObject({ pool, members: memberIds }),
+    /** Shows the recovery with peers.json. `datacenter` is "" if it is unknown. */
+    openRecovery: v.strictObject({ pool: shortText, datacenter: shortText }),
     copy: v.strictObject({ text: v.pipe(v.string(), v.maxLength(COPY_LENGTH_MAX)) }),
     showLog: nothing,
     /** Reads an agent's own metrics. The page asks only while it shows them. */

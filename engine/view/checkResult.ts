@@ -9,13 +9,19 @@ import {
   type LineKind,
 } from "../base/document.ts";
 import { joinMessages, textOf } from "../base/message.ts";
-import type { Outcome } from "./verdict.ts";
+import type { Effect } from "./report/parts.ts";
 
 export interface CheckResult {
   /** When the check ended, ms since 1970. */
   readonly atMs: number;
   /** Set for a health check. An isolation check says nothing about the pool's health. */
-  readonly health?: { readonly outcome: Outcome; readonly summary: string };
+  readonly health?: {
+    readonly summary: string;
+    /** The row of the report that `summary` is about; undefined if all is well. */
+    readonly trouble: Effect | undefined;
+    /** What the pings have proved; "" unless all were answered. */
+    readonly pinged: string;
+  };
   readonly blocks: readonly PageBlock[];
 }
 

@@ -13,6 +13,13 @@ export const CLI = {
   ring: term(" (`--ring`, kind `ring`)"),
   kindPools: term(" (`--kind=pools`)"),
   kindRaft: term(" (`--kind=raft`)"),
+  verbose: term(" with --verbose"),
+  wholeFinding: term("`--verbose`"),
+  onePool: term(" with --one-pool"),
+  cidr: term("--cidr"),
+  ringOrNot: term(" Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),
+  ringRunbook: term("`lanekeeper unmix plan --ring`"),
+  noRing: term(": run the same command with --no-ring"),
 } as const;
 
 /** The editor's wording for `CLI`, without flags. Add it to the user's translation bundle after that is set. */
@@ -21,6 +28,9 @@ export function editorWords(): Bundle {
     ...Object.fromEntries(Object.values(CLI).map(({ pattern }) => [pattern, ""])),
     [CLI.checkPool.pattern]: t`“Check Pool Health”`,
     [CLI.diagnose.pattern]: t`“Diagnose Pasted Output”`,
+    [CLI.wholeFinding.pattern]: t`The failed check above`,
+    [CLI.cidr.pattern]: t`the servers' IP ranges included`,
+    [CLI.ringRunbook.pattern]: t`the runbook of “Separate Pools”`,
     [CLI.runbook.pattern]: t`the runbook of “Separate Pools”`,
   };
 }

@@ -75,7 +75,7 @@ export interface Assessment {
   readonly uncheckedText: Message;
   readonly status: Report["status"];
   readonly headline: Message;
-  readonly checks: readonly (Omit<CheckRow, "reasons"> & Pick<Assessment, "reasons">)[];
+  readonly checks: readonly (Omit<CheckRow, "reasons" | "ownFacts"> & Pick<Assessment, "reasons">)[];
 }
 
 export function toAssessment(verdict: Verdict): Assessment {
@@ -88,7 +88,12 @@ export function toAssessment(verdict: Verdict): Assessment {
     uncheckedText: unchecked.sentence,
     status,
     headline,
-    checks: rows.map((row) => ({ ...row, reasons: kindsOf(row.reasons) })),
+    checks: rows.map((row) => ({
+      check: row.check,
+      status: row.status,
+      facts: row.facts,
+      reasons: kindsOf(row.reasons),
+    })),
   };
 }
 

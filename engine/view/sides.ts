@@ -9,6 +9,8 @@ import { memberDatacenter, memberName, stateOf, type EdgeRow, type MemberId, typ
 export interface ShownSide {
   readonly by: "merge" | "split";
   readonly title: string;
+  /** Its members have nothing in common that could name it. */
+  readonly isUnnamed?: boolean;
   readonly ids: readonly MemberId[];
   /** State codes by member. A half of a split has its own, because the other half lists it as failed. */
   readonly states?: Uint8Array;
@@ -44,10 +46,10 @@ function endsOf(view: PoolView, { members, to }: EdgeRow): ShownSide[] {
   const own = [...Array(view.count).keys()].filter(
     (id) => !came.has(id) && memberDatacenter(view, id) === to && isPlaced(id),
   );
-  const [first = t`this pool`, second = t`the other pool`] = titlesOf(view, [own, members]);
+  const [first, second] = titlesOf(view, [own, members]);
   return [
-    { by: "merge", title: first, ids: own },
-    { by: "merge", title: second, ids: members },
+    { by: "merge", title: first ?? t`this pool`, ids: own },
+    { by: "merge", title: second ?? t`the other pool`, ids: members, isUnnamed: second === undefined },
   ];
 }
 

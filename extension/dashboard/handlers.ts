@@ -19,6 +19,7 @@ import type { TestClusters } from "../testClusters/testClusters.ts";
 import { rulesHandlers } from "../unmix/firewall.ts";
 import { grantAccess } from "../unmix/grantAccess.ts";
 import type { Remediations } from "../unmix/remediations.ts";
+import { openRecovery } from "./recovery.ts";
 
 /** The part of a panel that the handlers need. */
 export interface PanelPort {
@@ -64,6 +65,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     chooseRuleSides: () => run(REMEDY_COMMANDS.generateFirewall, { poolId }),
     forceLeaveCommands: ({ pool = poolId, members }) =>
       run(REMEDY_COMMANDS.generateForceLeave, { poolId: pool, members }),
+    openRecovery: ({ pool, datacenter }) => openRecovery(services, pool, datacenter),
     copy: async ({ text }) => {
       await vscode.env.clipboard.writeText(text);
     },

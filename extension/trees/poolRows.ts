@@ -139,7 +139,7 @@ const WAYS: Readonly<Record<PoolInfo["attach"], { readonly word: string; readonl
 function poolChildren(facts: MainFacts): TreeRow[] {
   const { whole, parts } = facts;
   const pools = [facts, ...parts];
-  if (whole === undefined) return readingRows(facts);
+  if (whole === undefined) return [...connectionRows(facts), ...readingRows(facts)];
   const merges = whole.view.findings
     .filter(isMerge)
     .slice(0, MERGES_MAX)
@@ -151,6 +151,7 @@ function poolChildren(facts: MainFacts): TreeRow[] {
   );
   const reading = [
     ...partsWithOwnRow.map((part) => partRow(whole, all, part)),
+    ...connectionRows(facts),
     ...pools.flatMap(readingRows),
   ];
   // A test cluster always gets datacenter rows, because its own row has no room for the commands of its pool.
@@ -251,22 +252,37 @@ function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFact
   };
 }
 
+function problemsOf({ view, problem }: PoolFacts): Omit<PoolProblem, "kind">[] {
+  return [...(problem === undefined ? [] : [problem]), ...distinctProblems(view)];
+}
+
+/** One row for all that limits the reading. Sentences don't fit a row, so they are in its tooltip and in the report. */
+function connectionRows(facts: MainFacts): TreeRow[] {
+  const pools = [facts, ...facts.parts];
+  const problems = pools.flatMap(problemsOf).map(({ message, advice }) => t`${message} ${advice}`);
+  const notes = new Set([...problems, ...pools.flatMap(({ status }) => status?.unread ?? [])]);
+  if (notes.size === 0) return [];
+
+  const { id } = facts.pool;
+  const state = facts.view === undefined ? t`failed` : t`limited`;
+  const row = plainRow(id, "problem", problems.length > 0 ? "problem" : "note", t`Connection`, state);
+  const tooltip = [...notes].join("\n\n").replaceAll("`", "");
+  return [{ ...row, tooltip, click: openDashboard(id, { page: "overview" }) }];
+}
+
 /** The rows about how a pool is read. */
-function readingRows({ pool, view, problem, recording, status }: PoolFacts): TreeRow[] {
+function readingRows(facts: PoolFacts): TreeRow[] {
+  const { pool, recording, status } = facts;
   const poolId = pool.id;
   const rows: TreeRow[] = recording === undefined ? [] : [runningRow(pool, recording)];
-  const problems = [...(problem === undefined ? [] : [problem]), ...distinctProblems(view)];
-  for (const [index, { message, advice }] of problems.entries())
-    rows.push(plainRow(poolId, `problem/${index}`, "problem", textOf(message), textOf(advice)));
   for (const other of status?.sameAs ?? []) {
     const detail = t`${other.address}: each lists the other as alive`;
     rows.push(plainRow(poolId, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
   }
-  if (problems.some(({ mayNeedVia }) => mayNeedVia)) {
+  if (problemsOf(facts).some(({ mayNeedVia }) => mayNeedVia)) {
     const row = plainRow(poolId, "via", "note", t`Connect Through SSH…`, "");
     rows.push({ ...row, click: [COMMANDS.observePool, { poolId, asksVia: true }] });
   }
-  rows.push(...(status?.unread ?? []).map((note, at) => plainRow(poolId, `unread/${at}`, "note", note, "")));
   const ranges = status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? [];
   if (ranges.length > 0) {
     const row = plainRow(

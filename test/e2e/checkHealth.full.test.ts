@@ -46,7 +46,7 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   expect(report).toMatch(/The link between dc1-client-7 .* and dc1-client-8/);
   expect(report).toMatch(/Checked only .*dc1 LAN.*, not .*dc2 LAN/);
   expect(report).toContain("Checked 15 of 15 members");
-  expect(await dashboard.locator(".headline").innerText()).not.toContain("No problems");
+  expect(await dashboard.locator(".headline").innerText()).not.toContain("healthy");
   expect(await seriousFindings(dashboard)).toEqual([]);
   await workbench.run("Help: Welcome");
   await eventually("the page to be discarded", () => Promise.resolve(dashboard.isDetached()));

@@ -9,12 +9,12 @@ export const UNWANTED =
 
 /** Words of each sentence, and what the page shows with it. Those with a name are photographed. */
 const STORY: readonly { says: string; shows?: string; name?: string }[] = [
-  { says: "Each box is", shows: "15 members are alive", name: "start" },
-  { says: "Watch east-client-2", shows: "east-client-2 is suspected", name: "suspected" },
+  { says: "Each box is", shows: "15 alive · 0 suspect · 0 failed", name: "start" },
+  { says: "Watch east-client-2", shows: "east-client-2 of east is suspected", name: "suspected" },
   { says: "Watch the arrows go", name: "refuting" },
-  { says: "refuted the suspicion", shows: "No problems seen" },
-  { says: "get the command", shows: "west-client-3 has failed", name: "failed" },
-  { says: "the underlined address", shows: "14 members are alive", name: "config" },
+  { says: "refuted the suspicion", shows: "are healthy" },
+  { says: "get the command", shows: "west-client-3 of west has failed", name: "failed" },
+  { says: "the underlined address", shows: "14 alive · 0 suspect · 0 failed", name: "config" },
   { says: "has merged two pools", shows: "serf-cache.json:7", name: "merged" },
   { says: "The config is right", shows: "No address found" },
   { says: "you have done its first", shows: "Remove what rejoins the pools" },
@@ -23,7 +23,7 @@ const STORY: readonly { says: string; shows?: string; name?: string }[] = [
   { says: "force-leave its members" },
   { says: "no agent has saved an address" },
   { says: "the firewall rules can go" },
-  { says: "separate pools again", shows: "14 members are alive", name: "apart" },
+  { says: "separate pools again", shows: "14 alive · 0 suspect · 0 failed", name: "apart" },
 ];
 
 /** Walks up to the step whose name is `last`. */
@@ -44,8 +44,7 @@ export async function walkDemo(
     if (name === "refuting" && !isFull) continue;
     await guide.getByText(says).waitFor({ timeout: LONGEST_STEP_MS });
     // At once, because a wrong headline would end by itself.
-    if (name === "apart")
-      expect(await dashboard.locator(".headline").innerText()).toContain("No problems seen");
+    if (name === "apart") expect(await dashboard.locator(".headline").innerText()).toContain("are healthy");
     await dashboard.getByText(shows).first().waitFor();
     if (name === "suspected" && isFull)
       await dashboard.locator(".arrow").nth(2).waitFor({ state: "attached" });

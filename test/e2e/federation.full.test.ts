@@ -117,7 +117,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.quickInput.locator('input[type="password"]').fill(key);
     await workbench.answer();
     page = await workbench.webview(".drawing");
-    await page.locator(".headline h2", { hasText: "6 members are alive in the federation" }).waitFor();
+    await page.locator(".headline h2", { hasText: /^east (is healthy|has a leader)/ }).waitFor();
     await foot("6 alive · 0 suspect · 0 failed");
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
     await expect
@@ -146,8 +146,9 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
 
   it("counts a dead datacenter in headline, footer, findings, recent changes and Members", async () => {
     await agents.get("west-s1")?.stop();
-    await page.locator(".headline", { hasText: "The datacenter west" }).waitFor();
+    await page.locator(".headline.kind-broken", { hasText: "west" }).waitFor();
     await foot("5 alive · 0 suspect · 1 failed");
+    await page.getByRole("button", { name: "WAN: failed" }).click();
     await page.locator(".finding", { hasText: "west" }).first().waitFor();
     await page.locator(".swimlanes").waitFor();
     expect(await axeFindings(page)).toEqual([]);

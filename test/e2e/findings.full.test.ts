@@ -40,6 +40,10 @@ it.skipIf(isSkipped)(
     };
 
     await button("Make a Member Unhealthy").click();
+    await page
+      .getByRole("button", { name: /^(Members|Network): failed/ })
+      .first()
+      .click();
     await page.locator(".finding", { hasText: "dc1-client-12" }).first().waitFor();
     expect(await page.locator(".finding").first().innerText()).not.toContain("before observing began");
     await look("sick");

@@ -106,7 +106,7 @@ describe.skipIf(isSkipped)("a pool that becomes mixed under observation", () => 
     await dashboard.getByRole("row", { name: /dc1 ↔ dc2.*merged/ }).waitFor();
     await workbench.screenshot("mixed-table");
     await dashboard.getByText("Show as Picture").click();
-    await dashboard.locator(".findings", { hasText: "First step" }).waitFor();
+    await dashboard.locator(".next-step", { hasText: "Don't force-leave any member yet." }).waitFor();
     await workbench.screenshot("mixed-overview");
     expect(workbench.violations).toEqual([]);
   });

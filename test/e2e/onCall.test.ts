@@ -100,7 +100,10 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
   it("opens with one click on the alarm", async () => {
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
     const dashboard = await workbench.webview(".head h1:text-is('dc1 LAN')");
+    await dashboard.locator(".next-step", { hasText: "Don't force-leave any member yet." }).waitFor();
+    await dashboard.getByRole("button", { name: /^Merges/ }).click();
     await dashboard.locator(".findings", { hasText: /since before observing began.*First step/s }).waitFor();
+    await dashboard.getByRole("button", { name: /^Merges/ }).click();
     await dashboard.locator(".join-lines", { hasText: /dc2.serf.json:7.*which is dc1-1 of dc1/s }).waitFor();
     await dashboard.getByRole("button", { name: "Who Changed It" }).click();
     await dashboard.getByText(/Changed by Second author on 2026-03-01 in \w+: Copy the join list/).waitFor();
@@ -132,7 +135,8 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     expect(texts).toHaveLength(3);
     expect(texts.join()).not.toMatch(new RegExp(`\\bdc[12]\\b|serf\\.json|${LOOPBACK}\\.4[23]\\.`));
     await report.getByRole("link", { name: "the recording" }).click();
-    const recording = await workbench.webview(".is-recording .finding-sentence");
+    const recording = await workbench.webview(".is-recording .headline");
+    await recording.getByRole("button", { name: /^Merges/ }).click();
     expect(texts.join()).toContain(
       (await recording.locator(".finding-sentence").first().innerText()).replace("likely ", "(likely): "),
     );
@@ -170,7 +174,9 @@ describe.skipIf(isSkipped)("a pool that was merged before it was observed", () =
     await workbench.page.locator(".statusbar-item", { hasText: "likely merged: dc1+dc2" }).click();
     const dashboard = await workbench.webview(".overview-page");
     await dashboard.getByText("Current step of the runbook: Remove what rejoins the pools").waitFor();
-    expect(await dashboard.locator(".overview-page").innerText()).not.toContain("First step");
+    expect(await dashboard.locator(".overview-page").innerText()).not.toMatch(
+      /First step|Remove the other side/,
+    );
   });
 
   it("asks for the kind of merge, not for the firewall, where no finding says which it is", async () => {

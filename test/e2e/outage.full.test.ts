@@ -101,16 +101,17 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `${LOOPBACK}.1.1:8301`);
     page = await workbench.webview(".drawing");
-    await page.getByText("Of ams and lon, only the servers are seen.").waitFor();
+    await page.getByRole("button", { name: "WAN: not checked" }).waitFor();
     await workbench.screenshot("outage-0-servers");
     await workbench.row("Include").click();
-    await headline("10 members are alive");
+    await page.locator(".foot", { hasText: "10 alive" }).waitFor();
+    await headline(/are healthy|have leaders/);
     await look("1-well", "3 of 3 servers");
   });
 
   it("shows a frozen client of another datacenter, quietly", async () => {
     agents.get("ams-web-2")?.signal("SIGSTOP");
-    await headline("ams-web-2 has failed");
+    await headline("ams-web-2 of ams has failed");
     await workbench.row(/^ams1 of 1 server · 2 clients, 1 failed/).waitFor();
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);
@@ -125,7 +126,8 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
 
   it("is red, with one notification, once the quorum is lost", async () => {
     await agents.get("fra-server-1")?.stop();
-    await page.locator(".headline.kind-broken", { hasText: /1 of 3.*First step/s }).waitFor();
+    await page.locator(".headline.kind-broken", { hasText: /fra has.* lost its quorum/ }).waitFor();
+    await page.locator(".next-step", { hasText: /Start fra-server.*Don't force-leave a server/is }).waitFor();
     await statusBar()
       .and(workbench.page.locator(".error-kind", { hasText: "in fra" }))
       .waitFor();
@@ -133,9 +135,20 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
     await look("4-quorum", "1 of 3 servers");
   });
 
+  it("opens the recovery from its step", async () => {
+    await page.getByRole("button", { name: "Leader: failed" }).waitFor();
+    await page.getByRole("button", { name: "Show Recovery with peers.json" }).click();
+    const recovery = await workbench.webview("h1:has-text('peers.json')");
+    await workbench.screenshot("outage-4-recovery");
+    const text = await recovery.locator("body").innerText();
+    expect(text).toMatch(/off for good.*must never return/s);
+    expect(text.match(/"address": ".*"/g)).toEqual([`"address": "${LOOPBACK}.1.2:8300"`]);
+    await workbench.run("View: Close Editor");
+  });
+
   it("shows the same after a reload, although the typed server is down", async () => {
     await reload();
-    await page.locator(".headline.kind-broken", { hasText: "ams-web-2 has failed" }).waitFor();
+    await page.locator(".headline.kind-broken", { hasText: "quorum" }).waitFor();
     await page.locator(".foot", { hasText: "7 alive" }).waitFor();
     await workbench.row(/^ams1 of 1 server · 2 clients, 1 failed/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
@@ -152,7 +165,7 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
 
   it("shows from the other datacenters that all of the typed one is down, also after a reload", async () => {
     for (const name of NAMES[0] ?? []) await agents.get(name)?.stop();
-    await headline("The datacenter fra");
+    await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
     await page.locator(".foot", { hasText: "3 failed" }).waitFor();
     await look("7-datacenter", "0 of 3 servers");
     await reload();

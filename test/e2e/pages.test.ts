@@ -148,6 +148,7 @@ describe.skipIf(isSkipped)("pages for whoever is on call", () => {
   it("says in the head of a merged pool that it is merged, and since when at the finding", async () => {
     const page = await open("lan/10.1.0.1:8301", [snapshot(merged), { kind: "pools", pools }], "light");
     await page.locator(".head .trouble", { hasText: "likely merged with dc2" }).waitFor();
+    await page.getByRole("button", { name: /^Merges/ }).click();
     await page.getByText("since before observing began").waitFor();
     await look(page, "merged");
   });

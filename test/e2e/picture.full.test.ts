@@ -98,19 +98,19 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     const east = await startCluster("east", "east", 1, 3, 3);
     await agents.get("east-s1")?.command("join", "-wan", await startCluster("west", "west", 2, 1, 0));
     const page = await observe(`${east}:8301`);
-    await headline(page, "7 members are alive in the federation of east and west");
+    await headline(page, /^east (is healthy|has a leader)/);
     // Nothing is sent to another subnet, and so no time is known, until the user allows it.
     await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
     await page.locator(".link-label.kind-well", { hasText: /\d ms/ }).waitFor();
     await look(page, "federation");
 
     agents.get("west-s1")?.signal("SIGSTOP");
-    await headline(page, "The datacenter west");
+    await page.locator(".headline.kind-broken", { hasText: "west" }).waitFor();
     await page.locator(".line.kind-broken").waitFor({ state: "attached" });
     await look(page, "unreachable");
     agents.get("west-s1")?.signal("SIGCONT");
 
-    const flapping = page.locator(".headline h2", { hasText: /east-c2.* is (flapping|slow)/ });
+    const flapping = page.locator(".headline h2", { hasText: /(Flapping|Slow member) in east: east-c2/ });
     for (let round = 0; round < 6 && (await flapping.count()) === 0; round += 1) {
       agents.get("east-c2")?.signal("SIGSTOP");
       await page.getByRole("button", { name: /^east-c2: (suspect|failed)/ }).waitFor();
@@ -134,7 +134,8 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     await agents.get("prod-c1")?.command("join", await startCluster("stage", "dc1", 4, 3, 1));
     await eventually("the merge", async () => (await agents.get("prod-s1")?.members())?.length === 9);
     const page = await observe(`${prod}:8301`);
-    await headline(page, /Two clusters named dc1 .* merged/);
+    await headline(page, /^Pools .* merged/);
+    await page.locator(".next-step", { hasText: "Copy Raft's folder" }).waitFor();
     await page.locator(".link-label", { hasText: "before observing began" }).waitFor();
     const names = (side: number) => page.locator(".group").nth(side).locator(".dot-name").allInnerTexts();
     expect(await names(0)).toEqual(["prod-s1", "prod-s2", "prod-s3", "prod-c1", "prod-c2"]);

@@ -93,7 +93,7 @@ describe.skipIf(isSkipped)("a picture for the README", () => {
     await workbench.row("dc1-client-3 is stopped").first().click();
     await workbench.row("until you clear it").first().click();
     const dashboard = await workbench.webview(".foot");
-    await dashboard.locator(".headline", { hasText: "dc1-client-3 has failed" }).waitFor();
+    await dashboard.locator(".headline", { hasText: "dc1-client-3 of dc1 has failed" }).waitFor();
     await workbench.row("dc1-client-3 failed").first().waitFor();
     await workbench.screenshot("readme-cluster");
   });

@@ -78,7 +78,7 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Not encrypted").click();
     const page = await workbench.webview(".cluster-bar");
-    await page.getByText("300 members are alive").waitFor();
+    await page.locator(".foot", { hasText: "300 alive" }).waitFor();
     await workbench.row("us-west-23 of 3 servers · 87 clients").click();
     await workbench.row(/^87 clients/).click();
     await workbench.screenshot("sidebar-300");

@@ -28,7 +28,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.run("Lanekeeper: Start Test Cluster…");
     await workbench.choice("Two Consul datacenters").click();
     const dashboard = await workbench.webview(".drawing");
-    await dashboard.getByText("33 members are alive in dc1, dc2 and cache").waitFor();
+    await dashboard.locator(".headline.kind-well", { hasText: "cache, dc1 and dc2 are healthy" }).waitFor();
     await workbench.row("loopback33 alive").waitFor();
     expect(workbench.violations).toEqual([]);
   });
@@ -138,7 +138,7 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await workbench.choice("Consul in simulated time").click();
     await workbench.choice("Not encrypted").click();
     const dashboard = await workbench.webview(".drawing");
-    await dashboard.getByText("1,003 members are alive").waitFor();
+    await dashboard.locator(".headline.kind-well", { hasText: "are healthy" }).waitFor();
     for (const [at, count] of clients.entries()) {
       const box = dashboard.getByRole("group", { name: `site${at}`, exact: true });
       await box.getByText(`3 of 3 servers · ${count} clients`, { exact: true }).waitFor();

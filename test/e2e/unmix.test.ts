@@ -109,7 +109,7 @@ describe.skipIf(isSkipped)("from Observe to the rules", () => {
 
   it("offers to contact the members of the other network too, so that the runbook need not ask", async () => {
     await workbench.page.locator(".tab", { hasText: "dc1 LAN" }).click();
-    const dashboard = await workbench.webview(".finding");
+    const dashboard = await workbench.webview(".next-step, .finding");
     await dashboard.getByTitle("More actions").click();
     await dashboard.getByRole("button", { name: "Include These Members…" }).click();
     await workbench.choice("Include These Members").click();

@@ -1,10 +1,8 @@
 <script lang="ts">
-  /** Problems that the reader should know of before the picture: one sentence each, with what to do. */
-  import { distinctProblems } from "../../engine/view/poolStatus.ts";
+  /** Messages about the page itself. What is wrong with the cluster, or with reading it, is in the report. */
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import ConnectVia from "./ConnectVia.svelte";
 
   const { pool, filter } = dashboard;
 </script>
@@ -21,12 +19,6 @@
     <Button label={t`Dismiss`} look="link" onclick={() => (dashboard.error = "")} />
   </p>
 {/if}
-{#each distinctProblems(pool.view) as problem, at (at)}
-  <p class="message" role="status">
-    ⚠ {t`${problem.message} ${problem.advice}`}
-    {#if problem.mayNeedVia && pool.isLive}<ConnectVia look="link" />{/if}
-  </p>
-{/each}
 {#if pool.lack?.kind === "detached" && pool.view !== undefined}
   <p class="message" role="status">
     {t`Stopped observing: ${pool.lack.reason} Showing the last known state.`}

@@ -22,7 +22,7 @@
 
 {#if question !== undefined && viewsWithQuestion.has(view)}
   <section class="question" aria-label={t`Groups of members`} use:passFocus>
-    <h2>{textOf(question.sentence)}</h2>
+    <p><strong>{textOf(question.sentence)}</strong></p>
     {#each groups as { selector, label, description } (selector)}
       <p>{textOf(label)}: <span class="quiet">{textOf(description)}</span></p>
     {/each}

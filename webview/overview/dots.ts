@@ -50,7 +50,7 @@ export function dotKey(view: PoolView, id: MemberId): string {
 }
 
 /** Without the datacenter that ends a name in a WAN pool. */
-export function shortName(view: PoolView, id: MemberId): string {
+function shortName(view: PoolView, id: MemberId): string {
   const name = shownName(view, id);
   const suffix = `.${memberDatacenter(view, id)}`;
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;

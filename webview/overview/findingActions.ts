@@ -2,8 +2,10 @@
 import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
 import { mayBeOnePool } from "../../engine/view/poolStatus.ts";
 import { isOver } from "../../engine/view/poolVerdict.ts";
-import { edgeOfFinding, offersRules } from "../../engine/view/remediation.ts";
+import { edgeOfFinding, offersRules, type RunbookView } from "../../engine/view/remediation.ts";
 import type { FindingRow, PoolView } from "../../engine/view/view.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import type { Message } from "../l10n.ts";
 
 export type FindingAction =
   | "startRunbook"
@@ -51,9 +53,24 @@ function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook, 
 }
 
 function ofOther(view: PoolView, finding: FindingRow, { isObserved }: Situation): Offered {
-  const canPing = isObserved && ["shadow", "member", "cluster"].includes(view.info.attach);
-  const check = canPing && isAboutHealth(finding) && "checkHealth";
+  const check = isObserved && canPing(view) && isAboutHealth(finding) && "checkHealth";
   const members = finding.members.length > 0 && "members";
   // More pings can confirm a cause. Once it is certain, looking at the members is the better next step.
   return finding.certainty === "certain" ? [members, "timeline", check] : [check, members, "timeline"];
+}
+
+export function canPing({ info }: PoolView): boolean {
+  return ["shadow", "member", "cluster"].includes(info.attach);
+}
+
+/** Once a merge has a runbook, its current step replaces the finding's advice. */
+export function runbookStepFor(
+  finding: FindingRow,
+  whole: WholeCluster,
+  runbook: RunbookView | undefined,
+): Message | undefined {
+  const { own } = whole;
+  const step = runbook?.steps.find(({ state }) => state === "current");
+  const isCovered = whole.sourceOf(finding).view === own || finding.members.every((id) => id < own.count);
+  return step !== undefined && isMerge(finding) && isCovered ? runbook?.alarm || step.title : undefined;
 }

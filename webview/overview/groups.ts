@@ -13,7 +13,7 @@ import {
 import { t } from "../l10n.ts";
 import { datacenterText } from "../words.ts";
 
-export interface Group {
+export interface Group extends Pick<ShownSide, "isUnnamed"> {
   /** The datacenter's name, followed by a number for its second and later groups. */
   readonly key: string;
   readonly datacenter: string;
@@ -27,7 +27,7 @@ export interface Group {
   readonly states: Uint8Array;
 }
 
-type Side = Pick<Group, "by" | "title" | "ids"> & Partial<Pick<Group, "states">>;
+type Side = Pick<Group, "by" | "title" | "ids" | "isUnnamed"> & Partial<Pick<Group, "states">>;
 
 const ALIVE = stateCode("alive");
 const LEFT = stateCode("left");

@@ -4,12 +4,13 @@ import type { JudgedPool } from "../../engine/view/clusterVerdict.ts";
 import { ownDatacenter } from "../../engine/view/datacenters.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { hasTwoSides } from "../../engine/view/findingKinds.ts";
+import { mergeLabel } from "../../engine/view/poolStatus.ts";
 import { isOver } from "../../engine/view/poolVerdict.ts";
 import { mergesOf } from "../../engine/view/verdict.ts";
 import { edgeOfFinding, mergeStart } from "../../engine/view/remediation.ts";
 import type { FindingRow } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
-import { t, textOf } from "../l10n.ts";
+import { t } from "../l10n.ts";
 import type { RulesSubject } from "../protocol.ts";
 import { hasLeft, type Group } from "./groups.ts";
 import { roundTripText } from "./roundTrips.ts";
@@ -37,9 +38,7 @@ export interface Link {
   readonly label: string;
   /** Below the label; "" if there is nothing to add. */
   readonly detail: string;
-  /** For the headline; absent if the link is well, or if a finding about members says more. */
-  readonly sentence?: string;
-  /** The finding that `sentence` stands for. */
+  /** The finding that the link shows. */
   readonly finding?: FindingRow | undefined;
 }
 
@@ -83,14 +82,13 @@ export function sidesOf({ from, to }: Link): RulesSubject {
 }
 
 function splitLink(from: Group, to: Group): Described {
-  const { findings, info } = to.view;
+  const { findings } = to.view;
   return {
     from,
     to,
     kind: "broken",
     label: t`split`,
     detail: t`each lists the other as failed`,
-    sentence: t`${to.datacenter || info.name} is split in two: both sides are running, but don't reach each other.`,
     finding: findings.find(({ kind }) => kind === "split"),
   };
 }
@@ -115,34 +113,22 @@ function lanLink(from: Group, to: Group, merges: readonly FindingRow[]): Describ
 }
 
 function mergeLink(from: Group, to: Group, finding: FindingRow | undefined): Described {
-  const { view, datacenter } = to;
+  const { view } = to;
   const ends = { from, to, finding };
-  const both =
-    from.datacenter === datacenter && datacenter !== "" && finding !== undefined
-      ? t`Two clusters named ${datacenter} (${from.title} and ${to.title})`
-      : t`${from.title} and ${to.title}`;
-  if (finding === undefined) {
-    const sentence = t`Can't tell whether ${both} are meant to be one pool.`;
-    return { ...ends, kind: "question", label: t`one pool?`, detail: "", sentence };
-  }
-  if (isOver(view, finding)) {
-    const sentence = t`${both} were merged, and still list each other's members.`;
-    return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip`, sentence };
-  }
-  const [label, sentence] = {
-    certain: [t`merged`, t`${both} have merged into one pool.`] as const,
-    likely: [t`likely merged`, t`${both} have likely merged into one pool.`] as const,
-    possible: [t`possibly merged`, t`${both} may have merged into one pool.`] as const,
-  }[finding.certainty];
+  if (finding === undefined) return { ...ends, kind: "question", label: t`one pool?`, detail: "" };
+  if (isOver(view, finding))
+    return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip` };
+
+  const label = mergeLabel(finding.certainty);
   const start = mergeStart(view, { members: to.ids });
   const detail = start === undefined ? t`before observing began` : t`since ${clockText(start.atMs)}`;
-  return { ...ends, kind: "merge", label, detail, sentence };
+  return { ...ends, kind: "merge", label, detail };
 }
 
 function wanLink(from: Group, to: Group, merges: readonly FindingRow[], whole: WholeCluster): Described {
   const federations = merges.filter(({ kind }) => kind === "federation");
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
-  if (merge !== undefined) return { ...mergeLink(from, to, merge), sentence: textOf(merge.sentence) };
+  if (merge !== undefined) return mergeLink(from, to, merge);
   const endWith = (trouble: string): Group | undefined =>
     [to, from].find(({ view, datacenter }) => wanTrouble(whole, view, datacenter) === trouble);
   const lost = endWith("unreachable");

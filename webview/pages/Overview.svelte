@@ -1,41 +1,38 @@
 <script lang="ts">
-  /** The Overview page: what is wrong and where, in a sentence, in a picture, and in findings. */
+  /** The Overview page: the report, then the picture. */
+  import { escapeControlChars } from "../../engine/view/formatting.ts";
   import { offersRules } from "../../engine/view/remediation.ts";
-  import { isTest, type PoolView } from "../../engine/view/view.ts";
+  import type { PoolView } from "../../engine/view/view.ts";
   import { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Later from "../controls/Later.svelte";
   import { passFocus } from "../controls/passFocus.ts";
   import Sentence from "../controls/Sentence.svelte";
   import Result from "../frame/Result.svelte";
-  import { t } from "../l10n.ts";
+  import { t, textOf } from "../l10n.ts";
+  import Checks from "../overview/Checks.svelte";
   import Drawing from "../overview/Drawing.svelte";
   import Findings from "../overview/Findings.svelte";
-  import { headlinesOf } from "../overview/headline.ts";
   import Legend from "../overview/Legend.svelte";
   import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
+  import NextStep from "../overview/NextStep.svelte";
   import { isOwn } from "../overview/open.ts";
   import { pictureOf } from "../overview/picture.ts";
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
   import RecentChanges from "../overview/RecentChanges.svelte";
-  import Unread from "../overview/Unread.svelte";
+  import { pageReport } from "../overview/report.ts";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
   let { view }: { view: PoolView } = $props();
 
-  /** The most lines below the first headline. */
-  const MORE_MAX = 3;
   const { pool } = dashboard;
   const whole = $derived(dashboard.whole ?? new WholeCluster({ view }));
   const picture = $derived(pictureOf(whole));
   const result = $derived(pool.isLive && dashboard.result?.health ? dashboard.result : undefined);
-  const [headline, ...more] = $derived(headlinesOf(picture, result));
-  /** What an all-clear doesn't cover. Empty for a test cluster, which has only gossip. */
-  const unchecked = $derived(
-    headline?.kind === "well" && !isTest(view) ? whole.verdict.unchecked.sentence : "",
-  );
+  const report = $derived(pageReport(picture, result));
+  const otherFindings = $derived(whole.view.findings.filter((finding) => finding !== report.lead));
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
@@ -53,60 +50,47 @@
 </script>
 
 <div class="overview-page">
-  <div class="headline kind-{headline?.kind}">
-    <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[headline?.kind ?? "question"]}</span>
-    <div>
-      <h2><Sentence text={headline?.text ?? ""} /></h2>
-      {#if unchecked !== ""}<p class="quiet"><Sentence text={unchecked} /></p>{/if}
-      {#if headline?.firstStep}<p class="headline-step">
-          <strong>{t`First step:`}</strong>
-          <Sentence text={headline.firstStep} />
-        </p>{/if}
-      {#each more.slice(0, MORE_MAX) as { text } (text)}<p><Sentence {text} /></p>{/each}
-      {#if more.length > MORE_MAX}<p class="quiet">
-          {t`and ${more.length - MORE_MAX} more`}
-        </p>{/if}
-    </div>
+  <div class="headline kind-{report.tone}">
+    <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[report.tone]}</span>
+    <h2><Sentence text={escapeControlChars(textOf(report.headline))} /></h2>
   </div>
-  <section class="picture" aria-label={t`Members and links`}>
-    <Later>
-      {#if dashboard.picture.isTable}
-        <PictureTable {picture} {nowMs} {onrules} />
-      {:else}
-        <Drawing {picture} {nowMs} {onrules} />
-      {/if}
-    </Later>
-    <div class="picture-foot">
+  <Checks {report} {whole} />
+  {#if report.step.length > 0}<NextStep {report} {whole} />{/if}
+  <Question {view} />
+  {#if whole.view.count > 0}
+    <section class="picture" aria-label={t`Members and links`}>
       <Later>
-        {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+        {#if dashboard.picture.isTable}
+          <PictureTable {picture} {nowMs} {onrules} />
+        {:else}
+          <Drawing {picture} {nowMs} {onrules} />
+        {/if}
       </Later>
-      {#if pool.isLive && ["shadow", "member", "cluster"].includes(view.info.attach)}
+      <div class="picture-foot">
+        <Later>
+          {#if !dashboard.picture.isTable}<Legend {picture} />{/if}
+        </Later>
+        {#if picture.hidden > 0}<span class="quiet">
+            {t`${picture.hidden} more groups aren't drawn. See Members.`}
+          </span>{/if}
         <Button
-          label={t`Check Pool Health…`}
+          label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
           look="link"
-          title={t`Finds blocked links, splits and dropped large packets with extra pings. Asks before it sends.`}
-          onclick={() => dashboard.send("poolCommand", { command: "checkHealth" })}
+          onclick={() => dashboard.picture.toggle()}
         />
-      {/if}
-      <Button
-        label={dashboard.picture.isTable ? t`Show as Picture` : t`Show as Table`}
-        look="link"
-        onclick={() => dashboard.picture.toggle()}
-      />
-    </div>
-  </section>
-  {#if pool.isLive}<Unread status={dashboard.statusOf(view.info.id)} />{/if}
+      </div>
+    </section>
+  {/if}
   {#if rulesLink !== undefined}
     <div class="link-rules" tabindex="-1" use:passFocus {@attach reveal}>
       <RulesPreview {view} subject={sidesOf(rulesLink)} onclose={() => (rulesKey = "")} />
     </div>
   {/if}
   {#if result !== undefined}<Result {result} />{/if}
-  <Question {view} />
-  {#if whole.view.findings.length > 0}
-    <section aria-label={t`Findings`}>
-      <h2>{t`Findings`}</h2>
-      <Later><Findings findings={whole.view.findings} {whole} stepAbove={headline?.firstStep} /></Later>
+  {#if otherFindings.length > 0}
+    <section aria-label={t`Other findings`}>
+      <h2>{t`Other findings`}</h2>
+      <Later><Findings findings={otherFindings} {whole} /></Later>
     </section>
   {/if}
   <Later><RecentChanges view={whole.view} {nowMs} /></Later>

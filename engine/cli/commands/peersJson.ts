@@ -1,12 +1,11 @@
 /** `lanekeeper peers-json`: prints the recovery from a lost quorum. Exit codes: 0 printed, 1 refused, 2 wrong use. */
 import type { Command } from "commander";
-import { t } from "../../base/message.ts";
-import { hasRaft, isWanPool } from "../../base/products.ts";
+import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
-import { serversIn } from "../../diagnose/health/servers.ts";
 import type { ClusterAccess } from "../../io/network/clusterAccess.ts";
 import type { PoolView } from "../../view/view.ts";
+import { serversToRecover } from "../../remediate/runbook/lostQuorum.ts";
 import { planRecovery, recoveryDocument } from "../../remediate/runbook/peersJson.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
@@ -33,30 +32,15 @@ export function addCommand(program: Command): void {
 async function printRecovery(options: RosterOptions): Promise<number> {
   const source = await readRoster(options, readTogether);
   if (!source.ok) return exitWith(2, source.error);
-  const { roster, view, evidence } = source.value;
-  const { kind, poolType, members, unread, isPartial = false } = roster;
-  const isCutShort =
-    evidence.lists.some((list) => list.isPartial) ||
-    evidence.raft.some(({ coverage }) => coverage.unread.length > 0);
-  const isComplete = !isPartial && !isCutShort && unread.length === 0;
-  const clusters = serversIn({
-    kind: "states",
-    members,
-    isComplete,
-    raft: view?.raftAnswers?.filter(({ forwardedTo }) => forwardedTo === undefined) ?? evidence.raft,
-  });
+
+  const { roster, view } = source.value;
   // A pool of Nomad has the servers of all regions.
-  const region = view?.info.attach === "api" && kind === "nomad" ? process.env["NOMAD_REGION"] : undefined;
-  const servers = region
-    ? clusters.find(({ cluster }) => cluster === region)
-    : (clusters.find(({ raft }) => raft?.leader === "") ??
-      clusters.find(({ tolerance }) => tolerance < 0) ??
-      clusters[0]);
-  if (!hasRaft(kind) || isWanPool(kind, poolType) || servers === undefined || servers.running.length === 0)
-    return exitWith(
-      2,
-      t`${roster.name} lists no running server of Nomad, or of a LAN pool of Consul. Start the servers that are left`,
-    );
+  const region =
+    view?.info.attach === "api" && roster.kind === "nomad" ? process.env["NOMAD_REGION"] : undefined;
+  const found = serversToRecover(source.value, region);
+  if (!found.ok) return exitWith(2, textOf(found.error));
+
+  const { kind, servers } = found.value;
   const recovery = planRecovery(kind, servers);
   if (!recovery.ok) return exitWith(1, t`no peers.json. ${recovery.error}`);
   const { stdout } = streams();

@@ -2,6 +2,7 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 import { hasRaft, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Brief, Step, StepPart } from "../../view/report/parts.ts";
@@ -63,7 +64,7 @@ function keepOneRaft(situation: Situation): Step {
     ...copy(situation),
     caution(msg`Don't apply firewall rules, because these servers belong together.`),
     say(
-      msg`Then keep the server that has your data, and let the others rejoin it. \`--verbose\` has the steps.`,
+      msg`Then keep the server that has your data, and let the others rejoin it. ${CLI.wholeFinding} has the steps.`,
     ),
   ];
 }
@@ -160,11 +161,7 @@ const SHORT: Readonly<Partial<Record<FirstStep, (situation: Situation) => Step |
       msg`Remove the other side from \`--cluster.peer\`. Restart the peers one by one, each cluster with its own \`--cluster.label\`.`,
     ),
   ],
-  labelOrCut: () => [
-    say(
-      msg`Check what these members run. Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf.`,
-    ),
-  ],
+  labelOrCut: () => [say(msg`Check what these members run.${CLI.ringOrNot}`)],
   readRings: () => [say(msg`Don't change anything yet. Compare the member lists of both sides.`)],
   compareLabels: ({ program }) => [
     say(

@@ -120,7 +120,7 @@ export const FIRST = {
     program === "alertmanager"
       ? msg`Give each peer its own \`--cluster.peer-name\`. If the two belong to different clusters, give each cluster its own label too.`
       : msg`Give each member its own name: turn \`randomize_node_name\` back on, or change \`node_name\`. If the two belong to different clusters, give each cluster its own label too.`,
-  labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: \`lanekeeper unmix plan --ring\` has the steps in their order. Serf agents need firewall rules: run the same command with --no-ring.`,
+  labelOrCut: msg`First check what runs on these members. Loki, Tempo, and Mimir need a \`cluster_label\` for each side: ${CLI.ringRunbook} has the steps in their order. Serf agents need firewall rules${CLI.noRing}.`,
   correctSetting: (situation) =>
     joinMessages([
       isRaftAtRisk(situation) ? copyFirst(situation.program) : "",

@@ -4,6 +4,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import { EVERYBODY } from "../../diagnose/census/sides.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { toPlain, type Finding, type PlainFinding } from "../../diagnose/verdict/finding.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import { mayBeOnePool } from "../../view/poolStatus.ts";
 import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../../view/publicNames.ts";
@@ -139,11 +140,11 @@ export function answerOf(
       ...finding,
       kind: toPublicKind(finding.kind),
       ...(mayBeOnePool(finding) && {
-        toBeCertain: msg`If they are meant to share one pool, say so with --one-pool.`,
+        toBeCertain: msg`If they are meant to share one pool, say so${CLI.onePool}.`,
       }),
     })),
     gaps: open.map(({ kind, sentence }) =>
-      kind === "question" ? msg`${sentence} If they are, say so with --one-pool.` : sentence,
+      kind === "question" ? msg`${sentence} If they are, say so${CLI.onePool}.` : sentence,
     ),
   };
 }

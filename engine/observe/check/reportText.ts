@@ -41,10 +41,20 @@ interface TextOptions {
 }
 
 export function checkResult(report: CheckReport, atMs: number): CheckResult {
+  const {
+    headline,
+    reasons: [first],
+    rows: checks,
+  } = reportOf(report.judged, { sides: report.sides });
+  const network = checks.find(({ check, status }) => check === "network" && status === "ok");
   return {
     atMs,
-    health: { outcome: report.assessment.outcome, summary: hideSecrets(textOf(report.summary)) },
-    blocks: toPage(documentOf(report, {}, true), hideSecrets),
+    health: {
+      summary: hideSecrets(textOf(headline)),
+      trouble: first && { check: first.check, status: first.status },
+      pinged: textOf(network?.facts ?? ""),
+    },
+    blocks: toPage(documentOf(report, { network: t`no member was pinged` }, true), hideSecrets),
   };
 }
 

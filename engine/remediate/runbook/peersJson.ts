@@ -19,6 +19,7 @@ import { whyNoLeader, type Servers } from "../../diagnose/health/servers.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
 import { NEVER_RETURN } from "../../diagnose/verdict/layerSteps.ts";
 import { copyRaft } from "../../diagnose/verdict/steps.ts";
+import { CLI } from "../../view/commandWords.ts";
 import {
   copyKeystore,
   DATA_DIR_NOTE,
@@ -75,7 +76,7 @@ export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery,
   const unread = raft === undefined ? running : unreadServers(running, raft);
   if (raft === undefined || unread.length > 0)
     return fail(
-      msg`Every server that runs must be read, and an answer is missing among ${hostNames(unread)}. Give a server's URL and a gossip address, with --cidr. Or give the member list with \`${listPeers(kind)}\` of each; where that fails, paste your requests for /v1/status/peers?stale and /v1/status/leader?stale, each above its answer. If one is down, wait until it is listed as failed.`,
+      msg`Every server that runs must be read, and an answer is missing among ${hostNames(unread)}. Give a server's URL and a gossip address, with ${CLI.cidr}. Or give the member list with \`${listPeers(kind)}\` of each; where that fails, paste your requests for /v1/status/peers?stale and /v1/status/leader?stale, each above its answer. If one is down, wait until it is listed as failed.`,
     );
 
   const empty = running.filter(({ name }) =>

@@ -9,6 +9,8 @@ import { CHECKS, isUrgent, type Check, type Effect } from "./parts.ts";
 
 export interface CheckRow extends Facts {
   readonly check: Check;
+  /** The part of `facts` that is not from a reason; "" if there is none. */
+  readonly ownFacts: Message;
   /** With their findings, the worst first. */
   readonly reasons: readonly RowReason[];
 }

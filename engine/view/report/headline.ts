@@ -69,8 +69,8 @@ export function headlineOf(
   return withoutTrouble(reasons, rows, seen);
 }
 
-export function placeOf({ clusters }: Seen): Message {
-  return clusters.length === 0 ? msg`this pool` : listed(clusters, NAMES_MAX);
+export function placeOf({ clusters }: Pick<Seen, "clusters">): Message {
+  return clusters.length === 0 ? msg`this pool` : listed(clusters);
 }
 
 function isTrouble(status: Mark): boolean {
@@ -160,7 +160,11 @@ function merged(
 
 /** `Client web-7 of fra`, `2 members of fra` */
 function membersOf(names: readonly string[], seen: Seen): Message {
-  const place = placeOf(seen);
+  const named = new Set(names);
+  const homes = [...new Set(seen.down.filter(({ name }) => named.has(name)).map(({ cluster }) => cluster))];
+  const areKnown = homes.length > 0 && homes.every((home) => seen.clusters.includes(home));
+  const place = placeOf(areKnown ? { clusters: homes.sort() } : seen);
+
   const areClients = hasRaft(seen.kind) && !seen.down.some(({ isServer }) => isServer);
   if (names.length > 1)
     return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;

@@ -20,6 +20,8 @@ export interface Commands {
   readonly leaveAll?: string | undefined;
   /** What to do if something couldn't be read. */
   readonly toSettle?: Step;
+  /** What to do about trouble that may pass by itself. */
+  readonly toWait?: Step;
 }
 
 /** `reasons` has the most urgent first. */
@@ -70,7 +72,8 @@ function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
-function withoutFinding({ kind, check, status }: RowReason, { toSettle }: Commands): Step {
+function withoutFinding({ kind, check, status, step }: RowReason, { toSettle, toWait }: Commands): Step {
+  if (step !== undefined) return [];
   if (status === "unchecked")
     return toSettle ?? [{ text: msg`Fix what the ${CHECK_TITLES[check]} row names, and check again.` }];
   if (kind === "split")
@@ -81,7 +84,7 @@ function withoutFinding({ kind, check, status }: RowReason, { toSettle }: Comman
     ];
   if (kind === "offWan")
     return [{ text: msg`Open the WAN gossip port between all servers, for TCP and UDP.` }];
-  return [{ text: msg`Check again in a minute. If it lasts, read the logs of those agents.` }];
+  return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those agents.` }];
 }
 
 const COMMANDS_MAX = 3;

@@ -8,6 +8,7 @@
 import { command, marked, MARKS, paragraph, worstMark, type Document } from "../../base/document.ts";
 import { listed, msg, textOf, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
+import { CLI } from "../commandWords.ts";
 import { isLeaderRead } from "../servers.ts";
 import { hasReason, type Reason, type Verdict } from "../verdict.ts";
 import {
@@ -25,13 +26,18 @@ import { CHECKS, type Check, type Effect, type Step } from "./parts.ts";
 
 export interface Report extends Headline {
   readonly rows: readonly CheckRow[];
+  /** Those of all rows. The headline and the step are about the first. */
+  readonly reasons: readonly RowReason[];
   readonly step: Step;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
 }
 
 /** What depends on how the user reached the cluster. */
-export type Hints = HowToCheck & Commands;
+export interface Hints extends HowToCheck, Commands {
+  /** Checks of what the cluster lacks, such as Raft in a test cluster. */
+  readonly without?: readonly Check[];
+}
 
 export function reportOf(verdict: Verdict, hints: Hints = {}): Report {
   const { seen } = verdict;
@@ -43,7 +49,7 @@ export function reportOf(verdict: Verdict, hints: Hints = {}): Report {
   const isListed = seen.alive > 0 && !hasReason(verdict, "silent");
   const rows = CHECKS.flatMap((check) => {
     const own = reasons.filter((reason) => reason.check === check);
-    if (own.length === 0 && !appliesTo(check, seen)) return [];
+    if (own.length === 0 && (!appliesTo(check, seen) || hints.without?.includes(check))) return [];
     const needsNoList = check === "leader" && !hasReason(verdict, "silent");
     const facts =
       !isListed && !needsNoList ? notChecked(msg`this needs a member list`) : FACTS[check](seen, hints);
@@ -53,7 +59,7 @@ export function reportOf(verdict: Verdict, hints: Hints = {}): Report {
   const isListRead = isListed && !reasons.some(hidesMembers);
   const isRead = isListRead && (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead));
   const step = nextStep(reasons, seen, isListRead, hints);
-  return { ...headlineOf(reasons, rows, seen, hints.sides), rows, step, isRead };
+  return { ...headlineOf(reasons, rows, seen, hints.sides), rows, reasons, step, isRead };
 }
 
 /** The report for a terminal, a pipe, an assistant or a page. */
@@ -107,14 +113,18 @@ function rowOf(check: Check, own: Facts, reasons: readonly RowReason[]): CheckRo
   const isCounted = ({ kind, names }: Reason): boolean =>
     check === "members" && names !== undefined && (kind === "failed" || kind === "suspect");
   const [first, ...others] = reasons.filter((reason) => !isCounted(reason));
-  if (first === undefined) return { check, status, facts: own.facts, reasons };
+  if (first === undefined) return { check, status, facts: own.facts, ownFacts: own.facts, reasons };
 
   const text =
-    others.length === 0
-      ? sentenceOf(first)
-      : msg`${sentenceOf(first)} (${others.length} more with --verbose)`;
+    others.length === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${others.length} more${CLI.verbose})`;
   const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
-  return { check, status, facts: keepsOwn ? msg`${own.facts}. ${text}` : text, reasons };
+  return {
+    check,
+    status,
+    facts: keepsOwn ? msg`${own.facts}. ${text}` : text,
+    ownFacts: keepsOwn ? own.facts : "",
+    reasons,
+  };
 }
 
 function sentenceOf({ kind, sentence, finding }: Reason): Message {

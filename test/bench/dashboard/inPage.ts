@@ -5,7 +5,7 @@
 import { parseFilter } from "../../../engine/view/filter.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { shownIds, sortIds } from "../../../webview/members/order.ts";
-import { headlinesOf } from "../../../webview/overview/headline.ts";
+import { pageReport } from "../../../webview/overview/report.ts";
 import { pictureOf } from "../../../webview/overview/picture.ts";
 import { crowdPaths, gridFor } from "../../../webview/overview/shapes.ts";
 import { samplePool } from "../../webview/samplePool.ts";
@@ -45,7 +45,7 @@ function measure(): PageTimes {
   const view = samplePool(MEMBERS);
   const update = timed((round) => {
     const picture = pictureOf(wholeOf({ view: changed(view, round) }));
-    headlinesOf(picture);
+    pageReport(picture);
     for (const card of picture.cards) crowdPaths(card, gridFor(card.ids.length, WIDTH_PX, 260), () => true);
   });
   const by = (key: "rtt" | "state" | "name") => [{ key, isDescending: false }] as const;

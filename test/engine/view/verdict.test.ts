@@ -17,7 +17,8 @@ import { judge, type Outcome } from "../../../engine/view/verdict.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { barSummary } from "../../../extension/statusSummary.ts";
 import { poolRow } from "../../../extension/trees/poolRows.ts";
-import { headlinesOf } from "../../../webview/overview/headline.ts";
+import { textOf } from "../../../webview/l10n.ts";
+import { pageReport } from "../../../webview/overview/report.ts";
 import { pictureOf } from "../../../webview/overview/picture.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
@@ -123,7 +124,7 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     view.atMs,
   );
   const metrics = expositionText(poolFamilies([{ name: "a", id: "a", view, counters: new PoolMeter() }]));
-  const [headline] = headlinesOf(pictureOf(wholeOf({ view })));
+  const overview = pageReport(pictureOf(wholeOf({ view })));
   return {
     // Also what assistants get.
     terminal: reading(toTerminal(reportDocument(reportOf(wholeOf(view).verdict))), {
@@ -133,10 +134,11 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       well: /^.* is healthy/,
     }),
     json: (poolJson(view) as { verdict: { outcome: string } }).verdict.outcome,
-    overview: reading(headline?.kind ?? "", {
-      merged: /merge/,
-      trouble: /degraded|broken/,
-      unknown: /question/,
+    overview: reading(`${overview.tone}: ${toTerminal(reportDocument(overview))}`, {
+      merged: /^merge/,
+      trouble: /^(degraded|broken)/,
+      unknown: /^question: .*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
+      well: /^(well|question): .* is healthy/,
     }),
     tree: reading(
       poolRow({ pool: KNOWN_POOL, view, status, problem: undefined, whole: wholeOf(view), parts: [] }).icon ??
@@ -267,7 +269,7 @@ it("calls neither of two observed pools well if they are one", () => {
     Array(2).fill('verdict="unknown"'),
   );
   const sameAs = [{ id: "b", name: "b", address: "" }];
-  expect(headlinesOf(pictureOf(wholeOf({ view, sameAs })))).toMatchObject([{ kind: "question" }]);
+  expect(textOf(pageReport(pictureOf(wholeOf({ view, sameAs }))).headline)).toMatch(/one pool\?$/);
 });
 
 describe("a finding", () => {

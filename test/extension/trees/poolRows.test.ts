@@ -127,7 +127,9 @@ it("says what to do when there is no answer", () => {
   const problem = { message: "10.1.0.1:8301 refused the connection.", advice: "Check the port." };
   const top = poolRow({ pool, problem, view: undefined, status: undefined, whole: undefined, parts: [] });
   expect(top.description).toBe("no answer");
-  expect(below(top)).toMatchObject([{ label: problem.message, description: problem.advice }]);
+  expect(below(top)).toMatchObject([
+    { label: "Connection", description: "failed", tooltip: `${problem.message} ${problem.advice}` },
+  ]);
 });
 
 it("states whose view a member's tooltip is", () => {

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { ORIGINS } from "../../../engine/view/columns.ts";
 import type { Coordinate } from "../../../engine/view/view.ts";
 import { dotText } from "../../../webview/overview/dots.ts";
-import { headlinesOf } from "../../../webview/overview/headline.ts";
+import { textOf } from "../../../webview/l10n.ts";
+import { pageReport } from "../../../webview/overview/report.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
@@ -12,9 +13,10 @@ import { wholeOf } from "../../engine/view/judged.ts";
 /** The picture as lines of text. */
 function read(...pools: Parameters<typeof wholeOf>) {
   const picture = pictureOf(wholeOf(...pools));
+  const { tone, headline } = pageReport(picture);
   return {
     picture,
-    headlines: headlinesOf(picture).map(({ kind, text }) => `${kind}: ${text}`),
+    headline: `${tone}: ${textOf(headline)}`,
     cards: picture.cards.map((card) => `${card.title}: ${countsText(card)}`),
     links: picture.links.map(({ from, to, kind, detail }) =>
       `${from.title} ${to.title} ${kind} ${detail}`.trim(),
@@ -28,19 +30,6 @@ function read(...pools: Parameters<typeof wholeOf>) {
 const EAST = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
 
-it.each([
-  ["trouble", /^degraded: Checked at .*: A link is cut\.$/],
-  ["unknown", /^question: Checked at/],
-  ["well", /^well: No problems seen/],
-] as const)(
-  "has an all-clear above the result of a check only if that is one too: %s",
-  (outcome, expected) => {
-    const check = { atMs: SAMPLE_MS, health: { outcome, summary: "A link is cut." }, blocks: [] };
-    const lines = headlinesOf(read(EAST).picture, check).map(({ kind, text }) => `${kind}: ${text}`);
-    expect(lines).toEqual([expect.stringMatching(expected)]);
-  },
-);
-
 describe("a federation", () => {
   it("is one picture of its LAN and WAN pools, in which each server appears once", () => {
     for (const pools of [
@@ -48,7 +37,7 @@ describe("a federation", () => {
       [WAN, EAST],
     ] as const)
       expect(read(pools[0], pools[1])).toMatchObject({
-        headlines: ["well: No problems seen: 4 members are alive in the federation of east and west."],
+        headline: "question: Gossip in east is healthy; the leader wasn't checked",
         cards: ["east: 1 of 1 server · 2 clients", "west: 1 of 1 server · only servers seen"],
         links: ["east west well"],
       });
@@ -56,17 +45,17 @@ describe("a federation", () => {
 
   it("has a broken link to a datacenter whose only server has failed", () => {
     expect(read(EAST, poolOf("wan", { east: "east-s1", west: "west-s1:failed" }))).toMatchObject({
-      headlines: ["degraded: west-s1 has failed."],
+      headline: "degraded: west-s1.west has failed",
       links: ["east west broken west"],
     });
   });
 
   it("shows a server that is alive in its LAN pool, but failed in the WAN pool", () => {
-    const { headlines, dots } = read(
+    const { headline, dots } = read(
       poolOf("lan", { west: "west-s1" }),
       poolOf("wan", { east: "east-s1", west: "west-s1:failed" }),
     );
-    expect(headlines).toEqual(["degraded: west-s1 runs, but is out of reach over the WAN."]);
+    expect(headline).toBe("degraded: west-s1 runs, but is out of reach over the WAN.");
     expect(dots).toContain("west-s1: server, alive, Down in WAN");
   });
 
@@ -122,10 +111,8 @@ describe("a federation", () => {
 
 describe("members", () => {
   it("that flap are marked and named while they are alive", () => {
-    const { headlines, dots } = read(
-      withFinding(EAST, "flapping", /c2/, { sentence: "east-c2 keeps failing." }),
-    );
-    expect(headlines).toEqual(["degraded: east-c2 keeps failing."]);
+    const { headline, dots } = read(withFinding(EAST, "flapping", /c2/));
+    expect(headline).toBe("degraded: Flapping in east: east-c2");
     expect(dots).toContain("east-c2: alive, Flapping");
   });
 
@@ -133,12 +120,10 @@ describe("members", () => {
     const after = (agoMs: number) => {
       const view = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
       view.columns.returnedAtMs[2] = SAMPLE_MS - agoMs;
-      return headlinesOf(read(view).picture);
+      return read(view).headline;
     };
-    expect(after(60_000)).toEqual([
-      { kind: "question", text: "east-c2 failed and came back in the last 5 minutes." },
-    ]);
-    expect(after(301_000)).toMatchObject([{ kind: "well" }]);
+    expect(after(60_000)).toBe("question: east-c2 failed and came back in the last 5 minutes.");
+    expect(after(301_000)).toBe(read(EAST).headline);
   });
 
   it("that came back are marked, as the headline names them", () => {
@@ -150,8 +135,8 @@ describe("members", () => {
   it("with a random name go by that of their pod", () => {
     const view = poolOf("lan", { east: "01JB8ZQ4M5X7T2W9K3R6D0FNVC:failed" });
     view.columns.pod[0] = view.strings.length;
-    const { headlines } = read({ ...view, strings: [...view.strings, "prod/alertmanager-0"] });
-    expect(headlines[0]).toBe("degraded: prod/alertmanager-0 has failed.");
+    const { headline } = read({ ...view, strings: [...view.strings, "prod/alertmanager-0"] });
+    expect(headline).toBe("degraded: Client prod/alertmanager-0 of east has failed");
   });
 
   it("that are suspected have an arrow and a duration only where those are known", () => {
@@ -198,7 +183,7 @@ describe("members", () => {
 it("a split is two groups whose members are alive, with a broken link", () => {
   const view = withSplit(poolOf("lan", { east: "a-1 a-2 a-3 b-1:failed b-2:failed" }));
   expect(read(view)).toMatchObject({
-    headlines: ["broken: east is split in two: both sides are running, but don't reach each other."],
+    headline: "broken: Gossip in east is split in two",
     cards: ["a-*: 3 members", "b-*: 2 members"],
     links: ["a-* b-* broken each lists the other as failed"],
   });
@@ -217,8 +202,8 @@ describe("a merge", () => {
   };
 
   it("that is older than the first list has neither a time nor a culprit", () => {
-    const { headlines, links, dots, picture } = read(merged());
-    expect(headlines).toEqual(["merge: dc1 and dc2 have likely merged into one pool."]);
+    const { headline, links, dots, picture } = read(merged());
+    expect(headline).toBe("merge: Pools dc1 and dc2 have probably merged");
     expect(links).toEqual(["dc1 dc2 merge before observing began"]);
     expect(dots).toEqual(["a-1: alive", "a-2: alive", "b-1: alive", "b-2: alive"]);
     expect(picture.links.map(sidesOf)).toEqual([{ edge: "edge/dc1/dc2" }]);
@@ -232,15 +217,13 @@ describe("a merge", () => {
 
   it("is one link, although both of its pools are observed", () => {
     const other = withMerge(poolOf("lan", { dc2: "b-1 b-2", dc1: "a-1 a-2" }), "dc2", "dc1", /^a/);
-    const { cards, links, headlines } = read(merged(), other);
-    expect([cards.length, links.length, headlines.length]).toEqual([2, 1, 1]);
+    const { cards, links, headline } = read(merged(), other);
+    expect([cards.length, links.length, headline]).toEqual([2, 1, read(merged()).headline]);
   });
 
   it("of two clusters with one name has the census's groups as its sides", () => {
-    const { headlines, picture } = read(withFinding(asked, "raft", /-s1/));
-    expect(headlines).toEqual([
-      "merge: Two clusters named dc1 (prod-* and stage-*) have likely merged into one pool.",
-    ]);
+    const { headline, picture } = read(withFinding(asked, "raft", /-s1/));
+    expect(headline).toBe("merge: Pools prod-* and stage-* have probably merged; Raft's data is at risk");
     expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
   });
 
@@ -281,9 +264,7 @@ describe("a merge", () => {
 
   it("is over once the other side has failed", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1", dc2: "b-1:failed" }), "dc1", "dc2", /^b/);
-    expect(read(view).headlines).toEqual([
-      "separated: dc1 and dc2 were merged, and still list each other's members.",
-    ]);
+    expect(read(view).headline).toBe("degraded: Failed members of another pool are still listed in dc1");
   });
 
   it("is only a question without a finding, until the user has answered it", () => {
@@ -292,30 +273,6 @@ describe("a merge", () => {
       "dc1: 2 of 2 servers · 2 clients",
     ]);
   });
-});
-
-it.each<[string, Parameters<typeof read>]>([
-  ["a failed member", [poolOf("lan", { east: "a-1 a-2:failed" })]],
-  ["a failed member in another pool of the federation", [WAN, poolOf("lan", { west: "west-s1 a-2:failed" })]],
-  ["a failed server that only the WAN pool lists", [EAST, poolOf("wan", { east: "east-s1 east-s2:failed" })]],
-  ["any finding", [withFinding(EAST, "something-new", /^$/, { certainty: "possible" })]],
-  ["a pool that no longer answers", [EAST, { view: WAN, isFailing: true }]],
-  ["a filtered list", [{ ...EAST, problems: [{ kind: "partial", message: "", advice: "" }] }]],
-  ["no alive member", [poolOf("lan", { east: "a-1:left" })]],
-])("the headline gives no all-clear with %s", (_, pools) => {
-  expect(read(...pools).headlines.join()).not.toMatch(/^well|No problems/);
-});
-
-it("the headline covers groups that aren't drawn", () => {
-  const drawn = Object.fromEntries(
-    numbered("dc", 40)
-      .split(" ")
-      .map((dc) => [dc, `${dc}-s1`]),
-  );
-  const headlines = (members: string) => read(poolOf("wan", { ...drawn, zone: members })).headlines;
-  const note = "question: 1 more groups aren't drawn. See Members.";
-  expect(headlines("zone-s1")).toEqual(["well: No problems seen.", note]);
-  expect(headlines("zone-s1:failed")).toEqual(["degraded: zone-s1 has failed.", note]);
 });
 
 it("a server of which the WAN pool has only the name stays in its datacenter's box", () => {

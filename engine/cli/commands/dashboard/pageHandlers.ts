@@ -61,6 +61,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
     typeCommand: runbook,
     saveRunbookFiles: runbook,
     rehearseRunbook: runbook,
+    openRecovery: () => referToTerminal(`peers-json ${words.hints().source ?? ""}`),
     includeRanges: () => poolCommand("includeMembers", ""),
     openPool: () => refuse("This page shows only the pool that the command was started for."),
     verifyIsolation: () => {

@@ -194,7 +194,7 @@ it("prints the answer first, and then who reaches whom", () => {
 it("gives the dashboard the same answer, in the same words", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
   const { health, blocks } = checkResult(report, 0);
-  expect(health?.outcome).toBe("trouble");
+  expect(health?.trouble).toEqual({ check: "network", status: "error" });
   expect(blocks.map(({ kind }) => kind)).toEqual([
     "title",
     "rows",

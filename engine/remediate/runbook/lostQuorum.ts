@@ -1,0 +1,67 @@
+/** Finds the servers that a recovery with peers.json is about, for the command line and the editor. */
+import { pageTitle, paragraph } from "../../base/document.ts";
+import { toMarkdown } from "../../base/markdown.ts";
+import { msg, type Message } from "../../base/message.ts";
+import { hasRaft, isWanPool, type RaftKind } from "../../base/products.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
+import { serversIn, type Servers } from "../../diagnose/health/servers.ts";
+import type { PoolView } from "../../view/view.ts";
+import { rosterOfView, type Roster } from "../firewall/roster.ts";
+import { planRecovery, recoveryDocument } from "./peersJson.ts";
+
+interface Source {
+  readonly roster: Roster;
+  readonly view: PoolView | undefined;
+  readonly evidence: Evidence;
+}
+
+/** Without the name of a datacenter or region, it takes the one that has no leader. */
+export function serversToRecover(
+  { roster, view, evidence }: Source,
+  place = "",
+): Result<{ kind: RaftKind; servers: Servers }, Message> {
+  const { kind, poolType, members, unread, isPartial = false } = roster;
+  const isCutShort =
+    evidence.lists.some((list) => list.isPartial) ||
+    evidence.raft.some(({ coverage }) => coverage.unread.length > 0);
+  const isComplete = !isPartial && !isCutShort && unread.length === 0;
+  const clusters = serversIn({
+    kind: "states",
+    members,
+    isComplete,
+    raft: view?.raftAnswers?.filter(({ forwardedTo }) => forwardedTo === undefined) ?? evidence.raft,
+  });
+
+  const servers = place
+    ? clusters.find(({ cluster }) => cluster === place)
+    : (clusters.find(({ raft }) => raft?.leader === "") ??
+      clusters.find(({ tolerance }) => tolerance < 0) ??
+      clusters[0]);
+  if (!hasRaft(kind) || isWanPool(kind, poolType) || servers === undefined || servers.running.length === 0)
+    return fail(
+      msg`${roster.name} lists no running server of Nomad, or of a LAN pool of Consul. Start the servers that are left`,
+    );
+  return ok({ kind, servers });
+}
+
+/** The recovery of a live pool in Markdown, or why there is none. */
+export function recoveryPage(view: PoolView, place: string): string {
+  const refuse = (why: Message): string =>
+    toMarkdown([pageTitle(msg`Don't write peers.json now`), paragraph(why)]);
+  const name = place || view.info.name;
+
+  const found = serversToRecover({ roster: rosterOfView(view), view, evidence: NO_EVIDENCE }, place);
+  if (!found.ok)
+    return refuse(
+      msg`A recovery needs the member list of a running server of ${name}. Start the servers that are left, and observe one of them.`,
+    );
+
+  const { kind, servers } = found.value;
+  const recovery = planRecovery(kind, servers);
+  if (!recovery.ok) return refuse(recovery.error);
+  return toMarkdown([
+    pageTitle(msg`Recover ${name} with peers.json`),
+    ...recoveryDocument(kind, recovery.value),
+  ]);
+}

@@ -1,0 +1,121 @@
+import { expect, it } from "vitest";
+import { saveRaft } from "../../../engine/diagnose/verdict/brief.ts";
+import type { CheckResult } from "../../../engine/view/checkResult.ts";
+import type { PoolView } from "../../../engine/view/view.ts";
+import { textOf } from "../../../webview/l10n.ts";
+import { pictureOf } from "../../../webview/overview/picture.ts";
+import { pageReport, type PageReport } from "../../../webview/overview/report.ts";
+import { wholeOf } from "../../engine/view/judged.ts";
+import { SAMPLE_MS } from "../samplePool.ts";
+import { askedAt, numbered, poolOf, withFinding } from "./scenes.ts";
+
+const read = (...pools: Parameters<typeof wholeOf>): PageReport => pageReport(pictureOf(wholeOf(...pools)));
+const headline = (report: PageReport): string => `${report.tone}: ${textOf(report.headline)}`;
+const strip = ({ rows }: PageReport): string[] =>
+  rows.map(({ check, tone, action = "" }) => `${check} ${tone} ${action}`.trim());
+const step = (report: PageReport): string => report.step.map(({ text }) => textOf(text)).join(" ");
+
+const GOSSIP = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
+const servers = [
+  { cluster: "east", size: 1, running: 1, mayFail: 0, leader: "east-s1", areFollowersRead: true },
+];
+const EAST: PoolView = { ...GOSSIP, servers };
+const WAN = poolOf("wan", { east: "east-s1", west: "west-s1" });
+
+it("has no step for a healthy cluster", () => {
+  expect(headline(read(EAST))).toBe("well: east is healthy");
+  expect(read(EAST).step).toEqual([]);
+});
+
+it("offers the action that makes a grey check, and names no flag", () => {
+  expect(strip(read(GOSSIP))).toEqual([
+    "members well",
+    "servers question",
+    "leader question",
+    "wan question addApi",
+    "merges well",
+    "network question checkHealth",
+  ]);
+  expect(strip(read(askedAt(EAST, "east-s1", "api"))).at(-1)).toBe("network question addGossip");
+  expect(
+    read(GOSSIP)
+      .rows.map(({ ownFacts }) => textOf(ownFacts))
+      .join(),
+  ).not.toContain("--");
+});
+
+it("asks no test cluster for a leader", () => {
+  const report = read({ ...GOSSIP, info: { ...GOSSIP.info, attach: "cluster" } });
+  expect(headline(report)).toBe("well: east is healthy");
+  expect(report.rows.map(({ check }) => check)).toEqual(["members", "merges", "network"]);
+});
+
+it("is red for an outage, and not for a server that can be spared", () => {
+  expect(read(withFinding(EAST, "quorumLost", /s1/)).tone).toBe("broken");
+  expect(read(withFinding(EAST, "serversDown", /s1/)).tone).toBe("degraded");
+});
+
+it("is red for an outage in a merge, and begins with what saves the data", () => {
+  const brief = { place: "east", names: [], step: saveRaft({ program: "consul" }) };
+  const report = read(withFinding(withFinding(EAST, "quorumLost", /s1/), "raft", /c1/, { brief }));
+  expect([report.tone, report.lead?.kind]).toEqual(["broken", "raft"]);
+  expect(step(report)).toMatch(/^Copy Raft's folder.*Don't restart a server/);
+});
+
+it("names the datacenter of a failed client, not all of them", () => {
+  const west = poolOf("lan", { west: "west-s1 web-1:failed" });
+  expect(headline(read(EAST, WAN, west))).toMatch(/^degraded: Client web-1 of west has failed/);
+});
+
+it("says how to reach a pool that has stopped answering", () => {
+  const problems = [{ kind: "timeout", message: "No answer.", advice: "Check the port." }] as const;
+  const report = read({ view: { ...EAST, problems }, isFailing: true });
+  expect(step(report)).toBe("No answer. Check the port.");
+  expect(report.rows.filter(({ tone }) => tone !== "question")).toEqual([]);
+});
+
+function checked(view: PoolView, health: Partial<CheckResult["health"]>): PageReport {
+  const whole = { summary: "A link is cut", trouble: undefined, pinged: "", ...health };
+  return pageReport(pictureOf(wholeOf(view)), { atMs: SAMPLE_MS, health: whole, blocks: [] });
+}
+
+it.each([
+  [{ check: "network", status: "error" }, /^degraded: Checked at .*: A link is cut$/],
+  [{ check: "members", status: "unchecked" }, /^question: Can't tell/],
+  [undefined, /^well: east is healthy/],
+] as const)(
+  "has an all-clear above the result of a check only if that is one too: %o",
+  (trouble, expected) => {
+    expect(headline(checked(EAST, { trouble }))).toMatch(expected);
+  },
+);
+
+it("passes the network after a check, and puts an outage before its result", () => {
+  expect(strip(checked(EAST, { pinged: "all answer" })).at(-1)).toBe("network well checkHealth");
+  const trouble = { check: "network", status: "error" } as const;
+  expect(checked(withFinding(EAST, "quorumLost", /s1/), { trouble }).lead?.kind).toBe("quorumLost");
+});
+
+it.each<[string, Parameters<typeof read>]>([
+  ["a failed member", [{ ...poolOf("lan", { east: "a-1 a-2:failed" }), servers }]],
+  ["a failed member in another pool of the federation", [WAN, poolOf("lan", { west: "west-s1 a-2:failed" })]],
+  ["a failed server that only the WAN pool lists", [EAST, poolOf("wan", { east: "east-s1 east-s2:failed" })]],
+  ["any finding", [withFinding(EAST, "something-new", /^$/, { certainty: "possible" })]],
+  ["a pool that no longer answers", [EAST, { view: WAN, isFailing: true }]],
+  ["a filtered list", [{ ...EAST, problems: [{ kind: "partial", message: "", advice: "" }] }]],
+  ["no alive member", [poolOf("lan", { east: "a-1:left" })]],
+  ["an empty list", [poolOf("lan", {})]],
+])("gives no all-clear with %s", (_, pools) => {
+  expect(headline(read(...pools))).toMatch(/^degraded|^question: (Can't tell|.*\?$)/);
+});
+
+it("covers groups that aren't drawn", () => {
+  const drawn = Object.fromEntries(
+    numbered("dc", 40)
+      .split(" ")
+      .map((dc) => [dc, `${dc}-s1`]),
+  );
+  const picture = pictureOf(wholeOf(poolOf("wan", { ...drawn, zone: "zone-s1:failed" })));
+  expect(picture.hidden).toBe(1);
+  expect(headline(pageReport(picture))).toMatch(/^degraded: .*zone-s1.* has failed/);
+});

@@ -1,0 +1,100 @@
+<script lang="ts">
+  /** The report's checks as one strip of marks. A click opens a check's facts and findings. */
+  import { RANGES_NAMED_MAX } from "../../engine/view/poolStatus.ts";
+  import { CHECK_TITLES } from "../../engine/view/report/checks.ts";
+  import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+  import Button from "../controls/Button.svelte";
+  import Sentence from "../controls/Sentence.svelte";
+  import { t, textOf } from "../l10n.ts";
+  import { ALL_POOLS, type Params } from "../protocol.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+  import ConnectVia from "../frame/ConnectVia.svelte";
+  import Findings from "./Findings.svelte";
+  import { KIND_SIGNS, type LinkKind } from "./links.ts";
+  import { problemText, type CheckAction, type PageReport } from "./report.ts";
+
+  let { report, whole }: { report: PageReport; whole: WholeCluster } = $props();
+
+  const STATUS_WORDS = { error: t`failed`, warning: t`warning`, unchecked: t`not checked`, ok: t`passed` };
+  const actions: Record<CheckAction, readonly [label: string, Params<"poolCommand">]> = $derived({
+    checkHealth: [t`Check Pool Health…`, { command: "checkHealth" }],
+    addGossip: [t`Add Gossip Address…`, { command: "observe", pool: ALL_POOLS }],
+    addApi: [t`Add Agent URL…`, { command: "observe", pool: ALL_POOLS }],
+    setKey: [t`Set Token…`, { command: "setKey", pool: (dashboard.api ?? whole.own).info.id }],
+  });
+
+  const { isLive } = $derived(dashboard.pool);
+  const statuses = $derived(isLive ? whole.pools.map(({ view }) => dashboard.statusOf(view.info.id)) : []);
+  const ranges = $derived(statuses[0]?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
+  const notes = $derived(
+    new Set([
+      ...report.problems.map(problemText),
+      ...statuses.flatMap((status) => status?.unread ?? []),
+      ...(ranges.length > 0 ? [t`Some members are listed, but not contacted.`] : []),
+    ]),
+  );
+
+  let opened = $state("");
+  const row = $derived(report.rows.find(({ check }) => check === opened));
+</script>
+
+{#snippet mark(key: string, title: string, tone: LinkKind, status: string)}
+  <button
+    type="button"
+    class="check-mark kind-{tone}"
+    aria-label={`${title}: ${status}`}
+    aria-expanded={opened === key}
+    onclick={() => (opened = opened === key ? "" : key)}
+  >
+    <span aria-hidden="true">{tone === "question" ? "–" : KIND_SIGNS[tone]}</span>
+    {title}
+  </button>
+{/snippet}
+
+<ul class="check-strip" aria-label={t`Checks`}>
+  {#each report.rows as { check, tone, status, action } (check)}
+    <li>
+      {@render mark(check, textOf(CHECK_TITLES[check]), tone, STATUS_WORDS[status])}
+      {#if action !== undefined && isLive}
+        {@const [label, params] = actions[action]}
+        <Button {label} look="link" needsPool onclick={() => dashboard.send("poolCommand", params)} />
+      {/if}
+    </li>
+  {/each}
+  {#if notes.size > 0}
+    <li>
+      {@render mark(
+        "connection",
+        t`Connection`,
+        report.problems.length > 0 ? "degraded" : "question",
+        t`limited`,
+      )}
+      {#if ranges.length > 0}
+        <Button
+          label={t`Include ${ranges.join(", ")}`}
+          look="link"
+          needsPool
+          title={t`Lets Lanekeeper ask the members there.`}
+          onclick={() => dashboard.send("includeRanges", { ranges })}
+        />
+      {/if}
+      {#if isLive && whole.own.problems.some(({ mayNeedVia }) => mayNeedVia)}<ConnectVia look="link" />{/if}
+    </li>
+  {/if}
+</ul>
+{#if row !== undefined}
+  <div class="check-facts">
+    {#if row.ownFacts !== ""}<p>
+        <strong>{textOf(CHECK_TITLES[row.check])}</strong>
+        <Sentence text={row.ownFacts} />
+      </p>{/if}
+    {#each row.reasons.filter(({ finding }) => finding === undefined) as { sentence }, at (at)}
+      <p><Sentence text={sentence} /></p>
+    {/each}
+    {#if row.findings.length > 0}<Findings findings={row.findings} {whole} lead={report.lead} />{/if}
+  </div>
+{:else if opened === "connection" && notes.size > 0}
+  <div class="check-facts">
+    {#each notes as text (text)}<p><Sentence {text} /></p>{/each}
+  </div>
+{/if}

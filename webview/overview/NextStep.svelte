@@ -1,0 +1,59 @@
+<script lang="ts">
+  /** The report's one step, with its commands or buttons. */
+  import { isMerge } from "../../engine/view/findingKinds.ts";
+  import type { FindingRow } from "../../engine/view/view.ts";
+  import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+  import Button from "../controls/Button.svelte";
+  import Sentence from "../controls/Sentence.svelte";
+  import { t, textOf } from "../l10n.ts";
+  import { dashboard } from "../state/dashboard.svelte.ts";
+  import { runbookStepFor } from "./findingActions.ts";
+  import FindingButtons from "./FindingButtons.svelte";
+  import type { PageReport } from "./report.ts";
+
+  let { report, whole }: { report: PageReport; whole: WholeCluster } = $props();
+
+  const { lead, step, tone } = $derived(report);
+  const runbookStep = $derived(lead && runbookStepFor(lead, whole, dashboard.remedy.runbook));
+
+  function openRecovery(finding: FindingRow): void {
+    const pool = whole.sourceOf(finding).view.info.id;
+    dashboard.send("openRecovery", { pool, datacenter: finding.brief?.place ?? "" });
+  }
+</script>
+
+<section class="next-step kind-{tone}" aria-label={t`What to do`}>
+  {#if runbookStep !== undefined}
+    <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
+  {:else}
+    {#each step as { text, commands = [], caution, needsSource }, at (at)}
+      {#if needsSource && lead !== undefined && dashboard.pool.isLive}
+        <p>
+          <Sentence {text} />
+          <Button
+            label={t`Show Recovery with peers.json`}
+            look="tool"
+            needsPool
+            onclick={() => openRecovery(lead)}
+          />
+        </p>
+      {:else}
+        <p class:is-first={at === 0 || caution === "urgent"}><Sentence {text} /></p>
+        {#each commands.map((command) => textOf(command)) as line, index (index)}
+          <p class="step-command">
+            <code>{line}</code>
+            {#if dashboard.pool.isLive}
+              <Button
+                label={t`Copy`}
+                look="tool"
+                aria-label={t`Copy ${line}`}
+                onclick={() => dashboard.copy(line)}
+              />
+            {/if}
+          </p>
+        {/each}
+      {/if}
+    {/each}
+  {/if}
+  {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
+</section>
