@@ -31,7 +31,7 @@ export function datacentersOf(whole: WholeCluster): Datacenter[] {
 }
 
 /** Some rows of the cluster's list, grouped and ordered as in `datacentersOf`. */
-export function rowsByDatacenter(whole: WholeCluster, rows: readonly MemberId[]): [string, MemberId[]][] {
+function rowsByDatacenter(whole: WholeCluster, rows: readonly MemberId[]): [string, MemberId[]][] {
   return ownFirst(
     whole,
     groupBy(rows, (row) => shownDatacenter(whole.view, row)),

@@ -285,14 +285,12 @@ function readingRows(facts: PoolFacts): TreeRow[] {
   }
   const ranges = status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? [];
   if (ranges.length > 0) {
-    const row = plainRow(
-      poolId,
-      "leftOut",
-      "note",
-      t`Include ${ranges.join(", ")}`,
-      t`listed, but not contacted`,
-    );
-    rows.push({ ...row, click: [INCLUDE_MEMBERS, { poolId, ranges }] });
+    const row = plainRow(poolId, "leftOut", "note", t`Include ${ranges.join(", ")}`, "");
+    rows.push({
+      ...row,
+      tooltip: t`Some members are listed, but not contacted.`,
+      click: [INCLUDE_MEMBERS, { poolId, ranges }],
+    });
   }
   return rows;
 }

@@ -117,7 +117,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     await workbench.quickInput.locator('input[type="password"]').fill(key);
     await workbench.answer();
     page = await workbench.webview(".drawing");
-    await page.locator(".headline h2", { hasText: /^east (is healthy|has a leader)/ }).waitFor();
+    await page.locator(".headline h2", { hasText: "east is healthy" }).waitFor();
     await foot("6 alive · 0 suspect · 0 failed");
     await page.getByRole("button", { name: `${await leader()}: leader` }).waitFor();
     await expect

@@ -105,7 +105,7 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
     await workbench.screenshot("outage-0-servers");
     await workbench.row("Include").click();
     await page.locator(".foot", { hasText: "10 alive" }).waitFor();
-    await headline(/are healthy|have leaders/);
+    await headline("ams, fra and lon are healthy");
     await look("1-well", "3 of 3 servers");
   });
 
@@ -165,7 +165,7 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
 
   it("shows from the other datacenters that all of the typed one is down, also after a reload", async () => {
     for (const name of NAMES[0] ?? []) await agents.get(name)?.stop();
-    await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
+    await headline(/^fra-server.* are down, or out of reach over the WAN/);
     await page.locator(".foot", { hasText: "3 failed" }).waitFor();
     await look("7-datacenter", "0 of 3 servers");
     await reload();

@@ -98,7 +98,7 @@ describe.skipIf(isSkipped)("the first page shows", { timeout: TIMEOUT_MS }, () =
     const east = await startCluster("east", "east", 1, 3, 3);
     await agents.get("east-s1")?.command("join", "-wan", await startCluster("west", "west", 2, 1, 0));
     const page = await observe(`${east}:8301`);
-    await headline(page, /^east (is healthy|has a leader)/);
+    await headline(page, "east is healthy");
     // Nothing is sent to another subnet, and so no time is known, until the user allows it.
     await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
     await page.locator(".link-label.kind-well", { hasText: /\d ms/ }).waitFor();

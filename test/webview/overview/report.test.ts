@@ -67,6 +67,12 @@ it("names the datacenter of a failed client, not all of them", () => {
   expect(headline(read(EAST, WAN, west))).toMatch(/^degraded: Client web-1 of west has failed/);
 });
 
+it("doesn't pass the WAN above a degraded link", () => {
+  const pools = (west: string) => [poolOf("wan", { east: "east-s1", west }), poolOf("lan", { west })];
+  expect(strip(read(EAST, ...pools("west-s1 west-s2")))).toContain("wan well");
+  expect(strip(read(EAST, ...pools("west-s1 west-s2:failed")))).toContain("wan degraded");
+});
+
 it("says how to reach a pool that has stopped answering", () => {
   const problems = [{ kind: "timeout", message: "No answer.", advice: "Check the port." }] as const;
   const report = read({ view: { ...EAST, problems }, isFailing: true });
