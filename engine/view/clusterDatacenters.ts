@@ -30,14 +30,6 @@ export function datacentersOf(whole: WholeCluster): Datacenter[] {
   });
 }
 
-/** Some rows of the cluster's list, grouped and ordered as in `datacentersOf`. */
-function rowsByDatacenter(whole: WholeCluster, rows: readonly MemberId[]): [string, MemberId[]][] {
-  return ownFirst(
-    whole,
-    groupBy(rows, (row) => shownDatacenter(whole.view, row)),
-  );
-}
-
 function ownFirst(whole: WholeCluster, rows: ReadonlyMap<string, MemberId[]>): [string, MemberId[]][] {
   const own = ownDatacenter(whole.own);
   return [...rows].sort(([a], [b]) => Number(b === own) - Number(a === own) || compareNames(a, b));

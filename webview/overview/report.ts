@@ -51,8 +51,8 @@ export function pageReport(picture: Picture, result?: CheckResult): PageReport {
     ...row,
     tone: toneOf(row),
     findings: findingsOf(row.reasons),
-    // Neighbours share one button.
-    action: actions[at] === actions[at + 1] ? undefined : actions[at],
+    // Checks that need the same action share one button.
+    action: actions.includes(actions[at], at + 1) ? undefined : actions[at],
   }));
 
   // A mere doubt has the question mark that it has in the side bar.
@@ -142,7 +142,7 @@ function sideNames({ links }: Picture): string[] {
 
 function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): CheckAction | undefined {
   if (check === "network" && canPing(own)) return "checkHealth";
-  if (status !== "unchecked" || isTest(own) || pools.every(({ isStale }) => isStale)) return undefined;
+  if (status !== "unchecked" || isTest(own)) return undefined;
   if (check === "network") return "addGossip";
 
   const apis = pools.filter(({ view }) => view.info.attach === "api");
