@@ -4,7 +4,7 @@ import * as vscode from "vscode";
 import { formatVia, type AttachRequest } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
-import { environmentApis, hasToken, type NamedApi } from "../pools/environment.ts";
+import { environmentApis, type NamedApi } from "../pools/environment.ts";
 import { seedText, type KnownPool, type KnownTls } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { typedPickStep } from "../quickInput.ts";
@@ -93,7 +93,7 @@ function environmentRow({ variable, address, request }: NamedApi): SourceRow {
         "",
         api?.kind === "serfRpc" ? { kind: "serfRpc", ...seed } : { kind: "consulHttp", url, ...seed },
       );
-      Object.assign(draft, { isKindOpen: true, tls: tlsOf(api), token: hasToken(api) ? "" : undefined });
+      Object.assign(draft, { isKindOpen: true, tls: tlsOf(api) });
     },
   };
 }

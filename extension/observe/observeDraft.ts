@@ -37,7 +37,7 @@ export interface ObserveDraft {
   isAtOnce: boolean;
   /** The typed gossip key, which is stored once the pool is observed. Undefined keeps the stored key. */
   key: string | undefined;
-  /** The ACL token or RPC auth key that was typed; undefined keeps the stored one, and "" drops it. */
+  /** The ACL token or RPC auth key that was typed; undefined keeps the stored one, and "" is none. */
   token: string | undefined;
   /** memberlist label, "" for none; asked for only if the pool's answer suggests that it has one. */
   label: string;
