@@ -42,13 +42,13 @@ const askApi: ObserveStep = async (frame, draft, services) => {
   return askCidrs(frame, draft, t`If this agent fails, the servers in these IP ranges are asked who leads`);
 };
 
-/** If the anonymous token may read nodes, an agent answers in part instead of refusing. */
+/** Without a leader, or for the anonymous token, an agent answers in part instead of refusing. */
 async function wouldTokenHelp(
-  { warnings }: PreflightReport,
+  { members, warnings }: PreflightReport,
   draft: ObserveDraft,
   { secrets }: StepServices,
 ): Promise<boolean> {
-  const isRefused = warnings.some(({ kind }) => kind === "votersRefused");
+  const isRefused = members === 0 || warnings.some(({ kind }) => kind === "votersRefused");
   if (!isRefused || draft.token !== undefined) return false;
 
   const pool = poolOf(draft);

@@ -156,7 +156,8 @@ export class Sessions implements vscode.Disposable {
         (reason) => reject(new Error(reason ?? t`The check was canceled.`)),
       );
       cancel.onCancellationRequested(() => void worker.kill());
-      worker.send({ kind: "preflight", request });
+      // Asked as a watch asks, so that a server without a leader counts as an answer even if it gives no list.
+      worker.send({ kind: "preflight", request: { ...request, watch: "alone" } });
     });
   }
 

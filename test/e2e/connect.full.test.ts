@@ -107,6 +107,16 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
     await enterSecret("None of the gossip keys fits", security.gossipKey);
     await workbench.webview(".drawing");
   });
+
+  it("asks for the lost token too, although there is no leader", async () => {
+    await workbench.run(OBSERVE);
+    await enterAddress(workbench, security.url(TYPED));
+    await enterSecret("Without an ACL token", security.readingToken);
+    await workbench
+      .row(/guest \+ api|^API of/)
+      .first()
+      .waitFor();
+  });
 });
 
 async function choose(row: string, picture: string): Promise<void> {
