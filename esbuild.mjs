@@ -64,6 +64,16 @@ const importBuilt = (name) => ({
   },
 });
 
+/** MCP's server always creates an Ajv, but uses it only to check forms that it has sent to the user. We send none. */
+const withoutAjv = {
+  name: "without-ajv",
+  setup(bundle) {
+    bundle.onLoad({ filter: /@modelcontextprotocol.+ajv-provider\.js$/ }, () => ({
+      contents: "export class AjvJsonSchemaValidator {}",
+    }));
+  },
+};
+
 const shared = {
   bundle: true,
   outdir: "dist",
@@ -112,6 +122,7 @@ const BUNDLES = [
     entryPoints: ENGINE,
     splitting: true,
     chunkNames: "chunk-[hash]",
+    plugins: [withoutAjv],
     // Bundled CommonJS packages call `require` for Node's own modules.
     banner: {
       js: 'import { createRequire as makeRequire } from "node:module"; const require = makeRequire(import.meta.url);',
