@@ -242,3 +242,8 @@ export function segmentsOf(agent: Agent): readonly Segment[] {
     });
   });
 }
+
+/** How many servers the agent expects before a leader is elected; 0 if it only joins others. */
+export function expectedServers({ bootstrap, bootstrapExpect }: Agent): number {
+  return known(bootstrap) === true ? 1 : (known(bootstrapExpect) ?? 0);
+}

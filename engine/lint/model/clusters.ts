@@ -5,7 +5,7 @@
  * folders, or can't decrypt each other's gossip.
  */
 import { folderOf } from "../fileNames.ts";
-import { agentName, type Agent } from "./agent.ts";
+import { expectedServers, agentName, type Agent } from "./agent.ts";
 import {
   addTo,
   areSame,
@@ -408,11 +408,6 @@ function stemOf(agent: Agent): string {
 
 function isElector({ product, isServer }: Agent): boolean {
   return hasRaft(product) && isServer === true;
-}
-
-/** How many servers the agent expects before a leader is elected; 0 if it only joins others. */
-export function expectedServers({ bootstrap, bootstrapExpect }: Agent): number {
-  return known(bootstrap) === true ? 1 : (known(bootstrapExpect) ?? 0);
 }
 
 /**

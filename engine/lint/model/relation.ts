@@ -1,6 +1,6 @@
 /** Relations between two agents, such as sharing a machine, and how certain they are. */
 import { folderOf } from "../fileNames.ts";
-import type { Agent } from "./agent.ts";
+import { expectedServers, type Agent } from "./agent.ts";
 import { memoize } from "../../base/collections.ts";
 import { boundAddress, ipOfSetting } from "./gossip.ts";
 import { isLoopbackHost, isUnspecified } from "./host.ts";
@@ -30,13 +30,17 @@ export function hostFolderOf(path: string): string | undefined {
 /**
  * The folder, Compose project or Helm release that holds the files of all machines in the agent's cluster.
  */
-export function configFolderOf({ nameScope, home, nodeName }: Agent): string {
+export function configFolderOf(agent: Agent): string {
+  const { nameScope, home, nodeName } = agent;
   if (nameScope !== "") return nameScope;
   const folders = home.path.split("/").slice(0, -1);
   const parent = parentOfHosts(folders);
   if (parent !== -1) return folders.slice(0, parent + 1).join("/");
+
+  // A server that elects itself is a whole cluster, so a folder of its name is not one machine among several.
+  const isWhole = expectedServers(agent) === 1;
   const name = folders.at(-1) ?? "";
-  const isMachine = MACHINE.test(name) || name === known(nodeName);
+  const isMachine = MACHINE.test(name) || (name === known(nodeName) && !isWhole);
   return isMachine ? folders.slice(0, -1).join("/") : folderOf(home.path);
 }
 

@@ -1,6 +1,6 @@
 /** GM502: an auto-join selector that would also find another datacenter's machines. */
 import { msg, t } from "../../base/message.ts";
-import { hasAutoJoin, type Agent } from "../model/agent.ts";
+import { expectedServers, hasAutoJoin, type Agent } from "../model/agent.ts";
 import {
   isIncomparable,
   isKnownProvider,
@@ -9,7 +9,6 @@ import {
   selectingValues,
   type AutoJoin,
 } from "../model/autoJoin.ts";
-import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Report, Rule } from "../rule.ts";
 import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";

@@ -1,9 +1,8 @@
 /** GM303: two agents of one cluster with the same node name or node ID. */
 import { msg, t } from "../../base/message.ts";
-import type { Agent } from "../model/agent.ts";
+import { expectedServers, type Agent } from "../model/agent.ts";
 import { addTo } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { expectedServers } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, type Known, type Located } from "../model/source.ts";

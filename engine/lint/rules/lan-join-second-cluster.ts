@@ -1,8 +1,8 @@
 /** GM105: a LAN join that links two clusters with no other barrier between them. */
 import { listed, msg, t, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
-import { agentName, clusterOf, type Agent } from "../model/agent.ts";
-import { expectedServers, type Crossing } from "../model/clusters.ts";
+import { expectedServers, agentName, clusterOf, type Agent } from "../model/agent.ts";
+import type { Crossing } from "../model/clusters.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { acceptsJoin } from "../model/gossip.ts";
 import { areTwoEnvironments } from "../model/site.ts";

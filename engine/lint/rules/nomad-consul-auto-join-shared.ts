@@ -1,7 +1,6 @@
 /** GM904: two Nomad clusters that find each other in one Consul. */
 import { msg, t } from "../../base/message.ts";
-import type { Agent } from "../model/agent.ts";
-import { expectedServers } from "../model/clusters.ts";
+import { expectedServers, type Agent } from "../model/agent.ts";
 import { discoverEachOther, registrationsOf } from "../model/nomadDiscovery.ts";
 import type { Rule } from "../rule.ts";
 

@@ -1,7 +1,13 @@
 /** GM905: Nomad servers that wait for each other, but are in different regions. */
 import { msg, t } from "../../base/message.ts";
-import { clusterLocation, clusterOf, isNomad, isNomadServer, type Agent } from "../model/agent.ts";
-import { expectedServers } from "../model/clusters.ts";
+import {
+  expectedServers,
+  clusterLocation,
+  clusterOf,
+  isNomad,
+  isNomadServer,
+  type Agent,
+} from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Report, Rule } from "../rule.ts";
 

@@ -1,9 +1,8 @@
 /** Finds whom each agent would contact by its join lists, and which of these contacts lead out of its pool. */
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { t } from "../../base/message.ts";
-import { clusterOf, type Agent } from "../../lint/model/agent.ts";
+import { expectedServers, clusterOf, type Agent } from "../../lint/model/agent.ts";
 import { dependsOnHost, isIncomparable } from "../../lint/model/autoJoin.ts";
-import { expectedServers } from "../../lint/model/clusters.ts";
 import { addTo } from "../../base/collections.ts";
 import { CONSUL, productOfPort, PRODUCTS } from "../../base/products.ts";
 import { seedOf } from "../../lint/model/contacts.ts";
