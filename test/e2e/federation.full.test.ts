@@ -163,7 +163,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("charts each datacenter", async () => {
     await page.getByTitle("Advanced").click();
     await page.getByRole("button", { name: "Health Charts" }).click();
-    const west = page.locator(".chart-group", { hasText: "west" });
+    const west = page.locator(".chart-group", { hasText: /^west/ });
     await west.getByRole("img", { name: /^Members by state/ }).waitFor();
     await page
       .getByRole("img", { name: /^Round trips.*median \d/ })
@@ -171,6 +171,7 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
       .waitFor();
     expect(await page.locator(".chart-group > summary").allInnerTexts()).toEqual([
       "east",
+      "north",
       "west",
       "Protocol counters",
     ]);
