@@ -37,9 +37,9 @@ export function configFolderOf(agent: Agent): string {
   const parent = parentOfHosts(folders);
   if (parent !== -1) return folders.slice(0, parent + 1).join("/");
 
-  // A server that elects itself is a whole cluster, so a folder of its name is not one machine among several.
-  const isWhole = expectedServers(agent) === 1;
+  // A server that elects itself is a whole cluster, unless a number shows that it is one of several: `k1`, `k2`.
   const name = folders.at(-1) ?? "";
+  const isWhole = expectedServers(agent) === 1 && !/\d$/.test(name);
   const isMachine = MACHINE.test(name) || (name === known(nodeName) && !isWhole);
   return isMachine ? folders.slice(0, -1).join("/") : folderOf(home.path);
 }
