@@ -13,11 +13,14 @@ import picomatch from "picomatch";
 
 const EDITOR_ONLY = [
   "dist/{extension.cjs,tools.mjs,{pool,cluster,lint,recording}Worker.mjs}",
-  "extension/{types.d.ts,media/icon.png,media/*.svg}",
+  "extension/{types.d.ts,media/{icon,demo}.png,media/*.svg}",
   "extension/l10n/*",
   "syntaxes/*",
   "package.nls*.json",
 ];
+
+/** The README's animation of VS Code, which is larger than the manual's text. */
+const DEMO_PICTURE = /^!\[.*\]\(extension\/media\/demo\.png\)\s+/m;
 
 /** Packs into the folder and returns the tarball's path. */
 export function packCli(folder) {
@@ -34,10 +37,13 @@ export function packCli(folder) {
     man,
     engines: { node: engines.node },
   };
+
   const stage = mkdtempSync(path.join(tmpdir(), "lk-pack-"));
   try {
-    for (const pattern of ["README.md", ...files]) copyMatches(pattern, stage);
+    for (const pattern of files) copyMatches(pattern, stage);
+    writeFileSync(path.join(stage, "README.md"), readFileSync("README.md", "utf8").replace(DEMO_PICTURE, ""));
     writeFileSync(path.join(stage, "package.json"), `${JSON.stringify(manifest, null, 2)}\n`);
+
     mkdirSync(folder, { recursive: true });
     // On Windows npm is a script, which only a shell starts.
     const tarball = execSync("npm pack --silent", { cwd: stage, encoding: "utf8" }).trim();
