@@ -15,14 +15,17 @@ export async function runCommandLine(
   const input = keys.map((key) => `${Buffer.from(key).toString("base64")}\n`).join("");
   // Makes VS Code's executable run the script as Node.
   const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1" };
+
   // Imported here, because it would slow activation down by a tenth.
   const { spawn } = await import("node:child_process");
   const child = spawn(process.execPath, [program, ...args], { env, signal });
+
   let text = "";
   let problem = "";
   child.stdout.setEncoding("utf8").on("data", (chunk: string) => (text += chunk));
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => (problem += chunk));
   child.stdin.on("error", () => undefined).end(input);
+
   const code = await new Promise<number | null>((resolve, reject) =>
     child.once("close", resolve).once("error", reject),
   );

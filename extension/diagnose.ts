@@ -22,6 +22,7 @@ type Diagnoser = (
 
 export function registerDiagnose({ reports, program }: Services): void {
   let last: Diagnoser | undefined;
+
   const show = async (diagnoser: Diagnoser, lanes: readonly string[] = []): Promise<void> => {
     last = diagnoser;
     const answer = await diagnoser(lanes);
@@ -33,6 +34,7 @@ export function registerDiagnose({ reports, program }: Services): void {
       COMMANDS.diagnoseLanes,
     );
   };
+
   onCommand(COMMANDS.diagnose, async () => show(await textInFront(reports)));
   onCommand(COMMANDS.diagnoseFiles, (clicked: vscode.Uri, selected?: vscode.Uri[]) =>
     show((lanes) => diagnoseFiles(program, selected ?? [clicked], lanes)),
@@ -87,6 +89,7 @@ async function diagnoseText(
   const { diagnose, diagnosisMarkdown, markdownText, parseLane } = await loadTools();
   const declared = lanes.map(parseLane).flatMap((lane) => (lane.ok ? [lane.value] : []));
   const { findings, unknowns, ...rest } = lanes.length === 0 ? withoutLanes : diagnose([source], declared);
+
   const inEditorWords = (check: Confirmation): Confirmation =>
     check === "lanes" ? msg`run “Lanekeeper: Name the Pools and Diagnose Again…”` : check;
   const page = diagnosisMarkdown({
@@ -94,6 +97,7 @@ async function diagnoseText(
     findings: findings.map((finding) => ({ ...finding, checks: finding.checks.map(inEditorWords) })),
     unknowns: unknowns.map((unknown) => ({ ...unknown, check: inEditorWords(unknown.check) })),
   });
+
   const needsLanes =
     findings.some(({ checks }) => checks.includes("lanes")) ||
     (findings.length === 0 && rest.censuses.some(({ question }) => question !== undefined));

@@ -83,6 +83,7 @@ export async function writeInFolder(folder: vscode.Uri, files: readonly FileToWr
     for (const { uri, text } of located) await vscode.workspace.fs.writeFile(uri, Buffer.from(text));
     return;
   }
+
   const { generatedFile, writeFiles } = await loadTools();
   const written = writeFiles(
     located.map(({ uri, text, replaces }) => ({

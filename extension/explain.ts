@@ -88,15 +88,18 @@ async function provideCodeLenses(document: vscode.TextDocument): Promise<vscode.
   const start = document.positionAt(Math.max(0, document.offsetAt(end) - LENSED_LENGTH_MAX));
   const text = document.getText(new vscode.Range(start, end));
   if (!OF_AGENT.test(text)) return [];
+
   const lines = text.split("\n");
   const { explain } = await loadTools();
   const { explained, messages, unknown } = explain(text);
   if (unknown === messages) return [];
+
   const lenses = explained.flatMap(({ first: where, answer, count }) => {
     if (answer.kind !== "known" || answer.explanation.of.weight !== "act") return [];
     const [first, rest] = wordsThatFit(textOf(answer.explanation.means), LENS_LENGTH_MAX);
     const means = rest === "" ? first : `${first} …`;
     const title = count === 1 ? means : t`${means} (${count} lines like this)`;
+
     const message = lines.slice(where.line - 1, where.lineEnd).join("\n");
     const command = {
       title: `$(warning)\u00a0${title}`,
@@ -105,6 +108,7 @@ async function provideCodeLenses(document: vscode.TextDocument): Promise<vscode.
     };
     return [lensAt(start.line + where.line - 1, command)];
   });
+
   const whole = { title: t`Check this log for merged pools`, command: COMMANDS.diagnoseFiles };
   const isOnDisk = document.uri.scheme === "file" && !document.isDirty;
   return [

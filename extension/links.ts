@@ -32,12 +32,14 @@ const NOT_A_LOCAL_PATH = /^[\\/]{2}|[\0-\x1f]|^[a-z][a-z0-9+.-]+:/i;
  */
 export function readLink(path: string, query: string): Result<DeepLink, string> {
   const valueOf = (key: string): string => (query.startsWith(`${key}=`) ? query.slice(key.length + 1) : "");
+
   if (path === "/pool") {
     const name = valueOf("name");
     if (name === "" || name.length > NAME_LENGTH_MAX)
       return fail(t`This link names no pool. It has to end in /pool?name=NAME.`);
     return ok({ kind: "pool", name });
   }
+
   if (path === "/open") {
     const file = valueOf("recording");
     const isPlain = file.endsWith(".lkrec") && !NOT_A_LOCAL_PATH.test(file);
@@ -47,6 +49,7 @@ export function readLink(path: string, query: string): Result<DeepLink, string> 
       );
     return ok({ kind: "recording", file });
   }
+
   return fail(
     t`Unknown link. Lanekeeper opens only links to /pool?name=NAME and /open?recording=FILE.lkrec.`,
   );

@@ -29,6 +29,7 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
   const { sessions, recordings, clusters, log } = services;
   const dashboards = new Dashboards(services, commands);
   const [tree, ...extraViews] = poolViews(services);
+
   context.subscriptions.push(
     ...registerCommands(log, async () => (await commands()).addCommands(services, dashboards, tree)),
     dashboards,
@@ -46,8 +47,10 @@ export function activate(context: vscode.ExtensionContext): LanekeeperApi {
     registerLinks(services, dashboards),
     registerAssistant(services),
   );
+
   if (vscode.workspace.getWorkspaceFolder(services.demoFolder) !== undefined)
     void vscode.commands.executeCommand(CLUSTER_COMMANDS.demo);
+
   leaveAll = async () => {
     await Promise.all([recordings.running.stopAll(), sessions.detachAll(), clusters.stopAll()]);
   };

@@ -37,6 +37,7 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
   const isWanted = (view: PoolView): boolean =>
     !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
   const pools = (): JudgedPool[] => statuses.clusters.flatMap(({ whole }) => whole?.pools ?? []);
+
   const announceReusedAddresses = (view: PoolView): void => {
     for (const finding of view.findings) {
       const isWarning = finding.kind === "reusedAddress" && finding.certainty !== "possible";
@@ -45,20 +46,24 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
       void warnBeforeMerge(view, finding, dashboards);
     }
   };
+
   const announceMerges = (pool: JudgedPool): void => {
     const { view } = pool;
     for (const merge of urgentMerges(pool)) {
       const key = keyOf(view, merge);
       if (notified.has(key)) continue;
+
       const announcedMembers = new Set(
         urgentMerges(pool).flatMap((each) => (notified.has(keyOf(view, each)) ? each.members : [])),
       );
       notified.add(key);
       if (merge.members.some((id) => announcedMembers.has(id))) continue;
+
       const isAnnouncedIn = (other: JudgedPool): boolean =>
         urgentMerges(other).some((each) => notified.has(keyOf(other.view, each))) &&
         isSameMerge(view, merge, other.view);
       if (pools().some((other) => other !== pool && isAnnouncedIn(other))) continue;
+
       setTimeout(() => {
         const now = pools().find((each) => each.view.info.id === view.info.id);
         const settled = now && urgentMerges(now).find(({ id }) => id === merge.id);
@@ -67,6 +72,7 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
       }, SETTLE_MS);
     }
   };
+
   return statuses.onChange(() => {
     if (readSettings().mergeNotices !== "notify") return;
     for (const pool of pools()) {
@@ -74,6 +80,7 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
       announceReusedAddresses(pool.view);
       announceMerges(pool);
     }
+
     for (const { whole } of statuses.clusters)
       if (whole !== undefined && isWanted(whole.own))
         for (const outage of outages.newIn(whole, Date.now())) announceOutage(whole.own, outage);
@@ -108,10 +115,12 @@ async function notify(
   const never = t`Don't Show for This Pool`;
   const isLikely = merge.certainty === "likely";
   const message = isLikely ? t`Likely merged: ${merge.sentence}` : textOf(merge.sentence);
+
   const [line] = causes.of(view.info.id)?.lines ?? [];
   const cause = line === undefined ? "" : t`${line.path}:${line.line} joins the two.`;
   const text = [message, copyNotice(view), cause].filter((part) => part !== "").join(" ");
   const chosen = await showWarning(text, show, act, never);
+
   if (chosen === show) await dashboards.open(view.info.id, { page: "overview" });
   else if (chosen === act) {
     const poolId = view.info.id;

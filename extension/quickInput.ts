@@ -88,10 +88,12 @@ export function typedPickStep<T extends vscode.QuickPickItem>(
     shown = options.items(text).map((item) => ({ ...item, alwaysShow: true }));
     pick.items = shown.length > 0 ? shown : [noteItem(options.whyNone)];
   };
+
   pick.placeholder = options.placeholder;
   pick.value = options.value;
   pick.onDidChangeValue(show);
   show(options.value);
+
   return runStep(pick, frame, () => {
     // If Enter follows a letter at once, the active item may still belong to the text before that letter.
     const active = shown.find((item) => pick.activeItems.includes(item));
@@ -118,6 +120,7 @@ export function inputStep(
   box.placeholder = options.placeholder ?? "";
   box.password = options.isSecret ?? false;
   box.onDidChangeValue(() => (box.validationMessage = undefined));
+
   return runStep(box, frame, () => {
     box.validationMessage = options.check(box.value);
     return box.validationMessage === undefined ? { kind: "next", value: box.value } : undefined;
@@ -134,12 +137,14 @@ function runStep<T>(
   if (frame.step > 1) Object.assign(input, { step: frame.step, totalSteps: frame.totalSteps });
   input.ignoreFocusOut = true;
   input.buttons = frame.step > 1 ? [vscode.QuickInputButtons.Back] : [];
+
   return new Promise((resolve) => {
     let result: StepResult<T> = { kind: "cancelled" };
     const finish = (next: StepResult<T>): void => {
       result = next;
       input.hide();
     };
+
     input.onDidAccept(() => {
       const accepted = accept();
       if (accepted !== undefined) finish(accepted);
@@ -151,6 +156,7 @@ function runStep<T>(
       input.dispose();
       resolve(result);
     });
+
     input.show();
   });
 }

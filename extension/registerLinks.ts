@@ -37,6 +37,7 @@ export function registerLinks(
 function ground(sessions: Sessions, secrets: PoolSecrets, dashboards: Dashboards): LinkGround {
   const attached = sessions.list().map(({ pool }) => ({ id: pool.id, name: pool.name, isAttached: true }));
   const detached = sessions.detachedPools();
+
   return {
     pools: [...attached, ...detached.map(({ id, name }) => ({ id, name, isAttached: false }))],
     showPool: (id) => void dashboards.open(id),

@@ -25,6 +25,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const own = <T extends vscode.Disposable>(service: T): T => (subscriptions.push(service), service);
   const script = (name: string): string => vscode.Uri.joinPath(extensionUri, "dist", name).fsPath;
   const warn = (message: string): void => void showWarning(message);
+
   const workspaceState = new StoredState(context.workspaceState, warn);
   const log = own(vscode.window.createOutputChannel("Lanekeeper", { log: true }));
   const secrets = new PoolSecrets(context.secrets);
@@ -34,6 +35,7 @@ export function createServices(context: vscode.ExtensionContext) {
   const linting = own(new Linting(script("lintWorker.mjs"), log));
   const runbooks = own(new Runbooks(workspaceState, sessions, secrets));
   const actions = new RunbookActions(runbooks, sessions, own(new RunbookPages(runbooks)));
+
   return {
     ...{ extension, workspaceState, log, secrets, reports, sessions, linting, runbooks },
     /** The path of the command line. */

@@ -14,12 +14,14 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
   const item = vscode.window.createStatusBarItem("status", vscode.StatusBarAlignment.Left, 10);
   item.name = t`Lanekeeper Pools`;
   item.command = STATUS_CLICK;
+
   let poolId: string | undefined;
   onCommand(STATUS_CLICK, () =>
     sessions.list().length === 0
       ? vscode.commands.executeCommand(COMMANDS.observePool)
       : vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page: "overview" }),
   );
+
   const show = (): void => {
     const { statusBarShow, mergeNotices } = readSettings();
     const pools = statuses.list().filter(({ partOf }) => partOf === undefined);
@@ -32,8 +34,10 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
       mergeNotices !== "off",
     );
     poolId = summary.poolId;
+
     if (statusBarShow === "never" || (statusBarShow === "whenActive" && pools.length === 0))
       return item.hide();
+
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
     const { icon, background } = isAllTest ? { icon: "beaker" } : looksOf(summary);
@@ -46,6 +50,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
     item.accessibilityInformation = { label: `${t`Lanekeeper Pools`}: ${text}` };
     item.show();
   };
+
   show();
   return vscode.Disposable.from(
     item,

@@ -34,16 +34,19 @@ export function barSummary(
   const troubled = pools
     .flatMap((pool) => pool.reasons.filter(isShown).map((reason) => ({ pool, reason })))
     .sort((a, b) => byProminence(a.reason, b.reason));
+
   const [worst] = troubled;
   if (worst === undefined) {
     // A merge whose notices are off is still no all-clear.
     const outcome = pools.every((pool) => pool.outcome === "well") ? "well" : "unknown";
     return { text: aliveText(pools), outcome, poolId: pools.length === 1 ? pools[0]?.id : undefined };
   }
+
   const { reason } = worst;
   const alike = troubled.filter((each) => byProminence(each.reason, reason) === 0);
   const names = distinctSeries(alike.map(({ pool }) => pool.name));
   const labels = distinctSeries(alike.map((each) => each.reason.label));
+
   const sides = ({ id, name }: PoolStatus): string => {
     const view = viewOf(id);
     return (view && mergedSides(view).sort().join("+")) || name;
@@ -67,6 +70,7 @@ export function barSummary(
     suspect: downText,
     waiting: () => t`asking ${names} …`,
   };
+
   const text =
     texts[reason.kind]?.() ??
     (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);

@@ -23,6 +23,7 @@ export class Thread<Command extends Tagged, Reply extends Tagged, Questions exte
     options: WorkerOptions = {},
   ) {
     this.worker = new Worker(script, { ...options, workerData: getBundle() });
+
     let failure: string | undefined;
     let hasEnded = false;
     this.ask = createBirpc<Questions, object>(
@@ -41,6 +42,7 @@ export class Thread<Command extends Tagged, Reply extends Tagged, Questions exte
         timeout: -1,
       },
     );
+
     this.worker.on("error", (error) => (failure = error.message));
     this.gone = new Promise((resolve) => {
       this.worker.on("exit", (code) => {

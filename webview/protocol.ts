@@ -176,6 +176,7 @@ export function requestSchemas() {
   const shortText = v.pipe(v.string(), v.maxLength(400));
   /** Another pool of the page's cluster; by default its own. */
   const pool = v.exactOptional(shortText);
+
   return {
     snapshot: nothing,
     /** Shows another pool's dashboard, or with `ALL_POOLS` the page of all pools. */
@@ -237,6 +238,7 @@ function rulesSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSc
     placed: v.exactOptional(v.pipe(v.array(placed), v.readonly())),
     raftIsApart: v.exactOptional(v.boolean()),
   };
+
   return {
     /** Asks the user for two sides, unless they are evident, and then shows their firewall rules. */
     chooseRuleSides: v.strictObject({}),

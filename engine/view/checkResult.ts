@@ -44,6 +44,7 @@ export function toPage(document: Document, hide = (text: string): string => text
     return isUnbroken === true && text !== "" ? `\`${text}\`` : text;
   };
   const filled = (texts: readonly Cell[]): string[] => texts.map(plain).filter((text) => text !== "");
+
   const write = (block: Block): PageBlock => {
     switch (block.kind) {
       case "rows":
@@ -64,6 +65,7 @@ export function toPage(document: Document, hide = (text: string): string => text
         return { kind: LOOKS[block.kind] ?? "paragraph", texts: filled(block.texts) };
     }
   };
+
   return document
     .flatMap((part) => asOneTable([part].flat().map(write)))
     .filter((block) => ("texts" in block ? block.texts : block.rows).length > 0);

@@ -110,12 +110,14 @@ export function headCount(group: MemberGroup, noun: "member" | "client"): string
     left: t`left`,
     unknown: t`unknown`,
   };
+
   const alive = stateCode("alive");
   const notAlive = ids.filter((id) => states[id] !== alive);
   const others = Object.entries(words).flatMap(([state, word]) => {
     const count = notAlive.filter((id) => stateOf(states[id]) === state).length;
     return count === 0 ? [] : `${wholeText(count)} ${word}`;
   });
+
   const all = wholeText(ids.length);
   if (noun === "member") return [t`${all} ${ids.length}{member|members}`, ...others];
   if (mayHoldServer(group)) return [t`${all} ${ids.length}{other member|other members}`, ...others];

@@ -51,7 +51,9 @@ export function firstContact(
   const { firstSeenMs, origin } = view.columns;
   const [id, next] = [...members].sort((a, b) => (firstSeenMs[a] ?? 0) - (firstSeenMs[b] ?? 0));
   if (id === undefined) return undefined;
+
   const { name, address, firstSeenMs: atMs } = memberRow(view, id);
+
   const named = new Set(members);
   const bridge = ORIGINS.indexOf("bridge");
   const inviter = ORIGINS.indexOf("inviter");
@@ -60,6 +62,7 @@ export function firstContact(
     ...idsWith(view, origin, inviter).filter((each) => !named.has(each)),
   ];
   const through = joiner === undefined || more.length > 0 ? undefined : memberRow(view, joiner).name;
+
   const isInFirstList = atMs <= fromMs;
   const member = next !== undefined && firstSeenMs[next] === atMs ? undefined : { name, address };
   return { member, atMs: isInFirstList ? undefined : atMs, through };
@@ -75,9 +78,11 @@ export function incidentSummary(incident: Incident, response: Response, appendix
   const { view, finding, noticedMs, last } = incident;
   const { certainty, sentence, evidence } = last.merge ?? finding;
   const lines = response.isRedacted ? [] : response.lines;
+
   // A runbook that ended before this merge is about an earlier one.
   const isEarlier = response.runbook?.now === undefined && endOf(response.runbook) < noticedMs;
   const runbook = isEarlier ? undefined : response.runbook;
+
   return toMarkdown([
     section(title(literal(`${view.info.name}, ${utcText(last.atMs)}`)), [
       stateText(incident, runbook, response.isRedacted),

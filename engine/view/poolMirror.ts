@@ -39,6 +39,7 @@ export class PoolMirror {
       const { events, before } = this.events.add({ events: update.events, before: update.before ?? [] });
       return events.length === 0 ? undefined : { kind: "events", events, before };
     }
+
     if (update.kind === "view") {
       this.view = update.view;
       this.isViewAsked = false;
@@ -46,12 +47,14 @@ export class PoolMirror {
       this.sample(update.view, update.view.vitals);
       return update;
     }
+
     const { delta } = update;
     if (this.view !== undefined && follows(this.view, delta)) {
       this.view = applyDelta(this.view, delta);
       this.sample(this.view, delta.vitals);
       return update;
     }
+
     if (!this.isViewAsked && delta.revision > (this.view?.revision ?? -Infinity)) {
       this.isViewAsked = true;
       this.askForView();

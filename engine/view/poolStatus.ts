@@ -106,6 +106,7 @@ export function poolStatus(
   const { view, pools = [] } = cluster ?? {};
   const { outcome, reasons, seen }: ClusterVerdict = cluster?.verdict ?? poolVerdict(undefined, title);
   const { alive = 0, suspect = 0, failed = 0 } = view === undefined ? {} : countStates(view);
+
   return {
     ...title,
     isTest: view !== undefined && isTest(view),

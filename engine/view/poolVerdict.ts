@@ -76,9 +76,11 @@ export function seenIn(view: PoolView): Seen {
   const alive = stateCode("alive");
   const states = columns.state.subarray(0, view.count);
   const isRing = isRingView(view);
+
   // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
   const tags = tagRecord(view, Math.max(0, states.indexOf(alive)));
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
+
   const servers = leadershipIn(view);
   // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded.
   const isForwarded = (cluster: string): boolean =>
@@ -86,6 +88,7 @@ export function seenIn(view: PoolView): Seen {
   const own = servers
     .filter(({ cluster, running }) => running || !isForwarded(cluster))
     .map(({ cluster }) => cluster);
+
   return {
     kind: isRing ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
@@ -149,6 +152,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
   const { nowMs = view.atMs, isFailing = false, sameAs = [] } = circumstances;
   if (!isFailing && isRaftOnly(view)) yield withoutList(view);
   else if (isFailing || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity)) yield SILENT;
+
   if (opposingReporters(view, nowMs) !== undefined)
     yield {
       kind: "split",
@@ -159,6 +163,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
       kind: "question",
       sentence: msg`${name} is the same pool. If they should be two, they have merged.`,
     };
+
   if (isIncomplete(view))
     yield {
       kind: "incomplete",
@@ -167,10 +172,12 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
   else
     for (const { kind, message } of view.problems)
       if (kind === "partial") yield { kind: "gap", sentence: message, effect: effectOfGap(view) };
+
   const states = view.columns.state.subarray(0, view.count);
   const has = (state: MemberState): boolean => states.includes(stateCode(state));
   if (!isRaftOnly(view) && !has("alive") && !has("suspect") && !has("failed"))
     yield { kind: "gap", sentence: msg`No member is alive.` };
+
   const { stateSinceMs } = view.columns;
   // A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool.
   const justLeftAtMs = nowMs - SETTLED_MS - Math.max(EXAMINED_AFTER_MS, view.count);
@@ -184,6 +191,7 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     left,
     msg`${left.length}{Server|Servers} ${listed(left)} ${left.length}{has|have} just left.`,
   );
+
   const returned = returnedIds(view, nowMs).map((id) => memberName(view, id));
   yield* aboutMembers(
     "returned",
@@ -264,6 +272,7 @@ export function opposingReporters(
   const answering = reporters.filter(
     ({ problem, answeredAtMs }) => problem === undefined && nowMs - answeredAtMs < OLD_AFTER_MS,
   );
+
   const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
     member !== undefined && stateOf(states[member]) === "failed";
   // An answer from before the member was marked as failed shows no partition: it may have died since.
@@ -271,6 +280,7 @@ export function opposingReporters(
     answeredAtMs > (columns.stateSinceMs[member] ?? 0);
   const opposes = (one: Reporter, other: Reporter): boolean =>
     one !== other && holdsFailed(one, other) && hasAnsweredSince(one);
+
   for (const one of answering) {
     const other = answering.find((each) => opposes(one, each) && opposes(each, one));
     if (other !== undefined) return [one, other];

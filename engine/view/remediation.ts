@@ -291,12 +291,14 @@ export function mergedPool(view: PoolView): MergedPool | undefined {
   const edges = view.edges.filter(({ expected }) => !expected);
   const [first] = edges;
   if (first === undefined) return undefined;
+
   const others = new Set(edges.flatMap(({ members }) => members));
   const isNamesake = edges.some(({ from, to }) => from === to);
   const isOwn = ({ id, datacenter }: MemberRow): boolean => {
     const origin = ORIGINS[view.columns.origin[id] ?? 0];
     return isNamesake ? origin !== "either" && origin !== "unheard" : datacenter === first.from;
   };
+
   const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   const own = {
     name: first.from || t`this pool`,
@@ -378,12 +380,14 @@ export function forceLeaveObstacle(view: PoolView, members: readonly MemberId[])
     lists.length === 0
       ? [stateOf(view.columns.state[id])]
       : lists.flatMap((list) => reportedState(view, list, id) ?? []);
+
   const running = members.filter((id) => statesOf(id).some((state) => !isGone(state)));
   const [first] = running;
   if (first !== undefined)
     return running.length === 1
       ? t`${memberName(view, first)} is still alive. Stop or isolate it first.`
       : t`${running.length} members are still alive. Isolate them first.`;
+
   const hasServers = members.some((id) => roleOf(view, id) === "server");
   const risk = hasServers ? serverLeaveRisk(view.findings) : "";
   return risk === "" ? "" : textOf(joinMessages([risk, copyNotice(view), t`Follow the runbook.`]));

@@ -98,18 +98,21 @@ export function judge<Found extends Finding>(facts: VerdictFacts<Found>): Verdic
   const { findings, seen = NOTHING_SEEN, isOver = () => false } = facts;
   const failed = namesIn(seen.down, "failed");
   const suspect = namesIn(seen.down, "suspect");
+
   const questions = findings.some(isMerge) ? [] : (facts.questions ?? []);
   const open = [
     ...questions.map(({ sentence, step }) => ({ kind: "question", sentence, step }) as const),
     ...facts.reasons,
     ...elections(facts),
   ];
+
   const reasons = [
     ...findings.map((finding) => ({ kind: weigh(finding, isOver), sentence: finding.sentence, finding })),
     ...aboutMembers("failed", failed, msg`${listed(failed)} ${failed.length}{has|have} failed.`),
     ...aboutMembers("suspect", suspect, msg`${listed(suspect)} ${suspect.length}{is|are} suspected.`),
     ...open,
   ].sort(compareReasons);
+
   const [first] = reasons;
   return {
     outcome: first === undefined ? "well" : outcomeOf(first),

@@ -98,15 +98,18 @@ export class WholeCluster {
   /** Combines the logs, taking each member's events from the pool that decides its state. `logs` is by pool id. */
   log(own: EventLog, logs: Readonly<Record<string, EventLog>>): EventLog {
     if (this.pools.length === 1) return own;
+
     const decidedElsewhere = [...this.places].filter(([, [place]]) => place?.view !== this.own);
     const namesElsewhere = new Set(decidedElsewhere.map(([row]) => memberName(this.view, row)));
     const events = own.events.filter(({ member }) => !namesElsewhere.has(member));
     const before = own.before.filter(([member]) => !namesElsewhere.has(member));
+
     for (const [poolId, log] of Object.entries(logs)) {
       const names = new Map<string, string>();
       for (const [row, [place]] of decidedElsewhere)
         if (place?.view.info.id === poolId)
           names.set(memberName(place.view, place.id), memberName(this.view, row));
+
       for (const event of log.events) {
         const member = names.get(event.member);
         if (member !== undefined && event.atMs > own.fromMs) events.push({ ...event, member });
@@ -114,6 +117,7 @@ export class WholeCluster {
       for (const [name, state] of log.before)
         if (names.has(name)) before.push([names.get(name) ?? "", state]);
     }
+
     return { ...own, events: events.sort((a, b) => a.atMs - b.atMs), before };
   }
 
@@ -121,6 +125,7 @@ export class WholeCluster {
     const { own } = this;
     const byName = new Map(listedIn(own).map(({ fullName, id }) => [fullName, id]));
     const takenNames = new Set(listedIn(own).map(({ id }) => memberName(own, id)));
+
     let combined = own;
     for (const { view } of this.pools.slice(1)) {
       const rows: MemberId[] = [];
@@ -135,6 +140,7 @@ export class WholeCluster {
           if (decidesState) copies.push({ id, row: twin, name: memberName(combined, twin) });
           continue;
         }
+
         // Datacenters are often built with the same names.
         const name = takenNames.has(memberName(view, id)) ? fullName : memberName(view, id);
         takenNames.add(name);
@@ -145,6 +151,7 @@ export class WholeCluster {
         count += 1;
       }
       this.rows.set(view.info.id, rows);
+
       const accusations = view.accusations.flatMap((each) => {
         const accused = copies.find(({ id }) => id === each.accused)?.row;
         const accuser = rows[each.accuser];
@@ -155,6 +162,7 @@ export class WholeCluster {
         accusations: [...combined.accusations, ...accusations],
       };
     }
+
     return withKnownNames(this.withoutOutdated(combined), own);
   }
 
@@ -292,12 +300,15 @@ interface Copy {
 /** Copies members of `other` into `view`. Its strings and tag sets are appended, so their ids shift. */
 function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], count: number): PoolView {
   if (copies.length === 0) return view;
+
   const copiedIds = Uint32Array.from(copies, ({ id }) => id);
   const columns = pickRows(other.columns, copiedIds);
+
   // Name lookups use the first matching string, so these texts must precede `other.strings`.
   const namesAndDatacenters = copies.flatMap(({ id, name }) => [name, shownDatacenter(other, id)]);
   const shifted = (stringId: number): number => view.strings.length + namesAndDatacenters.length + stringId;
   for (const column of textColumns(columns)) column.set(column.map(shifted));
+
   copies.forEach(({ row }, at) => {
     const nameId = view.strings.length + 2 * at;
     const isNewRow = row >= view.count;
@@ -305,6 +316,7 @@ function withRows(view: PoolView, other: PoolView, copies: readonly Copy[], coun
     columns.datacenter[at] = nameId + 1;
   });
   columns.tags.set(columns.tags.map((tagSetId) => view.tagSets.length + tagSetId));
+
   return applyDelta(view, {
     revision: view.revision + 1,
     atMs: Math.max(view.atMs, other.atMs),

@@ -63,12 +63,15 @@ export class DashboardPanel {
     } = services;
     const { webview } = panel;
     this.recording = services.recordings.open.get(poolId);
+
     const asset = (name: string): string =>
       webview.asWebviewUri(vscode.Uri.joinPath(extensionUri, "dist", "webview", name)).toString();
+
     // Two icons, because VS Code does not recolour a tab's icon for the theme, as it does in the activity
     // bar.
     const icon = (name: string): vscode.Uri => vscode.Uri.joinPath(extensionUri, "extension", "media", name);
     panel.iconPath = { light: icon("panel-light.svg"), dark: icon("panel-dark.svg") };
+
     const all = dashboardHandlers(this, services);
     const handlers = this.recording === undefined ? all : readOnlyHandlers(all);
     webview.onDidReceiveMessage(async (message: unknown) => {
@@ -76,6 +79,7 @@ export class DashboardPanel {
       if (reply.kind === "error") log.warn(`dashboard: ${reply.message}`);
       await this.post(reply);
     });
+
     this.noteFocus();
     panel.onDidDispose(() => {
       this.state = "closed";
@@ -86,6 +90,7 @@ export class DashboardPanel {
       // VS Code discards a hidden page. When it is shown again, it loads again and asks for its snapshot.
       if (!panel.visible) this.state = "loading";
     });
+
     const language = vscode.l10n.bundle === undefined ? "en" : vscode.env.language;
     webview.html = pageHtml({
       cspSource: webview.cspSource,

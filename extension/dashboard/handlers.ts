@@ -165,6 +165,7 @@ function clusterHandlers(
     if (found === undefined) throw new Error(t`This pool isn't in a running test cluster.`);
     return found;
   };
+
   return {
     injectFault: async ({ kind, pool = poolId, member }) => {
       const view = cluster().sessionOf(pool)?.view;

@@ -27,6 +27,7 @@ export function pageHtml(assets: PageAssets): string {
     `style-src ${cspSource} 'nonce-${nonce}'`,
     `script-src 'nonce-${nonce}'`,
   ].join("; ");
+
   return `<!DOCTYPE html>
 <html lang="${translation?.language ?? "en"}">
 <head>

@@ -79,10 +79,12 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
     async provideCompletionItems(document, position): Promise<vscode.CompletionItem[] | undefined> {
       const config = configOf(document);
       if (config === undefined || linting.fleet === undefined) return undefined;
+
       const completions = await linting
         .ask()
         ?.completions(config.path, config.text, document.offsetAt(position));
       if (completions === undefined) return undefined;
+
       const { span, items } = completions;
       const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
       const quote = config.text[span.start] === '"' ? '"' : "";
@@ -99,6 +101,7 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
       });
     },
   };
+
   return vscode.languages.registerCompletionItemProvider({ pattern: "**/*" }, provider, '"');
 }
 
@@ -106,6 +109,7 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
 export function registerCodeLenses(linting: Linting): vscode.Disposable {
   const changes = new vscode.EventEmitter<void>();
   const listening = linting.onFleet(() => changes.fire());
+
   const provider = vscode.languages.registerCodeLensProvider(
     { pattern: "**/*" },
     {
@@ -114,6 +118,7 @@ export function registerCodeLenses(linting: Linting): vscode.Disposable {
         const path = pathOf(document.uri);
         const { fleet } = linting;
         if (path === undefined || fleet === undefined || !readLintSettings().codeLens) return [];
+
         const lanes = new Map(fleet.lanes.map((lane) => [lane.id, lane]));
         const live = new Map(fleet.live.map((lane) => [lane.laneId, lane]));
         return fleet.lenses
@@ -122,6 +127,7 @@ export function registerCodeLenses(linting: Linting): vscode.Disposable {
       },
     },
   );
+
   return vscode.Disposable.from(provider, listening, changes);
 }
 
@@ -131,22 +137,26 @@ function lensesOf(
   live: LiveLane | undefined,
 ): vscode.CodeLens[] {
   if (lane === undefined) return [];
+
   const { path } = lens;
   const { start } = toRange(lens);
   const line = new vscode.Range(start, start);
   const name = lane.site === "" || lane.site === lane.name ? lane.name : t`${lane.name} of ${lane.site}`;
   const commands: vscode.Command[] = [{ title: name, command: `${VIEWS.agentConfigs}.focus` }];
+
   if (live !== undefined) {
     const alive = t`${live.alive} alive now`;
     const title = live.isMatch ? alive : `$(warning)\u00a0${alive}, ${live.text}`;
     commands.push({ title, command: COMMANDS.lintAgainstPool });
   }
+
   // Of several conflicts, prefer one that this file causes.
   const conflict = lane.conflicts.find(({ here }) => here.path === path) ?? lane.conflicts[0];
   if (conflict !== undefined) {
     const title = `$(warning)\u00a0${t`could merge with ${conflict.otherName}`}`;
     commands.push({ title, command: LINT_ACTIONS.showConflict, arguments: [conflict] });
   }
+
   return commands.map((command) => new vscode.CodeLens(line, command));
 }
 

@@ -45,8 +45,10 @@ async function lintWorkspace(linting: Linting): Promise<void> {
       t`Open Folder…`,
       "vscode.openFolder",
     );
+
   linting.restart();
   await linting.whenRead();
+
   const { lanes, fileCount, gapCount } = linting.fleet ?? { lanes: [], fileCount: 0, gapCount: 0 };
   // An empty list of problems would look like a clean result.
   if (fileCount === 0)
@@ -56,6 +58,7 @@ async function lintWorkspace(linting: Linting): Promise<void> {
       "workbench.action.openSettings",
       [`lanekeeper.${SETTINGS.lintFiles}`],
     );
+
   setContext(CONTEXTS.hasLinted, true);
   await vscode.commands.executeCommand("workbench.actions.view.problems");
   const findings = [...linting.allFindings()].flatMap((file) => file.findings);
@@ -72,10 +75,12 @@ async function lintFile(linting: Linting): Promise<void> {
       t`Open a file of the workspace first. It is checked together with the other agents' files.`,
     );
   }
+
   if (!(await linting.lint(document)))
     throw new Error(
       t`${path} isn't recognized as an agent config. To check it anyway, add it to lanekeeper.lint.files.`,
     );
+
   const count = linting.findingsOf(path)?.findings.length ?? 0;
   const { lanes, unnamedFiles } = linting.fleet ?? {};
   const isRead =

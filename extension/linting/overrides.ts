@@ -30,21 +30,25 @@ extends: recommended # or strict
 /** The text with one more override, which turns the rule off for the file. */
 export function withOverride(text: string, { root }: YamlTree, path: string, rule: string): string {
   const insert = (at: number, what: string): string => text.slice(0, at) + what + text.slice(at);
+
   const list = root.entries.find(({ keys }) => keys[0]?.text === "overrides");
   if (list === undefined) {
     const gap = text === "" || text.endsWith("\n") ? "" : "\n";
     return `${text}${gap}overrides:\n${ITEM("  ", path, rule)}`;
   }
+
   const { value } = list;
   const { start } = value.span;
   if (value.kind === "list" && text.startsWith("[", start)) {
     const item = `{ files: [${JSON.stringify(path)}], rules: { ${rule}: off } }`;
     return insert(start + 1, value.items.length === 0 ? item : `${item}, `);
   }
+
   if (value.kind === "list") {
     const lineStart = text.lastIndexOf("\n", start) + 1;
     return insert(lineStart, ITEM(text.slice(lineStart, start), path, rule));
   }
+
   const lineEnd = text.indexOf("\n", start);
   return lineEnd < 0 ? `${text}\n${ITEM("  ", path, rule)}` : insert(lineEnd + 1, ITEM("  ", path, rule));
 }

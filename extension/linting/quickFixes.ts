@@ -30,6 +30,7 @@ class QuickFixes implements vscode.CodeActionProvider {
     const findings = path === undefined ? [] : (this.linting.findingsOf(path)?.findings ?? []);
     if (path === undefined || findings.length === 0 || !this.linting.isCurrent(path)) return [];
     if (only !== undefined && only.intersects(FIX_ALL)) return this.fixAll(document, path);
+
     const about = diagnostics
       .filter(({ source }) => source === SOURCE)
       .flatMap((diagnostic) => {
@@ -38,6 +39,7 @@ class QuickFixes implements vscode.CodeActionProvider {
       });
     const asked = about.map(({ finding }) => finding);
     const fixes = asked.length === 0 ? [] : await this.fixes(document, path, asked);
+
     const forEach = (actionsOf: (finding: LintFinding) => vscode.CodeAction[]): vscode.CodeAction[] =>
       about.flatMap(({ finding, diagnostic }) =>
         actionsOf(finding).map((action) => Object.assign(action, { diagnostics: [diagnostic] })),

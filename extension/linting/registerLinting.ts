@@ -49,6 +49,7 @@ function registerLivePools(services: Services): vscode.Disposable {
   const { sessions, linting } = services;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isFirst = true;
+
   const look = async (): Promise<void> => {
     timer = undefined;
     const isOn = readLintSettings().livePool === "attached";
@@ -61,6 +62,7 @@ function registerLivePools(services: Services): vscode.Disposable {
     timer ??= setTimeout(() => void look(), isFirst ? 200 : LOOK_EVERY_MS);
   };
   soon();
+
   onCommand(COMMANDS.lintAgainstPool, () => compare(services));
   return vscode.Disposable.from(
     sessions.onUpdate(soon),

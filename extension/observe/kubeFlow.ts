@@ -26,18 +26,21 @@ export async function observeInKubernetes(
   const picked = known ?? (await pickPool(sessions));
   if (picked === undefined) return undefined;
   const pool = sessions.ownPools().find(({ id }) => id === picked.id) ?? picked;
+
   let token: string | undefined;
   for (;;) {
     const typed = token === undefined ? {} : { token: new TextEncoder().encode(token) };
     const title = t`Asking ${pool.name} for its member list`;
     const answer = await cancellable(title, (cancel) => sessions.preflight(pool, typed, cancel));
     if (answer === undefined) return undefined;
+
     if (answer.ok) {
       if (token !== undefined) await secrets.storeToken(pool.id, token);
       await sessions.attach(pool);
       for (const problem of answer.report.warnings) void showWarning(problemText(problem));
       return pool.id;
     }
+
     if (answer.problem.kind !== "forbidden") throw new Error(problemText(answer.problem));
     token = await askToken(answer.problem);
     if (token === undefined) return undefined;
@@ -48,8 +51,10 @@ async function pickPool(sessions: Sessions): Promise<KnownPool | undefined> {
   const contexts = await (await loadTools()).kubeContexts();
   if (!contexts.ok) throw new Error(problemText(contexts.error));
   if (contexts.value.length === 0) throw new Error(t`kubectl has no context. Log in to a cluster first.`);
+
   const context = await chooseOne(contexts.value, t`Which context of kubectl?`, (label) => ({ label }));
   if (context === undefined) return undefined;
+
   let found = await findPools(sessions, context, undefined);
   // Many users may read only some namespaces, and can't list them.
   if (found?.ok === false && ["rights", "timeout"].includes(found.error.kind)) {
@@ -59,6 +64,7 @@ async function pickPool(sessions: Sessions): Promise<KnownPool | undefined> {
   }
   if (found === undefined) return undefined;
   if (!found.ok) throw new Error(problemText(found.error));
+
   const items = found.value.pools.map(({ name, product, pods }) => ({
     label: name,
     description: `${product} · ${t`${pods.length}{1 pod|# pods}`}`,
@@ -69,6 +75,7 @@ async function pickPool(sessions: Sessions): Promise<KnownPool | undefined> {
     matchOnDescription: true,
   });
   if (chosen === undefined) return undefined;
+
   const api = { kind: "kubernetes", context, target: chosen.label } as const;
   const place = { host: chosen.label, port: 0, poolType: "lan", label: "", api } as const;
   const kind = chosen.product === "consul" ? "consul" : "ring";

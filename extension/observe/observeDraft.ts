@@ -73,6 +73,7 @@ export function startDraft(known: KnownPool | undefined): ObserveDraft {
   const way = known?.api?.kind ?? "gossip";
   const sourceKind = way === "kubernetes" ? "gossip" : way;
   const url = known?.api?.kind === "consulHttp" ? { url: known.api.url } : {};
+
   return {
     address: known === undefined ? "" : seedText(known),
     sourceKind,
@@ -155,9 +156,11 @@ export function poolOf(draft: ObserveDraft): KnownPool {
     ...(api === undefined ? {} : { api }),
     ...(draft.via === undefined ? {} : { via: draft.via }),
   };
+
   const location = { poolType: choice.poolType, host, port, label, ...way };
   const id = poolId(location);
   const known = draft.known?.id === id ? draft.known : undefined;
+
   return {
     ...location,
     ...(known?.environment === undefined ? {} : { environment: known.environment }),

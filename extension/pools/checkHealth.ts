@@ -17,10 +17,12 @@ export function registerCheckHealth({ sessions, statuses }: Services): void {
     const pools = [...sessions.list().map(({ pool }) => pool), ...sessions.detachedPools()];
     const chosen = await choosePool(pools, about, sessions.inFront);
     if (chosen === undefined) return;
+
     const session = sessions.get(chosen.id);
     const members = membersOf(session);
     const pool = gossipAccess(chosen, session, members);
     if (!(await askToCheck(pool))) return;
+
     const lastSeen = new Map(members.map(({ name, ip, port }) => [name, { ip, port }]));
     const cluster = statuses.clusterOf(pool.id);
     const clusterSessions = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
@@ -29,6 +31,7 @@ export function registerCheckHealth({ sessions, statuses }: Services): void {
       sessions.logins.keptDuring(() => sessions.check(pool, lastSeen, isOnePool, cancel)),
     );
     if (result === undefined) return;
+
     await showResult(cluster?.main.pool.id ?? pool.id, {
       ...result,
       blocks: [{ kind: "title", texts: [scopeText(pool, clusterSessions)] }, ...result.blocks],
@@ -66,6 +69,7 @@ function gossipAccess(
   if (pool.api !== undefined)
     throw new Error(t`${pool.name} is read through an API, but the check needs gossip. Observe it at the
       gossip address of a member, and check that.`);
+
   if (session?.role !== "followed") {
     // The address that was typed may be down, while other members answer.
     const answering = session?.view?.reporters.find(({ problem }) => problem === undefined)?.address;
@@ -74,9 +78,11 @@ function gossipAccess(
       ? pool
       : { ...pool, host: member.ip, port: member.port };
   }
+
   const info = session.view?.info;
   if (info?.attach !== "cluster" || info.encrypted === true)
     throw new Error(t`Only a test cluster on loopback and without encryption can be checked from here.`);
+
   // The members of a test cluster are our own, so their loopback ranges need no confirmation.
   const { ip: host = pool.host, port = pool.port } = members.find(({ state }) => state === "alive") ?? {};
   const ranges = new Set(

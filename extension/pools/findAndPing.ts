@@ -43,9 +43,11 @@ function pickMember(
 ): Promise<FoundMember | undefined> {
   const views = sessions.flatMap(({ view }) => (view === undefined ? [] : [view]));
   if (views.length === 0) throw noPool();
+
   const pick = vscode.window.createQuickPick<MemberItem>();
   pick.placeholder = placeholder;
   pick.ignoreFocusOut = true;
+
   const show = (text: string): void => {
     const items = findMembers(views, text, isOffered).map((found) => ({
       label: found.name,
@@ -59,6 +61,7 @@ function pickMember(
   };
   pick.onDidChangeValue(show);
   show("");
+
   return new Promise((resolve) => {
     pick.onDidAccept(() => {
       const found = pick.activeItems[0]?.found;

@@ -19,6 +19,7 @@ import { detachPool, type Sessions } from "./sessions.ts";
 
 export function registerMemberCommands(services: Services, dashboards: Dashboards, tree: PoolsView): void {
   const { sessions, statuses, secrets, log } = services;
+
   onCommand(COMMANDS.detachPool, async (row?: TreeRow) => {
     const pool = await choosePool(attachedPools(sessions), row, sessions.inFront);
     if (pool === undefined) return;
@@ -27,32 +28,40 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
       for (const part of parts) if (isNamed(part.pool)) await sessions.detach(part.pool.id);
     await detachPool(sessions, pool.id);
   });
+
   onCommand(COMMANDS.openDashboard, async (row?: TreeRow & DashboardTarget) => {
     const pools = attachedPools(sessions).filter(({ id }) => statuses.get(id)?.partOf === undefined);
     // From the palette with several pools, open the page of all pools instead of asking.
     const poolId = row?.poolId ?? (pools.length > 1 ? ALL_POOLS : (await choosePool(pools, row))?.id);
     if (poolId !== undefined) await dashboards.open(poolId, row ?? {});
   });
+
   onCommand(COMMANDS.openDashboardToSide, async (row?: TreeRow) => {
     const pool = await choosePool(attachedPools(sessions), row, sessions.inFront);
     if (pool !== undefined) await dashboards.open(pool.id, row ?? {}, true);
   });
+
   onCommand(COMMANDS.revealMember, async (row?: TreeRow) => {
     if (row?.member === undefined) throw noMembers();
     await dashboards.open(row.poolId, { member: row.member });
   });
+
   onCommand(COMMANDS.turnPage, (page?: string) => turnPage(dashboards, page));
+
   onCommand(COMMANDS.setKey, (row?: TreeRow) => setKey(services, row));
+
   onCommand(COMMANDS.forgetSecrets, async (row?: TreeRow) => {
     const pool = await choosePool(sessions.ownPools(), row, sessions.inFront);
     if (pool !== undefined) await secrets.forget(pool.id);
   });
+
   onCommand(COMMANDS.copyAddress, (row?: TreeRow, rows?: readonly TreeRow[]) =>
     copyMembers(sessions, rows ?? (row === undefined ? tree.selection : [row]), "address"),
   );
   onCommand(COMMANDS.copyName, (row?: TreeRow, rows?: readonly TreeRow[]) =>
     copyMembers(sessions, rows ?? (row === undefined ? [] : [row]), "name"),
   );
+
   onCommand(COMMANDS.showLog, () => log.show());
 }
 

@@ -47,6 +47,7 @@ export function findMembers(
     }
   }
   matches.sort((a, b) => a.trouble - b.trouble || compareSortKeys(a.key, b.key));
+
   const found: FoundMember[] = [];
   for (const { view, id } of matches) {
     if (found.length === FOUND_MAX) break;

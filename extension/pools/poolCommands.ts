@@ -49,11 +49,13 @@ async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
     { label: pool.api === undefined ? t`Gossip key` : t`Token`, command: COMMANDS.setKey },
     { label: t`Forget its key and token`, command: COMMANDS.forgetSecrets },
   ];
+
   const placeHolder = t`What do you want to change in ${pool.name}? For another address, observe another pool.`;
   const chosen = await pickOne(fields, { placeHolder });
   if (chosen?.command !== undefined)
     await vscode.commands.executeCommand(chosen.command, { poolId: pool.id });
   if (chosen?.field === undefined) return;
+
   const origin = sessions.originOf(pool.id);
   if (origin !== undefined) return openOrigin(pool, origin);
   const edited = await editField(pool, chosen.field);

@@ -252,6 +252,7 @@ export class PendingJoin {
   ): Promise<JoinPlanAnswer> {
     return new Promise((resolve, reject) => {
       let planned: PendingJoin | undefined;
+
       const handleReply = (reply: WorkerReply): void => {
         if (planned !== undefined) return planned.session?.handle(reply);
         if (reply.kind === "joinPlan") {
@@ -262,10 +263,12 @@ export class PendingJoin {
           void worker.end();
         }
       };
+
       const end = (reason: string | undefined): void => {
         planned?.session?.ended(reason);
         reject(new Error(reason ?? t`The check was canceled.`));
       };
+
       const worker = startPoolWorker(workerPath, handleReply, end, LEAVE_MS_MAX);
       cancel.onCancellationRequested(() => planned === undefined && void worker.kill());
       worker.send({ kind: "planJoin", request, name });

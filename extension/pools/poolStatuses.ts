@@ -88,10 +88,12 @@ export class PoolStatuses implements vscode.Disposable {
     const { main, parts, sameAs, whole } = cluster;
     const { pool, isFailing } = session;
     const isMain = session === main;
+
     const address = seedText(pool);
     const name = isMain ? nameOf(cluster) : pool.name;
     const isNamesake = this.clusters.some((other) => other.main !== session && nameOf(other) === name);
     const dependence = dependenceOf(session, main);
+
     const title = {
       id: pool.id,
       name: isNamesake ? `${name} (${address})` : name,

@@ -143,6 +143,7 @@ export class Sessions implements vscode.Disposable {
     requireNetwork();
     const problem = await this.logins.open(pool);
     if (problem !== undefined) return { ok: false, problem };
+
     const request = this.requestFor(pool, { ...(await this.secretsOf(pool)), ...typed });
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
@@ -155,6 +156,7 @@ export class Sessions implements vscode.Disposable {
         },
         (reason) => reject(new Error(reason ?? t`The check was canceled.`)),
       );
+
       cancel.onCancellationRequested(() => void worker.kill());
       // Asked as a watch asks, so that a server without a leader counts as an answer even if it gives no list.
       worker.send({ kind: "preflight", request: { ...request, watch: "alone" } });
@@ -170,6 +172,7 @@ export class Sessions implements vscode.Disposable {
   ): Promise<CheckResult> {
     requireNetwork();
     const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
+
     return new Promise((resolve, reject) => {
       const worker = startPoolWorker(
         this.workerPath,
@@ -182,6 +185,7 @@ export class Sessions implements vscode.Disposable {
         },
         (reason) => reject(new Error(reason ?? t`The check was canceled.`)),
       );
+
       cancel.onCancellationRequested(() => void worker.kill());
       worker.send({ kind: "check", request, lastSeen, isOnePool });
     });

@@ -129,6 +129,7 @@ export class RecordingInEditor {
       label: "",
       confirmedCidrs: [],
     };
+
     this.session = this.newSession();
     this.thread = startThread?.((reply) => this.handle(reply));
   }

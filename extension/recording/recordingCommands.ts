@@ -46,12 +46,14 @@ async function start(
   const free = pools.filter(({ id }) => running.get(id) === undefined);
   if (pools.length > 0 && free.length === 0)
     throw new Error(t`All observed pools are already being recorded.`);
+
   const pool = await choosePool(free, row, sessions.inFront);
   const session = pool === undefined ? undefined : sessions.get(pool.id);
   if (row !== undefined && pool === undefined)
     throw new Error(t`This pool is already being recorded, or isn't being observed.`);
   if (pool === undefined || session === undefined) return;
   if (session.view === undefined) throw new Error(t`This pool has not answered yet.`);
+
   const { recording } = readSettings();
   const { directory, lengthMax, durationMsMax } = recording;
   // A test cluster's names are made up, so there is nothing to redact.
@@ -66,6 +68,7 @@ async function start(
   if (uri === undefined) return;
   if (uri.scheme !== "file")
     throw new Error(t`Recordings can be saved only on a disk of this machine, not to ${`${uri.scheme}:`}.`);
+
   const request = { path: uri.fsPath, isRedacted, startedAtMs: Date.now(), lengthMax, durationMsMax };
   running.start(session, request);
   log.info(`Recording ${pool.name} to ${uri.fsPath} (${isRedacted ? "redacted" : "not redacted"})`);
@@ -173,12 +176,14 @@ export function registerIncidentReport({ sessions, histories, remediations }: Se
     if (poolId === undefined) return;
     const session = sessions.get(poolId);
     if (session === undefined) throw noPool();
+
     const stamp = new Date().toISOString().slice(0, 19).replace(/[-:]/g, "").replace("T", "-");
     const folder = vscode.Uri.file(
       path.join(recordingFolder(readSettings().recording.directory), `incident-${stamp}`),
     );
     const isRedacted = await askRedaction(folder);
     if (isRedacted === undefined) return;
+
     const progress = {
       location: vscode.ProgressLocation.Window,
       title: t`Writing the incident report`,
@@ -194,6 +199,7 @@ export function registerIncidentReport({ sessions, histories, remediations }: Se
     );
     if (summary === undefined)
       throw new Error(t`Nothing was saved: the kept history of ${session.pool.name} shows no merge.`);
+
     await writeInFolder(folder, [summary, ...others, { name, text: recording }]);
     await vscode.commands.executeCommand("markdown.showPreview", vscode.Uri.joinPath(folder, summary.name));
   });

@@ -100,6 +100,7 @@ export class OpenRecordings implements vscode.Disposable {
       isOnDisk ? this.startThread : undefined,
     );
     this.open.set(id, recording);
+
     const { updatesPerSecondMax } = readSettings();
     if (isOnDisk) recording.send({ kind: "open", path: uri.fsPath, updatesPerSecondMax });
     else
@@ -107,6 +108,7 @@ export class OpenRecordings implements vscode.Disposable {
         message: t`Recordings can be opened only from a disk of this machine, not from ${`${uri.scheme}:`}`,
         advice: t`Save a copy on this machine and open that.`,
       });
+
     this.changes.fire();
     return recording;
   }

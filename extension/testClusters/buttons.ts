@@ -11,6 +11,7 @@ export function commandOfButton(
 ): ClusterCommand {
   if (button === "pause" || button === "resume") return { kind: "pause", isPaused: button === "pause" };
   if (button === "step" || button === "nextStep") return { kind: button };
+
   const { agents = [], faults = [] } = status ?? {};
   // Clients come after servers, and a sick client does the least harm.
   const lastFirst = [...agents].reverse();
@@ -22,8 +23,10 @@ export function commandOfButton(
     .find(({ state }) => state === "running");
   if (own === undefined)
     throw new Error(t`No member of this pool is left to do that with. Undo a fault first.`);
+
   if (button === "sicken")
     return { kind: "fault", request: { fault: { kind: "flap", targets: [own.name], ...USUAL_TURNS.flap } } };
+
   // Consul refuses members of its other datacenters.
   const other = lastFirst
     .filter(({ product }) => product === "serf" || own.product === "serf")

@@ -15,18 +15,21 @@ export function registerClusterCommands(clusters: TestClusters, dashboards: Dash
     await cluster.watchAgain();
     if (cluster.firstPoolId !== undefined) await dashboards.open(cluster.firstPoolId);
   };
+
   const onOne =
     (act: (cluster: TestCluster, row: TreeRow | undefined) => unknown, needs?: Need) =>
     async (row?: TreeRow): Promise<unknown> => {
       const cluster = await chooseCluster(clusters, row, needs);
       return cluster === undefined ? undefined : act(cluster, row);
     };
+
   const startAfter = (ask: typeof askCluster) => async (): Promise<void> => {
     const start = await ask(clusters.list().map(({ name }) => name));
     const location = { viewId: VIEWS.pools };
     if (start !== undefined)
       await show(await vscode.window.withProgress({ location }, () => clusters.start(start)));
   };
+
   onCommand(CLUSTER_COMMANDS.start, startAfter(askCluster));
   onCommand(CLUSTER_COMMANDS.scenario, startAfter(askScenario));
   onCommand(CLUSTER_COMMANDS.dashboard, onOne(show, "running"));

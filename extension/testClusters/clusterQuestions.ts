@@ -68,14 +68,17 @@ export async function askCluster(taken: readonly string[]): Promise<ClusterStart
     detail: t`See step by step how pools merge, in simulated time`,
   };
   const custom = { label: t`Custom…`, detail: t`Datacenters, servers, clients, product, kind` };
+
   const chosen = await pickOne<(typeof presets)[number]>([...presets, guided, custom], {
     title: t`Start Test Cluster`,
     placeHolder: t`Which members? They never touch a real pool.`,
   });
   if (chosen === undefined) return undefined;
   if (chosen === guided) return askScenario(taken);
+
   const shape = chosen.shape ?? (await askShape());
   if (shape === undefined) return undefined;
+
   const defaults = { isEncrypted: false, label: "", seed: 1, addressRange: readSettings().testClusterRange };
   return {
     spec: {
@@ -100,6 +103,7 @@ export async function askScenario(taken: readonly string[]): Promise<ClusterStar
     matchOnDetail: true,
   });
   if (chosen === undefined) return undefined;
+
   const empty = {
     product: "serf",
     datacenters: [],
@@ -123,6 +127,7 @@ async function askShape(): Promise<Shape | undefined> {
   });
   const datacenters = parseDatacenters(text ?? "");
   if (text === undefined || !datacenters.ok) return undefined;
+
   const kinds = [
     { label: t`Consul on loopback, with a Serf cluster beside it`, product: "consul", runs: "sockets" },
     {
@@ -135,12 +140,14 @@ async function askShape(): Promise<Shape | undefined> {
   ] as const;
   const kind = await pickOne(kinds, { title: t`Start Test Cluster` });
   if (kind === undefined) return undefined;
+
   const keys = [
     { label: t`Not encrypted`, isEncrypted: false },
     { label: t`Encrypted with a new key`, isEncrypted: true },
   ];
   const key = await pickOne(keys, { title: t`Start Test Cluster` });
   if (key === undefined) return undefined;
+
   const { product, runs } = kind;
   const isTaken = datacenters.value.some(({ name }) => name === SERF_CLUSTER.name);
   const beside = product === "consul" && !isTaken ? [SERF_CLUSTER] : [];

@@ -45,6 +45,7 @@ export class DemoGuide implements vscode.Disposable {
       onDidChangeTextDocument,
       onDidSaveTextDocument,
     ];
+
     this.subscriptions = vscode.Disposable.from(
       refresh,
       ...events.map((event) => event(() => refresh.soon())),
@@ -83,6 +84,7 @@ export class DemoGuide implements vscode.Disposable {
     const isOwn = (id: number) => !this.faults.get(cluster)?.includes(id) && !cluster.isRules(id);
     const { runbook } = this;
     const corrected = this.config.isDirty ? "unsaved" : "fixed";
+
     return {
       ownFault: faults.map(({ id }) => id).find(isOwn),
       isPaused: has(PAUSED, "paused"),

@@ -40,10 +40,12 @@ export function configRows({ lanes, unnamedFiles, live }: FleetSummary): ConfigR
 /** `14 files, 3 pools, nothing that could merge them`, or the number of findings; `""` without files. */
 export function summaryText({ lanes, fileCount, findingCount, knownCount, gapCount }: FleetSummary): string {
   if (fileCount === 0) return "";
+
   const size = `${countText(fileCount, "file")}, ${countText(lanes.length, "pool")}`;
   // Findings that the baseline hides are mentioned too, because they can still merge lanes.
   const known =
     knownCount === 1 ? t`1 known finding in the baseline.` : t`${knownCount} known findings in the baseline.`;
+
   if (findingCount > 0) {
     // Says what was counted: the Problems view also counts notes, so its number can be larger.
     const listed =
@@ -52,10 +54,12 @@ export function summaryText({ lanes, fileCount, findingCount, knownCount, gapCou
         : t`${size}. ${findingCount} errors and warnings, listed in Problems.`;
     return knownCount === 0 ? listed : `${listed} ${known}`;
   }
+
   if (gapCount > 0) {
     const partial = t`${size}. Can't tell whether they could merge: ${gapCount}{1 place|# places} could not be worked out. Rehearse the deployment for a list.`;
     return knownCount === 0 ? partial : `${partial} ${known}`;
   }
+
   return knownCount === 0
     ? t`${size}. Nothing found that could merge them.`
     : t`${size}. Nothing new. ${known}`;
@@ -81,10 +85,12 @@ function laneRow(lane: LaneSummary, live: LiveLane | undefined): ConfigRow {
     ...keyFingerprints.map((fingerprint) => t`key ${fingerprint}`),
   ].join(" · ");
   const summary = `${name}, ${description}`;
+
   const children = [
     ...(live === undefined ? [] : [liveRow(id, live)]),
     ...conflicts.map((conflict, index) => conflictRow(id, index, conflict)),
   ];
+
   return {
     // Change the id when the row gains children, or VS Code would keep it collapsed.
     id: children.length === 0 ? id : `${id}/open`,

@@ -20,6 +20,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
   // VS Code remembers by id that a row was collapsed. An idle row has its own id, so the running row starts expanded.
   const row = { id: `${name}/idle`, label: name, icon: "cluster", poolId: "", cluster: name } as const;
   const contextValue = `cluster.${state}.${status?.runs ?? "sockets"}`;
+
   if (!isRunning) {
     const description = failure === undefined ? t`test cluster · stopped` : t`failed: ${failure}`;
     const click = [COMMANDS.observePool, { poolId: `${name}/` }] as const;
@@ -32,6 +33,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
     };
   }
   if (status === undefined) return { ...row, contextValue, description: t`test cluster · starting …` };
+
   const childRow = (key: string, label: string, description: string, icon: RowIcon): TreeRow => ({
     ...row,
     label,
@@ -45,6 +47,7 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
     const lasting = untilMs === undefined ? t`until you clear it` : t`for ${seconds} s`;
     return { ...childRow(`fault/${id}`, text, lasting, "fault"), fault: id };
   });
+
   const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
   const description =
     observed === undefined ? size : `${observed.description} · ${t`test cluster`} ${paceOf(status)}`;

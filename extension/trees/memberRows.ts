@@ -23,6 +23,7 @@ export const MEMBERS_MAX = 200;
 /** Members that need attention come first. Suspicions don't affect the order, because they last only seconds. */
 export function memberRows(whole: WholeCluster, rows: readonly MemberId[], parentId: string): TreeRow[] {
   const { view, own } = whole;
+
   const warnings = warningsOf(whole);
   const isFirst = (row: MemberId): number =>
     Number(warnings.has(row) || stateOf(view.columns.state[row]) === "failed");
@@ -31,6 +32,7 @@ export function memberRows(whole: WholeCluster, rows: readonly MemberId[], paren
     .slice(0, MEMBERS_MAX)
     .map((row) => memberItem(whole, row, warnings.get(row) ?? "", parentId));
   if (rows.length === shown.length) return shown;
+
   const more = plainRow(
     own.info.id,
     "more",
@@ -84,6 +86,7 @@ function looksOf(
   const { view, id } = whole.placeOf(row);
   const { state, stateSinceMs } = memberRow(view, id);
   const word = STATE_WORDS[state];
+
   if (whole.pools.some((pool) => pool.view === view && pool.isStale))
     return { icon: "unknown", description: t`was ${word}` };
   // Show a time instead of an age, which would need refreshes: each refresh closes the row's tooltip.
@@ -113,6 +116,7 @@ export function memberFacts(
   const accusers = view.accusations
     .filter((accusation) => accusation.accused === id)
     .map((accusation) => memberName(view, accusation.accuser));
+
   return [
     [t`State`, member.stateSinceMs === 0 ? state : t`${state} since ${since}`],
     [t`Role`, raftText(view, id)],

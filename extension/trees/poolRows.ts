@@ -140,10 +140,12 @@ function poolChildren(facts: MainFacts): TreeRow[] {
   const { whole, parts } = facts;
   const pools = [facts, ...parts];
   if (whole === undefined) return [...connectionRows(facts), ...readingRows(facts)];
+
   const merges = whole.view.findings
     .filter(isMerge)
     .slice(0, MERGES_MAX)
     .map((each) => mergeRow(whole, each));
+
   const all = datacentersOf(whole).slice(0, DATACENTERS_MAX);
   const rows = all[0]?.rows ?? [];
   const partsWithOwnRow = parts.filter(
@@ -154,6 +156,7 @@ function poolChildren(facts: MainFacts): TreeRow[] {
     ...connectionRows(facts),
     ...pools.flatMap(readingRows),
   ];
+
   // A test cluster always gets datacenter rows, because its own row has no room for the commands of its pool.
   const hasDatacenterRows =
     all.length > 1 || isTest(whole.own) || rows.some((row) => isServer(whole.view, row));
@@ -177,9 +180,11 @@ function datacenterRow(
   const reasons = reasonsAbout(whole, datacenter);
   const isOpen = isOnly || hasReason({ reasons }, "problem", "failed", "serverLeft", "offWan");
   const isForeign = foreignDatacenters(view).has(name);
+
   const { counts, spare } = datacenterTexts(datacenter);
   const isSilent = hasReason({ reasons }, "silent");
   const text = isSilent ? t`last known: ${counts}` : counts;
+
   // VS Code opens a row by itself only if its id is new.
   const key = `dc/${encodeURIComponent(name)}/${isOpen ? "open" : "closed"}`;
   const row = plainRow(
@@ -230,12 +235,14 @@ function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFact
   const reasons = whole.verdict.reasons.filter((reason) => reason.view === view);
   const isSilent = view === undefined || whole.pools.some((each) => each.view === view && each.isStale);
   const isWan = view?.info.poolType === "wan";
+
   const troubles = (isWan && !isSilent ? all : []).flatMap(({ name }) => {
     const trouble = wanTrouble(whole, view ?? whole.own, name);
     return trouble === undefined
       ? []
       : { degraded: t`${name} degraded`, unreachable: t`${name} unreachable` }[trouble];
   });
+
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
   const name = view === undefined || agent === undefined ? pool.name : t`API of ${memberName(view, agent)}`;
   const icon = troubles.length > 0 ? "problem" : iconOf(reasons);
@@ -275,14 +282,17 @@ function readingRows(facts: PoolFacts): TreeRow[] {
   const { pool, recording, status } = facts;
   const poolId = pool.id;
   const rows: TreeRow[] = recording === undefined ? [] : [runningRow(pool, recording)];
+
   for (const other of status?.sameAs ?? []) {
     const detail = t`${other.address}: each lists the other as alive`;
     rows.push(plainRow(poolId, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
   }
+
   if (problemsOf(facts).some(({ mayNeedVia }) => mayNeedVia)) {
     const row = plainRow(poolId, "via", "note", t`Connect Through SSH…`, "");
     rows.push({ ...row, click: [COMMANDS.observePool, { poolId, asksVia: true }] });
   }
+
   const ranges = status?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? [];
   if (ranges.length > 0) {
     const row = plainRow(poolId, "leftOut", "note", t`Include ${ranges.join(", ")}`, "");
@@ -292,6 +302,7 @@ function readingRows(facts: PoolFacts): TreeRow[] {
       click: [INCLUDE_MEMBERS, { poolId, ranges }],
     });
   }
+
   return rows;
 }
 

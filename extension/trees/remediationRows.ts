@@ -26,6 +26,7 @@ export function runbookRow({ journal, status, isAttached }: RunbookRowFacts): Tr
           t`${at} of ${steps.length}: ${current.title}`,
           ...(isAttached ? [] : [t`pool not observed`]),
         ].join(" · ");
+
   return {
     id,
     poolId: "",
@@ -48,6 +49,7 @@ const MEMBERS_MAX = 100;
 export function ruleSetRow(set: RuleSetRecord, nowMs: number): TreeRow {
   const { id, names, firewallFormat, policyId, revision, statements, pool, folder, files } = set;
   const row = { poolId: "", ruleSetId: id, description: "" };
+
   const fileRows = files.map(({ name }): TreeRow => ({
     ...row,
     id: `set/${id}/file/${name}`,
@@ -64,6 +66,7 @@ export function ruleSetRow(set: RuleSetRecord, nowMs: number): TreeRow {
     icon: "group",
     contextValue: "side",
   }));
+
   return {
     ...row,
     id: `set/${id}`,

@@ -23,6 +23,7 @@ export type PoolsView = Tree<TreeRow>;
 /** *Pools*, and the two views that repeat a part of it if the setting `extraViews` is on. */
 export function poolViews(services: Services): readonly [PoolsView, ...PoolsView[]] {
   const { sessions, statuses, recordings, clusters, runbooks, ruleSets } = services;
+
   const byName = (rows: TreeRow[]): TreeRow[] => rows.sort((a, b) => compareNames(a.label, b.label));
   const poolRows = (testCluster?: string): TreeRow[] =>
     statuses.clusters
@@ -41,6 +42,7 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     ...byName(sessions.detachedPools().map(detachedRow)),
     ...recordings.open.list().map(recordingRow),
   ];
+
   const tooltip = ({ poolId, member, label }: TreeRow): vscode.MarkdownString | undefined => {
     const view = sessions.get(poolId)?.view;
     if (view === undefined || member === undefined) return undefined;
@@ -49,6 +51,7 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
       markdown.appendMarkdown(`\n\n**${name}** `).appendText(value);
     return markdown;
   };
+
   const renew = (view: vscode.TreeView<TreeRow>): void => renewBadge(services, view);
   const changes = [
     ...[sessions.onListChange, statuses.onChange, clusters.onChange, onSettingsChange],
@@ -60,12 +63,14 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     { ...source, rows, renew },
     { showCollapseAll: true, canSelectMany: true },
   );
+
   tree.view.onDidChangeSelection(({ selection }) => {
     for (const session of sessions.list()) {
       const members = selection.flatMap((row) => (row.poolId === session.pool.id ? (row.member ?? []) : []));
       if (members.length > 0) session.selection = members;
     }
   });
+
   return [
     tree,
     new Tree(VIEWS.testClusters, { ...source, rows: clusterRows }),

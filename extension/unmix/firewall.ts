@@ -66,21 +66,26 @@ export function rulesHandlers(
   poolId: string,
 ): Pick<Handlers, "previewRules" | "writeRules"> {
   const { sessions, globalState } = services;
+
   async function plan(asked: Params<"previewRules">) {
     const session = sessions.get(poolId);
     const view = session?.view;
     if (session === undefined || view === undefined)
       throw new Error(t`This pool isn't being observed, so its members may have changed. Observe it again.`);
+
     const { firewallFormatOf, previewRules, requestedSides } = await loadTools();
     const sides =
       asked.choice === undefined ? requestedSides(view, asked) : chosenSides.get(session)?.[asked.choice];
     if (sides === undefined) throw new Error(t`This pool was observed again. Choose the two sides again.`);
+
     const picked = firewallFormatOf(asked.format ?? "");
     if (picked !== undefined) await globalState.update(LAST_FIREWALL_FORMAT, picked.id);
     const format = await usualFirewallFormat(globalState);
+
     const scope = asked.scope ?? usualScope();
     return previewRules(view, sides, { ...asked, format, scope }, await policyOptions());
   }
+
   return {
     previewRules: async (asked) => (await plan(asked)).preview,
     writeRules: async ({ to, ...asked }) => {
@@ -111,6 +116,7 @@ export async function chooseFirewallFormat(
   pick: (items: readonly FirewallFormatChoice[]) => PromiseLike<FirewallFormatChoice | undefined>,
 ): Promise<FirewallFormat | undefined> {
   const [{ FIREWALL_FORMATS }, usual] = await Promise.all([loadTools(), usualFirewallFormat(memento)]);
+
   const item = (format: FirewallFormat) => ({
     label: textOf(format.title),
     description: format.group,
@@ -124,6 +130,7 @@ export async function chooseFirewallFormat(
     detail: t`${untested.length} more formats, not tested yet`,
     format: undefined,
   };
+
   const first = await pick([...[usual, ...others.filter(({ isTested }) => isTested)].map(item), more]);
   const format = first && (first.format ?? (await pick(untested.map(item)))?.format);
   if (format !== undefined) await memento.update(LAST_FIREWALL_FORMAT, format.id);
@@ -154,10 +161,12 @@ async function writePolicy(
     text: (await loadTools()).setReadme(policy, format),
   };
   const files = [...format.render(policy), readme];
+
   if (to === "document") {
     await services.ruleSets.add(poolId, policy, format, files);
     return openDocument(files[0] ?? readme);
   }
+
   const folder = await saveFiles(`rules-${policy.id}`, files, to === "workspace");
   if (folder === undefined) return;
   await services.ruleSets.add(poolId, policy, format, files, folder.fsPath);
@@ -185,8 +194,10 @@ async function buildPolicyAsking(
 ): Promise<Policy | undefined> {
   const sides = await withAllAssigned(roster, rule);
   if (sides === undefined) return undefined;
+
   const policy = (await loadTools()).buildPolicy(roster, sides, options);
   if (policy.ok) return policy.value;
+
   const { kind, message, advice, members } = policy.error;
   const ask = async (answer: string): Promise<boolean> =>
     (await showWarning(t`${message} ${advice}`, answer)) === answer;

@@ -50,6 +50,7 @@ async function chooseMember(
     return id === undefined || more.length > 0 ? "sides" : { view, id };
   }
   if ((click.kind !== "pool" && click.kind !== "palette") || onlyMerge(view) !== undefined) return "sides";
+
   // The dashboard shows the failed members of its other LAN pools too.
   const others = relatedPools(services, view.info.id).flatMap((each) =>
     each.view?.info.poolType === "lan" ? [each.view] : [],
@@ -61,6 +62,7 @@ async function chooseMember(
   ];
   const failed = candidates.find((places) => places.length > 0) ?? [];
   if (failed.length <= 1) return failed[0] ?? "sides";
+
   const items = failed.map((place) => {
     const { name, address } = memberRow(place.view, place.id);
     return { label: name, description: address, place };
@@ -82,21 +84,25 @@ function needsRunbook(text: string, { info }: PoolView): NeedsFirst {
 async function openScripts({ sessions }: Services, click: Click): Promise<void> {
   const chosen = await chooseSides(sessions, click);
   if (chosen === undefined) return;
+
   const { view } = chosen;
   const roster = rosterOfView(view);
   const tools = await loadTools();
   const sides = await withAllAssigned(roster, chosen.sides);
   if (sides === undefined) return;
+
   const { leaveBatchSize: batchSize, leavePauseSeconds: pauseSeconds } = readSettings();
   const { plan, sets, obstacle } = tools.requestForceLeave({ roster, view }, sides, {
     batchSize,
     pauseSeconds,
   });
   const ready = sets.filter(({ targets }) => targets.length > 0);
+
   if (obstacle !== "") throw needsRunbook(obstacle, view);
   const [refused] = sets.flatMap((set) => set.refused);
   if (ready.length === 0 && refused !== undefined)
     throw new Error(t`${refused.name} can't be force-left: ${refused.reason}. ${refused.advice}`);
+
   // The script to run first is opened last, so that it is in front.
   for (const file of ready.flatMap((set) => tools.forceLeaveFiles(plan, set)).reverse())
     await openDocument(file);
@@ -108,23 +114,27 @@ async function offerLine(services: Services, { view, id }: Place): Promise<void>
     const { text } = leave.error;
     throw leave.error.needsRunbook ? needsRunbook(text, view) : new Error(text);
   }
+
   const running = services.statuses.clusterOf(view.info.id)?.whole?.otherPlaces({ view, id }).find(isAlive);
   if (running !== undefined)
     throw new Error(
       t`This member is alive in ${running.view.info.name}. Check the network, or stop it first.`,
     );
+
   const { advice, line } = leave.value;
   const cluster = view.info.poolType === "lan" ? services.clusters.ofPool(view.info.id) : undefined;
   const apply = t`Apply to Test Cluster`;
   const copy = t`Copy Command`;
   const offers = cluster === undefined ? [copy] : [apply, copy];
   const chosen = await showInformation(`${advice} ${line}`, ...offers);
+
   const nameOf = (member: number): string => memberRow(view, member).name;
   if (chosen === apply)
     await cluster?.forceLeave(
       placesOf(view, "alive").map((each) => nameOf(each.id)),
       [nameOf(id)],
     );
+
   if (chosen !== copy) return;
   await vscode.env.clipboard.writeText(line);
   showStatusMessage(t`Copied the force-leave command`);

@@ -113,12 +113,14 @@ function endpointItems(
 export async function confirmRanges(sessions: Sessions, poolId: string): Promise<void> {
   const session = sessions.get(poolId);
   if (session?.view?.info.attach !== "shadow") return;
+
   const { pool, view } = session;
   const ranges = missingRanges(
     rosterOfView(view).members.map(({ ip }) => ip),
     pool.confirmedCidrs,
   );
   if (ranges.length === 0) return;
+
   const include = {
     label: t`Include These Members`,
     detail: t`The pool is read again, with these IP ranges.`,

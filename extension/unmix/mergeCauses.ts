@@ -35,6 +35,7 @@ export class MergeCauses implements vscode.Disposable {
   ) {
     const refresh = new Refresh(() => void this.update());
     let cases = "";
+
     this.subscriptions = vscode.Disposable.from(
       refresh,
       this.changes,

@@ -17,12 +17,14 @@ export interface AccessFacts {
 /** The first thing that is missing: member lists are needed in every step, Raft only in some. */
 export function missingAccess(facts: AccessFacts): MissingAccess | undefined {
   const { withoutList, withoutRaft, gossipPool, apiProblem } = facts;
+
   const addressed = withoutList.filter(({ ip }) => ip !== "");
   const [first] = addressed;
   if (first !== undefined && gossipPool === undefined) {
     const text = t`An API shows only its own agent's member list. To read ${namesText(addressed)}, observe the gossip port too: ${formatAddress(first)}.`;
     return { kind: "gossip", text };
   }
+
   const ranges = missingRanges(
     addressed.map(({ ip }) => ip),
     gossipPool?.confirmedCidrs ?? [],
@@ -31,6 +33,7 @@ export function missingAccess(facts: AccessFacts): MissingAccess | undefined {
     const text = t`The runbook needs the member lists of the agents in ${ranges.join(", ")}, which you haven't allowed Lanekeeper to contact.`;
     return { kind: "ranges", text, ranges };
   }
+
   if (withoutRaft.length === 0 || apiProblem === "") return undefined;
   const servers = namesText(withoutRaft);
   const text =

@@ -23,12 +23,14 @@ export function registerRuleSetCommands({ sessions, ruleSets }: Services): void 
       ? verifySet(sessions, ruleSets, find(ruleSets, click.id))
       : verifySides(sessions, click),
   );
+
   onClick(REMEDY_COMMANDS.openSetFile, async (click) => {
     const set = await pick(ruleSets, click);
     const wanted = click.kind === "ruleSet" ? click.file : undefined;
     const file = set?.files.find(({ name }) => wanted === undefined || name === wanted);
     if (file !== undefined) await openDocument(file);
   });
+
   onClick(REMEDY_COMMANDS.copyUndo, async (click) => {
     const set = await pick(ruleSets, click);
     if (set === undefined) return;
@@ -38,6 +40,7 @@ export function registerRuleSetCommands({ sessions, ruleSets }: Services): void 
     await vscode.env.clipboard.writeText(undo.text);
     showStatusMessage(t`Copied undo.sh of ${set.policyId}`);
   });
+
   onClick(REMEDY_COMMANDS.removeSet, async (click) => {
     const set = await pick(ruleSets, click);
     if (set !== undefined) await forget(ruleSets, set);
@@ -65,9 +68,11 @@ async function verifySet(sessions: Sessions, ruleSets: RuleSets, set: RuleSetRec
     throw new Error(
       t`These rules were written from config files. To verify them, observe the pool, then verify isolation between its two sides.`,
     );
+
   await confirmRanges(sessions, set.poolId);
   const session = sessions.get(set.poolId);
   if (session === undefined) throw new Error(t`Observe ${set.pool} first. Its members have to be asked.`);
+
   const { planIsolation } = await loadTools();
   const membersOf = (side: SideKey) =>
     set.members[side].map((member) => fromStoredMember(member, session.pool.kind));
@@ -78,6 +83,7 @@ async function verifySet(sessions: Sessions, ruleSets: RuleSets, set: RuleSetRec
     unassigned: [],
     contested: [],
   });
+
   await verifyIsolation(
     session,
     { plan },

@@ -97,6 +97,7 @@ export class RuleSets implements vscode.Disposable {
       // A verification counts only for the same rules.
       ...(isSame && before.isolation !== undefined ? { isolation: before.isolation } : {}),
     };
+
     await this.store([set, ...this.sets.filter((each) => each.id !== id)].slice(0, SETS_MAX));
   }
 

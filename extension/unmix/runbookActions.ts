@@ -114,8 +114,10 @@ export class RunbookActions {
     const { journal, poolId } = await this.find(id);
     const session = this.sessions.get(poolId);
     if (session === undefined) throw new Error(t`This pool is no longer observed.`);
+
     const verification = runbookVerification(journal, () => (session.view ? [session.view] : []));
     if (!verification.ok) throw new Error(outdatedText());
+
     try {
       await verifyIsolation(session, verification.value, {
         names: journal.case.names,

@@ -16,18 +16,21 @@ import { askForCase } from "./startRunbook.ts";
 
 export function registerRunbookCommands(services: Services, dashboards: Dashboards): void {
   const { runbooks } = services;
+
   onClick(UNMIX_COMMANDS.start, async (click) => {
     const asked = await askForCase(services, click);
     if (asked === undefined) return;
     await runbooks.open(asked.poolId, asked.runbookCase);
     await showPage(dashboards, asked.poolId, asked.runbookCase.id);
   });
+
   // The page begins with the next step.
   for (const command of [UNMIX_COMMANDS.openRunbook, UNMIX_COMMANDS.next])
     onClick(command, async (click) => {
       const runbook = await pick(runbooks, click);
       if (runbook !== undefined) await showPage(dashboards, runbook.poolId, runbook.journal.case.id);
     });
+
   onClick(UNMIX_COMMANDS.rehearse, async (click) => {
     await runbooks.resumed;
     const isNew = "poolId" in click || runbooks.list().length === 0;
@@ -37,6 +40,7 @@ export function registerRunbookCommands(services: Services, dashboards: Dashboar
       : (await pick(runbooks, click))?.journal;
     if (journal !== undefined) await rehearseRunbook(services, journal);
   });
+
   onClick(UNMIX_COMMANDS.remove, async (click) => {
     const runbook = await pick(runbooks, click);
     if (runbook !== undefined) await removeRunbook(runbooks, runbook);

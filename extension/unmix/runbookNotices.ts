@@ -16,6 +16,7 @@ export function registerRunbookNotices(
 ): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("runbook", vscode.StatusBarAlignment.Left, 9);
   item.name = t`Lanekeeper Runbook`;
+
   /** The last notice and step of each runbook, by its id. */
   const previous = new Map<string, { readonly key: string; readonly step: number }>();
   const update = (): void => {
@@ -27,9 +28,11 @@ export function registerRunbookNotices(
       const needed = noticeOf(runbook);
       const key = needed?.key ?? "";
       previous.set(id, { key, step });
+
       const hasGoneBack = before !== undefined && step > 0 && step < before.step;
       const isReopened = hasGoneBack && needed?.kind !== "alarm";
       if (before?.key === key && !isReopened) continue;
+
       const notice = isReopened ? reopenedNotice(runbook) : needed;
       // A user who has just started the runbook, or is looking at its page, is interrupted only by problems.
       const isInSight =
@@ -40,6 +43,7 @@ export function registerRunbookNotices(
       notify(id, notice).catch((cause: unknown) => log.error(messageOf(cause)));
     }
   };
+
   const clock = setInterval(() => runbooks.list().length > 0 && showBar(item, runbooks.list()), 1_000);
   return vscode.Disposable.from(item, runbooks.onChange(update), { dispose: () => clearInterval(clock) });
 }

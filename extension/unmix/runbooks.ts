@@ -292,12 +292,14 @@ export class Runbooks implements vscode.Disposable {
     const { journal, status } = state;
     const isShortCure = tools.isShortCure(journal.case);
     const { shown, running, readers } = this.transientOf(journal.case.id);
+
     const problems = [...(readers?.problems() ?? [])];
     const apiProblems = new Map(problems.map(([id, { message, advice }]) => [id, t`${message} ${advice}`]));
     const unread = tools.unreadAgents(state);
     const refused = new Set(problems.flatMap(([id, { kind }]) => (REFUSALS.includes(kind) ? [id] : [])));
     const lacksAccess = unread.withoutRaft.filter(({ id }) => refused.has(id) || !readers?.hasAnswered(id));
     const apiProblem = lacksAccess.map(({ id }) => apiProblems.get(id)).find(Boolean) ?? "";
+
     // Lanekeeper runs the members of a test cluster itself, and they have no API.
     const access =
       entry.testCluster === undefined && !isShortCure
@@ -307,6 +309,7 @@ export class Runbooks implements vscode.Disposable {
             apiProblem: entry.api && apiProblem,
           })
         : undefined;
+
     return {
       ...entry,
       ...state,

@@ -59,6 +59,7 @@ export function sideOptions(
   const groups = census.map(({ by, sides }) =>
     named(sides, t`by ${by.map((trait) => TRAITS[trait]).join(", ")}`),
   );
+
   const { members } = rosterOfView(view);
   const offered = new Set<string>();
   // Where a WAN link and a group are the same pair, the link's warning has to stay.

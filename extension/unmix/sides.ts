@@ -178,6 +178,7 @@ export function sideQuestion(
   const [cluster = ""] = members.map(clusterName);
   const { clue = "" } = members[0] ?? {};
   const who = clue === "" ? namesText(members) : `${namesText(members)} (${clue})`;
+
   const items = [
     { label: t`Side A: ${a.name}`, to: "a" as const },
     { label: t`Side B: ${b.name}`, to: "b" as const },

@@ -51,6 +51,7 @@ export async function askForCase(
 ): Promise<{ readonly poolId: string; readonly runbookCase: RunbookCase } | undefined> {
   const view = await chooseView(sessions, click);
   if (view === undefined) return undefined;
+
   const [{ openCase, isShortCure }, firewallFormat] = await Promise.all([
     loadTools(),
     usualFirewallFormat(globalState),
@@ -66,9 +67,11 @@ export async function askForCase(
     groups: [],
     placements: new Map(),
   };
+
   const clicked = sidesOfClick(view, click);
   const sides = clicked ?? evidentSides(view, selection);
   if (sides !== undefined) setSides(draft, sides);
+
   const stepsNow = (): readonly Step[] => [
     ...(clicked === undefined ? [askSides] : []),
     ...draft.groups.map(askGroup),
@@ -77,6 +80,7 @@ export async function askForCase(
   const steps = () => stepsNow().map((step) => (frame: StepFrame) => step(frame, draft));
   const first = clicked === undefined && sides !== undefined ? 1 : 0;
   if (!(await runSteps(t`Separate Pools`, steps, first))) return undefined;
+
   const opened = caseOf(draft);
   if (opened?.ok === false) throw new Error(opened.error);
   return opened && { poolId: view.info.id, runbookCase: opened.value };

@@ -42,8 +42,10 @@ export async function verifyIsolation(
       t`Each side needs two members with known addresses, so that one can show that the other is healthy.`,
     );
   }
+
   const isConfirmed = await askConsent(plan, question);
   if (isConfirmed === undefined) return;
+
   const { verify } = await loadTools();
   const location = vscode.ProgressLocation.Notification;
   const soFar: RoundResult[] = [];
@@ -71,6 +73,7 @@ export async function verifyIsolation(
         },
       }),
   );
+
   const isInRunbook = question.onRound !== undefined && results.length === plan.rounds.length;
   if (results.length > 0 && !isInRunbook)
     await showResult(session.pool.id, { atMs: Date.now(), blocks: toPage(document) });

@@ -52,6 +52,7 @@ export function drawChart(canvas: HTMLCanvasElement, first: HealthChart): DrawnC
       },
     },
   });
+
   const recolour = (): void => {
     colour(chart, first);
     chart.update();

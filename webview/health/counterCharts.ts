@@ -23,11 +23,13 @@ export function counterCharts(
   const waiting = steps.length === 0 ? t`Collecting data. The first values appear after 10 seconds.` : "";
   const missing = view.vitals === undefined ? notCounted(view) : waiting;
   const times = steps.map(({ atMs }) => atMs);
+
   const rates = (way: "received" | "sent", kind: MessageKind): readonly number[] => {
     const index = MESSAGE_KINDS.indexOf(kind);
     return steps.map((step) => (step[way][index] ?? 0) / step.seconds);
   };
   const common = { times, source: whose, unknown: missing };
+
   return [
     { ...messagesChart(rates), ...common },
     { ...probesChart(rates), ...common },
@@ -94,6 +96,7 @@ function healthChart(view: PoolView, steps: readonly VitalsStep[], common: Commo
   const unknown = isKnown
     ? common.unknown
     : t`Members don't publish their health score. It is known only for Lanekeeper's own members, or from an agent's metrics.`;
+
   return {
     id: "health",
     title: t`Lifeguard health score`,
@@ -121,6 +124,7 @@ function bytesChart(view: PoolView, steps: readonly VitalsStep[], common: Common
     view.vitals !== undefined && view.vitals.bytes === undefined
       ? t`Test clusters don't report bytes per second.`
       : common.unknown;
+
   return {
     id: "bytes",
     title: t`Bytes over UDP and TCP`,

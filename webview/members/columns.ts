@@ -149,6 +149,7 @@ function commonTags(view: PoolView, id: MemberId): ReadonlyMap<string, string> {
       counts.set(key, values.set(value, (values.get(value) ?? 0) + 1));
     }
   }
+
   // Two others are too few to call a value common.
   if (others < 3) return new Map();
   return new Map(

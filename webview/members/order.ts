@@ -55,6 +55,7 @@ function sortOnce(
 ): MemberId[] {
   const value = key === "name" ? () => 0 : sortValue(view, key);
   const sign = isDescending ? -1 : 1;
+
   // One number per row, value × count + rank: typed arrays are sorted without a callback, which is fast.
   const packed = new Float64Array(ids.length);
   const byRank = new Uint32Array(view.count);
@@ -66,6 +67,7 @@ function sortOnce(
     packed[row] = sign * value(id) * view.count + place;
   });
   packed.sort();
+
   const sorted = new Array<MemberId>(packed.length);
   for (let row = 0; row < packed.length; row += 1) {
     const number = packed[row] ?? 0;

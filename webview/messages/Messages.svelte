@@ -44,6 +44,7 @@
 
   $effect(() => {
     if (!isHeard || isPaused || isPast) return;
+
     const member = only;
     return untrack(() =>
       listen(

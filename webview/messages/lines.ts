@@ -132,6 +132,7 @@ export function listen(
 ): () => void {
   let isOver = false;
   let request: WireRequest = only === undefined ? {} : { only };
+
   const heard = (answer: WireAnswer): void => {
     if (isOver) return;
     if (answer.kind === "known") request = { ...request, after: answer.latest };
@@ -143,6 +144,7 @@ export function listen(
     if (isSeen()) ask(request).then(heard).catch(fail);
     else later(next, PAUSE_MS);
   };
+
   next();
   return () => (isOver = true);
 }

@@ -71,6 +71,7 @@ export function warningsOf(
     ...whole.offWan.map((row) => [row, t`Down in WAN`] as const),
     ...named,
   ]);
+
   const warnings = new Map<MemberId, string>();
   if (byRow.size === 0) return warnings;
   for (const id of ids) {

@@ -58,12 +58,14 @@ export function linksOf(
   const own = view.info.poolType === "wan" ? ownDatacenter(whole.own) : undefined;
   const home = groups.find(({ key }) => key === own) ?? groups[0];
   if (home === undefined) return [];
+
   const links = groups.flatMap((to) => {
     if (to === home || to.by === "unplaced" || hasLeft(to)) return [];
     const from = groups.find(({ key }) => key === to.datacenter) ?? to;
     if (from !== to) return to.by === "split" ? splitLink(from, to) : sidesLink(from, to, merges);
     return view.info.poolType === "wan" ? wanLink(home, to, merges, whole) : lanLink(home, to, merges);
   });
+
   const keyOf = ({ from, to }: Described): string =>
     [view.info.poolType, ...[from.key, to.key].sort()].join("\t");
   const unknown = { kind: "question", label: t`unknown`, detail: t`no current data` } as const;

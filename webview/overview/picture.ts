@@ -55,6 +55,7 @@ export function pictureOf(whole: WholeCluster): Picture {
     .slice(0, CARDS_MAX)
     .map((group) => (group.by === "split" ? group : { ...group, states: whole.statesIn(group.view) }));
   const isBrief = groups.length >= BRIEF_FROM;
+
   // The members of a finding that a link shows are just a side, and none of them is at fault.
   const onLinks = divided.flatMap((each) => each.links).map(({ finding }) => finding);
   const findings = whole.view.findings.filter((each) => !onLinks.includes(whole.sourceOf(each).finding));
@@ -75,12 +76,14 @@ export function pictureOf(whole: WholeCluster): Picture {
       isStale,
     };
   });
+
   const keys = new Set(groups.map(({ key }) => key));
   const links = divided
     .flatMap((each) => each.links)
     .filter(({ key }, index, others) => others.findIndex((other) => other.key === key) === index)
     .filter(({ from, to }) => keys.has(from.key) && keys.has(to.key))
     .filter((link, _, others) => !isRedundant(link, others));
+
   return {
     whole,
     pools: divided,

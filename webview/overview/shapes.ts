@@ -55,6 +55,7 @@ export function crowdPaths(
   const r = Math.max(TROUBLED_RADIUS_MIN, Math.round(0.28 * pitch));
   const xOf = (index: number): number => ((index % columns) + 0.5) * pitch;
   const yOf = (index: number): number => (Math.floor(index / columns) + 0.5) * pitch;
+
   let runStart = 0;
   layers.forEach((layer, index) => {
     if (layer === "alive" || layer === "hidden") {
@@ -64,6 +65,7 @@ export function crowdPaths(
     } else add(layer, shapePath(layer, xOf(index), yOf(index), r));
     runStart = index + 1;
   });
+
   const edge = pitch / 2 - 0.5;
   // Servers come first.
   for (const index of indexesOf(new Set(servers), ids.slice(0, servers.length))) {
@@ -72,6 +74,7 @@ export function crowdPaths(
     add("server", `M${x - edge} ${y - edge}H${x + edge}V${y + edge}H${x - edge}z`);
   }
   for (const index of indexesOf(warnings, ids)) add("warning", circle(xOf(index), yOf(index), r + 4));
+
   return paths;
 }
 

@@ -38,6 +38,7 @@ export interface Matrix {
 export function matricesOf({ sides, members, pairs }: IsolationView): Matrix[] {
   const sideOf = new Map(members.map(({ id, side }) => [id, side]));
   const cells = new Map(pairs.map((pair) => [`${pair.helper} ${pair.target}`, pair]));
+
   const matrices = (["a", "b"] as const).flatMap((from): Matrix[] => {
     const to = from === "a" ? "b" : "a";
     const asked = pairs.filter(({ helper }) => sideOf.get(helper) === from);
@@ -52,6 +53,7 @@ export function matricesOf({ sides, members, pairs }: IsolationView): Matrix[] {
       }));
     return rows.length === 0 ? [] : [{ from: sides[from], to: sides[to], targets, rows }];
   });
+
   const size = matrices.reduce((sum, { rows, targets }) => sum + rows.length * targets.length, 0);
   return size > CELLS_MAX ? [] : matrices;
 }

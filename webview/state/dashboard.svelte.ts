@@ -178,6 +178,7 @@ class Dashboard {
     const { pool, moment, remedy } = this;
     const isFirst = pool.view === undefined;
     pool.handle(push);
+
     // Members get new ids when their pool is observed again.
     if (push.kind === "detached") {
       this.selection.restore([]);
@@ -185,6 +186,7 @@ class Dashboard {
     }
     if (pool.view !== undefined && pool.isLive)
       this.announcer.handle(this.whole?.view ?? pool.view, Date.now(), isFirst);
+
     if (push.kind === "snapshot") {
       // For a recording, the `playback` push below carries the moment.
       if (pool.playback === undefined) moment.finishRequest();

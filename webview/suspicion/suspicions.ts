@@ -24,6 +24,7 @@ export function accusedRows(view: PoolView): AccusedRow[] {
   for (const accusation of view.accusations) {
     byAccused.set(accusation.accused, [...(byAccused.get(accusation.accused) ?? []), accusation]);
   }
+
   return [...byAccused]
     .map(([accused, accusations]) => ({
       accused,
@@ -49,12 +50,14 @@ export function readings(view: PoolView): string[] {
   for (const row of accused) {
     for (const { name } of row.accusers) byAccuser.set(name, (byAccuser.get(name) ?? 0) + 1);
   }
+
   const accusersOfAll = [...byAccuser].filter(
     ([, count]) => count >= PATTERN_MIN && count === accused.length,
   );
   // If several members accuse all the accused, they agree, and none of them is suspicious.
   const outliers = accusersOfAll.length === 1 && byAccuser.size > 1 ? accusersOfAll : [];
   const oneAccuser = byAccuser.size === 1 && accused.length >= PATTERN_MIN ? [...byAccuser.keys()] : [];
+
   return [
     ...oneAccuser.map(
       (name) =>

@@ -111,9 +111,11 @@ function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mar
   const middle = rowTop(picture, row) + ROW_PX / 2;
   const tint = mark.kind === "note" ? foreground : foreign;
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
+
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
   context.fillStyle = foreground;
   context.fillText(fitted(context, text, CONDENSED_MAX * (labelPx - 10)), 2, middle, labelPx - 10);
+
   const toMs = Math.min(mark.toMs ?? window.toMs, window.toMs);
   if (toMs < window.fromMs || mark.fromMs > window.toMs) return;
   const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, toMs)));
@@ -121,6 +123,7 @@ function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mar
   context.strokeStyle = tint;
   context.lineWidth = 1;
   context.fillRect(from, middle - 3, to - from, 6);
+
   if (!isWithin(mark.fromMs, window)) return;
   context.setLineDash([3, 3]);
   line(context, Math.round(from) + 0.5, middle + 3, Math.round(from) + 0.5, heightPx);
@@ -131,15 +134,18 @@ function paintSwimlane(brush: Painter, lane: Swimlane, row: number): void {
   const { context, picture, foreground } = brush;
   const { widthPx, labelPx, window } = picture;
   const middle = rowTop(picture, row) + ROW_PX / 2;
+
   context.fillStyle = foreground;
   // Names may differ anywhere, so a long one is condensed instead of cut.
   context.fillText(lane.member, 2, middle, labelPx - 10);
+
   for (const span of lane.spans) {
     if (span.toMs < window.fromMs || span.fromMs > window.toMs) continue;
     const from = Math.max(labelPx, xOf(picture, span.fromMs));
     const to = Math.min(widthPx, Math.max(from + SPAN_PX_MIN, xOf(picture, span.toMs)));
     paintSpan(brush, span.state, from, to, middle);
   }
+
   for (const event of lane.events) {
     if (event.kind !== "memberRefuted" || !isWithin(event.atMs, window)) continue;
     const x = xOf(picture, event.atMs);
@@ -163,6 +169,7 @@ function paintSpan(brush: Painter, state: MemberState, from: number, to: number,
   context.fillStyle = tint;
   context.strokeStyle = tint;
   context.lineWidth = 1;
+
   switch (state) {
     case "alive":
       context.fillRect(from, middle - 1.5, width, 3);
