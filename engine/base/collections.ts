@@ -91,6 +91,7 @@ export function changeBetween<T>(
     oldEnd--;
     nowEnd--;
   }
+
   const removed = old.slice(start, oldEnd);
   const added = now.slice(start, nowEnd);
   const inOld = new Set(removed);

@@ -214,6 +214,7 @@ const ESCAPE =
 /** Searches the unescaped text for `FORMS`, and hides each match in the original text. */
 function hideEscapedForms(text: string): string {
   if (text.search(ESCAPE) < 0) return text;
+
   const escapes: { readonly at: number; readonly removedAfter: number }[] = [];
   let removed = 0;
   const unescaped = text.replace(ESCAPE, (escape, ...rest: readonly unknown[]) => {
@@ -224,12 +225,14 @@ function hideEscapedForms(text: string): string {
     if (plain !== undefined) return plain === "/" ? "/" : " ";
     return String.fromCharCode(Number(decimal ?? `0x${url ?? json ?? html ?? ""}`));
   });
+
   const matches = FORMS.flatMap((form) => [...unescaped.matchAll(form)]).sort((a, b) => a.index - b.index);
   let passed = 0;
   const offsetInText = (offset: number): number => {
     while ((escapes[passed]?.at ?? Infinity) < offset) passed += 1;
     return offset + (escapes[passed - 1]?.removedAfter ?? 0);
   };
+
   let shown = "";
   let end = 0;
   for (const { 0: secret, index } of matches) {

@@ -17,15 +17,18 @@ export const SOCKS_PORT = 1080;
 export function parseVia(text: string): Result<Via, string> {
   if (/^[^/]*\/\/[^@]*:.*@/.test(text))
     return fail(t`A password can't be part of this address, because printed commands repeat it.`);
+
   const [, scheme = "", user, name = "", portText] = VIA.exec(text.trim()) ?? [];
   const isSsh = scheme.toLowerCase() === "ssh";
   const ip = parseIp(name);
   const port = portText === undefined ? undefined : Number(portText);
+
   const isPort = port === undefined || (port >= 1 && port <= 65_535);
   const isHost = name.startsWith("[") ? ip.ok : name !== "";
   const isUserAllowed = isSsh || user === undefined;
   if (!isHost || !isPort || !isUserAllowed)
     return fail(t`Write ssh://HOST, ssh://USER@HOST:PORT, or socks5://HOST:PORT.`);
+
   const host = ip.ok ? ip.value : name;
   if (!isSsh) return ok({ kind: "socks5", host, port: port ?? SOCKS_PORT });
   return ok({

@@ -113,12 +113,14 @@ export async function programFor(called: string): Promise<Command> {
     .exitOverride()
     .showHelpAfterError("(--help lists all options)")
     .configureHelp({ optionTerm, optionDescription });
+
   for (const [use, commands] of Object.entries(COMMANDS)) {
     program.commandsGroup(`Commands: ${use}`);
     for (const [name, [summary, load]] of Object.entries(commands))
       if (name === called || ABOUT_ALL.includes(called)) (await load()).addCommand(program);
       else program.command(name).summary(summary);
   }
+
   program
     .helpCommand(true)
     .showHelpAfterError("(`observe` shows a pool, `check-pool` checks it, and --help lists the rest)");

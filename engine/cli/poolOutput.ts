@@ -57,6 +57,7 @@ export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
 export function poolJson(view: PoolView, verdict = poolVerdict(view)): unknown {
   const report = preflightReport(view);
   const isRing = isRingView(view);
+
   return {
     version: 1,
     pool: {
@@ -112,6 +113,7 @@ export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding 
     members,
     sinceMs,
   };
+
   const met = sidesByOrigin(rosterOfView(view).members);
   const names = (side: readonly { readonly name: string }[]): string[] => side.map(({ name }) => name);
   return met?.came.some(({ id }) => finding.members.includes(id)) === true
@@ -212,6 +214,7 @@ export function eventText(
   const by = escapeControlChars(event.by);
   const detail = escapeControlChars(textOf(event.detail));
   const byRole = byRoleOf(event);
+
   if (output === "json")
     return jsonText({
       version: 1,
@@ -219,6 +222,7 @@ export function eventText(
       event: { time, kind, member, by, byRole, incarnation: knownIncarnation(event), detail },
       ...(finding === undefined ? {} : { finding }),
     });
+
   const where = pool === "" ? "" : `${escapeControlChars(pool)}  `;
   if (finding !== undefined) return `${time}  ${where}${kind}  ${findingText(finding)}`;
   // Without a member or a witness, the detail is a whole sentence.

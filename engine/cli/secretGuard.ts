@@ -28,9 +28,11 @@ export async function guardSecrets<T>(words: readonly string[], run: () => Promi
       logins.reduce((rest, login) => rest.replaceAll(`${login}@`, ""), text),
       [...secrets],
     );
+
   for (const name of SECRET_VARIABLES) add(process.env[name]?.trim() ?? "");
   logins.flatMap(secretsOfLogin).forEach(add);
   mistakenForFiles(words).forEach(add);
+
   secretFiles.on("read", add);
   const restorers = [process.stdout, process.stderr].map((stream) => filterText(stream, hide));
   try {

@@ -63,6 +63,7 @@ export async function untilStopped(
   let stoppedWith: number | undefined;
   let stop = (): void => undefined;
   const stopped = new Promise<void>((resolve) => (stop = resolve));
+
   const onSignal = (): void => {
     stoppedWith ??= INTERRUPTED;
     void import("../io/privateSocket.ts").then((io) => io.endPrivateSockets());
@@ -72,11 +73,13 @@ export async function untilStopped(
     stoppedWith ??= OUTPUT_CLOSED;
     stop();
   };
+
   process.once("SIGINT", onSignal).once("SIGTERM", onSignal);
   if (!isShortCheck) process.stdout.once("error", onClosedOutput);
   const code = await run(stopped);
   process.off("SIGINT", onSignal).off("SIGTERM", onSignal);
   process.stdout.off("error", onClosedOutput);
+
   if (stoppedWith === OUTPUT_CLOSED) return code === 0 ? OUTPUT_CLOSED : code;
   // Ctrl-C is how a recording ends, so it must not cover up that the file couldn't be written.
   // From an interrupted short check, 2 only means "can't tell".

@@ -94,11 +94,13 @@ function sshLogin(via: Extract<Via, { kind: "ssh" }>, { SshLogin, argumentsOf }:
   async function logIn(): Promise<PoolProblem | undefined> {
     const problem = await ssh.open(false);
     if (problem?.kind !== "login") return problem;
+
     const master = ssh.master();
     const args = argumentsOf(master);
     const question = t`ssh can't log in to ${via.host} by itself.`;
     const detail = t`${problem.message} It may need a password, a second factor, or your check of the host key. Leave the terminal open while you observe.`;
     if (!args.ok || !(await askInDialog(question, detail, t`Log In in a Terminal`))) return problem;
+
     terminal?.dispose();
     // The terminal runs ssh itself, not a shell.
     terminal = vscode.window.createTerminal({
@@ -108,6 +110,7 @@ function sshLogin(via: Extract<Via, { kind: "ssh" }>, { SshLogin, argumentsOf }:
       isTransient: true,
     });
     terminal.show();
+
     while (ssh.socket === undefined && terminal.exitStatus === undefined)
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     if (ssh.socket === undefined) return problem;

@@ -69,10 +69,12 @@ export async function runCheckJoin(from: string, to: string, options: CheckJoinO
   ]);
   const misuse = [own, other].find((side) => !side.ok && side.error.isMisuse);
   if (misuse?.ok === false) return exitWith(2, misuse.error.message);
+
   let answer;
   if (!own.ok) answer = unreadSide(from, own.error);
   else if (!other.ok) answer = unreadSide(to, other.error);
   else answer = checkJoin(own.value, other.value);
+
   const sides = [own, other].flatMap((side) => (side.ok ? [side.value] : []));
   streams().stdout.write(
     `${options.format === "json" ? jsonText(answerJson(answer, sides)) : answerText(answer)}\n`,

@@ -70,8 +70,10 @@ export async function runDiagnose(
   if (!lanes.ok) return refuse(lanes.error, streams);
   const input = await readInput(files, streams);
   if (!input.ok) return refuse(input.error, streams);
+
   const { texts, textFiles, startFiles } = input.value;
   const diagnosis = diagnoseRead(texts, lanes.value, startFiles);
+
   const { stdout } = streams;
   if (output === "json") stdout.write(`${jsonText(diagnosisJson(diagnosis, startFiles))}\n`);
   else {

@@ -59,16 +59,19 @@ export async function runExplain(
     stderr.write(`lanekeeper explain: ${escapeControlChars(read.error)}\n`);
     return 2;
   }
+
   const texts = read.value;
   const together = diagnoseRead(texts);
   const explained = explainMessages(joinSummaries(texts.map(({ messages }) => messages)), together);
   const { lists, raft, stores } = joinEvidence(texts.map(({ evidence }) => evidence));
+
   if (explained.messages + lists.length + raft.length + stores.length === 0) {
     const long = texts.find(({ isCutOff }) => isCutOff);
     const problem = long ? textOf(tooLong(long.name)) : "give a log line or an error, or pipe a log in";
     stderr.write(`lanekeeper explain: ${escapeControlChars(problem)}\n`);
     return 2;
   }
+
   // A member list or a Raft configuration has no messages: `diagnose` reads those.
   const isList =
     explained.unknown === explained.messages &&
@@ -78,6 +81,7 @@ export async function runExplain(
     stdout.write(diagnosisText(together, [], terminal, all));
     return 0;
   }
+
   stdout.write(
     output === "json"
       ? `${jsonText(explainJson(explained, together))}\n`

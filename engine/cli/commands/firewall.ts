@@ -125,9 +125,11 @@ export async function firewall(options: FirewallOptions): Promise<number> {
       2,
       `"${options.firewallFormat}" isn't a firewall format; choose one of ${FIREWALL_FORMATS.map(({ id }) => id).join(", ")}`,
     );
+
   const policy = await readPolicy(options);
   if (!policy.ok) return exitWith(policy.error.code, policy.error.text);
   for (const warning of policy.value.warnings) warn(`note: ${warning}`);
+
   const files = format.render(policy.value);
   if (options.output === undefined) process.stdout.write(verbatim(files[0]?.text ?? ""));
   else {
@@ -139,6 +141,7 @@ export async function firewall(options: FirewallOptions): Promise<number> {
     if (!written.ok) return exitWith(2, written.error.message);
     warn(`wrote ${outputs.map(({ path }) => path).join(", ")}`);
   }
+
   // A shortcoming doesn't stop the output: the quota may be higher, and the rules still keep separate pools apart.
   const shortcoming = format.shortcoming?.(policy.value);
   return shortcoming === undefined ? 0 : exitWith(1, shortcoming);
@@ -151,15 +154,18 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
     return wrong(`--widen needs two prefix lengths such as 24,64, not "${options.widen ?? ""}"`);
   if (!/^\d{1,5}$/.test(options.confirmWithin))
     return wrong("--confirm-within needs a number of seconds; 0 turns the rollback off");
+
   const [from, ...others] = sourcesOf(options);
   const isConfigs = from !== undefined && others.length === 0 && (await isFolder(from));
   const source = await (isConfigs
     ? (await import("../input/configSource.ts")).readConfigRoster({ ...options, from })
     : readRoster(options));
   if (!source.ok) return wrong(source.error);
+
   const { roster, observerIps } = source.value;
   const sides = readSides(roster, options);
   if (!sides.ok) return sides;
+
   const policy = buildPolicy(roster, sides.value, {
     ports: { wan: options.wan, serverRpc: options.serverRpc, everything: options.wholeAddresses },
     widening,
@@ -169,6 +175,7 @@ async function readPolicy(options: FirewallOptions): Promise<Result<Policy, Comm
     written: `${utcText(Date.now())} by Lanekeeper ${VERSION}`,
   });
   if (policy.ok) return policy;
+
   const { message, advice } = policy.error;
   return fail({ code: 1, text: t`${message} ${advice}${howToAnswer(policy.error)}` });
 }

@@ -106,8 +106,10 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     return exitWith(2, "--batch-size needs a number above 0");
   if (!Number.isInteger(pauseSeconds) || pauseSeconds < 0)
     return exitWith(2, "--pause needs a number of seconds");
+
   const source = await readSource(options);
   if (!source.ok) return exitWith(2, source.error);
+
   const { roster, view } = source.value;
   if (roster.kind === "ring") return exitWith(1, RING_WAY);
   if (roster.isPartial === true)
@@ -116,6 +118,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     );
   const unread = unreadRows(roster);
   if (unread !== undefined) return exitWith(1, t`${unread.message} ${unread.advice}`);
+
   const sides = sidesRule(roster, view, options);
   if (!sides.ok) return exitWith(sides.error.code, sides.error.text);
   const split = splitMembers(roster.members, sides.value);
@@ -128,6 +131,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   const isOneSided = options.filter !== undefined;
   const empty = (["a", "b"] as const).find((key) => split[key].length === 0);
   if (empty !== undefined) return exitWith(1, emptyText(isOneSided, empty, sides.value[empty].name));
+
   const { plan, sets, obstacle } = requestForceLeave(source.value, sides.value, { batchSize, pauseSeconds });
   for (const { sideName, targets, refused } of sets) {
     warn(
@@ -137,6 +141,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
   }
   if (obstacle !== "") return exitWith(1, obstacle);
   if (isOneSided && split.b.length === 1) warn(`note: for one member, ${FOR_ONE} prints just the command`);
+
   const files = sets.map((set) => forceLeaveFiles(plan, set, style));
   if (options.output === undefined) {
     for (const [{ name, text }] of files)
@@ -147,6 +152,7 @@ export async function forceLeave(options: ForceLeaveOptions): Promise<number> {
     if (!written.ok) return exitWith(2, written.error.message);
     warn(`wrote ${outputs.map(({ path }) => path).join(", ")}`);
   }
+
   return sets.some(({ targets }) => targets.length > 0) ? 0 : 1;
 }
 
@@ -184,6 +190,7 @@ function sidesRule(
       return wrong("name both sides with --a and --b, or members with --filter");
     return readSides(roster, { a, b, assign: options.assign });
   }
+
   if (view === undefined)
     return wrong(
       `--filter needs a live pool. With a file, name one member (${FOR_ONE}), or the sides with --a and --b`,
@@ -192,6 +199,7 @@ function sidesRule(
   const [problem] = filter.problems;
   if (problem !== undefined) return wrong(`--filter: ${problem}`);
   if (filter.isEmpty) return wrong("--filter is empty");
+
   return ok(
     membersAgainstRest(
       text,

@@ -50,23 +50,28 @@ export async function runReplay(
   const speed = speedOf(options);
   if (speed === undefined)
     return exitWith(2, `--speed needs a number above 0, or max, not "${options.speed ?? ""}"`);
+
   const assertions: Assertion[] = [];
   for (const text of options.assert) {
     const assertion = parseAssertion(text);
     if (!assertion.ok) return exitWith(2, `--assert: ${assertion.error}`);
     assertions.push(assertion.value);
   }
+
   const recording = openRecording(path);
   if (!recording.ok) return exitWith(2, recording.error);
+
   const { first, rest, report, close } = recording.value;
   const replay = new Replay(first, rest);
   const isWhole = await play(replay, speed, options.output, assertions, stopped);
   close();
   if (!isWhole) return 0;
+
   const problem = report();
   if (problem !== undefined) warn(`${path}: ${problem}`);
   print(countsLine(replay.snapshot(), options.output));
   for (const assertion of assertions) warn(assertion.verdict);
+
   if (!assertions.every(({ isTrue }) => isTrue)) return 1;
   if (problem === undefined || assertions.length === 0 || options.allowCut === true) return 0;
   return exitWith(
@@ -95,9 +100,11 @@ async function play(
 ): Promise<boolean> {
   const stop = new AbortController();
   void stopped.then(() => stop.abort());
+
   let shownMs = replay.snapshot().atMs;
   let steps = 0;
   for (const assertion of assertions) assertion.handleView(replay.snapshot());
+
   for (let nextMs = replay.nextMs; nextMs !== undefined; nextMs = replay.nextMs) {
     steps += 1;
     const waitMs = Math.max(0, nextMs - shownMs) / speed;
@@ -105,9 +112,11 @@ async function play(
     if (waitMs > 0 || steps % STEPS_AT_ONCE === 0)
       await pause(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
     if (stop.signal.aborted) return false;
+
     shownMs = Math.max(shownMs, nextMs);
     const events = replay.moveTo(shownMs);
     for (const event of events) print(eventText(event, output));
+
     if (assertions.length === 0) continue;
     const view = replay.snapshot();
     for (const assertion of assertions) {
@@ -115,6 +124,7 @@ async function play(
       assertion.handleView(view);
     }
   }
+
   return true;
 }
 

@@ -65,6 +65,7 @@ export function addCommand(program: Command): void {
       });
       await threads?.close();
     });
+
   outputOption(sim.command("wan"))
     .description(
       `one flat pool, or LAN pools bridged by a WAN pool of ${SERVERS_A_DATACENTER} servers a datacenter`,
@@ -88,6 +89,7 @@ export async function runPaper(
     options.sizes === undefined ? figure?.sizes : parseNumbers(options.sizes, GROUP_MIN, MEMBERS_MAX);
   const seed = parseNumbers(options.seed, 0, SEED_MAX)?.[0];
   const runs = options.runs === undefined ? figure?.runs : parseNumbers(options.runs, 1, RUNS_MAX)?.[0];
+
   if (figure === undefined) return misuse(stderr, `figure ${options.figure} doesn't exist`);
   if (sizes === undefined) {
     return misuse(stderr, `--sizes are whole numbers from ${GROUP_MIN} to ${MEMBERS_MAX}, such as 16,64`);
@@ -96,9 +98,11 @@ export async function runPaper(
   if (runs === undefined) return misuse(stderr, `--runs is a whole number from 1 to ${RUNS_MAX}`);
   if (options.protocols !== undefined && !figure.comparesProtocols)
     return misuse(stderr, `--protocols: the figure ${figure.id} compares none`);
+
   // Print this first, because the computation may take minutes.
   if (options.output === "text") stdout.write(`${figure.about}\n\n`);
   stderr.write("lanekeeper sim: computing; fewer or smaller --sizes, or fewer --runs, take less time\n");
+
   const table = await figure.tableOf({
     sizes,
     seed,

@@ -78,6 +78,7 @@ export class PoolWords {
     ];
     const address =
       place === undefined ? running && formatAddress(running) : bestInformedAddress(view, place);
+
     return joined(
       quoteIfNeeded(address ?? "HOST:PORT"),
       wordsOf(GOSSIP, access),
@@ -111,6 +112,7 @@ export class PoolWords {
       place === undefined
         ? wordsOf(API, access)
         : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), ranges);
+
     return {
       leader: place === undefined ? undefined : t`add the URL of an agent`,
       wan: t`add the URL of a server`,

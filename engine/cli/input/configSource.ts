@@ -57,6 +57,7 @@ function lanesOfSides(
       `no agent in these files is in "${missing.name}"; there ${wanted.length === 1 ? "is" : "are"} ${lanesText(wanted)}`,
     );
   }
+
   const products = [...new Set(a.map((lane) => lane.product))].filter((each) =>
     b.some((lane) => lane.product === each),
   );
@@ -64,6 +65,7 @@ function lanesOfSides(
   if (only === undefined)
     return fail(`the two sides are lanes of different products: ${lanesText([...a, ...b])}`);
   if (products.length > 1) return fail(t`both sides are lanes of ${listed(products)}; choose with --product`);
+
   const isOfProduct = (lane: ConfigLane): boolean => lane.product === only;
   const pair: Pair = [a.filter(isOfProduct), b.filter(isOfProduct)];
   const split = pair.find((side) => new Set(side.map(({ site }) => site)).size > 1);

@@ -91,16 +91,20 @@ export async function readRoster(
   const places = sources.filter((from) => from !== "-" && !existsSync(from));
   const isNamedOneWay = hasApi(options) ? sources.length === places.length : sources.length > 0;
   if (!isNamedOneWay) return fail(`name one source: a file with a member list; or ${NAME_A_POOL}`);
+
   // A mistyped file name must not be looked up as a host name.
   const mistyped = places.find(
     (from) => apiOf(from) === undefined && /[/\\]|\.(?:txt|json|log|out|md|ya?ml|t?gz)$/i.test(from),
   );
   if (mistyped !== undefined) return fail(t`there is no file ${mistyped}`);
+
   if (places.length === sources.length) return readLive(places, options, readViews);
   if (places.length > 0)
     return fail(t`there is no file ${listed(places)}. Give either files or a live member`);
+
   const read = await readFiles(sources);
   if (!read.ok) return read;
+
   const evidence = read.value;
   const name = textOf(listed(sources.map(sourceName)));
   const found = rosterOfEvidence(evidence, name, options.poolType);
@@ -110,6 +114,7 @@ export async function readRoster(
       `${name} has no list of members${poolType}; paste what \`consul members\` or \`serf members\` prints, or the page /memberlist`,
     );
   }
+
   const kind = kindOf(found.roster, evidence, options.ring);
   if (!kind.ok) return fail(`${name} ${kind.error}`);
   const roster = { ...found.roster, kind: kind.value };
@@ -213,6 +218,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
   const wrong = (text: string): Result<never, CommandProblem> => fail({ code: 2, text });
   const parsed = parseSides(roster.members, options.a, options.b);
   if (!parsed.ok) return wrong(parsed.error);
+
   let rule = parsed.value;
   for (const word of options.assign) {
     const at = word.lastIndexOf("=");
@@ -224,6 +230,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
     if (ids.length === 0) return wrong(`no member is named "${name}" in ${roster.name}`);
     rule = assign(rule, ids, to);
   }
+
   const split = splitMembers(roster.members, rule);
   const empty = (["a", "b"] as const).filter((side) => split[side].length === 0);
   // If a LAN and a WAN pool have merged, all members are on one side, so the other may be empty.
@@ -237,6 +244,7 @@ export function readSides(roster: Roster, options: SideOptions): Result<SidesRul
       );
     return ok(rule);
   }
+
   const names = empty.map((side) => `"${rule[side].name}"`).join(" or ");
   const rest = split.unassigned.length > 0 ? split.unassigned : roster.members;
   const lagHint = rule.a.ranges.length + rule.b.ranges.length > 0 ? `${HEARS_LATER} ` : "";
@@ -293,9 +301,11 @@ export async function readCase(
   if (!source.ok) return fail({ code: 2, text: source.error });
   const sides = readSides(source.value.roster, options);
   if (!sides.ok) return sides;
+
   const { firewallFormat, kind } = options;
   const refused = kindRefusal(source.value.roster, sides.value, kind);
   if (refused !== undefined) return fail({ code: 1, text: refused });
+
   const opened = openCase(source.value.roster, sides.value, {
     firewallFormat,
     findings: findingsOf(source.value, options),
@@ -303,6 +313,7 @@ export async function readCase(
     ...(kind === undefined ? {} : { kind }),
   });
   if (opened.ok) return ok(opened.value);
+
   const { unassigned, contested } = splitMembers(source.value.roster.members, sides.value);
   const how =
     unassigned.length + contested.length === 0

@@ -60,6 +60,7 @@ export function largestWave(
   const newcomers = fullestWindow(late, ({ firstSeenMs = 0 }) => firstSeenMs, WAVE_MS);
   const startMs = firstSeen(newcomers);
   if (startMs === undefined) return undefined;
+
   const isEarlier = ({ firstSeenMs = Infinity }: Member): boolean => firstSeenMs < startMs;
   // Members that have left since count too: their subnet isn't new.
   const subnets = new Set(members.filter(isEarlier).map(({ ip }) => subnetOf(ip)));

@@ -79,6 +79,7 @@ export class ViewReader {
     const roles = rings === 0 ? "" : ringRoles(rings);
     const release = strings[columns.release[id] ?? 0] ?? "";
     const pod = strings[columns.pod[id] ?? 0] ?? "";
+
     const last = this.last[id];
     const hasSameGossip =
       last?.ip === ip && last.port === port && last.state === state && last.agent === agent;
@@ -90,6 +91,7 @@ export class ViewReader {
       (last.pod ?? "") === pod &&
       (last.roles ?? "") === roles;
     if (isUnchanged) return last;
+
     const known = ip === "" ? "nothing" : "tags";
     const name = strings[columns.name[id] ?? 0] ?? "";
     const seen = { name, ip, port, state, agent, known, firstSeenMs: columns.firstSeenMs[id], id } as const;
@@ -105,6 +107,7 @@ export class ViewReader {
       ...(roles === "" ? {} : { roles }),
       ...(beganIn === agent.datacenter ? {} : { beganIn }),
     };
+
     this.last[id] = read;
     return read;
   }
@@ -142,6 +145,7 @@ export function oneSided(
     )
     .sort((a, b) => b.answeredAtMs - a.answeredAtMs)
     .slice(0, REPORTERS_MAX);
+
   const pairs: OneSided[] = [];
   const gaps = new Map<string, number>();
   for (const lister of asked) {
@@ -149,13 +153,16 @@ export function oneSided(
       const listerId = lister.member;
       const otherId = other.member;
       if (listerId === undefined || otherId === undefined || listerId === otherId) continue;
+
       const state = stateOf(view.columns.state[listerId]);
       const shouldBeListed =
         isPresent({ state }) && other.answeredAtMs > (view.columns.firstSeenMs[listerId] ?? Infinity);
       if (!shouldBeListed || (other.states[listerId] ?? 0) !== stateCode("unknown")) continue;
+
       const pairKey = `${listerId} ${otherId}`;
       const sinceMs = before.get(pairKey) ?? other.answeredAtMs;
       gaps.set(pairKey, sinceMs);
+
       const isListerOutdated = lister.answeredAtMs < other.answeredAtMs - LATELY_MS;
       if (state !== "alive" || lister.states[otherId] !== stateCode("alive") || isListerOutdated) continue;
       if (pairs.length >= ONE_SIDED_MAX) continue;
@@ -163,5 +170,6 @@ export function oneSided(
       pairs.push({ lister: reader.member(view, listerId), unlisting: reader.member(view, otherId), forMs });
     }
   }
+
   return { pairs, gaps };
 }

@@ -133,6 +133,7 @@ export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
   const subnetByName = new Map<string, string>();
   const subnetSizes = new Map<string, number>();
   const isKnownNetwork = ({ ip }: MemberEvent): boolean => (subnetSizes.get(subnetOf(ip)) ?? 0) > 0;
+
   for (const { events, joined, wasAlone, followsOwnJoin } of burstsOf(log)) {
     const isJoinedByHand = followsOwnJoin && joined.some(isKnownNetwork);
     const isFromOtherNetworks = !isJoinedByHand && joined.every(({ ip }) => parseIp(ip).ok);
@@ -140,6 +141,7 @@ export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
       !subnetByName.has(event.name) && !(isFromOtherNetworks && isKnownNetwork(event));
     if (!wasAlone && subnetByName.size >= 2 && joined.length >= 2 && joined.every(isNew))
       return { newcomers: joined, before: subnetByName.size, isFromOtherNetworks };
+
     for (const { name, ip } of events) {
       const before = subnetByName.get(name);
       const subnet = subnetOf(ip);
@@ -148,6 +150,7 @@ export const findMassJoin = memoize((log: AgentLog): MassJoin | undefined => {
       subnetByName.set(name, subnet);
     }
   }
+
   return undefined;
 });
 

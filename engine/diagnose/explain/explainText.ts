@@ -59,12 +59,14 @@ function explanations(
   answer: Document,
 ): Document {
   if (messages === 0) return [paragraph(t`Nothing to explain: the text is empty.`)];
+
   const sorted = [...explained].sort((a, b) => rankOf(a, isWell) - rankOf(b, isWell));
   const logged = sorted.filter(({ isFrame }) => !isFrame);
   const unusual = logged.filter((one) => rankOf(one, isWell) < RANK.normal);
   // Routine lines are listed only if nothing is unusual, and banners only if nothing was logged.
   const chosen = [unusual, logged].find(({ length }) => length > 0) ?? sorted;
   const listed = all ? sorted : chosen.slice(0, LISTED_MAX);
+
   const hasSeveralTexts = new Set(explained.map(({ from }) => from)).size > 1;
   const layout = { all, isAlone: messages === 1, hasSeveralTexts, hasAnswer: answer.length > 0 };
   const dropRepeats = repeatFilter(toTerminal(answer));
@@ -118,11 +120,13 @@ function explanation(explained: Explained, layout: Layout, dropRepeats: (words: 
   const text = answer.kind === "unknown" ? [first.text, ...first.more].join(": ") : first.text;
   const line = logLine(literal(`${shortened(text)}${place}`));
   const row = (name: string, words: Message): Row => [name, literal(dropRepeats(words))];
+
   if (answer.kind === "unknown" && causes.length === 0) {
     // Similar lines are quoted but not explained, because they may mean the opposite.
     const similar = answer.nearest.map(({ example }) => row(t`Similar`, shortened(example)));
     return [line, rows([[t`Unknown`, t`Lanekeeper has no explanation.`], ...similar], NAME_WIDTH)];
   }
+
   const entry = answer.kind === "known" ? answer.explanation : undefined;
   const parts = entry === undefined ? causes : [entry, ...causes];
   // For failed connections, the answer above has better advice: it knows the product and the platform.

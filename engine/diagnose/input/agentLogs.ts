@@ -89,6 +89,7 @@ export class AgentLogs {
       this.byHost.delete(host);
       this.last = undefined;
     }
+
     const log = this.logOf(host, agent);
     log.hasExited ||= message.text === "shutdown complete";
     if (log.program !== "serf") log.program = joinPrograms(log.program, programOf(product, text));
@@ -96,6 +97,7 @@ export class AgentLogs {
     if (host !== "") log.hostLines += 1;
     log.hasStart ||= parsed.isStart;
     log.isPartial ||= isPartial;
+
     const { ownAddress: address, initialPeers: peers } = parsed;
     if (address !== "") {
       log.ip ||= ipOf(address);
@@ -103,11 +105,13 @@ export class AgentLogs {
     }
     if (peers?.length === 0) log.raftStart = { ...log.raftStart, isCurrent: false };
     else if (peers !== undefined) log.raftStart = { ...log.raftStart, peers, line: number, isCurrent: true };
+
     log.reporter ||= parsed.ownName;
     // The WAN pool has the servers of other datacenters.
     if (poolType !== "wan")
       for (const name of parsed.mentioned)
         if (log.mentioned.size < LINES_MAX && !log.mentioned.has(name)) log.mentioned.set(name, number);
+
     const { facts, symptom } = parsed;
     // Copy the substring, or it would keep the whole chunk of text in memory.
     const time = facts.length === 0 && symptom === undefined ? "" : copyText(message.time);
@@ -117,15 +121,18 @@ export class AgentLogs {
       log.facts.push({ fact, line: number, time, poolType });
       this.size += 1;
     }
+
     if (symptom !== undefined) {
       const most = Math.min(SYMPTOMS_MAX.log, SYMPTOMS_MAX.all / this.logs.length);
       if (log.symptoms.length >= most) log.symptoms.splice(0, Math.ceil(log.symptoms.length / 2));
       log.symptoms.push({ symptom, time, poolType });
     }
+
     if (parsed.isUnread && log.unread.length < LINES_MAX) {
       log.unread.push(cursor.quote());
       this.size += 1;
     }
+
     if (this.size > this.compactAt || this.logs.length > LOGS_MAX) this.shorten();
   }
 
@@ -190,6 +197,7 @@ export class AgentLogs {
       if (this.last !== undefined && dropped.has(this.last)) this.last = undefined;
       this.isShortened ||= [...dropped].some(isInformative);
     }
+
     const size = (): number => this.logs.reduce((sum, log) => sum + log.facts.length + log.unread.length, 0);
     if (size() > this.compactAt)
       for (const log of this.logs)
@@ -202,6 +210,7 @@ export class AgentLogs {
         this.isShortened = true;
       }
     }
+
     this.size = size();
     this.compactAt = Math.min(FACTS_MAX, Math.max(2 * this.size, this.size + COMPACT_EVERY));
   }

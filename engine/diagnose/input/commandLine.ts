@@ -46,6 +46,7 @@ export function readCommand(
   // Source: consul agent/http.go, setMeta. `curl -i` prints it before the list.
   if (/^x-consul-results-filtered-by-acls: *true\b/i.test(line))
     return { kind: "command", next: at + 1, command: { ...command, isPartial: true } };
+
   const prompt = promptOf(line);
   const typed = PROGRAM.exec(prompt?.typed ?? line)?.groups;
   const { program = "", words = "", host: elsewhere } = typed ?? {};
@@ -55,6 +56,7 @@ export function readCommand(
     return prompt?.isSure === true || isBelow ? { kind: "prompt", next: at + 1 } : undefined;
   }
   if (line.startsWith("#") && !ARGUMENT.test(words)) return undefined;
+
   const isMembers = /\bmembers\b/.test(words);
   const isWan = / -wan\b|[?&]wan\b/.test(` ${words}`);
   const defaultPool = isMembers && program !== "serf" ? "lan" : undefined;
@@ -62,6 +64,7 @@ export function readCommand(
   const wholeCommand = `${program} ${words}`;
   const picks = /log|journal|monitor/.test(wholeCommand) ? PICKS_LINES : PICKS;
   const columns = JQ.exec(words)?.[1]?.match(/(?<=\.)\w+(?![\w.[])/g) ?? [];
+
   return {
     kind: "command",
     next: at + 1,

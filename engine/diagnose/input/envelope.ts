@@ -81,6 +81,7 @@ function openOne(outer: Opened, hostColumn: number, depth: number): readonly Ope
       { host, time: outer.time, text: MAY_HAVE_SUFFIX.test(inner) ? inner.replace(SUFFIX, "") : inner },
     ];
   }
+
   const bare = stripPrefixes(outer);
   let inner = openJson(bare);
   if (inner.length === 0) inner = openCsv(bare, hostColumn);

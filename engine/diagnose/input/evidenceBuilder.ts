@@ -172,8 +172,10 @@ export class EvidenceBuilder {
         isCurrent: true,
       });
     }
+
     this.counts.push(...counts.map((count) => ({ ...count, from })));
     for (const store of stores) if (this.stores.length < LISTS_MAX) this.stores.push({ ...store, from });
+
     const between = unreadAt.map((at) => cursor.moveTo(at).quote());
     const coverageOf = (values: readonly string[]): Coverage => ({
       unread: [...values.map((text) => cursor.quote(text)), ...between],
@@ -194,6 +196,7 @@ export class EvidenceBuilder {
         coverage: coverageOf(unread),
       });
     }
+
     for (const { unread, ...answer } of raft) {
       this.keepRaft({ from, ...answer, coverage: coverageOf(unread) });
     }
@@ -253,6 +256,7 @@ export class EvidenceBuilder {
     const { members, peers } = this;
     this.members = undefined;
     this.peers = undefined;
+
     if (peers !== undefined)
       this.keepRaft({
         from: this.place(peers.first.number, peers.lastNumber),
@@ -260,13 +264,16 @@ export class EvidenceBuilder {
         peers: peers.values,
         coverage: peers.coverage,
       });
+
     if (members === undefined || members.isEmpty) return;
+
     const isFirst = this.command !== NO_COMMAND && !this.hasListOfCommand;
     this.hasListOfCommand = true;
     const isOwn = members.hasHeader && (members.form !== "tags" || members.isAligned);
     const isLoose = members.mayBeSeveral || (!isOwn && !isFirst);
     // Consul prints a header. If it is missing, somebody picked out some of the rows.
     const isPicked = members.values.length === 0 || (!members.hasHeader && members.form === "types");
+
     const atMs = timeIn(members.first.prefix ?? "");
     const list: MemberList = {
       ...(atMs === undefined ? {} : { atMs }),

@@ -49,25 +49,30 @@ export function unquote(quoted: string): string | undefined {
 
 function findMessages(value: unknown, outer: Opened, depth: number): readonly Opened[] {
   if (depth > DEPTH_MAX) return [];
+
   const list = asList(value);
   if (list !== undefined)
     return list.flatMap((item) => {
       if (typeof item !== "string") return findMessages(item, outer, depth + 1);
       return startsMessage(item) ? [{ ...outer, text: item.trimEnd() }] : [];
     });
+
   const record = asRecord(value);
   if (record === undefined) return [];
+
   const host = findHost(record) || outer.host;
   const time = outer.time || firstText(record, TIME_FIELDS);
   const own = asText(field(record, "@message"));
   if (own !== undefined && field(record, "@level") !== undefined && !isDated(own))
     return [{ host, time, text: "", fields: record }];
+
   const values = Object.values(record);
   const line =
     asText(values.find((one) => typeof one === "string" && DATED.test(one))) ??
     LINE_FIELDS.map((name) => lineIn(field(record, name))).find((one) => one !== undefined);
   if (line !== undefined) return [{ host, time, text: line.trimEnd() }];
   if (typeof field(record, "msg") === "string") return [{ host, time, text: "", fields: record }];
+
   return values.flatMap((one) => findMessages(one, { ...outer, host }, depth + 1));
 }
 

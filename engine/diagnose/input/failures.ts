@@ -43,18 +43,22 @@ function attemptIn(line: string, error: FailureError, { logger, level, text }: L
   if (error === "tooFewInstances" || error === "emptyRing") return { ...attempt, ringPage: ringPageIn(text) };
   const isTls = OF_TLS.includes(error);
   if (!isTls && error !== "noName" && !OF_CONNECTION.includes(error)) return attempt;
+
   const { from, fromPort, to, port } = endpointsIn(line);
   const name = LOOKUP.exec(line)?.[1] ?? "";
   if (name !== "" || error === "noName" || port === DNS_PORT) {
     if (purpose === undefined) return undefined;
     return { ...attempt, error: error === "noName" ? error : "noResolver", to: name };
   }
+
   const peer = to || (isTls ? SENDER.exec(line)?.[1] : "") || "";
   const found = { ...attempt, from: unbracketed(from), to: unbracketed(peer), port };
   const role = roleOf(found);
   if (role === undefined) return undefined;
+
   const isCaller = to === "" && peer !== "" && (error === "noTls" || error === "untrusted");
   if (isTls) return isCaller ? { ...found, isIncoming: true } : found;
+
   const isIncoming = roleOfPort(fromPort) !== undefined && roleOfPort(port) === undefined;
   // Nomad keeps looking for a Consul that many hosts don't have.
   const isOptional = role === "api" && purpose !== "join" && !["", "ERROR"].includes(level);
@@ -118,6 +122,7 @@ export class FailureCounter {
       // `join` also prints "Error joining" if it can't reach its own agent, so there only the reason counts.
       const isCurrent = isOfCommand && attempt.error !== "notJoined";
       const key = JSON.stringify([attempt, isCurrent]);
+
       const known = this.failures.get(key);
       if (known !== undefined) {
         if (known.lastLine !== place.line) known.count += 1;
@@ -132,6 +137,7 @@ export class FailureCounter {
         this.failures.set(key, detached({ ...attempt, to: hide(attempt.to), ...seen }));
         this.errors.add(attempt.error);
       }
+
       if (this.failures.has(key)) this.runs.note(key, attempt.to, place);
     };
     if (ofEntry !== undefined)

@@ -32,6 +32,7 @@ export function readFieldLines(lines: readonly string[], at: number): FieldLines
   const open: OpenRecord[] = [];
   let next = at;
   let firstKey: string | undefined;
+
   for (; next < lines.length; next += 1) {
     const line = (lines[next] ?? "").slice(0, CHARS_MAX);
     const row = recordIn(line);
@@ -39,6 +40,7 @@ export function readFieldLines(lines: readonly string[], at: number): FieldLines
       records.push(readNotation(row).value as Record<string, unknown>);
       continue;
     }
+
     const field = FIELD_LINE.exec(line);
     if (field === null) {
       // Ids above a record, items of a list, and spaces between records.
@@ -50,9 +52,11 @@ export function readFieldLines(lines: readonly string[], at: number): FieldLines
       if (isAboveRecord && promptOf(line) === undefined) continue;
       break;
     }
+
     const [, before = "", quoted, single, word = "", text = ""] = field;
     const key = quoted ?? single ?? word;
     firstKey ??= key;
+
     const indent = before.replaceAll("\t", "        ").length;
     while ((open.at(-1)?.indent ?? -1) > indent) open.pop();
     const above = open.at(-1);
@@ -65,11 +69,13 @@ export function readFieldLines(lines: readonly string[], at: number): FieldLines
       else records.push(fields);
       open.push({ indent, fields, lastKey: key });
     }
+
     const record = open.at(-1);
     if (record === undefined) continue;
     record.lastKey = key;
     record.fields[key] = valueOf(text.trim());
   }
+
   while (next > at && lines[next - 1] === "") next -= 1;
   return { records, next };
 }

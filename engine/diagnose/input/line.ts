@@ -58,6 +58,7 @@ export function mapRuns(
   replace: (run: readonly Line[]) => readonly Line[],
 ): readonly Line[] {
   if (!lines.some(isInRun)) return lines;
+
   const result: Line[] = [];
   let run: Line[] = [];
   const endRun = (): void => {
@@ -65,6 +66,7 @@ export function mapRuns(
     for (const line of replace(run)) result.push(line);
     run = [];
   };
+
   for (const line of lines) {
     if (isInRun(line)) run.push(line);
     else {
@@ -73,6 +75,7 @@ export function mapRuns(
     }
   }
   endRun();
+
   return result;
 }
 

@@ -155,6 +155,7 @@ function readJsonFields(record: JsonRecord): LogLine | undefined {
     if (printed !== undefined) values.set(name, printed);
   }
   if (!values.has("@message")) return readKeyValues(values, "");
+
   // Consul and Nomad with `log_json`: the fields follow the message, as in their other format.
   // JSON has them in alphabetical order.
   const order = [
@@ -166,6 +167,7 @@ function readJsonFields(record: JsonRecord): LogLine | undefined {
   for (const [name, value] of [...values].sort(([a], [b]) => order.indexOf(a) - order.indexOf(b)))
     if (!name.startsWith("@"))
       fields += /^[^[].*\s/s.test(value) ? ` ${name}="${value}"` : ` ${name}=${value}`;
+
   const text = fields === "" ? textOf("@message") : `${textOf("@message")}:${fields}`;
   return logLine(textOf("@timestamp"), levelNamed(textOf("@level")), textOf("@module") || "agent", text);
 }
@@ -225,6 +227,7 @@ function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLi
   const own = values.get("msg") ?? values.get("received") ?? values.get("memberlist");
   const caller = values.get("caller") ?? values.get("source") ?? "";
   if (own === undefined && !(values.has("level") && caller.includes(".go:"))) return undefined;
+
   // Loki's lines about its queries have only fields.
   const written = own ?? `caller=${caller}`;
   const message = withLineBreaks(written).replace(INNER_START, "").trimEnd();
@@ -242,6 +245,7 @@ function readKeyValues(values: ReadonlyMap<string, string>, line: string): LogLi
     error && `\n${withLineBreaks(error)}`,
     error && component && ` component=${component}`,
   ].join("");
+
   const logger = ANY_LOGGER.exec(values.get("module") ?? values.get("logger") ?? "")?.[0] ?? "";
   const read = logLine(
     values.get("ts") ?? values.get("time") ?? line,

@@ -113,6 +113,7 @@ function readAnew(message: string): ParsedMessage {
   const facts = fact === undefined ? nestedFacts(whole, { match, causes }) : [fact];
   const turns = turnsOf(text, facts);
   const own = OWN_ADDRESS.exec(text);
+
   return {
     match,
     causes,
@@ -223,10 +224,12 @@ const CONTINUED_IN_ENVELOPE = /^\s*(?:\* |[\w-]+=$|\||"$|\d+ errors? occurred:|$
  */
 export function readContinuation(lines: readonly Line[], at: number): readonly string[] {
   if (lines[at + 1]?.messages[0]?.level) return NO_LINES;
+
   const above = lines[at]?.text ?? "";
   const below: string[] = [];
   // Blank lines count only if the message continues after them.
   let count = 0;
+
   for (let line = lines[at + 1]; line !== undefined; line = lines[at + 1 + below.length]) {
     if (line.messages[0]?.level || below.length === CONTINUATION_LINES_MAX) break;
     const text = line.text.slice(0, 2 * HEAD_CHARS);
@@ -239,5 +242,6 @@ export function readContinuation(lines: readonly Line[], at: number): readonly s
     if (isItem || continued.test(plain)) count = below.length;
     else if (plain.trim() !== "") break;
   }
+
   return count === below.length ? below : below.slice(0, count);
 }

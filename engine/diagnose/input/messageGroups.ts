@@ -97,22 +97,27 @@ export class MessageCounter {
     const { match, causes } = parsed;
     const place = placeOf(message, parsed, cursor.line.number, run);
     for (const { kind, peer } of parsed.turns) this.runs.note(kind, peer, place);
+
     this.count += 1;
     const hasFailure = this.failures.add(message, parsed, place, (text) => hiderFor(message, cursor)(text));
     if (match === undefined && causes.length === 0) this.unknown += 1;
+
     let key =
       match?.of.id ?? `${message.level}?${message.text.slice(0, KEY_CHARS).replace(/\n.*|\d+/gs, "#")}`;
     for (const { of } of causes) key += `|${of.id}`;
     const group = this.groups.get(key) ?? this.open(key, message, parsed, cursor, below);
     if (group === undefined) return;
+
     group.count += 1;
     group.hasFailure ||= hasFailure;
     this.runs.note(group.key, isHarmless(group) ? "" : parsed.peer, place);
+
     if (this.hasNewAddress(group, message) || group.lines.length < LINES_MAX) {
       const text =
         group.count === 1 ? group.first.text : hiderFor(message, cursor)(splitMessage(message.text).text);
       group.lines.push({ from: this.from, line: cursor.line.number, text: detached(text) });
     }
+
     const member = group.members.length < MEMBERS_MAX ? match?.names["member"] : undefined;
     if (member !== undefined && !group.members.includes(member)) group.members.push(detached(member));
   }
@@ -152,6 +157,7 @@ export class MessageCounter {
       this.room[room] -= 1;
       if (this.room[room] < 0) return undefined;
     }
+
     const hide = hiderFor(message, cursor);
     const line = cursor.line.number;
     const lineEnd = cursor.moveTo(cursor.at + below).line.lastNumber;
@@ -165,12 +171,14 @@ export class MessageCounter {
       text: hide(text),
       more: more.map(hide),
     });
+
     // Alone, a node ID would be hidden as a token. So keep a value that wasn't hidden in the whole message.
     const hideName = (name = ""): string => detached(first.text.includes(name) ? name : hide(name));
     const hideNames = <Of extends CatalogEntry | Cause>({ of, names }: Match<Of>): Match<Of> => ({
       of,
       names: Object.fromEntries(Object.entries(names).map(([name, value]) => [name, hideName(value)])),
     });
+
     const group: OpenGroup = {
       key: detached(key),
       // Entries that are only counted capture no names, so match again.

@@ -61,6 +61,7 @@ class Reader {
     const list: unknown[] = [];
     const record = Object.create(null) as Record<string, unknown>;
     let isRecord = false;
+
     for (;;) {
       this.take(GAP);
       if (this.at >= this.text.length) {
@@ -71,6 +72,7 @@ class Reader {
         this.at += 1;
         break;
       }
+
       let key = this.take(KEY)?.[1];
       let value = this.value(depth + 1);
       if (key === undefined && typeof value === "string" && this.take(SEPARATOR) !== undefined) {
@@ -78,10 +80,12 @@ class Reader {
         value = this.value(depth + 1);
       }
       if (this.isTruncated && !hasList(value)) break;
+
       if (key === undefined) list.push(value);
       else record[key] = value;
       isRecord ||= key !== undefined;
     }
+
     return isRecord ? record : list;
   }
 

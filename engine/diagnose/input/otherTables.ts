@@ -94,6 +94,7 @@ export function readHeadedTable(lines: readonly string[], at: number): Table | u
   const header = (lines[at] ?? "").slice(0, 1_000);
   const layout = layoutOf(header, lines[at + 1] ?? "");
   if (layout === undefined) return undefined;
+
   const { columns, hasRuler } = layout;
   const records: Row[] = [];
   const unread: number[] = [];
@@ -102,6 +103,7 @@ export function readHeadedTable(lines: readonly string[], at: number): Table | u
     const line = (lines[index] ?? "").slice(0, LINE_CHARS_MAX);
     if (line.trim() === "") continue;
     if (isPrompt(line) || isRemark(line) || line === header) break;
+
     const cells = cellsOfRow(line, layout);
     const followsBlankLine = index > next;
     if (cells !== undefined) records.push(rowOf(columns, cells));
@@ -109,6 +111,7 @@ export function readHeadedTable(lines: readonly string[], at: number): Table | u
     else break;
     next = index + 1;
   }
+
   const isOfNomadClients = columns.includes("Drain") || columns.includes("Eligibility");
   return { records, unread, next, isOfNomadClients };
 }

@@ -73,6 +73,7 @@ export class Parser {
     const part = { from: this.from, lines, offset: this.offset };
     const texts = lines.map(({ text }) => text);
     const readers = createReaders();
+
     for (let at = 0; at < lines.length;) {
       const cursor = new Cursor(part, at);
       if (cursor.line.messages.length > 0) at = this.parseLogLine(cursor);
@@ -89,6 +90,7 @@ export class Parser {
         if (block?.rest !== undefined) texts[at] = block.rest;
       }
     }
+
     this.offset += lines.length;
   }
 

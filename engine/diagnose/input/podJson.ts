@@ -41,6 +41,7 @@ function readPod(pod: unknown): Pod {
     ...listAt(pod, "status", "podIPs").map((ip) => textAt(ip, "ip")),
   ];
   const name = textAt(pod, "metadata", "name");
+
   return {
     namespace: textAt(pod, "metadata", "namespace"),
     name,

@@ -53,6 +53,7 @@ export function findRecords(value: unknown, command: Command): Found {
   let hasNoLeader = false;
   /** In the statistics of a server, these come before its peers. */
   let stats: Pick<FoundPeers, "leader" | "log"> = {};
+
   const walk = (each: unknown, of: Command, key: string, depth: number): void => {
     if (depth > DEPTH_MAX) return;
     const list = asList(each)?.map(nodeOfService);
@@ -65,13 +66,16 @@ export function findRecords(value: unknown, command: Command): Found {
         for (const one of list) if (typeof one === "object") walk(one, of, "", depth + 1);
       return;
     }
+
     const record = asRecord(each);
     if (record === undefined) return;
+
     if (field(record, "SortedMembers") !== undefined)
       stores.push({ system: "", keys: Object.keys(asRecord(field(record, "Store")) ?? {}) });
     if ("leader_addr" in record) stats = { leader: asText(record["leader_addr"]) ?? "" };
     if ("commit_index" in record) stats = { ...stats, log: logOf(record) };
     hasNoLeader ||= stats.leader === "";
+
     const inner = poolOf(record, of);
     for (const [key, one] of Object.entries(record)) {
       const text = asText(one);
@@ -81,6 +85,7 @@ export function findRecords(value: unknown, command: Command): Found {
         const failed = Number(field(asRecord(one), "failed")) || 0;
         counts.push({ poolType: key === "serf_wan" ? "wan" : "lan", members: count, failed });
       }
+
       const servers = key.toLowerCase() === "servers" ? asRecord(one) : undefined;
       if (servers !== undefined) walk(Object.values(servers), inner, "", depth + 1);
       else if (typeof one === "object") walk(one, inner, key, depth + 1);
@@ -88,6 +93,7 @@ export function findRecords(value: unknown, command: Command): Found {
         walk(readNotation(text).value, inner, "", depth + 1);
     }
   };
+
   walk(value, command, "", 0);
   return { lists, raft, counts, stores, hasNoLeader };
 }
@@ -188,12 +194,14 @@ function peerOf(value: unknown): RaftPeer | undefined {
     return RAFT_ADDRESS.test(value)
       ? { id: "", node: "", address: value, voter: true, leader: false }
       : undefined;
+
   const fields = fieldsOf(value);
   const address = textOf(fields, "address", "addr");
   const isPeer = ["suffrage", "voter", "nonvoter", "nodetype", "raftprotocol"].some((name) =>
     fields.has(name),
   );
   if (!isPeer || !/:\d{1,5}$/.test(address) || address.endsWith(VAULT_RAFT_PORT)) return undefined;
+
   const role = textOf(fields, "suffrage", "nodetype", "status", "state").toLowerCase();
   const isTrue = (name: string): boolean => fields.get(name) === true || /^true$/i.test(textOf(fields, name));
   const isVoter = (): boolean => {
@@ -203,6 +211,7 @@ function peerOf(value: unknown): RaftPeer | undefined {
     if (["non-voter", "staging"].includes(textOf(fields, "status"))) return false;
     return role === "voter" || role === "leader";
   };
+
   return {
     id: textOf(fields, "id"),
     node: textOf(fields, "node", "name"),
@@ -217,6 +226,7 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
   // Alertmanager's `peers` field lists only members that are alive.
   const isOfPeers = key.toLowerCase() === "peers";
   const isUnderMembersKey = isOfPeers || /members$/i.test(key);
+
   const members: Member[] = [];
   const unread: string[] = [];
   let catalogNodes = 0;
@@ -224,6 +234,7 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
     const fields = fieldsOf(value);
     // A service outside of the pool that somebody wrote into the catalog.
     if (textOf(fieldsOf(fields.get("meta")), "externalnode") === "true") continue;
+
     const read = members.length < LIST_MEMBERS_MAX ? memberOf(fields, isUnderMembersKey) : undefined;
     const member = read !== undefined && key === "SortedMembers" ? { ...read, known: "tags" as const } : read;
     const isWhole =
@@ -232,15 +243,18 @@ function membersOf(values: readonly unknown[], command: Command, key: string): F
       (stateOf(fields) !== undefined && member?.known !== "nothing");
     if (member === undefined || !(isOfPeers || isWhole)) unread.push(JSON.stringify(value));
     if (member === undefined) continue;
+
     // Only Alertmanager's peers have just a name and an address, so this identifies them whatever their names.
     const system = fields.size === 2 ? { system: ALERTMANAGER } : {};
     members.push(isOfPeers ? { ...member, ...system, state: "alive", known: "tags" } : member);
     if (isOfCatalog(fields)) catalogNodes += 1;
   }
+
   if (members.length === 0 || members.length < values.length / 2) return undefined;
   // Names and addresses alone may be of anything.
   if (!isUnderMembersKey && members.every(({ known, state }) => known === "nothing" && state === "unknown"))
     return undefined;
+
   const isPartial = command.isPartial || values.some((value) => fieldsOf(value).has("servicename"));
   const ring = ringOf(key, fieldsOf(values[0]), members);
   return {
@@ -268,12 +282,14 @@ function isStateless(fields: Fields): boolean {
 function memberOf(fields: Fields, isUnderMembersKey: boolean): Member | undefined {
   const name = nameOf(fields);
   if (name === "") return undefined;
+
   // A distributor enters its ring with port 0.
   const text = textOf(fields, "addr", "address", "ip", "ipaddress").replace(/(?<=\.\d+|\]):0$/, "");
   const address = parseHostPort(text, 0);
   const ip = parseIp(address.ok ? address.value.host : text);
   const port = Number(textOf(fields, "port"));
   const state = stateOf(fields);
+
   // An address may have been made unreadable or left out: then the state shows that this is a member.
   const isMember =
     state !== undefined ||
@@ -281,6 +297,7 @@ function memberOf(fields: Fields, isUnderMembersKey: boolean): Member | undefine
     isStateless(fields) ||
     (isOfCatalog(fields) && isMasked(text));
   if (!ip.ok && !isMember) return undefined;
+
   const portInAddress = address.ok ? address.value.port : 0;
   return {
     name,

@@ -111,9 +111,11 @@ function readSource(lines: readonly string[], at: number, command: Command): Blo
     end = table?.next ?? end + 1;
   }
   if (end === at) return undefined;
+
   // The page ends without a newline, so the next prompt or page follows in its last line.
   const [, rest] = /<\/html>(.*)/.exec(lines[end] ?? "") ?? [];
   const isTruncated = rest === undefined && lines[end - 1]?.includes("</html>") !== true;
+
   const found = findRecords(
     tables.map((SortedMembers) => ({ SortedMembers })),
     { ...command, isPartial: command.isPartial || isTruncated },
@@ -139,6 +141,7 @@ export interface PageTable {
 /** The HTML of a table, as `curl` prints it: the first row names the fields of the others. */
 export function readPageTable(lines: readonly string[], at: number): PageTable | undefined {
   if (!BEGINNING.test(lines[at] ?? "")) return undefined;
+
   const rows: string[][] = [];
   let next = at;
   for (let isOpen = true; isOpen && next < lines.length && next < at + LINES_MAX; next += 1) {
@@ -149,6 +152,7 @@ export function readPageTable(lines: readonly string[], at: number): PageTable |
       next += 1;
       line += ` ${lines[next] ?? ""}`;
     }
+
     for (const [token, tag = ""] of line.matchAll(TOKEN)) {
       const name = tag.toLowerCase();
       if (name === "") {
@@ -159,6 +163,7 @@ export function readPageTable(lines: readonly string[], at: number): PageTable |
       else if (name === "table" && token.startsWith("</")) isOpen = false;
     }
   }
+
   const [header = [], ...others] = rows.map((cells) => cells.map((cell) => decodeEntities(cell).trim()));
   const records = others.map((cells) =>
     Object.fromEntries(header.map((name, index) => [name, cells[index] ?? ""])),

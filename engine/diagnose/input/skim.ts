@@ -19,6 +19,7 @@ export function skim(all: readonly Line[]): Skimmed {
   const repeats = new Map<CatalogEntry, number>();
   // Only one agent's lines are skimmed, such as those behind `oak-1 consul[7]:`.
   const strip = stripperLike(all.find(({ text }) => isDated(text))?.text ?? "");
+
   let widest = 0;
   let nextMessage = datedMessageIn(strip(all[0]?.text ?? ""));
   const lines = all.filter((line, at) => {
@@ -28,11 +29,14 @@ export function skim(all: readonly Line[]): Skimmed {
     const isNeeded = line.width > widest || nextMessage === undefined;
     widest = Math.max(widest, line.width);
     if (isNeeded || message === undefined) return true;
+
     const entry = findFrequentEntry(message);
     if (entry === undefined || !isPlainMessage(message)) return true;
+
     const count = repeats.get(entry);
     repeats.set(entry, count === undefined ? 0 : count + 1);
     return count === undefined;
   });
+
   return { lines, repeats };
 }

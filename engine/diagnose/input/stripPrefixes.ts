@@ -44,10 +44,12 @@ function stripLineNumbers(lines: readonly Line[]): readonly Line[] {
   for (let at = 0; at < lines.length; at += 1) {
     const first = numbers[at] ?? NaN;
     if (Number.isNaN(first)) continue;
+
     const step = numbers[at + 1] === first + 1 ? 1 : 2;
     const rests: string[] = [];
     for (let next = at; numbers[next] === first + rests.length; next += step)
       rests.push(lines[next]?.text.replace(NUMBER, "") ?? "");
+
     const indent = rests.reduce(
       (least, rest) => (rest === "" ? least : Math.min(least, rest.search(/\S/))),
       Infinity,
@@ -58,6 +60,7 @@ function stripLineNumbers(lines: readonly Line[]): readonly Line[] {
       for (const [count, rest] of rests.entries()) stripped.set(at + count * step, rest.slice(indent));
     if (step === 1 || stripped.has(at)) at += (rests.length - 1) * step;
   }
+
   return lines.map((line, at) => withText(line, stripped.get(at)));
 }
 

@@ -85,6 +85,7 @@ function readTable<Value>(
   const hasHeader = header.test(first);
   const above = open !== undefined && forms.includes(open.form) ? open : undefined;
   const head = hasHeader ? headOf(first.trim().split(/\s+/)) : above;
+
   const rows: Row<Value>[] = [];
   let form = hasHeader ? head?.form : undefined;
   let rest: string | undefined;
@@ -95,6 +96,7 @@ function readTable<Value>(
     const read = rowOf(line.slice(0, Math.min(end, LINE_CHARS_MAX)), head);
     // No list has some rows with a type and others with tags.
     if (read === undefined || (form !== undefined && read.form !== form)) break;
+
     form = read.form;
     rows.push({ at: next, value: read.value, ...(read.isTruncated === true ? { isTruncated: true } : {}) });
     if (end === line.length) continue;
@@ -103,6 +105,7 @@ function readTable<Value>(
     break;
   }
   if (form === undefined) return undefined;
+
   const column = columnOf(lines[at] ?? "");
   const isAligned = column >= 0 && rows.every((one) => columnOf(lines[one.at] ?? "") === column);
   const { hasPartitions, hasDatacenters } = head ?? PLAIN_HEAD;
@@ -148,6 +151,7 @@ const SERVERS: Table<Member> = {
     if (whole?.["flag"] === undefined && head === undefined) return undefined;
     const cells: Cells | undefined = whole ?? TRUNCATED_SERVER.exec(`${line} `)?.groups;
     if (cells === undefined) return undefined;
+
     const { name = "", address = "", port, state = "", tags } = cells;
     const { build = "", datacenter = "", region = "" } = cells;
     const ip = parseIp(address);
@@ -224,12 +228,14 @@ function agentOf(
     const agent = typeFacts(typed, head?.hasPartitions === true);
     return { form: "types", value: { ...seen, agent, known: "type" }, isTruncated };
   }
+
   if (head?.form === "types" && !rest.includes("="))
     return {
       form: "types",
       value: { ...seen, agent: { ...NO_FACTS, product: "consul" }, known: "type" },
       isTruncated: true,
     };
+
   const truncated = factsOfTruncatedTags(rest);
   const agent = truncated ?? agentFacts(tagsOf(rest));
   const isTruncated = truncated?.datacenter === "";

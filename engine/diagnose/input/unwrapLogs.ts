@@ -39,12 +39,14 @@ function joinMarked(lines: readonly Line[]): readonly Line[] {
     // Inside of a list, other objects have a `msg` too.
     return has(/^\s+"(?:@message|msg)":/) && (opening === "{" || has(/^\s+"@?level":/)) ? count : 1;
   };
+
   const backslashCount = ({ width }: Line, at: number): number => {
     const goesOn = (line?: Line): boolean => line?.width === width && line.text.endsWith("\\");
     let next = at + 1;
     while (goesOn(lines[next - 1]) && !startsMessage(lines[next]?.text ?? "")) next += 1;
     return next - at;
   };
+
   return joinEach(
     lines,
     (line, at) => {
@@ -85,11 +87,13 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
   // A single word may be longer.
   for (const line of lines) if (line.width > width && /\S\s+\S/.test(line.text)) width = line.width;
   if (width > WORD_WRAP_WIDTH_MAX) return undefined;
+
   const wordsOf = ({ text }: Line): string => text.replace(WRAP_MARK, "").replace(/^(?: {1,8}|\t)/, "");
   const isRest = (line: Line | undefined, widthAbove: number): boolean => {
     const word = line === undefined || beginsLine(line.text) ? undefined : /^\S+/.exec(wordsOf(line))?.[0];
     return word !== undefined && widthAbove + 1 + word.length > width;
   };
+
   let breaks = 0;
   let earlyBreaks = 0;
   let isProved = false;
@@ -109,6 +113,7 @@ function joinAtWords(lines: readonly Line[]): readonly Line[] | undefined {
     },
     (parts) => parts.map((part, at) => (at === 0 ? part.text : wordsOf(part))).join(" "),
   );
+
   // Where every line is full, a terminal may have wrapped inside of a word.
   const isEnough =
     earlyBreaks >= (isProved ? 1 : EARLY_BREAKS_MIN) && earlyBreaks >= EARLY_SHARE_MIN * breaks;
@@ -142,6 +147,7 @@ function joinAtWidth(lines: readonly Line[]): readonly Line[] {
   const full = lines.filter((line) => line.width === width);
   const wrapped = lines.filter((line, at) => line.width === width && mayBeRest(lines[at + 1]));
   if (wrapped.length < 2 || wrapped.length < full.length / 2) return markTruncated(lines, full);
+
   // A line that was wrapped at a space has lost it, and is one shorter.
   const isFull = (line?: Line): boolean => line !== undefined && line.width >= width - 1;
   const textOf = (part: Line, at: number): string =>

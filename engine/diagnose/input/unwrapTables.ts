@@ -135,6 +135,7 @@ function joinAtWidth(table: readonly Line[], hasHeader: boolean, longest: number
         .join("")
         .trimEnd(),
     );
+
   const isHeader = (count: number): boolean =>
     wordsOf(join(table.slice(0, count))).every((word) => HEADER_WORDS.has(word));
   let headerLines = hasHeader ? 1 : 0;
@@ -142,11 +143,13 @@ function joinAtWidth(table: readonly Line[], hasHeader: boolean, longest: number
     headerLines += 1;
   const header = hasHeader ? [join(table.slice(0, headerLines))] : [];
   const headerText = header[0]?.text ?? "";
+
   const hasTags = !hasHeader || headerText.endsWith("Tags");
   const rows = groupRows(table.slice(headerLines));
   // A header without tags is as wide as its rows, so it is wrapped if they are.
   const isWrapped = hasTags ? areWrapped(rows, width) : headerLines > 1;
   if (!isWrapped) return [...header, ...rows.flat()];
+
   const columns = new Set(cellsOf(headerText).map(({ start }) => start));
   const isOneRow = (row: RowLines): boolean =>
     hasTags

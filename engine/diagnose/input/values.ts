@@ -127,23 +127,28 @@ class ValueReader {
     const table = readHeadedTable(lines, at);
     if (table?.isOfNomadClients === true) return { kind: "prompt", next: table.next };
     if (table !== undefined) return blockOf(findRecords(table.records, command), table.next, table.unread);
+
     if (at < this.untried) return undefined;
     const chosen = command.columns && readChosenColumns(lines, at, command.columns);
     if (chosen !== undefined) {
       this.untried = chosen.next;
       return blockOf(findRecords(chosen.records, command), chosen.next, chosen.unread);
     }
+
     const printed = readPrinted(lines, at);
     if (printed !== undefined)
       return blockOf(findRecords({ members: printed.records }, command), printed.next, printed.unread);
+
     const picked = readPicked(lines, at);
     if (picked.records.length > 1)
       return blockOf(findRecords(picked.records, { ...command, isPartial: true }), picked.next, []);
+
     const page = readPageTable(lines, at);
     if (page !== undefined) {
       this.untried = page.next;
       return blockOf(findRecords(page.records, command), page.next, []);
     }
+
     if (!isFieldLine(lines[at] ?? "")) return undefined;
     const { records, next } = readFieldLines(lines, at);
     this.untried = next;
@@ -152,6 +157,7 @@ class ValueReader {
       const peers = "Address" in records[0] ? records : records.slice(1);
       return blockOf(findRecords({ peers }, command), next, []);
     }
+
     const named = records.filter(mayBeOfPool);
     const others = records.filter((record) => !mayBeOfPool(record));
     return blockOf(findRecords({ named, others }, command), next, []);
@@ -202,10 +208,12 @@ function jsonEnd(lines: readonly string[], at: number, charsMax: number): Result
   let depth = 0;
   let isText = false;
   let chars = 0;
+
   for (let line = at; line < lines.length; line += 1) {
     const text = lines[line] ?? "";
     chars += text.length + 1;
     if (chars > charsMax) return fail(charsMax);
+
     for (let column = 0; column < text.length; column += 1) {
       const character = text.charAt(column);
       if (isText) {
@@ -219,5 +227,6 @@ function jsonEnd(lines: readonly string[], at: number, charsMax: number): Result
       }
     }
   }
+
   return fail(chars);
 }

@@ -36,6 +36,7 @@ export class BaseCommit {
       const root = file === undefined ? undefined : repositoryAt(path.dirname(file));
       return file === undefined || root === undefined ? [] : [{ name, text, root, file }];
     });
+
     const base = { texts: new Map<string, string>(), isFound: false, isPartial: false };
     let failure: string | undefined;
     const known = this.contents;
@@ -44,16 +45,19 @@ export class BaseCommit {
       const tree = await this.treeOf(root);
       if (!tree.ok) failure = tree.error;
       if (!tree.ok || tree.value === undefined) continue;
+
       const stored = own.flatMap(({ name, text, file }) => {
         const id = tree.value?.get(path.relative(root, file).replaceAll(path.sep, "/"));
         return id === undefined ? [] : [{ name, text, id }];
       });
+
       // Git isn't asked for a file that was read last time, or that is unchanged.
       for (const { text, id } of stored)
         if (known.has(id) || idOf(text) === id) contents.set(id, known.get(id) ?? text);
       const wanted = stored.map(({ id }) => id).filter((id) => !contents.has(id));
       const objects = await readObjects(root, wanted);
       for (const [id, bytes] of objects.ok ? objects.value : []) contents.set(id, decodeConfig(bytes));
+
       for (const { name, id } of stored) {
         const text = contents.get(id);
         if (text !== undefined) base.texts.set(name, text);
@@ -61,6 +65,7 @@ export class BaseCommit {
       base.isFound = true;
       base.isPartial ||= wanted.some((id) => !contents.has(id));
     }
+
     this.contents = contents;
     return { ...base, failure };
   }

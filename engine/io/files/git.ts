@@ -26,6 +26,7 @@ export function git(folder: string, args: readonly string[], input = ""): Promis
     windowsHide: true,
   } as const;
   const guards = ["--no-pager", "-c", "core.fsmonitor=", "-C", folder];
+
   return new Promise((resolve) => {
     const child = execFile("git", [...guards, ...args], options, (error, stdout, stderr) =>
       resolve(error ? fail(whyFailed(error, stderr.toString(), folder)) : ok(stdout)),

@@ -43,10 +43,12 @@ export function record(
     onEnd(message);
   });
   if (!begun.ok) return begun;
+
   const running = begun.value;
   const remove = source.add(running.sink);
   // A recording must begin with a full view.
   source.snapshot();
+
   const stop = (): void => {
     remove();
     running.stop();
@@ -71,9 +73,11 @@ export function startRecording(
     stop();
     onEnd(message);
   };
+
   const created = LineFile.create(path, onProblem, writeBytes);
   if (!created.ok) return created;
   const file = created.value;
+
   const options = { tool: TOOL, redactor: isRedacted ? newRedactor() : undefined, ...limits };
   const writer = new RecordingWriter(
     (line) => file.write(line),
@@ -87,11 +91,13 @@ export function startRecording(
       );
     },
   );
+
   const timer = setInterval(() => {
     writer.tick(Date.now());
     file.flush();
   }, FLUSH_EVERY_MS);
   timer.unref();
+
   return ok({ sink: writer, length: () => writer.length, hasFailed: () => hasFailed, stop });
 }
 
@@ -149,6 +155,7 @@ function copyRedacted(lines: LineCursor, from: string, to: string): Result<strin
   const reader = new RecordingReader();
   let problem: string | undefined;
   let copy: { readonly file: LineFile; readonly writer: RecordingWriter } | undefined;
+
   for (const entry of readEntries(lines, reader)) {
     if (entry.kind === "view" && copy === undefined) {
       const file = LineFile.create(to, (message) => (problem = message));
@@ -164,10 +171,12 @@ function copyRedacted(lines: LineCursor, from: string, to: string): Result<strin
     if (problem !== undefined) break;
   }
   if (copy === undefined) return fail(`${from}: ${reader.report ?? textOf(NO_VIEW)}`);
+
   // The copy of a truncated recording gets no end line, so that it is reported as truncated too.
   if (reader.report === undefined) copy.writer.end("redacted");
   copy.file.end();
   if (problem === undefined) return ok(reader.report);
+
   // Half a copy would be in the way of the next attempt.
   copy.file.discard();
   return fail(problem);

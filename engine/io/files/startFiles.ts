@@ -25,6 +25,7 @@ export interface StartFiles {
 export function readStartFiles(paths: readonly string[]): Result<StartFiles, string> {
   const files: StartFile[] = [];
   const others: string[] = [];
+
   for (const file of paths) {
     const found = file !== "-" && existsSync(file) ? statSync(file) : undefined;
     if (found?.isDirectory() === true) {
@@ -35,6 +36,7 @@ export function readStartFiles(paths: readonly string[]): Result<StartFiles, str
         return fail(
           `${file} has no Serf snapshot and no *.log files. Name the agent's data folder (data_dir) or its logs, and run this as a user who may read it`,
         );
+
       for (const name of inside) {
         const read = readOne(name);
         if (!read.ok) return read;
@@ -47,6 +49,7 @@ export function readStartFiles(paths: readonly string[]): Result<StartFiles, str
       else files.push(read.value);
     }
   }
+
   return ok({ files, others });
 }
 

@@ -137,6 +137,7 @@ class Walk {
         );
     }
     if (depth > this.depthMax) return this.leaveOut(folder, `more than ${this.depthMax} folders deep`);
+
     this.visited.add(real);
     const prefix = folder === this.root ? "" : `${this.relative(folder)}/`;
     const entries = readdirSync(folder, { withFileTypes: true });
@@ -149,6 +150,7 @@ class Walk {
           ? !FOLDERS_IGNORED.includes(entry.name) && !this.isIgnored(`${name}/`)
           : (mayMatter(name) || dependsOnContent(name)) && !this.isIgnored(name);
       if (!isWanted) continue;
+
       if (isFolderLink) this.folderLinks.push({ link: file, depth: depth + 1 });
       else this.visit(file, depth + 1, false, entry.isDirectory());
     }
@@ -158,6 +160,7 @@ class Walk {
     const name = this.relative(file);
     if (isNamed) this.named.add(name);
     if (this.texts.has(name) || this.isFull) return;
+
     if (sizeBytes > FILE_BYTES_MAX) {
       // Without a known extension only scripts are read, and a file this large is a binary or a log.
       if (!isNamed && dependsOnContent(name)) return;

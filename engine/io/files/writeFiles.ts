@@ -40,6 +40,7 @@ export function writeFiles(
   const scratch = new Set<string>();
   const committed: PendingWrite[] = [];
   let current = "";
+
   try {
     // Whatever needs permission or disk space happens before the first file changes.
     const pending = files.flatMap((file) => {
@@ -48,6 +49,7 @@ export function writeFiles(
       const write = prepareWrite(file, scratch);
       return write === undefined ? [] : [{ file, write }];
     });
+
     for (const { file, write } of pending) {
       current = file.path;
       write.commit();
@@ -155,6 +157,7 @@ function prepareOverwrite(
   } catch (cause) {
     if (!isForbidden(cause)) throw cause;
   }
+
   return () => {
     try {
       overwrite(target, content);

@@ -55,6 +55,7 @@ export class KubectlProxy {
       ["--accept-paths", `^(${PATHS.join("|")})$`],
       ["--reject-methods", ALL_BUT_GET],
     ];
+
     const started = await startWithTerminal(kubectlCall(context, ["proxy"], options));
     if (started.ok) {
       const proxy = new KubectlProxy(context, socket.path, socket);
@@ -65,10 +66,12 @@ export class KubectlProxy {
         proxy.prompt = prompt;
         show(prompt);
       });
+
       const isListening = await socket.servedBy(started.value, LOGIN_MS);
       // After Ctrl-C, no other way is tried.
       if (isListening || socket.hasEnded || started.value.signalCode !== null) return proxy;
     }
+
     socket.end();
     return undefined;
   }
@@ -89,16 +92,19 @@ export class KubectlProxy {
     const url = new URL(`unix://${pathToFileURL(this.socket).pathname}`);
     const client = new HttpClient(url, {}, { ...KUBECTL_LIMITS, timeoutMs });
     const end = (): void => client.end();
+
     signal.addEventListener("abort", end);
     const answer = await client.get(path, headers);
     signal.removeEventListener("abort", end);
     end();
+
     if (answer.ok) {
       // A plugin prints why it failed before kubectl answers, but that pipe may be read after the socket.
       if (answer.value.status !== 200) await setImmediate();
       const problem = clusterRefusal(this.context, answer.value, this.prompt);
       return problem === undefined ? answer : fail(problem);
     }
+
     const { kind, message } = answer.error;
     if (kind === "timeout" || signal.aborted) return fail(noAnswer(this.context));
     return fail(["refused", "closed"].includes(kind) ? kubectlEnded() : kubectlFailed(this.context, message));

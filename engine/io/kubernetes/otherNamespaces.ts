@@ -43,11 +43,13 @@ export class OtherNamespaces {
   ): Promise<Pick<PodList, "pods" | "isWhole"> & { readonly problems: readonly PoolProblem[] }> {
     for (const { ip, status } of members) if (status !== "left") this.listedAt.set(ip, now);
     for (const [ip, at] of this.listedAt) if (now - at > this.retriesMs) this.listedAt.delete(ip);
+
     const own = new Set(ownPods.flatMap(({ ips }) => ips));
     const wanted = new Set([...this.listedAt.keys(), ...otherIps].filter((ip) => !own.has(ip)));
     // The first request is sent even if nothing is wanted, so that a missing right is known before it matters.
     const isNeeded = wanted.size > 0 || this.last === undefined || this.last.problem !== undefined;
     if (this.last === undefined || (isNeeded && now >= this.dueAt)) this.last = await this.list(now, wanted);
+
     const { pods, ips, problem } = this.last;
     const unseen = [...wanted].filter((ip) => !ips.has(ip));
     const atRisk = unseen.filter((ip) => this.listedAt.has(ip));

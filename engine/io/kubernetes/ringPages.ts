@@ -23,6 +23,7 @@ export async function readRings(
   const reading = ringsOfKeys(["ring", ...keys]).map(async ({ role, pages }) => {
     const found = await findPage(kubectl, pods, role, pages, readInstances);
     if (found === undefined) return [];
+
     const { pod, path, value: instances } = found;
     const takesWrites = role === "ingester" && !hasPartitions;
     const works = (one: Member): boolean => !isOutOfRing(one) && pods.some(({ ips }) => ips.includes(one.ip));
@@ -33,6 +34,7 @@ export async function readRings(
       : undefined;
     return { context: kubectl.context, pod, path, role, instances, takesWrites, replicas: metric?.value };
   });
+
   const rings = (await Promise.all(reading)).flat();
   const isIngesters = ({ role }: { readonly role: string }): boolean => role === "ingester";
   const isExpected = keys.length === 0 || ringsOfKeys(keys).some(isIngesters);

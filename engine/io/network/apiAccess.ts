@@ -93,22 +93,26 @@ async function consulTarget(
   if (!consul.ok) return fail(`CONSUL_HTTP_ADDR: ${consul.error}`);
   const nomad = splitLogin(environment["NOMAD_ADDR"] ?? "");
   if (!nomad.ok) return fail(`NOMAD_ADDR: ${nomad.error}`);
+
   const named = [consul.value, nomad.value].filter(({ text }) => text !== "");
   if (given === true && named.length > 1) return fail(WHICH_ADDRESS);
   const asked = given === true ? ok(named[0] ?? { text: "127.0.0.1:8500", login: "" }) : splitLogin(given);
   if (!asked.ok) return asked;
+
   const target = httpTarget(asked.value.text, {
     ...environment,
     CONSUL_HTTP_ADDR: consul.value.text,
     NOMAD_ADDR: nomad.value.text,
   });
   if (!target.ok) return target;
+
   const { url, seed, owner } = target.value;
   const product = owner ?? (seed.port === NOMAD.api.ports.http ? "nomad" : "consul");
   const tls = await tlsIdentity(flags, environment, product);
   if (!tls.ok) return tls;
   const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : owner);
   if (!login.ok) return login;
+
   // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
   const ofOwner = owner === undefined ? "" : (owner === "consul" ? consul : nomad).value.login;
   const ownLogin = asked.value.login || ofOwner;
@@ -160,12 +164,14 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   const isNomadText = text === nomad && text !== consul;
   if (!isNomadText && !isSsl && !/^(0|f|false|)$/i.test(ssl))
     return fail(`CONSUL_HTTP_SSL is "${ssl}"; write true or false`);
+
   if (/^unix:\/\//i.test(text)) {
     if (isSsl && !isNomadText)
       return fail("TLS over a unix socket is not supported; set CONSUL_HTTP_SSL=false for it");
     const url = `unix://${text.slice("unix://".length)}`;
     return ok({ url, seed: { host: "localhost", port: 0 }, owner: ownerOf(text === consul, text === nomad) });
   }
+
   const defaultPorts = text === consul || text === nomad ? WEB_PORTS : undefined;
   const asWritten = parseApiUrl(text, false, defaultPorts);
   const isNomadPort = asWritten.ok && asWritten.value.port === NOMAD.api.ports.http && /^http:/i.test(text);
@@ -181,6 +187,7 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   });
   const url = parseApiUrl(text, isNamedWithTls || (isSsl && !isNomadText && !isNomadPort), defaultPorts);
   if (!url.ok) return url;
+
   const isAt = (variable: string, isTls = false): boolean => {
     const named = variable === "" ? undefined : parseApiUrl(variable, isTls, WEB_PORTS);
     return named?.ok === true && new URL(named.value.url).origin === new URL(url.value.url).origin;
@@ -212,9 +219,11 @@ async function readLogin(
     environment[raftProductOf(product).api.loginVariable] ?? "";
   const hasBasicAuth = RAFT_KINDS.some((product) => basicAuthOf(product) !== "");
   if (fileToken?.ok === false) return fileToken;
+
   const differsByProduct = owner === undefined && hasBasicAuth;
   if (fileToken !== undefined && !differsByProduct)
     return login(fileToken.value, owner && basicAuthOf(owner), tokenFile);
+
   const consulToken = async (): Promise<Result<string, string>> => {
     const file = environment["CONSUL_HTTP_TOKEN_FILE"] ?? "";
     const text = file === "" ? ok("") : await readTokenFile(file);
@@ -230,6 +239,7 @@ async function readLogin(
       fileToken === undefined && credentials.ok && credentials.value.token !== undefined;
     return isFromEnvironment ? ok({ ...credentials.value, product }) : credentials;
   };
+
   if (owner !== undefined) return loginFor(owner);
   const consul = await loginFor("consul");
   if (!consul.ok) return consul;
@@ -272,12 +282,14 @@ async function tlsIdentity(
   const serverName = flags.tlsServerName ?? environment[`${prefix}_TLS_SERVER_NAME`] ?? "";
   const identity: Record<string, string> =
     serverName === "" ? {} : { serverName: serverName.replace(/^([^:]+):\d+$/, "$1") };
+
   for (const [name, file] of Object.entries(files)) {
     if (file === undefined || file === "") continue;
     const text = await readPem(file);
     if (!text.ok) return text;
     identity[name] = text.value;
   }
+
   const folder = environment[`${prefix}_CAPATH`] ?? "";
   if (identity["ca"] !== undefined || folder === "") return ok(identity);
   const ca = await certificatesIn(folder);
@@ -305,9 +317,11 @@ async function serfTarget(
   const text = given === true ? environment["SERF_RPC_ADDR"] || "127.0.0.1" : given;
   const seed = parseHostPort(text, SERF.rpcPort);
   if (!seed.ok) return seed;
+
   const file =
     authFile === undefined ? ok(environment["SERF_RPC_AUTH"] ?? "") : await readTokenFile(authFile, "auth");
   if (!file.ok) return file;
+
   const key = file.value.trim();
   const secret = key === "" ? {} : { authKey: bytesOf(key) };
   const { host, port } = seed.value;

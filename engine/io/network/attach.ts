@@ -103,6 +103,7 @@ async function wrongMember(
 async function attachApi(request: AttachRequest, api: ApiAccess): Promise<Result<PoolSource, PoolProblem>> {
   const opened = await openTunnel(request);
   if (!opened.ok) return opened;
+
   const tunnel = opened.value;
   switch (api.kind) {
     case "consulHttp": {
@@ -318,11 +319,13 @@ export function preflightReport(view: PoolView): PreflightReport {
   const members = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
   const counts = new Map<string, number>();
   for (const { datacenter } of members) counts.set(datacenter, (counts.get(datacenter) ?? 0) + 1);
+
   const [first] = view.reporters;
   const asked = first?.member === undefined ? undefined : members[first.member]?.datacenter;
   const datacenters = [...counts].sort(
     ([one, ofOne], [other, ofOther]) => Number(other === asked) - Number(one === asked) || ofOther - ofOne,
   );
+
   return {
     answeredBy: first?.address ?? "",
     members: members.length,
@@ -379,14 +382,17 @@ export async function planMember(
     return fail(needsUdp(request.via, msg`Observe as a guest, or join from a host that the members reach.`));
   const poolRefusal = refusalOfPool(infoOf(request));
   if (poolRefusal !== undefined) return fail(poolRefusal);
+
   const seed = await resolveSeed(request);
   if (!seed.ok) return seed;
   const guest = await attachGuest({ ...request, confirmedCidrs: [], asksServers: false });
   if (!guest.ok) return guest;
   const seen = guest.value.snapshot();
   await guest.value.detach();
+
   const ip = access.ip ?? (await addressTowards(seed.value));
   const identity = { name: access.name, address: { ip, port: access.port ?? (await freePort(ip)) } };
+
   const kind = preflightReport(seen).kind === "consul" ? ("consul" as const) : request.kind;
   const view = { ...seen, info: { ...seen.info, kind } };
   const refusal = refusalToJoin(identity, view);

@@ -55,6 +55,7 @@ export async function checkPool(
   const refusal = refusalToCheck(request);
   const tunnel = refusal === undefined ? await openTunnel(request) : fail(refusal);
   if (!tunnel.ok) return tunnel;
+
   const resolved = new Map<string, Address>();
   for (const { host, port } of request.seeds) {
     const ips = await addressesToDial(host, via);
@@ -63,6 +64,7 @@ export async function checkPool(
     resolved.set(formatAddress(address), address);
   }
   const seeds = [...resolved.values()];
+
   const check = new PoolCheck(
     {
       seeds,
@@ -79,6 +81,7 @@ export async function checkPool(
     },
     systemRandom,
   );
+
   return new Promise((resolve) => {
     const finish = (result: Result<CheckReport, PoolProblem>): void => {
       driver.end();
@@ -87,6 +90,7 @@ export async function checkPool(
     // If the tunnel is down, the report would blame the members.
     const judge = (report: CheckReport): void =>
       finish(tunnel.value?.failure === undefined ? ok(report) : fail(tunnel.value.failure));
+
     const driver = new Driver(check, judge, tunnel.value);
     driver.start(seeds[0] ?? { ip: "", port: 0 }, request.bindIp).then(
       () => stopped?.then(() => driver.command("stop")),

@@ -175,6 +175,7 @@ export class ConsulHttp {
       : this.inPartition(`/v1/agent/members?${this.hasSegments ? "segment=_all&" : ""}`);
     const answer = await this.ask(path);
     if (!answer.ok) return answer;
+
     const read = this.parse(path, answer.value, (text) => {
       const members = readAgentMembers(text);
       return members.ok ? ok(members.value ?? null) : members;
@@ -183,6 +184,7 @@ export class ConsulHttp {
       this.isNomad = readNomadMembers(answer.value.body.toString("utf8")).ok;
       return read;
     }
+
     if (!isWan && !this.hasSegments && read.value?.some(namesSegment) === true) {
       this.hasSegments = true;
       return this.members(false);

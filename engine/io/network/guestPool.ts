@@ -86,10 +86,12 @@ export class GuestPool extends FedPool implements PoolSource {
     const move = (address: Address): void => this.driver.command({ kind: "seed", address });
     this.seedName =
       seedName === undefined || tunnel !== undefined ? undefined : new SeedName(seedName, seed, move);
+
     this.budget = guestBudget(options.intervalMs, tunnel !== undefined);
     this.transport = new GuestTransport(security, [seed], confirmed, PRODUCTS[info.kind].isTcpOnly);
     this.observer.contact.intervalMs = options.intervalMs;
     this.observer.onSuspicion = (name) => this.serverPoll?.command({ suspect: name });
+
     const guest = new Guest(
       this.transport,
       {
@@ -105,6 +107,7 @@ export class GuestPool extends FedPool implements PoolSource {
     );
     const wire = new TracedMachine(guest);
     this.driver = new Driver(wire, (event) => this.handle(this.withTunnel(event)), tunnel);
+
     const trace = options.trace === undefined ? undefined : new WireTrace(security, options.trace, now);
     const listener = (note: WireNote): void => {
       trace?.handle(note);

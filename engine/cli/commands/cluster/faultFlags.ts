@@ -47,8 +47,10 @@ export function parseFault(
   const times = readTimes(flags);
   if (!times.ok) return times;
   const { forMs, delayMs = 100, jitterMs = 0, stoppedMs, runningMs } = times.value;
+
   const percent = Number(flags.percent ?? "20");
   if (!(percent >= 0 && percent <= 100)) return fail(`--percent ${flags.percent} is not between 0 and 100`);
+
   const probability = percent / 100;
   const between = { from: targets, to: flags.to ?? ["all"], isOneWay: flags.oneWay === true };
   const lasting = forMs === undefined ? {} : { forMs };

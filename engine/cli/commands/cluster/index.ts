@@ -78,6 +78,7 @@ function addFault(cluster: Command): void {
         ? await sendAndPrint(options.name, { kind: "fault", request: request.value })
         : exitWith(2, request.error);
     });
+
   addNameOption(cluster.command("undo"))
     .argument("[fault]", "number of the fault (default: all)")
     .description("end a fault, or all of them")
@@ -99,10 +100,12 @@ function addControls(cluster: Command): void {
         process.exitCode = await sendAndPrint(name, command);
       });
   };
+
   plain("stop", "stop a running cluster, even one started in another terminal", { kind: "stop" });
   plain("pause", "pause simulated time", { kind: "pause", isPaused: true });
   plain("resume", "resume simulated time", { kind: "pause", isPaused: false });
   plain("step", "advance simulated time by one protocol period", { kind: "step" });
+
   addNameOption(cluster.command("status"))
     .description("print the members, pools and faults of the running cluster as JSON")
     .action(async ({ name }: { name: string }) => {
@@ -111,12 +114,14 @@ function addControls(cluster: Command): void {
         process.exitCode = exitWith(1, answer.ok ? answer.value.text : answer.error);
       else process.stdout.write(`${jsonText({ version: 1, ...answer.value.status }, 2)}\n`);
     });
+
   addNameOption(cluster.command("table"))
     .argument("<member>", "name of the member")
     .description("print how one member sees the others")
     .action(async (agent: string, { name }: { name: string }) => {
       process.exitCode = await sendAndPrint(name, { kind: "table", agent });
     });
+
   addNameOption(cluster.command("join"))
     .argument("<member>", "name of the member that joins")
     .argument("<through>", "name of a member of the other pool")
@@ -126,6 +131,7 @@ function addControls(cluster: Command): void {
     .action(async (agent: string, through: string, { name }: { name: string }) => {
       process.exitCode = await sendAndPrint(name, { kind: "join", agent, through });
     });
+
   addNameOption(cluster.command("force-leave"))
     .argument("<member>", "name of the member that does it")
     .argument("<failed...>", "names of failed members")
@@ -134,6 +140,7 @@ function addControls(cluster: Command): void {
     .action(async (agent: string, members: string[], { name, prune }: { name: string; prune: boolean }) => {
       process.exitCode = await sendAndPrint(name, { kind: "forceLeave", agent, members, prune });
     });
+
   addNameOption(cluster.command("attach-agent"))
     .argument("<datacenter>", "datacenter whose LAN pool to join")
     .description("print commands that start a real agent in the running cluster")

@@ -62,10 +62,12 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
   const speed = Number(options.speed);
   if (!(speed >= SPEED.min && speed <= SPEED.max))
     return exitWith(2, `--speed ${options.speed} is not between ${SPEED.min} and ${SPEED.max}`);
+
   let begin: (run: ClusterRun) => void = () => undefined;
   const begun = new Promise<ClusterRun>((resolve) => (begin = resolve));
   let stop: () => void = () => undefined;
   const stopRequested = new Promise<void>((resolve) => (stop = resolve));
+
   // This comes first. Otherwise a second cluster with this name would only complain that its addresses are taken.
   const control = await listenForControl(options.name, async (command) => {
     const answer = await (await begun).execute(command);
@@ -73,6 +75,7 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
     return answer;
   });
   if (!control.ok) return exitWith(1, control.error);
+
   const begunAt = performance.now();
   const started = await ClusterRun.start(spec.value);
   if (!started.ok) {
@@ -83,9 +86,11 @@ export async function startCluster(options: StartOptions, stopped: Promise<void>
   begin(run);
   const tookMs = performance.now() - begunAt;
   if (options.simulate) await run.execute({ kind: "speed", speed });
+
   printIntroduction(run, tookMs);
   const [first] = run.cluster.pools.values();
   for (const pool of run.cluster.pools.values()) printEvents(pool, pool === first, options.output);
+
   await Promise.race([stopped, stopRequested]);
   control.value.close();
   run.stop();
@@ -98,6 +103,7 @@ function printIntroduction(run: ClusterRun, tookMs: number): void {
   const how = runs === "sockets" ? "on loopback" : "in simulated time";
   const seconds = (tookMs / 1_000).toFixed(1);
   warn(`test cluster "${name}" is running ${how}: ${agents.length} members, ready after ${seconds} s`);
+
   const byDatacenter = [...groupBy(agents, (agent) => agent.datacenter).values()];
   if (runs === "sockets") {
     const options = run.guestOptions();
@@ -106,11 +112,13 @@ function printIntroduction(run: ClusterRun, tookMs: number): void {
         warn(`observe ${first.datacenter}: lanekeeper observe ${first.address}${options}`);
     warn(`in a browser: lanekeeper dashboard --cluster ${name}${options}`);
   }
+
   const [one, other] = byDatacenter.map((members) => members.at(-1)?.name ?? "");
   if (one !== undefined) warn(`kill a member: lanekeeper cluster fault kill ${one} --for 30s --name ${name}`);
   // Consul's agents refuse members of other datacenters.
   if (one !== undefined && other !== undefined && run.cluster.spec.product === "serf")
     warn(`merge two pools: lanekeeper cluster join ${one} ${other} --name ${name}`);
+
   for (const note of notes) warn(note);
   warn("Press Ctrl-C to stop.");
 }

@@ -38,23 +38,28 @@ export async function runDashboard(
   const port = Number(options.port);
   if (!/^\d{1,5}$/.test(options.port) || port > 65_535)
     return exitWith(2, `--port: ${options.port} isn't a port number; 0 lets the system choose`);
+
   const { cluster } = options;
   const found =
     cluster === undefined ? ok(given) : await firstMemberAddress(cluster === true ? "test" : cluster);
   if (!found.ok) return exitWith(1, found.error);
   const address = found.value;
+
   // In a test cluster of ours, all members may be asked.
   const cidr = cluster === undefined ? options.cidr : ["127.0.0.0/8"];
   const access = address === undefined ? await withDefaultPool([], options) : options;
   const request = await attachRequest(address, { ...access, cidr });
   if (!request.ok) return exitWith(2, request.error);
+
   const attached = await attachPool({ ...request.value, watch: "alone" });
   if (!attached.ok) return exitWith(1, problemText(attached.error));
+
   const pool = attached.value;
   const pages = new PoolPages(pool, shownInfo(pool.snapshot()), new PoolWords(address, access));
   try {
     const url = await pages.serve(port);
     if (!url.ok) return exitWith(2, url.error);
+
     process.stdout.write(`${url.value}\n`);
     warn(
       "open this address in a browser on this machine. Keep it private: anyone who has it can see the pool. Press Ctrl-C to stop.",

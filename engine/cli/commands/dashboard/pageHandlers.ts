@@ -22,6 +22,7 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
   const from = (): string => words.reading(pool.snapshot());
   const runbook = (): Promise<never> =>
     referToTerminal(`unmix plan ${likelySideArguments(pool.snapshot()) ?? "--a DC --b DC"} ${from()}`);
+
   return {
     snapshot: () => Promise.resolve(sendSnapshot()),
     agentMetrics: () =>

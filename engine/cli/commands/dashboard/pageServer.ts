@@ -44,6 +44,7 @@ export async function servePages(
   const server = createServer((request, response) => {
     void respond(request, response).catch(() => response.destroy());
   });
+
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const name = pathAfterToken(token, request);
     if (name === undefined) return refuse(response, 404, "This address has no token, or an old one.");
@@ -54,6 +55,7 @@ export async function servePages(
     if (type === undefined) return refuse(response, 404, "This page doesn't exist.");
     return send(response, type, await readFile(new URL(`./webview/${name}`, import.meta.url)));
   };
+
   const bound = await listen(server, { host: HOST, port });
   if (!bound.ok) return fail(`cannot serve at ${HOST}:${port}: ${bound.error.message}`);
   return ok({

@@ -26,6 +26,7 @@ export async function findAgainst(
 ): Promise<Result<LintFinding[], string>> {
   const refusal = refusalOfApi(addresses);
   if (refusal !== undefined) return fail(refusal);
+
   const pools: LivePool[] = [];
   let atMs = 0;
   for (const address of new Set(addresses)) {
@@ -39,11 +40,13 @@ export async function findAgainst(
     if (!request.ok) return request;
     const attached = await attachGuest(request.value);
     if (!attached.ok) return fail(problemText(attached.error));
+
     const view = attached.value.snapshot();
     await attached.value.detach();
     pools.push(livePool(view, request.value.keys.map(keyFingerprint)));
     ({ atMs } = view);
   }
+
   const { fleet, sourceOf } = createSession(texts, { ...options, rules: [] });
   return ok(liveFindings(fleet, pools, sourceOf, atMs));
 }

@@ -79,6 +79,7 @@ function fixInRounds(
   const texts = new Map<string, string>();
   const applied: AppliedFix[] = [];
   let accepted: ReadonlySet<string> | undefined;
+
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
     session.update();
     const { all, fresh } = filterFindings(session, [], { refine, baseline });
@@ -93,6 +94,7 @@ function fixInRounds(
     );
     const proven = new FixVerifier(session, refine).together(safe);
     if (proven.length === 0) break;
+
     for (const { path, line, fix } of proven) applied.push({ path, line, title: fix?.title ?? "" });
     const fixed = applyFixes(
       proven.flatMap(({ fix }) => fix ?? []),
@@ -103,6 +105,7 @@ function fixInRounds(
       session.open(path, text);
     }
   }
+
   return { texts, applied };
 }
 

@@ -41,6 +41,7 @@ const SEVERITY_RANK: Readonly<Record<Severity, number>> = { error: 3, warning: 2
 export async function runLint(args: LintArguments, streams: Streams = process): Promise<number> {
   const prepared = await prepareRun(args, streams);
   if (!prepared.ok) return reportMisuse(streams, prepared.error);
+
   const shownPath = pathFormatter(prepared.value.workspace.root, args.format);
   const unfixed = { ...prepared.value, options: { ...prepared.value.options, shownPath } };
   try {
@@ -49,6 +50,7 @@ export async function runLint(args: LintArguments, streams: Streams = process): 
       : { run: unfixed, hasFailed: false };
     const live = await compareWithLivePool(run, args);
     if (!live.ok) return reportMisuse(streams, `--against: ${live.error}`);
+
     const session = createSession(run.workspace.texts, run.options);
     const base = await readBase(run.workspace, args.since);
     const changes = new ChangedValues(base.texts, shownPath);
@@ -100,11 +102,13 @@ async function applyFixes(
   const { workspace } = run;
   const { fixAll } = await import("./fixes.ts");
   const fixes = fixAll(run);
+
   if (dryRun === true) {
     // A machine-readable report must be alone on standard output.
     (format === "stylish" ? stdout : stderr).write(verbatim(fixDiff(fixes, workspace.texts)));
     return { run, hasFailed: false };
   }
+
   const { texts, lines, hasFailed } = await writeFixes(fixes, workspace.root, workspace.texts);
   stderr.write(`${lines.map(escapeControlChars).join("\n")}\n`);
   return {
@@ -137,10 +141,12 @@ async function report(
   const causes = mergeDuplicates(fresh.filter(isShown), session.fleet);
   const shown = [...causes.keys()];
   const fingerprints = new Map([...causes].map(([merged, cause]) => [merged, prints.get(cause) ?? ""]));
+
   if (stale.length > 0) stderr.write(staleText(stale, args.baseline ?? ""));
   stderr.write(unreadPathsText(workspace));
   // The report says it too, but may go to a file.
   if (base.baseProblem !== undefined && stdout.isTTY !== true) stderr.write(`${base.baseProblem}\n`);
+
   if (args.writeBaseline !== undefined) {
     const kept = all.filter(isShown);
     const written = writeFiles([
@@ -154,6 +160,7 @@ async function report(
     stderr.write(t`${kept.length}{1 finding|# findings} written to ${args.writeBaseline}` + "\n");
     return workspace.unreadable.length > 0 ? 2 : 0;
   }
+
   const { shownPath = (name: string) => name } = run.options;
   const coverage = session.coverage();
   const notChecked = uncheckedPlaces(coverage, session, workspace, base);
@@ -168,12 +175,14 @@ async function report(
     advice: renderAdvice(coverage, session.fleet, "lint").map(escapeControlChars),
     minor: fresh.filter((finding) => finding.severity !== "hint" && !isShown(finding)).length,
   };
+
   // A proof reads the whole repository, so only the fixes that this format mentions are proven.
   const offered = shown.filter(({ fix }) =>
     args.format === "sarif" ? fix !== undefined : args.format === "stylish" && fix?.isSafe === true,
   );
   const fixes =
     offered.length > 0 ? (await import("./fixes.ts")).provenFixes(run, session, offered) : new Set<never>();
+
   const found = { findings: shown, fixes, fingerprints, rules: ALL_RULES, shownPath, ...counts };
   const excerpt = (finding: LintFinding): Excerpt | undefined => {
     const source = session.sourceOf(finding.path);
@@ -205,6 +214,7 @@ function uncheckedPlaces(
     }),
     ...unreadable.map((file) => ({ ...file, line: 1, holdsJoin: false, isWatched: false })),
   ];
+
   return [...groupBy(places, ({ path, line }) => `${path}:${line}`).values()]
     .flatMap((ofLine) => ofLine.slice(0, 1))
     .map((place) => ({

@@ -38,12 +38,15 @@ export async function withPipedInput(
   const texts = new Map(workspace.texts);
   const named = new Set(workspace.named);
   const unreadable = [...workspace.unreadable];
+
   for (const [index, argument] of [...new Set(places)].entries()) {
     const { environment, input: place } = partsOf(argument);
     const pipeName = !isStdin(place) && mayMatter(place) ? place : "";
     const givenName = isStdin(place) ? stdinFilename : pipeName;
+
     const read = await readText(isStdin(place) ? stdin : createReadStream(place));
     const text = "text" in read ? read.text : "";
+
     const stem = isStdin(place) ? "stdin" : `pipe-${index + 1}`;
     const file = givenName || (text === "" ? stem : `${stem}.${endingByContent(text)}`);
     const inRoot = path.relative(workspace.root, path.resolve(file)).split(path.sep).join("/");
@@ -51,6 +54,7 @@ export async function withPipedInput(
       environment === undefined
         ? inRoot
         : `environments/${environment}/${inRoot.replace(/^(?:\.\.\/)+/, "")}`;
+
     if ("reason" in read) unreadable.push({ path: name, reason: read.reason });
     else if (givenName === "" && text.trim() === "")
       unreadable.push({ path: name, reason: "it is empty. Check the command that should print it" });
@@ -59,6 +63,7 @@ export async function withPipedInput(
       named.add(name);
     }
   }
+
   return { ...workspace, texts, named, unreadable };
 }
 

@@ -71,16 +71,19 @@ export async function prepareRun(
   if (piped.length > 0 && args.fix)
     return fail("--fix has no file to write to when it reads standard input or a pipe");
   if (args.dryRun === true && !args.fix) return fail("--dry-run shows what --fix would do; give both");
+
   const root = rootOf(places);
   const config = await loadConfig(args.config, root);
   if (!config.ok) return config;
   const baseline = await loadBaseline(args.baseline);
   if (!baseline.ok) return baseline;
+
   const globPath = globPathOf(config.value, root);
   const ignoresPath = compileIgnore(config.value.config);
   const isIgnored = (name: string): boolean => ignoresPath(globPath(name));
   const found = discover(places, isIgnored);
   const workspace = await withPipedInput(found, piped, streams.stdin, args.stdinFilename);
+
   const { texts } = workspace;
   const options = {
     rules: RULES,

@@ -33,6 +33,7 @@ export function render(found: Found, format: Format, stdout: Writable): string {
     (finding, i) => [finding, found.fingerprints.get(found.findings[i] ?? finding) ?? ""] as const,
   );
   const report: LintReport = { ...found, findings, fingerprints: new Map(prints), version: VERSION };
+
   switch (format) {
     case "stylish":
       return stylishReport(report, terminalOf(stdout), (shown) =>

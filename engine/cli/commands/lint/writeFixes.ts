@@ -24,6 +24,7 @@ export async function writeFixes(
   const written = new Map<string, string>();
   const lines: string[] = [];
   let hasFailed = false;
+
   for (const [name, text] of texts) {
     const file = path.join(root, name);
     try {
@@ -36,6 +37,7 @@ export async function writeFixes(
       lines.push(`not fixed ${name}: ${reasonOf(cause)}`);
     }
   }
+
   const done = applied.filter((fix) => written.has(fix.path));
   const count = `${done.length} fixed in ${written.size} ${written.size === 1 ? "file" : "files"}`;
   const titles = done.map((fix) => `fixed ${fix.path}:${fix.line}: ${fix.title}`);

@@ -18,6 +18,7 @@ export async function serveMcp(addresses: readonly string[], access: McpAccess):
     { name: "lanekeeper", title: "Lanekeeper", version: VERSION },
     { capabilities: { tools: {} }, instructions: INSTRUCTIONS },
   );
+
   server.setRequestHandler(ListToolsRequestSchema, () => ({
     tools: TOOLS.map((tool) => describeTool(tool, addresses.map(withoutLogin))),
   }));
@@ -31,6 +32,7 @@ export async function serveMcp(addresses: readonly string[], access: McpAccess):
       ],
     };
   });
+
   const closed = new Promise<void>((resolve) => (server.onclose = resolve));
   // The client ends the server by closing its standard input.
   process.stdin.once("end", () => void server.close());

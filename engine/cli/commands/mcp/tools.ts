@@ -122,6 +122,7 @@ export const TOOLS: readonly Tool[] = [
 export async function callTool(name: string, given: unknown, pools: AllowedPools): Promise<ToolAnswer> {
   const tool = TOOLS.find((each) => each.name === name);
   if (tool === undefined) return refusal(`There is no tool ${name}.`);
+
   const wanted = Object.fromEntries(
     Object.entries(tool.parameters).map(([key, { is }]) => [
       key,
@@ -131,6 +132,7 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
   const read = v.safeParse(v.strictObject(wanted), given ?? {});
   if (!read.success)
     return refusal(`${name} takes ${Object.keys(tool.parameters).join(", ")}: ${v.summarize(read.issues)}`);
+
   const values = read.output;
   for (const [key, { is }] of Object.entries(tool.parameters)) {
     if (is !== "pool") continue;
@@ -140,6 +142,7 @@ export async function callTool(name: string, given: unknown, pools: AllowedPools
     if (address === undefined) return notNamed(String(values[key]), pools.addresses.map(withoutLogin));
     values[key] = address;
   }
+
   const spareUrls = pools.addresses.flatMap((address) => apiOf(address)?.http ?? []);
   return printedBy(() => tool.run(values, { ...pools.access, spareUrls }), String(values["text"] ?? ""));
 }

@@ -30,14 +30,17 @@ export function alarmReceiver({
 }: WebhookOptions): Result<AlarmReceiver, string> | undefined {
   if (webhook === undefined)
     return webhookFormat === undefined ? undefined : fail("--webhook-format needs --webhook");
+
   const text = webhook === true ? (process.env["LANEKEEPER_WEBHOOK"] ?? "") : webhook;
   if (text === "") return fail("give the address after --webhook, or in the variable LANEKEEPER_WEBHOOK");
   const parsed = parseWebhook(text);
   if (!parsed.ok) return parsed;
+
   const format: AlarmFormat = ALARM_FORMATS[webhookFormat ?? "json"];
   const { url } = parsed.value;
   const path = url.pathname.replace(/\/$/, "");
   if (format.path !== undefined) url.pathname = path.endsWith(format.path) ? path : `${path}${format.path}`;
+
   return ok({
     keepsAlarms: format.keepsAlarms === true,
     wantsTrouble: alarmOn === "trouble",

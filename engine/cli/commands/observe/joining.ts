@@ -20,13 +20,16 @@ export async function joinPool(
         "Give a member's HOST:PORT: without --attach, this command lists them.",
       ),
     );
+
   const name = yesJoin ?? `observer-${hostname().replace(/[^A-Za-z0-9-]/g, "-")}`;
   const address = bind === undefined ? ok(undefined) : parseHostPort(bind, 0);
   if (!address.ok) return fail(notJoining(`--bind: ${address.error}.`, "Write it like 10.0.0.9:7946."));
   const access =
     address.value === undefined ? { name } : { name, ip: address.value.host, port: address.value.port };
+
   const plan = await planMember(request, access);
   if (!plan.ok) return plan;
+
   for (const line of plan.value.consequences.split("\n")) warn(line);
   if (yesJoin !== undefined) return attachMember(request, plan.value);
   return fail(notJoining("Nothing was joined.", `To join, run the same command with --yes-join ${name}.`));

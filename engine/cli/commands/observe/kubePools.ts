@@ -20,6 +20,7 @@ export async function kubeFlagsOf(
     ({ context } = found.value);
     for (const { name, product } of found.value.pools) products.set(name, product);
   }
+
   const names = [...products.keys()];
   const consuls = names.filter((name) => products.get(name) === "consul");
   if (flags.tokenFile !== undefined && consuls.length > 1)
@@ -27,5 +28,6 @@ export async function kubeFlagsOf(
       code: 2,
       text: `a token is for one Consul; give --kube only one of ${consuls.join(", ")}`,
     });
+
   return ok(names.map((kube) => ({ kube, ...(context === "" ? {} : { kubeContext: context }) })));
 }

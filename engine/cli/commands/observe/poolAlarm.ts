@@ -71,6 +71,7 @@ export class PoolAlarm extends PoolMirror {
   private compare(): void {
     const { view } = this;
     if (view === undefined) return;
+
     for (const other of this.others) {
       // Only the members that were named are compared, so nothing is known while one of them is down.
       if (other.view === undefined || [view, other.view].some(isFirstAskedDown)) continue;
@@ -86,6 +87,7 @@ export class PoolAlarm extends PoolMirror {
           sinceMs: this.sameAs.get(other)?.sinceMs ?? view.atMs,
         });
     }
+
     this.follow(view, Date.now());
   }
 
@@ -113,18 +115,22 @@ export class PoolAlarm extends PoolMirror {
   private async sendNext(): Promise<void> {
     const nowMs = Date.now();
     if (this.isSending) return;
+
     if (!this.receiver.keepsAlarms) this.forgetEnded(nowMs);
     const alarm = [...this.raised.values()].find((each) => this.isDue(each, nowMs));
     if (alarm === undefined || nowMs < this.failures.untilMs) return;
+
     const { pool } = this;
     const { finding, startsAtMs } = alarm;
     const isEnd = hasEnded(alarm, nowMs);
     const text = t`${pool}: ${finding.sentence} First safe step: ${finding.firstStep}`;
     const endsAtMs = isEnd ? nowMs : nowMs + LASTS_MS;
+
     this.isSending = true;
     const sent = await this.receiver.send({ pool, text, finding, startsAtMs, endsAtMs });
     this.isSending = false;
     if (!sent.ok) return this.pause(sent.error.reason, sent.error.retryAfterMs);
+
     if (this.failures.count > 0) this.warn(`the webhook has now accepted the alarm for ${pool}`);
     this.failures = { count: 0, reason: "", untilMs: 0 };
     alarm.accepted = isEnd ? undefined : { atMs: nowMs, isCertain: finding.certainty === "certain" };

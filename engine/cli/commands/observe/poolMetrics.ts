@@ -65,6 +65,7 @@ function processFamilies(): MetricFamily[] {
   const { user, system } = process.cpuUsage();
   const sample = (value: number, suffix = ""): MetricFamily["samples"] => [{ suffix, labels: {}, value }];
   const startedAtS = Date.now() / 1_000 - process.uptime();
+
   return [
     {
       name: "process_cpu_seconds",

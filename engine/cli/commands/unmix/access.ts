@@ -74,6 +74,7 @@ export async function poolRequests(
 ): Promise<Result<AttachRequest[], string>> {
   if (options.http !== undefined && options.rpc !== undefined)
     return fail("--http and --rpc are two ways to ask; give one of them");
+
   const remembered = keptAccess(journal, options);
   const { http, rpc, kube = [], cidr = [], tokenFileB, ...rest } = { ...remembered, ...options };
   const { poolType, poolKind, members } = journal.case;
@@ -85,6 +86,7 @@ export async function poolRequests(
   };
   const tokenFor = (url: string | true) =>
     tokenFileB !== undefined && url !== true && isOnSideB(journal, url) ? { tokenFile: tokenFileB } : {};
+
   const results = await Promise.all([
     ...(gossip.length > 0 ? gossip : (remembered.gossip ?? [])).map((at) => attachRequest(at, shared)),
     ...listOf(http).map((at) => attachRequest(undefined, { ...shared, ...tokenFor(at), http: at })),
@@ -100,6 +102,7 @@ export async function poolRequests(
       });
     }),
   ]);
+
   const failure = results.find((result) => !result.ok);
   return failure?.ok === false ? failure : ok(results.flatMap((result) => (result.ok ? [result.value] : [])));
 }
@@ -136,11 +139,13 @@ export async function typedAccess(gossip: readonly string[], options: AccessOpti
   if (cidr.length > 0) access.cidr = cidr;
   if (options.kube !== undefined) access.kube = [options.kube].flat();
   for (const field of TEXT_FIELDS) if (options[field] !== undefined) access[field] = options[field];
+
   for (const field of FILE_FIELDS) {
     const file = options[field];
     // Store only paths that exist: the user may have typed the secret instead of a path.
     if (file !== undefined && !isStream(file) && existsSync(file)) access[field] = path.resolve(file);
   }
+
   // Pass on only the variables with addresses, so that no token file is read.
   const { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR } = process.env;
   const environment = { CONSUL_HTTP_ADDR, CONSUL_HTTP_SSL, NOMAD_ADDR, SERF_RPC_ADDR };
@@ -153,6 +158,7 @@ export async function typedAccess(gossip: readonly string[], options: AccessOpti
     );
     if (urls.length > 0) access[field] = urls;
   }
+
   return access;
 }
 

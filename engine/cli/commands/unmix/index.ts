@@ -52,6 +52,7 @@ function addRunbook(unmix: Command): void {
       const { unmixPlan } = await import("./plan.ts");
       process.exitCode = await unmixPlan(await withSources(sources, options));
     });
+
   readOptions(unmix.command("next"))
     .description("read the pool again and show the current step with its commands")
     .option("--done <step>", "first confirm that you did the step with this number", parseWholeNumber)
@@ -64,12 +65,14 @@ function addRunbook(unmix: Command): void {
       const { unmixNext } = await import("./runbook.ts");
       process.exitCode = await unmixNext(folder, options);
     });
+
   readOptions(unmix.command("status"))
     .description("read the pool again and show the progress of the runbook, without commands")
     .action(async (folder: string, options: ReadOptions) => {
       const { unmixStatus } = await import("./runbook.ts");
       process.exitCode = await unmixStatus(folder, options);
     });
+
   unmix
     .command("say")
     .description("record something that Lanekeeper can't see, such as that the current step is done")

@@ -158,6 +158,7 @@ function pastTunnels(journal: Journal, tunnels: readonly string[], readLive: str
   const viaSsh = joinWords(readLive, accessArguments({ via: "ssh://BASTION", ...direct }));
   const agents = agentsToRead(journal);
   const each = agents.slice(0, NAMED_TUNNELS_MAX).map(({ name }) => `${name}=127.0.0.1:PORT`);
+
   return [
     [
       t`${listed(tunnels)} ${tunnels.length}{looks like a tunnel|look like tunnels}. A tunnel gives the list of one agent, and by gossip it doesn't say whose. To read every agent through your bastion instead:`,
@@ -221,9 +222,11 @@ function alternatives(dir: string, shown: ShownStep, { live, why }: NextCommandO
   const mayBeDown = status.alarm !== "" || isPartlyRead;
   // The short cure already shows how to undo each step, so it mentions `--why` only once.
   const isWhyKnown = why || (isShortCure(journal.case) && stepNumber(journal) > 1 && !isPartlyRead);
+
   const access = confirmedAccess(journal);
   const hasUdp = access.via === undefined && confirmedTunnels(journal).length === 0;
   const mayVerify = isIsolationStep(status) && access.gossip !== undefined && hasUdp;
+
   return [
     ...(mayVerify
       ? [

@@ -57,14 +57,17 @@ export async function unmixRehearse(
   if (!/^\d{1,9}$/.test(options.seed)) return exitWith(2, "--seed needs a number");
   const opened = await caseOf(folder, options);
   if (!opened.ok) return exitWith(opened.error.code, opened.error.text);
+
   // A rehearsal's firewall drops all that the policy names, whatever its format.
   const set = ruleSetOf(opened.value, "gossip");
   const shortcoming = set.ok ? set.value.format.shortcoming?.(set.value.policy) : undefined;
   if (shortcoming !== undefined) warn(`note: ${shortcoming}`);
+
   const whatIf = await whatIfOf(opened.value, options);
   if (!whatIf.ok) return exitWith(2, whatIf.error);
   const rehearsal = rehearseUnmix(opened.value, { seed: Number(options.seed), whatIf: whatIf.value });
   if (!rehearsal.ok) return exitWith(1, rehearsal.error);
+
   print(
     options.output === "json"
       ? `${jsonText(unmixRehearsalJson(rehearsal.value))}\n`
@@ -100,6 +103,7 @@ async function whatIfOf(
   if (!written.ok) return written;
   const acts = order === undefined ? ok(undefined) : actsOf(order);
   if (!acts.ok) return acts;
+
   return ok({
     forgotten: forgotten.value,
     returners: returners.value,

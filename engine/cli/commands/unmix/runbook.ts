@@ -142,8 +142,10 @@ export async function unmixSay(
 ): Promise<number> {
   if ((what === "down") !== (member !== undefined))
     return exitWith(2, "`down` needs --member NAME, and no other answer takes it");
+
   const stored = readJournal(folder);
   if (!stored.ok) return exitWith(2, stored.error);
+
   const found = stored.value.case.members.filter(({ name }) => name === member);
   if (member !== undefined && found.length !== 1)
     return exitWith(
@@ -152,6 +154,7 @@ export async function unmixSay(
     );
   const step = currentStep(stored.value)?.id;
   if (step === undefined) return exitWith(2, "all steps are done; there is nothing left to confirm");
+
   const updated = await updateRunbook(folder, (journal) => {
     const driver = new RunbookDriver(journal, Date.now());
     if (what === "down") driver.markStopped(found[0]?.id ?? -1);
@@ -160,6 +163,7 @@ export async function unmixSay(
     return ok(offerCommands(driver));
   });
   if (!updated.ok) return exitWith(2, updated.error);
+
   printScreen(folder, updated.value);
   return exitCodeOf(updated.value);
 }

@@ -33,17 +33,20 @@ export interface Sources {
 export async function openSources(journal: Journal, given: SourceOptions): Promise<Result<Sources, string>> {
   const options = await withKubeContext(withApiFlags(given.from, given), journal);
   if (!/^\d{1,4}$/.test(options.readFor)) return fail("--read-for needs a number of seconds");
+
   const gossip = options.from.filter((from) => !isPasted(from));
   const pasted = await readPastedOutput(journal.case, options.from.filter(isPasted));
   if (!pasted.ok) return pasted;
   const requests = await poolRequests(journal, gossip, options);
   if (!requests.ok) return requests;
+
   if (given.kube !== undefined)
     warn(
       isLabelRunbook(journal.case)
         ? t`note: --kube shows the runbook no settings, ring instances or Kafka partitions. Check those yourself before you confirm a step.`
         : t`note: --kube reads only agents whose pod serves their API, and can't test firewall rules with pings.`,
     );
+
   return ok({
     pasted: pasted.value,
     // The short cure needs no access: its servers report through a script.
@@ -78,12 +81,14 @@ export function applyReadings(
     stored,
   );
   const driver = new RunbookDriver(timed, nowMs);
+
   const notes = pasted.flatMap((output) => {
     const { file, name, atMs } = output;
     if (file !== undefined && !isFileTimeReliable(stored, file, atMs, nowMs)) return [`${name} ${UNDATED}`];
     const used = driver.paste(output);
     return used.ok ? used.value : [`${name} was not used: ${used.error}`];
   });
+
   driver.remember(
     live.readings,
     requests.map(({ poolId }) => poolId),

@@ -75,6 +75,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
     );
   if (journal === undefined && (a === undefined || b === undefined))
     return exitWith(2, "name both sides with --a and --b, or a runbook with --record");
+
   const {
     gossip = [],
     cidr = [],
@@ -85,6 +86,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
   if (refusal !== undefined) return exitWith(2, refusal);
   if (journal === undefined && from.length > 1)
     return exitWith(2, "several --from need a runbook, whose members are known: --record FOLDER");
+
   const poolType = journal?.value.case.poolType ?? options.poolType;
   const pools: GuestPool[] = [];
   try {
@@ -100,10 +102,12 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
       if (!request.ok) return exitWith(2, request.error);
       const { via } = request.value;
       if (via !== undefined) return exitWith(2, problemText(needsUdp(via, onEachHost(journal?.value, via))));
+
       const attached = await attachGuest({ ...request.value, intervalMs: 1_000 });
       if (!attached.ok) return exitWith(1, problemText(attached.error));
       pools.push(attached.value);
     }
+
     const [first] = pools;
     if (first === undefined) return exitWith(2, "--from needs HOST:PORT of a member");
     const [tunnel] = options.send ? await tunnelProblems(first) : [];
@@ -112,6 +116,7 @@ export async function unmixVerify(options: VerifyOptions): Promise<number> {
         2,
         t`${tunnel.message} Pings need UDP, which a tunnel doesn't carry. ${onEachHost(journal?.value)}`,
       );
+
     if (journal === undefined) return await verifySides(first, options);
     const verification = runbookVerification(journal.value, () => pools.map((pool) => pool.snapshot()));
     return verification.ok
@@ -153,6 +158,7 @@ async function askMembers(
   if (plan.rounds.length === 0) return exitWith(1, `one side has no member that can be asked${FORGOTTEN}`);
   const size = `${plan.probeCount} requests in ${plan.rounds.length} rounds: each asks one member, over UDP, to ping a member of the other side`;
   if (!send) return exitWith(0, `would send ${size}; repeat with --send to do so`);
+
   warn(`asking ${size}`);
   let isRecorded = record === undefined;
   const { document, holds } = await verify(verification, {
@@ -171,6 +177,7 @@ async function askMembers(
       return waitUntil(pools, isAnswered, longestMs);
     },
   });
+
   process.stdout.write(toMarkdown(document));
   return isRecorded && holds ? 0 : 1;
 }
