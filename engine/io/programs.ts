@@ -74,6 +74,7 @@ function start<Child extends Program>(
   const { program } = invocation;
   const args = argumentsOf(invocation);
   if (!args.ok) return Promise.resolve(args);
+
   const child = spawnWith(args.value);
   return new Promise((resolve) => {
     child.on("error", (error: NodeJS.ErrnoException) =>
@@ -108,6 +109,7 @@ export async function runProgram(
 ): Promise<Result<ProgramOutput, string>> {
   const started = await startProgram(invocation);
   if (!started.ok) return started;
+
   const child = started.value;
   const stderr = collectStderr(child);
   // Close the pipes too: the program's children, such as a login plugin, may keep them open.
@@ -116,6 +118,7 @@ export async function runProgram(
     child.stdout.destroy();
     child.stderr.destroy();
   };
+
   const chunks: Buffer[] = [];
   let size = 0;
   child.stdout.on("data", (chunk: Buffer) => {
@@ -124,12 +127,14 @@ export async function runProgram(
     else chunks.push(chunk);
   });
   child.stdin.end();
+
   const timer = setTimeout(stop, timeoutMs);
   signal?.addEventListener("abort", stop);
   if (signal?.aborted === true) stop();
   const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
   clearTimeout(timer);
   signal?.removeEventListener("abort", stop);
+
   return size > stdoutBytesMax
     ? fail(t`${invocation.program} printed more than ${stdoutBytesMax} bytes.`)
     : ok({ code: code ?? undefined, stdout: Buffer.concat(chunks).toString("utf8"), stderr: stderr() });

@@ -234,6 +234,7 @@ export class LintService implements LintQuestions {
   private setText(name: string, text: string | undefined, version: number | undefined): void {
     if (text === undefined || version === undefined) this.documents.delete(name);
     else this.documents.set(name, { text, version });
+
     if (name === this.start.configFile) {
       const { ignore } = this.config;
       this.readConfig(text ?? "");
@@ -248,6 +249,7 @@ export class LintService implements LintQuestions {
       this.texts.delete(name);
       return;
     }
+
     if (text === undefined || !isRecognizedByContent(name, text)) {
       // Most edits of program code concern no agent, and need no round.
       if (!this.texts.delete(name) && dependsOnContent(name)) return;

@@ -116,6 +116,7 @@ export class HttpClient {
       const problem = { kind: "refused", message: agent.error, advice: "" } as const;
       return Promise.resolve(fail({ kind: "failed", message: agent.error, problem }));
     }
+
     return new Promise((resolve) => {
       let isOver = false;
       const end = (result: Result<HttpAnswer, HostError>): void => {
@@ -125,16 +126,19 @@ export class HttpClient {
         request.destroy();
         resolve(result);
       };
+
       const request = this.request(agent.value, path, headers, (response) => this.collect(response, end));
       const timer = setTimeout(
         () => end(fail({ kind: "timeout", message: msg`no whole answer in ${timeoutMs / 1_000} s` })),
         timeoutMs,
       );
+
       request.on("error", (error: NodeJS.ErrnoException) => {
         const hostFailure = hostError(error, this.isTls);
         // With a proxy, only the proxy is ever looked up and connected to.
         if (proxy !== undefined && (error.syscall === "connect" || error.syscall === "getaddrinfo"))
           return end(fail({ ...hostFailure, problem: proxyDown(proxy, error.message) }));
+
         // Retry if the agent had closed a reused connection, for example while we slept. Node reports the
         // same error if we ended the request ourselves, and then nobody is waiting for an answer.
         const isOurs = isOver || this.ended.signal.aborted;
@@ -143,6 +147,7 @@ export class HttpClient {
         clearTimeout(timer);
         resolve(this.get(path, headers, timeoutMs));
       });
+
       request.end();
     });
   }
@@ -161,6 +166,7 @@ export class HttpClient {
   ): ClientRequest {
     this.traffic.requests += 1;
     this.traffic.bytesOut += path.length;
+
     const isSocket = this.base.protocol === "unix:";
     const url = isSocket
       ? new URL(path, "http://localhost")
@@ -184,6 +190,7 @@ export class HttpClient {
       if (size <= this.limits.bodyBytesMax) chunks.push(chunk);
       else end(fail({ kind: "tooLarge", message: msg`it is longer than ${this.limits.bodyBytesMax} bytes` }));
     });
+
     response.on("error", (error: NodeJS.ErrnoException) => {
       const failure = hostError(error, this.isTls);
       end(fail(failure.kind === "closed" ? { ...failure, kind: "cutOff" } : failure));
@@ -302,6 +309,7 @@ function clientProblem(
     return problem(msg`A client key was given without its certificate.`, msg`Give both.`);
   if (clientKey === undefined)
     return problem(msg`A client certificate was given without its key.`, msg`Give both.`);
+
   const certificate = certificateIn(clientCertificate);
   if (certificate === undefined)
     return problem(
@@ -319,6 +327,7 @@ function clientProblem(
       msg`The client key does not belong to the client certificate.`,
       msg`Give the key that belongs to this certificate.`,
     );
+
   const { validFrom, validTo } = certificate;
   if (Date.parse(validTo) < nowMs)
     return problem(msg`Your client certificate has expired: it was valid until ${validTo}.`, msg`Renew it.`);

@@ -74,6 +74,7 @@ export class MemberPool extends FedPool implements PoolSource {
     this.contact = new MemberContact(this.observer.contact, identity.name);
     this.gone = new Promise((resolve) => (this.goneNow = resolve));
     this.addresses = new Set([formatAddress(seed)]);
+
     const isMember = (name: string): boolean => this.member.node.members.find(name) !== undefined;
     const guard = laneGuard(laneOf(seen, ranges, identity.name, isMember));
     this.member = new LiveMember({
@@ -90,6 +91,7 @@ export class MemberPool extends FedPool implements PoolSource {
       mayReach: (to) => this.addresses.has(formatAddress(to)),
       keyring,
     });
+
     this.tap = new WireTap({
       security: { label, keyring },
       epochMs,
@@ -200,6 +202,7 @@ export class MemberPool extends FedPool implements PoolSource {
       from,
       incarnation,
     });
+
     if (event.kind === "suspicionConfirmed")
       this.note({
         kind: "memberSuspected",

@@ -46,6 +46,7 @@ function answer(
   const path = (request.url ?? "").split("?")[0];
   response.setHeader("x-content-type-options", "nosniff");
   response.setHeader("cache-control", "no-store");
+
   // Browsers always send this header. Scrapers don't, and are exempt because a proxy may give them any Host.
   const isBrowser = request.headers["accept-language"] !== undefined;
   if (isLocal && isBrowser && !LOCAL_HOST.test(request.headers.host ?? "")) {

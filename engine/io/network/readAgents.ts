@@ -81,12 +81,14 @@ async function readPool(
       source: request.poolId,
       seen: observeView(withSeedMember(pool.snapshot(), request), journal.case),
     }));
+
   try {
     const mayReadMore = ({ request, pool }: (typeof answered)[number]): boolean =>
       request.api === undefined &&
       request.confirmedCidrs.length > 0 &&
       !pool.snapshot().problems.some(({ kind }) => kind === "tunnelOnly");
     await waitUntil(pools, () => !answered.some(mayReadMore) || isEveryAgentRead(journal, read()), longestMs);
+
     const problems = [
       ...results.flatMap(({ request, attached }) =>
         attached.ok ? [] : [{ source: request.poolId, problem: attached.error }],

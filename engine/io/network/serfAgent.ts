@@ -33,12 +33,14 @@ export class SerfAgent implements ApiAgent {
   async read(): Promise<Result<AgentReading, PoolProblem>> {
     const connection = await this.connected();
     if (!connection.ok) return connection;
+
     const listed = await connection.value.call({ command: "members" });
     if (!listed.ok) return listed;
     const statsReply = await connection.value.call({ command: "stats" });
     if (!statsReply.ok) return statsReply;
     if (listed.value.kind !== "members" || statsReply.value.kind !== "stats")
       return fail(notSerfRpc(this.reporter, msg`its answers do not fit the questions`));
+
     const { members } = listed.value;
     const { stats } = statsReply.value;
     const encrypted = stats.get("serf.encrypted");

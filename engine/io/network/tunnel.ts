@@ -51,6 +51,7 @@ export class SocksTunnel implements Tunnel {
     const socket = createConnection({ host, port, ...(signal === undefined ? {} : { signal }) });
     // The library hands the socket over with no listener for errors.
     socket.on("error", () => undefined);
+
     try {
       await once(socket, "connect", { signal: AbortSignal.timeout(SOCKS_TIMEOUT_MS) });
       await SocksClient.createConnection({

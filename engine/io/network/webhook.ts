@@ -39,6 +39,7 @@ export function postJson({ url, agent }: Webhook, body: unknown): Promise<Result
   };
   const options = { method: "POST", agent, headers };
   const target = `${url.origin}${url.pathname}${url.search}`;
+
   return new Promise((resolve) => {
     const end = (result: Result<void, WebhookFailure>): void => {
       clearTimeout(timer);
@@ -47,6 +48,7 @@ export function postJson({ url, agent }: Webhook, body: unknown): Promise<Result
     };
     const failed = (reason: string): void => end(fail({ reason, retryAfterMs: 0 }));
     const timer = setTimeout(() => failed(`no answer in ${TIMEOUT_MS / 1_000} s`), TIMEOUT_MS);
+
     const request = (url.protocol === "https:" ? tlsRequest : plainRequest)(target, options, (answer) =>
       end(resultOf(answer)),
     );

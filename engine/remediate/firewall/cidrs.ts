@@ -45,6 +45,7 @@ function* cover(
 ): Generator<Cidr> {
   const [first] = wanted;
   if (first === undefined) return;
+
   const hostBits = BigInt(bitsMax - prefixBits);
   const isFull = BigInt(wanted.length) === 1n << hostBits;
   if (isFull || (prefixBits >= widest && others.length === 0)) {
@@ -52,6 +53,7 @@ function* cover(
     yield { base: networkBase(ip, prefixBits), prefixBits };
     return;
   }
+
   const middle = ((first >> hostBits) << hostBits) + (1n << (hostBits - 1n));
   const [low, high] = halves(wanted, middle);
   const [otherLow, otherHigh] = halves(others, middle);

@@ -55,6 +55,7 @@ export function stepsToApply(
   { isScript, group }: FirewallFormat,
 ): string[] {
   if (!isScript) return [t`The header of the file says where it belongs and what it can't do.`];
+
   return [
     group === "Router"
       ? t`Copy the script to every router between the two sides. A single missing router, or another path between the sides, keeps the pools connected.`

@@ -41,6 +41,7 @@ export function portGroups(
   choice: PortChoice,
 ): PortGroup[] {
   if (choice.everything) return [{ purpose: "everything", traffic: "everything", isDefault: false }];
+
   const servers = members.filter(isServer);
   const groups = [
     group(
@@ -49,6 +50,7 @@ export function portGroups(
       members.map(({ port }) => port),
     ),
   ];
+
   const { wanPort, raft } = PRODUCTS[kind];
   if (choice.wan && poolType === "lan" && wanPort !== undefined && servers.length > 0) {
     groups.push(
@@ -70,6 +72,7 @@ export function portGroups(
       ),
     );
   }
+
   return groups.filter(({ traffic }) => portsOf(traffic).length > 0);
 }
 

@@ -189,6 +189,7 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
 export function oneCluster(roster: Roster, { a, b }: Split): PolicyRefusal | undefined {
   const torn = hasRaft(roster.kind) || roster.kind === "ring" ? tornBy([a, b]) : undefined;
   if (torn === undefined) return undefined;
+
   const names = namesText(torn.members);
   const choices = sideChoices(roster);
   const better = choices.find((pair) => pair.a.isWhole && pair.b.isWhole) ?? choices[0];
@@ -201,6 +202,7 @@ export function oneCluster(roster: Roster, { a, b }: Split): PolicyRefusal | und
       ? msg`These sides can't each be a cluster: ${names} would lose all ingesters.`
       : msg`These sides can't each be a cluster: ${names} would lose all servers.`;
   };
+
   return {
     kind: "oneCluster",
     message: reason(),

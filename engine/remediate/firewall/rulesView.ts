@@ -53,6 +53,7 @@ export function previewRules(
     isRaftChecked: raftIsApart,
   });
   const policy = built.ok ? built.value : undefined;
+
   const split = splitMembers(roster.members, rule);
   const side = (key: SideKey): RulesSide => ({
     name: lineText(rule[key].name, 40),
@@ -64,6 +65,7 @@ export function previewRules(
         ({ traffic, from }) => t`${trafficText(traffic)} from ${series(from.map(formatCidr), RANGES_MAX)}`,
       ),
   });
+
   const preview: RulesView = {
     sides: [side("a"), side("b")],
     format: format.id,
@@ -95,6 +97,7 @@ function cautionOf(view: PoolView): string {
 function questionOf({ kind, message, advice, members }: PolicyRefusal, { a, b }: SidesRule): RulesQuestion {
   const text = t`${message} ${advice}`;
   const place = (who: typeof members, to: SideKey | "apart") => [{ members: who.map(({ id }) => id), to }];
+
   if (kind === "sharedAddress")
     return { text, answers: [{ label: t`Leave Out of Both Sides`, placed: place(members, "apart") }] };
   if (kind === "raftUnread")
@@ -105,6 +108,7 @@ function questionOf({ kind, message, advice, members }: PolicyRefusal, { a, b }:
       answers: [{ label: t`I Checked Again After Two Minutes: Raft Is Separate`, raftIsApart: true }],
     };
   if (kind !== "unassigned" && kind !== "contested") return { text, answers: [] };
+
   const [group = []] = groupBy(members, (member) => `${clusterName(member)}\n${member.clue ?? ""}`).values();
   return {
     text: t`Choose the side of ${namesText(group)}. A member that gossips with both sides keeps them connected.`,

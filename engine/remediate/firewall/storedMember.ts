@@ -28,6 +28,7 @@ export function toStoredMember(member: RosterMember): StoredMember {
   const { id, name, ip, port, state, agent, system, roles, release, origin } = member;
   const { wanJoinPort: wanPort, rpcPort, build, partition, nodeId, usesTls } = agent;
   const expect = expectedServers(member);
+
   return {
     id,
     name,
@@ -63,6 +64,7 @@ export function fromStoredMember(stored: StoredMember, kind: PoolKind): RosterMe
     usesTls,
     ...rest
   } = stored;
+
   const placed = agentIn(kind, rest.system === undefined ? datacenter : "");
   const role = hasServerRole ? "server" : "unknown";
   return {

@@ -162,6 +162,7 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
   const { http = [], caFile, clientCertFile, clientKeyFile, tlsServerName } = journal.access ?? {};
   const { scheme, port, isDefault } = likelyApi(journal, http[0]);
   if (isDefault || journal.isApiUnreached === true) return lines;
+
   const { addressVariable, variablePrefix } = raftProductOf(journal.case.poolKind).api;
   const settings = Object.entries({
     [addressVariable]: `${scheme}://127.0.0.1:${port}`,
@@ -172,6 +173,7 @@ export function withApiSettings(journal: Journal, lines: readonly string[]): rea
   }).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
   );
+
   // Stays English: it is a command. A host's own settings stand, since its side may have another CA.
   return commandBlocks(lines).flatMap((block) => [
     ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),

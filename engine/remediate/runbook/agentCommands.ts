@@ -59,11 +59,13 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
     ip !== "" && state !== "left" && !down.has(id) && !ids.includes(id);
   const peerOf = ({ side }: CaseMember): CaseMember | undefined =>
     members.find((peer) => peer.side === side && canBeJoined(peer));
+
   const [partition] = partitionsOf(journal.case);
   const inPartition = partition === undefined ? "" : ` -partition ${shellWord(partition)}`;
   const join =
     agentProductOf(poolKind).commands.join + (isWanPool(poolKind, poolType) ? " -wan" : inPartition);
   const alone = stuck.filter((member) => peerOf(member) === undefined);
+
   return {
     title: t`Let ${memberNames(stuck)} join another of your own members again`,
     where: t`On the machine of each of them.`,
@@ -86,6 +88,7 @@ function rejoinCommands(journal: Journal, ids: readonly number[]): ActionCommand
 function stopCommands({ case: runbookCase }: Journal): ActionCommands {
   const all = hostsOf(runbookCase, "a");
   const unit = agentProductOf(runbookCase.poolKind).program;
+
   return {
     title: t`Stop all agents of the datacenter`,
     where: t`Root on every host, clients first: ${new Set(all.map(machineOf)).size} hosts.`,
@@ -180,6 +183,7 @@ function snapshotCommands({ case: runbookCase }: Journal): ActionCommands {
   const kinds = sideKinds(runbookCase);
   const wanCase = wanCaseOf(runbookCase);
   const unaddressed = runbookCase.members.filter(({ ip }) => ip === "");
+
   return {
     title: t`Find snapshots that bring the other side back`,
     where: t`On every host, also where the agent is stopped. Nothing is changed.`,

@@ -91,6 +91,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   const isLanWanMerged = lanWanMerge(roster) !== undefined;
   const refused = kindRefusal(roster, rule, options.kind);
   if (refused !== undefined) return fail(refused);
+
   const raft = stateBetween({ ...split, lanes: rule }, roster.raft ?? []);
   const isShared = isListedTogether(raft) && options.kind !== "lan-wan";
   const provenKind = isLanWanMerged ? "lan-wan" : "raft";
@@ -101,6 +102,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
           certainty: isLanWanMerged || raft === "merged" ? "certain" : "possible",
         } as const)
       : chooseKind(roster, split, options);
+
   const unread = unreadRows(roster);
   if (unread !== undefined) return fail(t`${unread.message} ${unread.advice}`);
   if (detected.kind !== "lan-wan") {
@@ -114,6 +116,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     const torn = detected.kind === "bridge" ? undefined : oneCluster(roster, split);
     if (torn !== undefined) return fail(t`${torn.message} ${torn.advice}`);
   }
+
   const runbookCase: RunbookCase = {
     id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
     ...detected,
@@ -126,6 +129,7 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),
     openedAtMs: options.nowMs,
   };
+
   // While Raft is unread, the `raft` runbook is the safe choice: it saves the data first, then checks for a merge.
   const isRaftUnread = options.kind === undefined && (roster.raft ?? []).length === 0;
   const mayBeRaft = detected.kind === "pools" && isRaftUnread && hasSharedRaft(runbookCase);

@@ -85,6 +85,7 @@ function sightings(
     const agent = members[reading.agent];
     if (agent === undefined || agent.side === "apart" || (on !== undefined && agent.side !== on)) return [];
     if (down.has(agent.id)) return [];
+
     const side = sideSeenFrom(agent.side);
     // A member that was stopped on purpose isn't missing on its own side. It must still disappear from the
     // other side's lists.
@@ -145,6 +146,7 @@ export function everyAgentShows(
   const read = readingsSince(context, sinceMs);
   const unread = agents.filter(({ id }) => !read.has(id));
   const offending = otherSideSightings(context, sinceMs, (state) => !wanted(state), on);
+
   const culprits = new Set(offending.map(({ agent }) => agent.id));
   const good = agents.filter(({ id }) => read.has(id) && !culprits.has(id));
   const bySide = (["a", "b"] as const).flatMap((side): SideCount[] => {
@@ -152,6 +154,7 @@ export function everyAgentShows(
     const goodHere = good.filter((agent) => agent.side === side);
     return here.length === 0 ? [] : [{ side, good: goodHere.length, of: here.length }];
   });
+
   const isDone = agents.length > 0 && unread.length === 0 && offending.length === 0;
   return {
     isDone,

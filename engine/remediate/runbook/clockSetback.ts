@@ -26,6 +26,7 @@ export function correctClockSetback(journal: Journal, nowMs: number): Journal {
   ];
   const aheadMs = Math.max(...times.map((atMs = 0) => atMs)) - nowMs;
   if (aheadMs < SET_BACK_MS_MIN) return journal;
+
   const back = (atMs: number): number => Math.max(0, atMs - aheadMs);
   const maybeBack = (atMs: number | undefined): number | undefined =>
     atMs === undefined ? undefined : back(atMs);
@@ -47,6 +48,7 @@ export function correctClockSetback(journal: Journal, nowMs: number): Journal {
     ownLeaders: undefined,
     doubt: journal.doubt && { ...journal.doubt, sinceMs: back(journal.doubt.sinceMs) },
   };
+
   const text = t`The computer's clock was set back, by ${waitText(aheadMs)} or more. Only what is read from now on counts.`;
   return addToLog(moved, nowMs, text);
 }

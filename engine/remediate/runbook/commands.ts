@@ -68,6 +68,7 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
   const { journal } = context;
   const practice = isOnOneLoopbackAddress(journal.case) ? practiceCommands(journal.case, action) : undefined;
   if (practice !== undefined) return ok(practice);
+
   switch (action.kind) {
     case "cure":
       return ok(cureCommands(journal, action.task));
@@ -113,6 +114,7 @@ function make(context: Context, action: Action): Result<ActionCommands, string> 
 function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionCommands, string> {
   const set = ruleSetOf(journal.case, ports);
   if (!set.ok) return set;
+
   const { format, policy, files } = set.value;
   const hasRpc = blocksRpc(journal.case, ports);
   const run = (...tasks: string[]): string[] =>
@@ -121,6 +123,7 @@ function blockCommands(journal: Journal, ports: BlockedPorts): Result<ActionComm
     check: t`Within ${policy.confirmWithinSeconds} s, check on each that you can still log in, and that its agent shows its own side as alive. If not, wait: the timer takes the new rules back. If so, keep them:`,
     lines: run("confirm", "verify"),
   };
+
   return ok({
     title: hasRpc
       ? t`Block ${policy.a.name} from ${policy.b.name}: gossip and RPC`
@@ -184,6 +187,7 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
     return fail(
       t`The undo could not be generated again: ${set.error} Use the undo.sh that was saved with the rules.`,
     );
+
   const { format, files } = set.value;
   const undo = files.filter(({ name }) => name === "undo.sh");
   const hasScript = undo.length > 0;
@@ -191,6 +195,7 @@ function undoCommands(journal: Journal, kind: "lift" | "rollBack"): Result<Actio
     format.group === "Router"
       ? t`Root on every router between them, one by one.`
       : t`Root on every host of both sides, host by host.`;
+
   return ok({
     title: kind === "lift" ? t`Remove the rules` : t`Undo the rules, because they do harm`,
     where: hasScript ? where : t`Where the rules were put, for both sides.`,
@@ -221,6 +226,7 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
     const side = runbookCase.members[agent]?.side;
     return side === undefined || side === "apart" ? [] : [{ side, stateOf }];
   });
+
   const plan = planForceLeave(caseRoster(runbookCase), caseSplit(runbookCase), runbookCase.names, {
     ...LEAVE_DEFAULTS,
     // Pruning ignores the other side's lists, which show that side's own members as alive.
@@ -231,6 +237,7 @@ function leaveCommands(context: Context, action: ForceLeave): ActionCommands {
   });
   const [first, second] = plan.sets;
   const set = restricted(first.on === on ? first : second, context, action);
+
   const name = `force-leave-${on}${prune ? "-prune" : ""}`;
   const whom = memberNames(membersOf(context, action));
   const settleSeconds = scriptSettleMs(context.journal) / 1_000;
@@ -286,6 +293,7 @@ function whereText(
     const reachesOwnSide = own.length === 1 || own.some(({ id }) => id !== agent && stateOf(id) === "alive");
     return reachesOwnSide && !own.some(({ id }) => stateOf(id) === "leaving");
   });
+
   // An agent that has restarted lists no member of the other side, so a force-leave there would do nothing.
   const wanted = prune ? "left" : "failed";
   const targetCount = ({ stateOf }: ListReading): number =>
@@ -295,6 +303,7 @@ function whereText(
     .flatMap(({ agent }) => all[agent] ?? []);
   if (chosen === undefined)
     return t`On ONE agent of ${names[on]} that shows another member of its own side as alive. None of the agents that were read does.`;
+
   const stragglers = ownLists
     .filter(({ agent, stateOf }) => agent !== chosen.id && members.some((id) => stateOf(id) === "failed"))
     .flatMap(({ agent }) => all[agent] ?? []);

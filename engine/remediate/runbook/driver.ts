@@ -104,9 +104,11 @@ export class RunbookDriver implements Context {
       this.current = added.value;
       return ok([]);
     }
+
     const { evidence } = readPaste(text, name);
     const seen = observeEvidence([{ evidence, reporter: agent }], runbookCase, atMs);
     this.remember([{ source: "", seen }]);
+
     const warnings = [...evidence.lists, ...evidence.raft]
       .flatMap(({ coverage }) => coverage.unread)
       .slice(0, 3)

@@ -109,6 +109,7 @@ export function planForceLeave(
     forgettingRefusal(roster) ??
     (otherPartitions.length === 0 ? undefined : SEVERAL_PARTITIONS);
   const ambiguous = ambiguousNames(roster, split);
+
   const set = (on: SideKey, leaving: readonly RosterMember[]): LeaveSet => {
     const notIsolated = notIsolatedRefusal(on, split, lists);
     // By name, because a member may have two lines, one of each address family.
@@ -122,6 +123,7 @@ export function planForceLeave(
       if (refusal === undefined) targets.set(name, { name, prune });
       else refused.set(name, { name, ...refusal });
     }
+
     return {
       on,
       kind: kindOfSide(roster.kind, split[on]),
@@ -132,6 +134,7 @@ export function planForceLeave(
       refused: [...refused.values()],
     };
   };
+
   const a = set("a", split.b);
   const b = set("b", split.a);
   const { isCleanUp } = options;
@@ -253,6 +256,7 @@ export function ambiguousNames(
   const sideById = new Map<number, SideKey>();
   for (const { id } of b) sideById.set(id, "b");
   for (const { id } of a) sideById.set(id, "a");
+
   const sides = new Map<string, string>();
   const ambiguous = new Set<string>();
   for (const { id, name } of members) {
@@ -260,11 +264,13 @@ export function ambiguousNames(
     if ((sides.get(name) ?? side) !== side) ambiguous.add(name);
     sides.set(name, side);
   }
+
   for (const member of members) {
     const { name } = member;
     const bare = nodeOfWanName(name, clusterName(member));
     if (bare !== undefined && sides.has(bare)) ambiguous.add(name).add(bare);
   }
+
   return ambiguous;
 }
 
@@ -329,10 +335,12 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
       t`Nothing is pruned. That is safe only if every agent shows the name as left, and not every agent was read.`,
     );
   }
+
   if (isWanPool(kind, poolType))
     notes.push(
       t`\`consul force-leave -wan\` needs Consul 1.11 or later. It removes the names from the WAN pool only: LAN pools and gossip keys stay as they are.`,
     );
+
   const servers = members.filter((member) => isServer(member) && member.agent.datacenter !== "");
   if (hasWanPool(kind) && poolType === "lan" && servers.length > 0) {
     const wanNames = servers.map(({ name, agent }) => lineText(wanName(name, agent.datacenter), 60));
@@ -340,5 +348,6 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
       t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,
     );
   }
+
   return notes;
 }

@@ -157,6 +157,7 @@ function waiting({ ownCount, otherCount }: LeaveSet, poolType: PoolType): string
   const limitMs = failureLimitMs(ownCount, otherCount, poolType);
   const quietMs = quietLimitMs(ownCount + otherCount, poolType);
   const hole = "still answers here; gossip between the sides is not blocked everywhere";
+
   return [
     "calm=0; waited=0; still=0; gone=''; culprit=''",
     "while :; do",

@@ -81,9 +81,11 @@ export function judgeRound(round: Round, answers: readonly ProbeAnswer[]): PairV
     return unknown(t`${named(helper)} is alone on its side: nothing shows that it can reach any member`);
   if (targetPeer === undefined)
     return unknown(t`${named(target)} is alone on its side: no other member shows that it is healthy`);
+
   const [first, helperHealth, second, targetHealth, third] = answers;
   const crossing = [first, second, third].filter((answer) => answer !== undefined);
   if (crossing.some((answer) => answer.kind === "reached")) return { kind: "open" };
+
   const obstacle =
     missing(
       helperHealth,

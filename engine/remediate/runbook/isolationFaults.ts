@@ -129,6 +129,7 @@ function judgeBlocked(results: readonly PairResult[], lists: ListsSay): Judge {
   );
   const allFailed = lists.a === "failed" && lists.b === "failed";
   const hearing = (["a", "b"] as const).filter((side) => lists[side] === "heard");
+
   return (id) => {
     switch (id) {
       case "udpOnly":

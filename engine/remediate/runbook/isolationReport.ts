@@ -53,6 +53,7 @@ export function reportIsolation(results: readonly PairResult[], lists?: ListsSay
   const blocked = count("blocked");
   const open = count("open");
   const unknown = count("unknown");
+
   const isStillActive = lists?.a === "heard" || lists?.b === "heard";
   const holds = results.length > 0 && blocked === results.length && !isStillActive;
   return {
@@ -74,6 +75,7 @@ export function isolationDocument(results: readonly PairResult[], lists?: ListsS
     const why = verdict.kind === "unknown" ? verdict.reason : "";
     return [lineText(helper.name, 60), lineText(target.name, 60), verdict.kind, textOf(why)].map(literal);
   });
+
   return [
     pageTitle(holds ? t`Isolation: no pair reaches each other over UDP` : t`Isolation: NOT shown to hold`),
     paragraph(summary),
@@ -108,6 +110,7 @@ function holesOf(results: readonly PairResult[], faults: readonly IsolationFault
       t`Nothing is blocked: every pair that answered reaches each other. The rules are not applied, or this is one of: ${possibleNames(faults)}.`,
     ];
   }
+
   const family = faults.find(({ id, standing }) => id === "ipv4Only" && standing === "shown");
   const forgotten = forgottenMembers(results);
   if (family !== undefined) return [`${capital(family.name)}: ${family.why}`];
@@ -228,6 +231,7 @@ export function judgeLists(
     const read = lists.filter(({ agent, atMs }) => own.has(agent) && atMs > blockedAtMs);
     const showsActive = ({ stateOf }: SidedList): boolean => others.some(({ id }) => takesPart(stateOf(id)));
     if (read.some((list) => list.atMs >= conclusiveMs && showsActive(list))) return "heard";
+
     const answered = new Set(read.map(({ agent }) => agent));
     const isWhole = [...own].every((id) => answered.has(id));
     // A member that ACLs hide may still be active.
@@ -236,5 +240,6 @@ export function judgeLists(
       ? "failed"
       : undefined;
   };
+
   return { a: side("a"), b: side("b") };
 }

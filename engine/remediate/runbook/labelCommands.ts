@@ -14,6 +14,7 @@ const HTTP_PORTS: Readonly<Record<string, number>> = { loki: 3100, tempo: 3200, 
 export function restartCommands({ names, members }: RunbookCase, round: RestartRound): ActionCommands {
   const labels = labelsOf(names);
   const isPeers = isAlertmanager(members);
+
   // Stays English: these are settings.
   const settings = (key: SideKey): string[] =>
     isPeers
@@ -35,6 +36,7 @@ export function restartCommands({ names, members }: RunbookCase, round: RestartR
       ...settings(key).map((line) => `    ${line}`),
     ];
   };
+
   return {
     title: t`Restart with these settings`,
     where: t`Add them to the settings that each member has.`,
@@ -94,6 +96,7 @@ END OF INSTANCES
 done
 exit $status
 `;
+
   return {
     title: t`Make ${names[on]} forget ${names[otherSide(on)]}`,
     where: t`After the last restart, with the HTTP address of one member of each role of ${names[on]}, a distributor first.`,

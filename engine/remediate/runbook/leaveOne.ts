@@ -64,6 +64,7 @@ function leaveMember(
     return refuse(
       t`Two agents use the name ${name}, and a force-leave would hit both. Rename one of them first.`,
     );
+
   const { plan, sets, obstacle } = requestForceLeave(source, membersAgainstRest(name, [id]), LEAVE_DEFAULTS);
   if (obstacle !== "") return refuse(obstacle, true);
   const isWan = isWanPool(roster.kind, roster.poolType);
@@ -72,6 +73,7 @@ function leaveMember(
   const [refused] = sets.flatMap((set) => set.refused);
   if (refused !== undefined)
     return refuse(t`${name} can't be force-left: ${refused.reason}. ${refused.advice}`);
+
   // Other clusters may have a member of this name, so the advice names an agent of this one.
   const alive = roster.members.filter(({ state, ip }) => state === "alive" && ip !== "");
   const agent = alive.find(isServer) ?? alive[0];

@@ -52,6 +52,7 @@ export function requestForceLeave(
     },
   );
   const sets = plan.sets.filter(({ on }) => sides.rest === undefined || on === sides.rest);
+
   const isOne = sides.rest !== undefined && leaving.length === 1;
   // A script for several names checks each one again where it runs, and leaves out those that still answer.
   const isScript = !isOne && sets.some(({ targets }) => targets.length > 0);

@@ -39,6 +39,7 @@ export function styleFunctions(style: LeaveStyle, isWan: boolean, partition: str
   const isInPartition = !isWan && partition !== "";
   const wanFlag = isWan ? " -wan" : "";
   const pool = isInPartition ? ` -partition ${shellWord(partition)}` : wanFlag;
+
   switch (style) {
     case "serf":
       return [
@@ -87,6 +88,7 @@ function httpFunctions(pool: string): string[] {
   const counted = pool.startsWith("partition")
     ? ""
     : ` || [ "$(request "$api/v1/agent/self" | jq -r .Stats.serf_${pool === "" ? "lan" : "wan"}.members)" = "$(count '[a-z]*')" ]`;
+
   return [
     "# The token is read from CONSUL_HTTP_TOKEN_FILE or CONSUL_HTTP_TOKEN and never stands on a command line.",
     CONSUL_NEEDS,

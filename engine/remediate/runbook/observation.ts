@@ -127,9 +127,11 @@ export function observeView(
       atMs: view.atMs - aheadMs,
       rings: ringListsOfView(view, runbookCase, aheadMs, reporters),
     };
+
   const isListed = (id = 0): boolean => reporters.some(({ states }) => (states[id] ?? 0) !== 0);
   const reader = new ViewReader();
   const rows = reader.list(view).members;
+
   const caseIdOf = memberIdLookup(runbookCase);
   const caseIdByRow = new Map<number, number>();
   const rowByCaseId = new Map<number, number>();
@@ -140,10 +142,12 @@ export function observeView(
     rowByCaseId.set(caseId, id);
   }
   const strangers = rows.filter(({ name, ip }) => caseIdOf(name, ip) === undefined);
+
   const lists = reporters.flatMap((reporter): ListReading[] => {
     const { member, answeredAtMs, problem, partial } = reporter;
     const agent = member === undefined ? undefined : caseIdByRow.get(member);
     if (agent === undefined || answeredAtMs === 0 || problem !== undefined) return [];
+
     const stateIn = (row = -1): MemberState | undefined => reportedState(view, reporter, row);
     const moved = new Map(
       strangers
@@ -157,6 +161,7 @@ export function observeView(
     const atMs = answeredAtMs - aheadMs;
     return [{ agent, atMs, stateOf: read, ...(partial === undefined ? {} : { isPartial: true }) }];
   });
+
   return {
     atMs: view.atMs - aheadMs,
     lists,
@@ -232,6 +237,7 @@ function observeAgents(
     return found.length === 1 ? found[0]?.id : undefined;
   };
   const isOfBothPools = hasLanAndWanNames(runbookCase, caseIdOf);
+
   const reported = parts.flatMap(({ evidence, reporter }) => {
     const { pools: all } = poolsOf(evidence, []);
     const ofPoolType = all.filter(({ poolType }) => poolType === runbookCase.poolType);
@@ -246,6 +252,7 @@ function observeAgents(
       pools.filter((pool) => pool.agent === agent).length === 1;
     return pools.map((pool) => ({ ...pool, agent: isWhole(pool.agent) ? pool.agent : undefined }));
   });
+
   const lists = reported.flatMap(({ agent, isPartial, ...list }) =>
     agent === undefined || isPartial ? [] : toListReading(agent, list, runbookCase, caseIdOf, nowMs),
   );
@@ -256,6 +263,7 @@ function observeAgents(
       .map(({ name }) => name),
     ...reported.flatMap(({ coverage }) => coverage.unread.map(({ from, line }) => t`${from}, line ${line}`)),
   ];
+
   return {
     atMs: nowMs,
     lists,
@@ -325,6 +333,7 @@ function toListReading(
     if (id !== undefined && (!states.has(id) || isPresent(member))) states.set(id, member.state);
     if (knownId === undefined && isPresent(member)) unknownIps.add(member.ip);
   }
+
   const isHidden = (member: CaseMember): boolean =>
     !states.has(member.id) &&
     (unknownIps.has("") || addressesOf(member).some(({ ip }) => unknownIps.has(ip)));
@@ -337,6 +346,7 @@ function toListReading(
       states.get(id) ?? (aliases.has(id) ? undefined : "unknown");
     return [{ agent, atMs, stateOf: read, isPartial: true }];
   }
+
   const side = runbookCase.members[agent]?.side;
   const isOtherSideActive = runbookCase.members.some(
     (member) =>

@@ -116,11 +116,13 @@ function wrongSurvivors(
   const unknown = survivors.filter((server) => server.ip === "" || !isNodeId(idIn(raft, server)));
   if (unknown.length > 0)
     return msg`The node ID or the address of ${hostNames(unknown)} is unknown. Give the output of \`${membersWithTags}\` as the member list. Raft protocol 2 isn't supported.`;
+
   const addresses = new Set(raft.peers.map(({ address }) => address));
   if (
     raft.answers.some(({ peers }) => peers.length > 0 && !peers.some(({ address }) => addresses.has(address)))
   )
     return msg`These servers belong to several Raft clusters, and one file would overwrite the data of all but one. Run \`lanekeeper check-pool\`.`;
+
   // After a lost quorum, a server with another ID at a peer's address may be a replacement without the data.
   const known = whyNoLeader(servers) === "ownEntry" ? raft.mismatched : raft.moved;
   const strangers = survivors.filter((server) => !isPeer(server, raft) && !known.includes(server));
@@ -148,6 +150,7 @@ function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: Ra
         msg`If there is one besides ${hostNames(survivors)}, start it and run this command again. A recovery loses the writes that only it had. ${NEVER_RETURN}`,
       ),
     ];
+
   return [
     title(
       msg`1. Make sure that the other servers are off for good, and not just cut off. No reading can show that.`,
@@ -161,6 +164,7 @@ function stepAboutOthers(survivors: readonly Member[], { peers, mismatched }: Ra
 export function recoveryDocument(kind: RaftKind, { survivors, empty, raft }: Recovery): Document {
   const names = hostNames(survivors);
   const file = peersJson(kind, survivors, (server) => idIn(raft, server));
+
   return [
     stepAboutOthers(survivors, raft),
     [

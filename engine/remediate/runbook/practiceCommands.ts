@@ -35,6 +35,7 @@ export function practiceCommands(
     lines: [line],
     notes: [t`All members are at 127.0.0.1. If they are real agents, give each side its own address first.`],
   });
+
   if (action.kind === "block")
     return commands(
       t`Block ${names.a} from ${names.b}`,
@@ -43,6 +44,7 @@ export function practiceCommands(
   if (action.kind === "lift" || action.kind === "rollBack")
     return commands(t`Remove the rules`, "lanekeeper cluster undo");
   if (action.kind !== "forceLeave") return undefined;
+
   const agent = mayRun(on(action.on)).slice(0, 1);
   const leaving = members.filter(({ id }) => action.members.includes(id));
   return commands(

@@ -46,6 +46,7 @@ export function ownPeersOnly(context: Context, side: SideKey, sinceMs: number): 
     return reading !== undefined && otherSidePeers(context, reading, side).length > 0;
   });
   const leaderless = servers.filter(({ id }) => read.get(id)?.peers.every(({ leader }) => !leader) ?? false);
+
   const isDone = servers.length > 0 && unread.length + merged.length + leaderless.length === 0;
   const sideName = context.journal.case.names[side];
   return {

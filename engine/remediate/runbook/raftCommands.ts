@@ -32,6 +32,7 @@ export function saveCommands(journal: Journal): ActionCommands {
   const { poolKind } = journal.case;
   const sides = sidesOf(journal.case);
   const { snapshot, listData } = raftProductOf(poolKind).raft;
+
   return {
     title: t`Copy Raft, then save a snapshot`,
     where: t`Root on the servers. With ACLs, use a management token of the server's own side.`,
@@ -83,6 +84,7 @@ export function saveAgainCommands(journal: Journal, on: SideKey): ActionCommands
   const unchecked = snapshotName(journal.case, on, "-unchecked");
   const second = snapshotName(journal.case, on, "-paused");
   const mark = poolKind === "nomad" ? t`job` : t`KV key`;
+
   return {
     title: t`Before the rules, save ${names[on]} again`,
     where: t`Set MARK to an old ${mark} that only ${names[on]} has, and that nothing has written since the merge.`,
@@ -106,6 +108,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
   const other = names[otherSide(on)];
   const servers = runningServers(journal, on);
   const ports = new Set(servers.map((server) => rpcPortOf(server, poolKind)));
+
   // Stays English: it is a command.
   const rules = runningServers(journal, otherSide(on)).flatMap(({ ip }) =>
     [...ports].map(
@@ -113,6 +116,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
         `${ip.includes(":") ? "ip6tables" : "iptables"} -I INPUT -p tcp -s ${quoteIfNeeded(ip)} --dport ${port} -j DROP`,
     ),
   );
+
   return {
     title: t`Keep the servers of ${other} from connecting to those of ${own}`,
     where: t`Root on every server of ${own}: ${hostNames(servers)}. Not on those of ${other}.`,
@@ -129,6 +133,7 @@ export function guardCommands(journal: Journal, on: SideKey): ActionCommands {
 export function resetCommands({ members, poolKind }: RunbookCase, member: number): ActionCommands {
   const server = members.filter(({ id }) => id === member);
   const folder = serverFolder(poolKind);
+
   return {
     title: t`Give ${hostNames(server)} the log of its own leader`,
     where: t`Root on ${hostNames(server)} only.`,
@@ -176,8 +181,10 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   const own = names[on];
   const other = names[otherSide(on)];
   const { snapshot, listData, exportData } = raftProductOf(poolKind).raft;
+
   // Without a token, every server gives the same empty or refused answer. Stays English: it is a command.
   const stateSum = `data=$(${exportData}); case $data in "["*"{"*) echo "$data" | cksum ;; *) echo "no sum: the answer is empty or was refused" >&2; false ;; esac`;
+
   return {
     title: t`Restore the data of ${own}`,
     where: t`Restore on a server of ${own} only. Then compare the data on the servers of both sides.`,
@@ -262,11 +269,13 @@ export function recoverCommands(journal: Journal, on: SideKey): ActionCommands {
   const down = downMembers(journal);
   const { snapshot, port: usualPort } = raftProductOf(poolKind).raft;
   const folder = serverFolder(poolKind);
+
   const servers = members.filter(isServer).filter(({ side, id }) => side === on && !down.has(id));
   const idOf = ({ id }: CaseMember): string => journal.raftIds[String(id)] ?? "";
   const unknown = servers.filter((server) => !isNodeId(idOf(server)) || server.ip === "");
   const isKnown = servers.length > 0 && unknown.length === 0;
   const byDefault = servers.filter(({ agent }) => agent.rpcPort === 0);
+
   return {
     title: t`Recover Raft of ${names[on]}`,
     where: t`Root on every server of ${names[on]}: ${hostNames(servers)}. The same file goes to each.`,

@@ -34,6 +34,7 @@ export function rememberReadings(journal: Journal, readings: readonly SourceRead
     ),
   );
   if (lists.length + raft.length + wan.length === 0) return journal;
+
   const known = journal.readings ?? { lists: [], raft: [] };
   return {
     ...journal,

@@ -37,6 +37,7 @@ export function readingsView(
 ): ReadingsView | undefined {
   const { names, poolKind, poolType } = context.journal.case;
   if (isLabelRunbook(context.journal.case)) return undefined;
+
   const lists = readingsSince(context, 0);
   const raft = raftSince(context, 0);
   const servers = new Set(raftServers(context));
@@ -50,6 +51,7 @@ export function readingsView(
   }));
   const oldest = ({ listAtMs, raftAtMs = Infinity }: (typeof agents)[number]): number =>
     Math.min(listAtMs, raftAtMs);
+
   const members =
     agentProductOf(poolKind).commands.membersWithTags + (isWanPool(poolKind, poolType) ? " -wan" : "");
   const commands = [
@@ -57,6 +59,7 @@ export function readingsView(
     ...(wanCaseOf(context.journal.case) === undefined ? [] : [membersCommandOf(poolKind, "wan")]),
     ...(servers.size === 0 ? [] : [listPeers(poolKind)]),
   ];
+
   return {
     lists: countOf(agents.map(({ listAtMs }) => listAtMs)),
     raft: countOf(agents.flatMap(({ raftAtMs }) => raftAtMs ?? [])),

@@ -45,6 +45,7 @@ export function ringListsOfView(
     Array.from({ length: view.count }, (_, id) => reader.member(view, id)),
     runbookCase,
   );
+
   return reporters
     .filter(({ answeredAtMs, problem }) => answeredAtMs > 0 && problem === undefined)
     .map(({ address, answeredAtMs, states, strays, partitions = [] }) => ({

@@ -37,6 +37,7 @@ export interface CaseRuleSet {
 export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result<CaseRuleSet, string> {
   const format = firewallFormatOf(runbookCase.firewallFormat);
   if (format === undefined) return fail(t`"${runbookCase.firewallFormat}" isn't a known firewall format.`);
+
   const lines = runbookCase.members.flatMap((member) =>
     addressesOf(member).map((at) => ({ ...member, ...at })),
   );
@@ -54,6 +55,7 @@ export function ruleSetOf(runbookCase: RunbookCase, ports: BlockedPorts): Result
     written: t`for the unmix runbook ${runbookCase.id}, opened ${utcText(runbookCase.openedAtMs)}`,
   });
   if (!policy.ok) return fail(t`${policy.error.message} ${policy.error.advice}`);
+
   const readme = {
     name: "README.md",
     languageId: "markdown",
@@ -101,6 +103,7 @@ export function setReadme(policy: Policy, format: FirewallFormat): string {
     t`IPv${family} ${trafficText(traffic)} from ${from.length}{# range|# ranges}`,
     literal(textOf(reason)),
   ]);
+
   return toMarkdown([
     pageTitle(t`Rule set \`${id}\``),
     paragraph(literal(summary)),

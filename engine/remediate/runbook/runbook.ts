@@ -45,6 +45,7 @@ const FINISHED: Check = { isDone: true, progress: msg`all steps are done`, missi
 export function observe(journal: Journal, seen: Observation, nowMs: number): Journal {
   const { steps, relapse } = runbookOf(journal.case);
   let next = updateTimers(markReturnedMembers(journal, seen, nowMs), seen, nowMs);
+
   const problem = relapse({ journal: next, seen, nowMs });
   if (problem !== undefined) {
     const alarm = textOf(problem.reason);
@@ -53,18 +54,22 @@ export function observe(journal: Journal, seen: Observation, nowMs: number): Jou
     if (problem.backTo !== undefined) return reopenStep(next, problem.backTo, alarm, nowMs);
     return next.alarm === alarm ? next : addToLog({ ...next, alarm, doubt: undefined }, nowMs, alarm);
   }
+
   if (next.doubt !== undefined) next = { ...next, doubt: undefined };
   if (next.alarm !== "") next = addToLog({ ...next, alarm: "" }, nowMs, t`The problem is fixed.`);
+
   // One observation may close several steps in a row.
   for (let turn = 0; turn < steps.length; turn += 1) {
     const step = currentStep(next);
     const context = { journal: next, seen, nowMs };
     const check = step?.check(context);
     if (step === undefined || check?.isDone !== true) break;
+
     const done = { ...next, ...step.record?.(context), verified: { ...next.verified, [step.id]: nowMs } };
     const stepSinceMs = nextStepSinceMs(context);
     next = addToLog({ ...done, stepSinceMs }, nowMs, msg`${step.title}: done, ${check.progress}.`);
   }
+
   return next;
 }
 
@@ -173,15 +178,18 @@ export function runbookStatus(journal: Journal, seen: Observation, nowMs: number
   const { steps, relapse } = runbookOf(journal.case);
   const current = currentStep(journal);
   const context: Context = { journal, seen, nowMs };
+
   const problem = relapse(context);
   const isCertain = problem !== undefined && isProven(problem, context);
   const alarm = isCertain ? textOf(problem.reason) : journal.alarm;
   const doubt = alarm === "" ? (problem?.reason ?? journal.doubt?.reason) : undefined;
+
   const progress = steps.map((step): StepProgress => {
     const verifiedAtMs = journal.verified[step.id];
     if (step === current) return { step, state: "current", verifiedAtMs };
     return { step, state: verifiedAtMs === undefined ? "ahead" : "done", verifiedAtMs };
   });
+
   if (doubt !== undefined) return { steps: progress, current, check: inDoubt(doubt), actions: [], alarm };
   return {
     steps: progress,
@@ -248,6 +256,7 @@ function reopenStep(journal: Journal, backTo: StepId, reason: string, nowMs: num
     const atMs = journal.verified[id];
     return atMs === undefined ? [] : [[id, atMs] as const];
   });
+
   const forgotten = {
     failedSinceMs: undefined,
     leftAtMs: undefined,

@@ -120,6 +120,7 @@ function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase):
         isRingView(view) && member !== undefined && sideOf(reader.member(view, member)) !== undefined,
     );
   }
+
   const idOf = memberIdLookup(runbookCase);
   const agents = reader.list(view).members.flatMap(({ id, name, ip, port, agent: { nodeId } }) => {
     const known = runbookCase.members[idOf(name, ip) ?? -1];
@@ -127,9 +128,11 @@ function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase):
     const isSameId = nodeId === "" || known.agent.nodeId === "" ? undefined : nodeId === known.agent.nodeId;
     return [{ id, isSameId, ip, address: formatAddress({ ip, port }) }];
   });
+
   const compared = agents.filter(({ isSameId }) => isSameId !== undefined);
   if (compared.length > 0 && compared.every(({ isSameId }) => isSameId === false)) return [];
   if (view.info.id === own.id || testClusterOf(view) !== undefined) return view.reporters;
+
   const byRow = new Map(agents.map((agent) => [agent.id, agent]));
   return view.reporters.filter(({ member = -1, address }) => {
     const agent = byRow.get(member);

@@ -86,6 +86,7 @@ function nowSection(
   const { current, check, alarm } = status;
   if (current === undefined)
     return [title(t`Now`), paragraph(t`All steps are done.`), ...remainingBlocks(journal).flat()];
+
   const takes = windowText(journal, current);
   return [
     title(t`Now: ${current.title}`),
@@ -115,6 +116,7 @@ function stepTask(
   const takes = windowText(journal, step);
   const outage = step.outage?.(journal);
   const heading = verifiedAtMs === undefined ? open : msg`${name}, done ${utcText(verifiedAtMs)}`;
+
   return task(state === "done", literal(heading), [
     outage === undefined ? "" : stressed(t`Outage:`, outage),
     t`Why: ${step.why}`,
@@ -138,6 +140,7 @@ function evidenceSection({ case: { members, kind, names }, isolation, survivor, 
     ...ifRaft(literal(lineText(raftIds[String(id)] ?? t`not read`))),
     state,
   ]);
+
   return [
     title(t`Evidence`),
     paragraph(

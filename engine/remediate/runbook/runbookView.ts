@@ -53,6 +53,7 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
   const remaining = status.current === undefined ? remainingOf(journal) : undefined;
   const actions = [...status.actions, ...shown.map(({ action }) => action)];
   const { id, kind, certainty, names, pool } = journal.case;
+
   return {
     id,
     title: kind === "lan-wan" ? pool : `${names.a} | ${names.b}`,
@@ -105,6 +106,7 @@ function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
   const { journal, status, shown, answers, canVerify, missingAccess } = facts;
   const { current, check } = status;
   if (current === undefined) return undefined;
+
   const window = current.window?.(journal);
   return {
     step: current.id,
@@ -163,6 +165,7 @@ function isolationView({ journal, seen, running }: RunbookFacts): IsolationView 
   const report = reportIsolation(pairsOf(journal.case, rows), running === undefined ? lists : undefined);
   const pairs = shownPairs(plan, rows, running !== undefined);
   const isVoid = running === undefined && kept !== undefined && !kept.isConfirmed;
+
   return {
     sides: journal.case.names,
     members: namedMembers(journal.case, pairs.shown),
@@ -202,6 +205,7 @@ function shownPairs(
       })),
   ];
   if (pairs.length <= PAIRS_MAX) return { shown: pairs, count: pairs.length };
+
   const bad = pairs.filter(({ verdict }) => verdict === "open" || verdict === "unknown");
   const rest = pairs.filter(({ verdict }) => verdict !== "open" && verdict !== "unknown");
   return { shown: [...bad, ...rest].slice(0, PAIRS_MAX), count: pairs.length };

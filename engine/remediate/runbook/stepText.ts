@@ -69,6 +69,7 @@ export function stepText(
   const { current, alarm, steps, actions, check } = status;
   const { journal } = context;
   if (current === undefined) return toTerminal(doneDocument(journal), terminal);
+
   // During an alarm, the only commands are those that mend it.
   const orders: Row[] = [
     [t`WENT BACK`, reopenedReason(journal)],
@@ -83,6 +84,7 @@ export function stepText(
       commands.length > 0 ? instructionOf(current, journal) : currentInstruction(current, journal, actions),
     ],
   ];
+
   const showsWayBack = why || (isShortCure(journal.case) && current.report === undefined);
   const facts: Row[] = [
     ...progressRows(context, status, why),
@@ -90,6 +92,7 @@ export function stepText(
     ...(why ? reasonRows(current) : []),
     [t`to undo`, showsWayBack ? current.goBack : ""],
   ];
+
   const step = [
     title(t`Step ${stepNumber(journal)} of ${steps.length}: ${current.title}`),
     alarm === "" ? rows(orders, NAME_WIDTH) : warning(t`ALARM: ${lineText(alarm, SENTENCE_LENGTH_MAX)}`),

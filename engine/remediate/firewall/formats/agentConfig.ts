@@ -51,6 +51,7 @@ function allowedText(policy: Policy): string {
       ? "It doesn't remove members that are in the pool already. Separate the pools first, with firewall rules and force-leave. This setting then keeps them apart."
       : `This pool is ${policy.kind}, which doesn't have this setting. Only Consul does.`,
   ];
+
   const blocks = [policy.a, policy.b].flatMap((side) => [
     "",
     `# ---- every agent of side ${side.key.toUpperCase()}, ${side.name} (file side-${side.key}.hcl)`,
@@ -85,6 +86,7 @@ function keysText(policy: Policy): string {
     `  3. ${listKeys}: every member shows one key, the new one.`,
     "  4. Write the new key into the config of every agent. Otherwise a restart brings the old one back.",
   ]);
+
   const notes = [
     "Do this only when each side lists its own members only. While the pools are merged, a new key reaches both sides.",
     "With different keys, a wrong join fails with an error instead of merging the pools.",

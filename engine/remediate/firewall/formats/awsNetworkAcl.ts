@@ -66,6 +66,7 @@ function module(policy: Policy): string {
       "Undo: remove this file, then run terraform apply.",
     ],
   });
+
   const rulesMax = [
     'variable "lanekeeper_rules_max" {',
     "  type        = number",
@@ -83,6 +84,7 @@ function side(policy: Policy, of: Side): string[] {
   const acls = `local.lanekeeper_acls_${key}`;
   // `element` wraps around, so each ACL gets all rules.
   const rule = `element(${rules}, count.index)`;
+
   return [
     `variable "network_acl_id_${key}" {`,
     "  type        = string",

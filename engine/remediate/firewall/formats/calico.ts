@@ -55,6 +55,7 @@ function manifest(policy: Policy): string {
       "Undo: kubectl delete -f THIS-FILE. Run it twice if the tier is refused, which happens while it has policies.",
     ],
   });
+
   const tier = [
     "apiVersion: projectcalico.org/v3",
     "kind: Tier",

@@ -50,6 +50,7 @@ export function clusterLabels(policy: Policy): RuleFile {
       text: `${[...head, ...steps].join("\n")}\n`,
     };
   };
+
   if (isAlertmanager(policy.a.members))
     return file(
       "these steps separated two clusters of Alertmanager 0.28 on one machine",
@@ -63,6 +64,7 @@ export function clusterLabels(policy: Policy): RuleFile {
         "Last step: each side has the silences of the other. Expire them with amtool.",
       ],
     );
+
   const check = [
     "  Check: the page /memberlist of every member lists, as alive,",
     ...sides.map((side) => `    on side ${side.key.toUpperCase()}: ${allOf(side)}`),
@@ -93,6 +95,7 @@ export function clusterLabels(policy: Policy): RuleFile {
     "    curl -d forget=NAME http://MEMBER:PORT/PAGE",
     "  Check: a minute later, no ring page of either side lists an instance of the other, and writes succeed.",
   ];
+
   return file(TRIED, NOTES, steps);
 }
 

@@ -49,6 +49,7 @@ function choices({ id }: Policy): { readonly open: string; readonly only: string
 function manifest(policy: Policy): string {
   const { open, only } = choices(policy);
   const sides = guardedSides(policy);
+
   const notes = [
     shortcoming(policy) ??
       "A NetworkPolicy can't deny. With Cilium or Calico, use their formats instead, which change nothing else.",
@@ -71,6 +72,7 @@ function manifest(policy: Policy): string {
     "Pods with hostNetwork aren't protected. Protocols other than TCP and UDP, such as ping, may be dropped.",
     "Undo: kubectl -n NAMESPACE delete -f THIS-FILE",
   ];
+
   const head = header(policy, {
     title: "Kubernetes NetworkPolicy",
     isTested: false,

@@ -71,6 +71,7 @@ function ruleset(policy: Policy, { key, statements }: RuleTarget): string[] {
     sets.set(source, addressSet(source, statement.family, statement.from));
     if (isRouter) sets.set(target, addressSet(target, statement.family, statement.to));
   }
+
   return [
     `${table} {}`,
     `delete ${table}`,

@@ -136,6 +136,7 @@ function curingBlocks(
   const leaves = otherSide(stays);
   const oneStaying = runningServers(journal, stays).slice(0, 1);
   const { servers, clients } = leavingHosts(journal, decision);
+
   switch (task) {
     case "saveAgain":
       return [[servers, "", SAVE_LINE]];

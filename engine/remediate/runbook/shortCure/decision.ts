@@ -109,6 +109,7 @@ class Sides {
     const without = reports.filter((report) => currentFile(report)?.marks.includes(side) !== true);
     if (without.length > 0)
       return msg`The data of ${this.names[side]} wasn't found in a new snapshot of ${this.namesOf(without)}.`;
+
     // A server whose log has stalled keeps an old configuration, in which the leader doesn't vote.
     const following = reports.filter(hasVotingLeader);
     const hasItsPlace = ({ agent }: Report): boolean =>
@@ -117,6 +118,7 @@ class Sides {
       );
     const behind = reports.filter((report) => !following.includes(report) || !hasItsPlace(report));
     if (behind.length > 0) return msg`Not yet voters under the leader: ${this.namesOf(behind)}.`;
+
     const silent = this.peersOn(side).filter(
       ({ id }) => !this.replicas.includes(id) && !reports.some(({ agent }) => agent === id),
     );

@@ -17,6 +17,7 @@ export function serverProblems(journal: Journal, decision: Decision, report: Rep
   const foreign = members.filter((member) => member.side !== side && member.side !== "apart");
   const inRaft = foreign.filter((member) => peers.some(({ id }) => id === member.id));
   const inGossip = foreign.filter(({ id }) => listed.includes(id));
+
   if (!hasLeader(report)) {
     if (inRaft.length === 0)
       return [msg`${name} has no leader. Reset no server, and do what cure.sh said there.`];
@@ -24,6 +25,7 @@ export function serverProblems(journal: Journal, decision: Decision, report: Rep
       msg`${name} has no leader, and its Raft still counts ${memberNames(inRaft)}. Start them again: \`${startAgainLine(journal, decision)}\`. Then run on each in turn: \`${leaveLine(journal, decision)}\``,
     ];
   }
+
   const problems: Message[] = [];
   if (inRaft.length > 0) problems.push(msg`The Raft of ${name} still has ${memberNames(inRaft)}.`);
   if (peers.some(({ id }) => id === undefined))

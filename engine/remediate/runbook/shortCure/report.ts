@@ -73,12 +73,14 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Repo
     .map((line) => line.trim())
     .join("\n")
     .split(BEGIN);
+
   const reports: Report[] = [];
   // For each report, `split` gives the three groups of `BEGIN`, and the text that follows.
   for (const [task, runbook, agent, rest = ""] of chunks(parts, 4)) {
     const server = runbookCase.members[Number(agent)];
     if (runbook !== runbookCase.id || server === undefined || !isServer(server))
       return fail(t`This output isn't from a server of this runbook. Copy cure.sh to that host again.`);
+
     const [body = "", after] = rest.split(END);
     const report = readBody(body, server.id, task === "save" ? "save" : "check", runbookCase);
     // The script of an earlier release ends at the agent's error.
@@ -92,6 +94,7 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Repo
       );
     reports.push(report);
   }
+
   return ok(reports);
 }
 
@@ -166,6 +169,7 @@ function readMembers(
         };
       }),
   );
+
   const own = rows.filter(({ cluster }) => cluster === shared);
   const others = rows.filter(({ cluster }) => cluster !== shared);
   return {

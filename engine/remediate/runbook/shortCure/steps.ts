@@ -367,6 +367,7 @@ const check: Step = {
         ...(ofStaying === undefined ? runningServers(journal, stays).slice(0, 1) : []),
         ...unreported,
       ]);
+
     const missing = [
       ...reportsOf(journal, "check").flatMap((report) => serverProblems(journal, decided(journal), report)),
       ...sideProblems(journal, stays, ofStaying),
@@ -374,6 +375,7 @@ const check: Step = {
       ...(ofFile.isRestored ? [] : [notRestoredText(journal, decided(journal))]),
     ];
     if (missing.length > 0) return failing(missing);
+
     return ofFile.hasNewKey
       ? { isDone: true, progress: msg`the sides are separate`, missing }
       : confirmationCheck(
@@ -412,6 +414,7 @@ function remainingNotes(journal: Journal): Message[] {
   const down = stoppedMembers(journal, leaves);
   const downServers = stoppedMembers(journal, stays).filter(isServer);
   const unknown = checkReportsOn(journal, stays).flatMap(({ unknownMembers }) => unknownMembers);
+
   return [
     joinMessages([countText(journal, stays), countText(journal, leaves)]),
     isOverwritten

@@ -55,6 +55,7 @@ const checkWanLists: Step = {
 export function federationRunbook(runbookCase: RunbookCase): Runbook {
   const canForceLeave = runbookCase.members.every((member) => member.ip === "" || knowsWanFlag(member));
   const restartAll: Step = { ...restart, actions: () => [{ kind: "forgetWan" }] };
+
   return {
     steps: [
       freeze(runbookCase),

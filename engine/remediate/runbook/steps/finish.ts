@@ -66,6 +66,7 @@ function liftObstacle(context: Context): Message | undefined {
   const untilMs = journal.leftAtMs + HOLD_MS;
   if (nowMs < untilMs)
     return msg`Wait ${waitText(untilMs - nowMs)} more, because a connection attempt may still be in progress.`;
+
   if (journal.presentSinceMs === undefined) {
     const missing = context.seen.lists.length === 0 ? [] : missingAgents(context);
     return missing.length === 0
@@ -75,6 +76,7 @@ function liftObstacle(context: Context): Message | undefined {
   const startedMs = journal.presentSinceMs + HOLD_MS - nowMs;
   if (startedMs > 0)
     return msg`Wait ${waitText(startedMs)} more. All agents were read only now, and an agent that has just started tries to reach the members in its snapshot.`;
+
   const again = everyAgentShows(
     context,
     Math.max(journal.leftAtMs, nowMs - freshOf(context)),

@@ -78,6 +78,7 @@ export function isolationRelapse(context: Context, stopped?: SideKey): Relapse |
   const { journal } = context;
   const { verified } = journal;
   if (verified.isolate === undefined) return undefined;
+
   const lost = ownSideSightings(context, verified.isolate, (state) => state === "failed").filter(
     ({ member }) => member.state === "alive" && member.side !== stopped,
   );
@@ -86,9 +87,11 @@ export function isolationRelapse(context: Context, stopped?: SideKey): Relapse |
       backTo: undefined,
       reason: msg`Some of your own members failed: ${joinMessages(sightingText(lost))} Either the rules block too much, or these members are down. Undo the rules at once, or record the members as stopped.`,
     };
+
   const hole = openPair(context) ?? neverFailed(context);
   if (hole !== undefined)
     return { backTo: "isolate", reason: msg`The rules don't isolate the sides: ${hole}` };
+
   const sinceMs = journal.liftedAtMs ?? verified.waitFailed;
   if (sinceMs === undefined) return undefined;
   const alive = otherSideSightings(context, sinceMs, takesPart);

@@ -154,6 +154,7 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
   const shown = isApart
     ? msg`every member has restarted, and each side lists all its members and no others`
     : msg`every member has restarted, and each side lists all its members`;
+
   return {
     id,
     doneWhen: msg`${shown}.`,
@@ -167,6 +168,7 @@ function round(id: RestartRound, words: Omit<Step, "id" | "check" | "doneWhen">)
           side !== "apart" && isNamedAtStart(name) && before.has(name) ? [name] : [],
         ),
       );
+
       return checkOf(
         [
           ...(old.length === 0 ? [] : [msg`Not restarted in this step: ${namesOf(old)}.`]),
@@ -234,10 +236,12 @@ const forget: Step = {
             msg`${journal.case.names[key]} still has ${namesOf(strays.map(({ id }) => id))} in ${namesOf(strays.map((each) => each.key))}.`,
           ];
     });
+
     const untilMs = journal.stepSinceMs + UNHEALTHY_MS;
     const isEarly =
       left.length === 0 && lists.some(({ strays = [], atMs }) => strays.length > 0 && atMs < untilMs);
     const isUnread = lists.some(({ strays }) => strays === undefined) && !hasStatement(journal, "forget");
+
     const check = checkOf(
       [
         ...left,

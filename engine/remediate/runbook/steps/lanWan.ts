@@ -61,6 +61,7 @@ const stopAll: Step = {
       hasStatement(journal, "stopAll"),
       msg`Confirm that every agent is stopped.`,
     );
+
     const running = saidAtMs === -Infinity ? [] : answering(context, saidAtMs);
     return running.length === 0
       ? said
@@ -226,6 +227,7 @@ function relapse(context: Context): Relapse | undefined {
           reason: msg`Twice in a list again: ${memberNames(double)}. An agent kept running, or kept a snapshot.`,
         };
   }
+
   if (stoppedAtMs === undefined) return undefined;
   const offeredAtMs = offeredAt(journal, "clean") ?? 0;
   const isDeleting = offeredAtMs >= stoppedAtMs;

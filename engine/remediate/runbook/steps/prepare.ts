@@ -15,6 +15,7 @@ export function freeze(runbookCase: RunbookCase): Step {
   // The runbooks for a shared Raft have a step for the copy.
   const isCopied = runbookCase.kind === "raft" || runbookCase.hasForeignPeers === true;
   const copy = !isCopied && hasSharedRaft(runbookCase) ? copyFirst(runbookCase.poolKind) : "";
+
   return {
     id: "freeze",
     title: msg`Remove what rejoins the pools`,
@@ -43,6 +44,7 @@ export function evidence(runbookCase: RunbookCase): Step {
   const ofServers =
     listPeers(runbookCase.poolKind) +
     (wanCaseOf(runbookCase) ? `; ${membersCommandOf("consul", "wan")}` : "");
+
   return {
     id: "evidence",
     title: msg`Read every agent`,

@@ -306,10 +306,12 @@ function freshSince({ journal, nowMs }: Context): number {
 function raftRelapse(context: Context): Relapse | undefined {
   const { survivor: side, verified } = context.journal;
   if (side === undefined || verified.survivor === undefined) return undefined;
+
   const sinceMs = Math.max(verified.survivor, context.nowMs - freshOf(context));
   const isRpcOpen = offeredAt(context.journal, actionKey(BLOCK_GOSSIP_AND_RPC)) === undefined;
   const changed = isRpcOpen ? leadChangedSides(context, side, sinceMs) : undefined;
   if (changed !== undefined) return changed;
+
   const read = raftSince(context, sinceMs);
   const ownReadings = serversOf(context, side).flatMap(({ id }) => read.get(id) ?? []);
   const hasLeader = ownReadings.some(({ peers }) => peers.some(({ leader }) => leader));
@@ -320,6 +322,7 @@ function raftRelapse(context: Context): Relapse | undefined {
         ? msg`There is no leader on the side that keeps Raft. Start any server that is down, and read Raft on every server of both sides. Change nothing else until then.`
         : msg`There is no leader on the side that keeps Raft. Open the RPC port again, wait for a leader, and change nothing until then.`,
     };
+
   if (verified.leaveServers === undefined) return undefined;
   const isMergedAgain = [...raftSince(context, verified.leaveServers)].some(
     ([id, reading]) =>

@@ -32,6 +32,7 @@ export const waitFailed = (runbookCase: RunbookCase): Step => ({
         missing: [...smallSideText(context), ...shown.missing, ...lateText(context)],
         bySide,
       };
+
     const untilMs = journal.failedSinceMs + settleMs(journal.case.poolType);
     if (nowMs >= untilMs) return { isDone: true, progress: shown.progress, missing: [], untilMs, bySide };
     const wait = msg`Wait ${waitText(untilMs - nowMs)} more, because agents still send part of their gossip to failed members.`;
