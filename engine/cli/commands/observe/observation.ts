@@ -23,6 +23,7 @@ import {
   PoolPrinter,
   printComparison,
   printFirst,
+  printReport,
   type PrintOptions,
   type ShownPool,
 } from "./poolPrinter.ts";
@@ -64,6 +65,8 @@ export class Observation {
   private readonly followed = new WeakSet<LocalSession>();
   private readonly warned = new Set<string>();
   private readonly comparison = new PoolComparison();
+  /** Pools whose table is printed, and whose report waits until all have been compared. */
+  private readonly unreported: ShownPool[] = [];
   private readonly printers: PoolPrinter[] = [];
   private readonly alarms: PoolAlarm[] = [];
   private recording: RunningRecording | undefined;
@@ -90,6 +93,10 @@ export class Observation {
       this.followed.add(session);
       this.follow(session, session.view);
     }
+
+    // What the comparison has found is the answer: no single pool's report knows of it.
+    for (const pool of this.unreported.splice(0))
+      if (!this.comparison.hasFindings) printReport(pool.whole(), this.options, pool);
   }
 
   /** Returns the worst exit code of all pools. */
@@ -152,6 +159,7 @@ export class Observation {
       warn(t`No alive server of this pool advertises a WAN pool.`);
     printFirst(whole, options, pool);
     const compared = printComparison(whole.own, options, pool);
+    if (pool.comparison !== undefined && options.output === "text") this.unreported.push(pool);
     if (options.once === true) this.codes.push(exitCodeOf(whole, compared, options));
     return true;
   }

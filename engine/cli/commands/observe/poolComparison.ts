@@ -10,6 +10,10 @@ export class PoolComparison {
   private readonly pools = new Map<string, NamedPool>();
   private readonly reported = new Set<string>();
 
+  get hasFindings(): boolean {
+    return this.reported.size > 0;
+  }
+
   /** Stores the pool's latest view, and returns the findings about it that were not returned before. */
   update(pool: NamedPool): OnePoolFinding[] {
     const others = [...this.pools.values()].filter(({ name }) => name !== pool.name);

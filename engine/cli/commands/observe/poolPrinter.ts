@@ -185,7 +185,7 @@ export function printFirst(whole: WholeCluster, options: PrintOptions, shown: Sh
   }
   const title = options.federation === true ? "" : shown.title;
   const table = [paragraph(title), ...membersPart(view, options.rowsMax)];
-  // A pool that looks fine by itself may still be the same as the next one, so it gets no report.
+  // A pool that looks fine by itself may still be the same as the next one, so its report has to wait.
   const isAlone = shown.comparison === undefined;
   const isVerbose = options.verbose === true || !isAlone;
   const parting = separation(own, shown.words);
@@ -199,13 +199,27 @@ export function printFirst(whole: WholeCluster, options: PrintOptions, shown: Sh
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
   if (!isAlone) return;
 
-  const wan = options.federation !== true && { wan: t`add --federation` };
-  const report = reportOf(verdict, { ...shown.words.hints(own), ...parting, ...wan });
-  const others =
-    options.verbose === true ? verdict.reasons.filter(({ finding }) => finding === undefined) : [];
-  printBelow([list(others.map(({ sentence }) => sentence)), ...reportDocument(report)]);
+  printReport(whole, options, shown);
   if (options.once === true && streams().stdout.isTTY !== true)
     printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(verdict.outcome)}`)]);
+}
+
+export function printReport(
+  { own, verdict }: WholeCluster,
+  options: PrintOptions,
+  { title, words, comparison }: ShownPool,
+): void {
+  const wan = options.federation !== true && {
+    wan: comparison ? t`observe it by itself, with --federation` : t`add --federation`,
+  };
+  const report = reportOf(verdict, { ...words.hints(own), ...separation(own, words), ...wan });
+  const others =
+    options.verbose === true ? verdict.reasons.filter(({ finding }) => finding === undefined) : [];
+  printBelow([
+    paragraph(comparison ? title : ""),
+    list(others.map(({ sentence }) => sentence)),
+    ...reportDocument(report),
+  ]);
 }
 
 function printBelow(document: Document): void {
