@@ -45,9 +45,8 @@ export function pageReport(picture: Picture, result?: CheckResult): PageReport {
     some.flatMap(({ finding }) =>
       whole.view.findings.filter((each) => whole.sourceOf(each).finding === finding),
     );
-  const checks = report.rows.map((row) => (row.check === "wan" ? withLinks(row, picture) : row));
-  const actions = checks.map((row) => actionOf(row, whole));
-  const rows = checks.map((row, at) => ({
+  const actions = report.rows.map((row) => actionOf(row, whole));
+  const rows = report.rows.map((row, at) => ({
     ...row,
     tone: toneOf(row),
     findings: findingsOf(row.reasons),
@@ -73,19 +72,6 @@ function toneOf({ check, status, reasons }: CheckRow): LinkKind {
     ({ kind, finding }) => kind === "split" || (finding !== undefined && isOutage(finding)),
   );
   return isBroken || check === "leader" ? "broken" : TONES.error;
-}
-
-/** The report has a dead server under Servers only. The picture also degrades its WAN links, so the mark must agree. */
-function withLinks(row: CheckRow, { links }: Picture): CheckRow {
-  const isDegraded = links.some(
-    ({ kind, to }) => to.view.info.poolType === "wan" && (kind === "degraded" || kind === "broken"),
-  );
-  if (row.status !== "ok" || !isDegraded) return row;
-  return {
-    ...row,
-    status: "warning",
-    ownFacts: t`${row.ownFacts}; not every server is healthy in the WAN pool`,
-  };
 }
 
 /** A recorded finding has only its members' ids, and a member with a random name goes by that of its pod. */

@@ -86,14 +86,13 @@ function ofEach(all: readonly Leadership[], factsOf: (each: Leadership) => Facts
 }
 
 /** `3 of 3 run; none is behind; one may fail` */
-function servers(each: Leadership, { down }: Seen): Facts {
-  const { cluster, size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
+function servers(each: Leadership, seen: Seen): Facts {
+  const { size = 0, running = 0, leader, mayFail, areFollowersRead, isNoneBehind } = each;
   if (size === 0) return notChecked(msg`this needs a list that shows the servers`);
 
   const count = msg`${running} of ${size} ${running}{runs|run}`;
   const spare = mayFail === undefined ? "" : mayFailText(mayFail);
-  const isAnyDown = running < size || down.some((member) => member.isServer && member.cluster === cluster);
-  if (isAnyDown || leader === "") return { status: "warning", facts: clauses(count, spare) };
+  if (isAnyDown(each, seen) || leader === "") return { status: "warning", facts: clauses(count, spare) };
   if (leader === undefined)
     return { status: "unchecked", facts: clauses(count, msg`their votes are read with the leader`) };
 
@@ -101,8 +100,12 @@ function servers(each: Leadership, { down }: Seen): Facts {
   if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, spare) };
   return {
     status: "unchecked",
-    facts: clauses(count, spare, msg`to see who follows, Autopilot must be read by URL`),
+    facts: clauses(count, spare, msg`who follows isn't known without Autopilot's API`),
   };
+}
+
+function isAnyDown({ cluster, size = 0, running = 0 }: Leadership, { down }: Seen): boolean {
+  return running < size || down.some((member) => member.isServer && member.cluster === cluster);
 }
 
 function mayFailText(count: number): Message {
@@ -130,10 +133,17 @@ function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a serve
       status: worstMark([others.status, "unchecked"]),
       facts: clauses(others.facts, notChecked(how).facts),
     };
-  if (remote.length > 0) return others;
+  if (remote.length === 0 && clusters.length <= 1) return { status: "ok", facts: msg`no other datacenter` };
+
+  const facts = remote.length > 0 ? others.facts : msg`${listed(clusters)} are federated`;
+  // A server that is down here is missing from the WAN pool too.
+  const short = ownServers(seen)
+    .filter((each) => isAnyDown(each, seen))
+    .map(({ cluster }) => cluster);
+  if (short.length === 0) return { status: others.status, facts };
   return {
-    status: "ok",
-    facts: clusters.length > 1 ? msg`${listed(clusters)} are federated` : msg`no other datacenter`,
+    status: worstMark([others.status, "warning"]),
+    facts: clauses(facts, msg`not all servers of ${listed(short)} are alive`),
   };
 }
 
