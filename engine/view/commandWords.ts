@@ -17,7 +17,7 @@ export const CLI = {
   wholeFinding: term("`--verbose`"),
   onePool: term(" with --one-pool"),
   cidr: term("--cidr"),
-  ringOrNot: term(" Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),
+  ringOrNot: term("Below, add --ring for Loki, Tempo, or Mimir, and --no-ring for Serf."),
   ringRunbook: term("`lanekeeper unmix plan --ring`"),
   noRing: term(": run the same command with --no-ring"),
 } as const;
@@ -29,6 +29,7 @@ export function editorWords(): Bundle {
     [CLI.checkPool.pattern]: t`“Check Pool Health”`,
     [CLI.diagnose.pattern]: t`“Diagnose Pasted Output”`,
     [CLI.wholeFinding.pattern]: t`The failed check above`,
+    [CLI.ringOrNot.pattern]: t`Serf agents need firewall rules, and Loki, Tempo, and Mimir need labels.`,
     [CLI.cidr.pattern]: t`the servers' IP ranges included`,
     [CLI.ringRunbook.pattern]: t`the runbook of “Separate Pools”`,
     [CLI.runbook.pattern]: t`the runbook of “Separate Pools”`,

@@ -1,6 +1,7 @@
 /** Merged Raft, taken apart by the runbook of kind R: soon after the join, when everybody votes, or when a log has stalled. */
 import { copyFileSync, existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
 import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import type { StepId } from "../../engine/remediate/runbook/journal.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
@@ -71,7 +72,7 @@ export function describeRaftRunbook({ prefix, id, until, extraKeys }: RaftRunboo
 
     it(`has each side's own key saved by the first advice (${id})`, async () => {
       for (const side of ["a", "b"])
-        expect(await saveAsAdvised(driven, `${side}2`, FIRST.saveRaft)).toContain(`of-${side}`);
+        expect(await saveAsAdvised(driven, `${side}2`, inFull(FIRST.saveRaft))).toContain(`of-${side}`);
     });
 
     it(`goes on with one site, whose writes work after each of its steps (${id})`, async () => {

@@ -1,5 +1,6 @@
 /** Two Nomad clusters of one region whose Rafts became one are taken apart by the runbook of kind R: scene R4. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
 import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { SERVERS, SITES } from "./consulRaft.ts";
@@ -41,7 +42,7 @@ describe.skipIf(isSkipped)("two Nomad clusters, both of region global, after `no
 
   it("each have their own namespace saved by the first advice (R4)", async () => {
     for (const side of ["a", "b"])
-      expect(await saveAsAdvised(driven, `${side}2`, FIRST.saveNomadRaft)).toContain(`of-${side}1`);
+      expect(await saveAsAdvised(driven, `${side}2`, inFull(FIRST.saveNomadRaft))).toContain(`of-${side}1`);
   });
 
   it("are two Rafts, each with its own servers and its own state (R4)", async () => {

@@ -261,6 +261,7 @@ describe.skipIf(isSkipped).concurrent("an outage", { timeout: 600_000 }, () => {
     const checked = await run("check-pool", "--cidr=10.77.0.0/16");
     const once = await run("observe", "--once", "--alarm-on=trouble");
     note(`-- ${name}: ${found().join(" ")}`, checked.stdout, once.stdout, `exit ${once.code}`);
+    expect(checked.stdout).toMatch(scene.isTrouble ? /^\[FAIL\]/ : /^\[(FAIL|WARN)\]/);
     expect(checked.stdout.match(/^ *\[(FAIL|WARN).*/gm)?.join("\n")).toMatch(scene.checked);
     expect(checked.code).not.toBe(0);
     if (scene.isTrouble) expect(once.code, once.stdout).toBe(4);

@@ -41,7 +41,7 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
 
       const transcript = operator.transcript();
       expect(transcript).toContain("3 members of cache are in the LAN pool of east");
-      expect(transcript).not.toMatch(/Stop that agent on its host|has no server/);
+      expect(transcript).not.toMatch(/keep it from starting again|has no server/);
       for (const host of EAST) {
         const alive = [...(await consul.statuses(host))].filter(([, state]) => state === "alive");
         expect(alive.map(([name]) => name).sort()).toEqual(EAST);

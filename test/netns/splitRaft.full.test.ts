@@ -1,6 +1,7 @@
 /** Three servers of one cluster that each elected themselves are made one Raft by the advice of that finding. */
 import { renameSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
+import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
 import { FIRST } from "../../engine/diagnose/verdict/steps.ts";
 import { eventually, skip } from "../support/agents/agents.ts";
 import { RaftLab } from "./consulRaft.ts";
@@ -36,7 +37,7 @@ describe.skipIf(isSkipped)("three servers with a Raft each", () => {
     for (const host of OTHERS) await consul.consul(host, "join", lab.ip("a1"));
     const driven = await consul.driven(HOSTS);
     for (const host of HOSTS)
-      expect(await saveAsAdvised(driven, host, FIRST.keepOneRaft)).toContain(`of-${host}`);
+      expect(await saveAsAdvised(driven, host, inFull(FIRST.keepOneRaft))).toContain(`of-${host}`);
 
     await stopAndEmptyOthers(lab);
     for (const host of OTHERS) {
@@ -61,7 +62,7 @@ describe.skipIf(isSkipped)("three servers with a Raft each", () => {
     for (const host of OTHERS) await nomad.nomad(host, "server", "join", lab.ip("a1"));
     const driven = await nomad.driven(HOSTS);
     for (const host of HOSTS)
-      expect(await saveAsAdvised(driven, host, FIRST.keepOneNomadRaft)).toContain(`of-${host}`);
+      expect(await saveAsAdvised(driven, host, inFull(FIRST.keepOneNomadRaft))).toContain(`of-${host}`);
 
     await stopAndEmptyOthers(lab);
     for (const host of OTHERS) {

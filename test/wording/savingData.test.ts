@@ -4,6 +4,7 @@ import { expect, it } from "vitest";
 import { textOf } from "../../engine/base/message.ts";
 import { chooseStep } from "../../engine/diagnose/verdict/firstStep.ts";
 import { CERTAINTIES } from "../../engine/view/findingKinds.ts";
+import { inFull } from "../../engine/diagnose/verdict/stepParts.ts";
 import { copyFirst, copyRaft, FIRST } from "../../engine/diagnose/verdict/steps.ts";
 
 const FILES = [
@@ -27,7 +28,7 @@ it("every snapshot command in a text or a page is the one of the first advice", 
   const commands = FILES.flatMap(
     ({ text }) => text.match(/(consul|nomad operator) snapshot (save|restore)[^`\\\n]*/g) ?? [],
   );
-  const tested = textOf(FIRST.saveRaft) + textOf(FIRST.saveNomadRaft);
+  const tested = textOf(inFull(FIRST.saveRaft)) + textOf(inFull(FIRST.saveNomadRaft));
   expect(commands).not.toEqual([]);
   expect(commands.filter((command) => !tested.includes(`${command}\``))).toEqual([]);
 });
@@ -68,8 +69,8 @@ it.each(["consul", "nomad"] as const)(
     for (const kind of ["pools", "raft", "one-sided", "splitRaft"] as const)
       for (const raft of ["unread", "oneSide", "split", "merged"] as const)
         for (const certainty of CERTAINTIES) {
-          const { firstStep } = chooseStep({ kind, raft, certainty, program, platform: "unknown" });
-          expect(textOf(firstStep).slice(0, copy.length), `${kind} ${raft} ${certainty}`).toBe(copy);
+          const { parts } = chooseStep({ kind, raft, certainty, program, platform: "unknown" });
+          expect(textOf(inFull(parts)).slice(0, copy.length), `${kind} ${raft} ${certainty}`).toBe(copy);
         }
   },
 );

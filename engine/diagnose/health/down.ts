@@ -189,7 +189,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
   return {
     certainty: isOneTooMany(servers) ? "possible" : certainty,
     members: sortedNames(down),
-    who: whomToStart(tally, servers),
+    ...whomToStart(tally, servers),
     deadPeer: raft?.leader ? raft.missing[0] : undefined,
     missing: standingOfMissing(servers),
     host: sortedNames(servers.running)[0] ?? "",

@@ -39,7 +39,7 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
       certainty: haveAllAnswered && !mayLackVote ? "certain" : "likely",
       members: mayLackVote ? names : [],
       affected: names,
-      ...(mayLackVote && { missing: "stopped", who: whomToStart(tally, servers) }),
+      ...(mayLackVote && { missing: "stopped", ...whomToStart(tally, servers) }),
       about: raft.peers.map(peerName).sort().join(",") || servers.cluster,
       sentence: joinMessages([
         SENTENCES[raft.answers[0]?.wrongEntry ? "ownEntry" : cause](servers, raft),

@@ -2,7 +2,7 @@
 import { either, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { peerName } from "../evidence/raft.ts";
+import { isPeer, peerName } from "../evidence/raft.ts";
 import { serverOf } from "./raftCluster.ts";
 import { knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
 import { sortedNames, type Tally } from "./tally.ts";
@@ -12,13 +12,17 @@ export function placeOf({ cluster }: Servers): Message {
 }
 
 /** Those that have left come last, because they have probably lost their votes. */
-export function whomToStart(tally: Tally, servers: Servers): Message {
-  const left = servers.down.filter(({ state }) => state === "left");
-  const names = [
-    ...sortedNames(servers.down.filter((server) => !left.includes(server))),
-    ...sortedNames(left),
-  ];
-  return names.length > 0 ? tally.names(names) : missingPeers(servers);
+export function whomToStart(tally: Tally, servers: Servers): { who: Message; whoCount: number } {
+  const { down, raft, tolerance } = servers;
+
+  // Autopilot removed kv-1, and then kv-2 failed. Only kv-2 can end the outage.
+  const peers = down.filter((server) => raft !== undefined && isPeer(server, raft));
+  const needed = tolerance < 0 && peers.length >= -tolerance ? peers : down;
+
+  const left = needed.filter(({ state }) => state === "left");
+  const names = [...sortedNames(needed.filter((server) => !left.includes(server))), ...sortedNames(left)];
+  if (names.length === 0) return { who: missingPeers(servers), whoCount: raft?.missing.length ?? 0 };
+  return { who: tally.names(names), whoCount: names.length };
 }
 
 function missingPeers({ raft }: Servers): Message {

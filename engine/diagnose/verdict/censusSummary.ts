@@ -15,7 +15,8 @@ import { groupingOf, takeCensus, type Group } from "../census/census.ts";
 import { findClusters, sidesOfPause, type Clusters } from "../census/clusters.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
 import { networkOf, PREFIXES, tagsOf } from "../census/traits.ts";
-import { saveRaft } from "./brief.ts";
+import { inReport } from "./stepParts.ts";
+import { saveRaft } from "./steps.ts";
 
 const SHOWN_MAX = 5;
 
@@ -92,7 +93,7 @@ function ask(
 }
 
 function withStep(caution: Message, pool: Pool): Pick<CensusQuestion, "caution" | "step"> {
-  return { caution, step: caution === "" || isRing(pool) ? [] : saveRaft({ program: pool.product }) };
+  return { caution, step: caution === "" || isRing(pool) ? [] : inReport(saveRaft(pool.product)) };
 }
 
 function cautionFor(pool: Pool, clusters: readonly Group[], raft: readonly RaftConfiguration[]): Message {

@@ -1,6 +1,6 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
 import { escapeControlChars } from "../../base/controlChars.ts";
-import { mapArguments, msg, type Message, type Sentence } from "../../base/message.ts";
+import { mapArguments, msg, type Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import {
   CERTAINTIES,
@@ -53,6 +53,8 @@ export interface Situation extends Facts {
   /** What to call the members concerned, and those at the other end of a path. */
   readonly who?: Message;
   readonly others?: Message;
+  /** How many `who` names, if not all of `members`. */
+  readonly whoCount?: number;
   /** What the catalog of log lines says to do. */
   readonly todo?: Message;
   /** The host, range or datacenter that the step leads to, and the namespace in Kubernetes. */
@@ -67,8 +69,6 @@ export interface Situation extends Facts {
   /** The ring that has `members` as its instances. */
   readonly page?: RingPage;
 }
-
-export type StepWords = Sentence | ((situation: Situation) => Message);
 
 /** A finding before its step is chosen. */
 export type Report = Omit<Finding, "step" | "firstStep" | "brief"> & Situation;

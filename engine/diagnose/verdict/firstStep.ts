@@ -8,13 +8,17 @@ import {
   type FirstStep,
   type KindRow,
 } from "../../view/findingKinds.ts";
+import { compareNames } from "../../view/nameOrder.ts";
+import type { Brief } from "../../view/report/parts.ts";
+import { clusterName } from "../evidence/member.ts";
 import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
 import { FIRST } from "./steps.ts";
-import { briefOf, shortStep } from "./brief.ts";
+import { caution, inFull, inReport, partsOf, type Parts } from "./stepParts.ts";
 
 const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KINDS;
 
 const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
+const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
 
 /** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
 export function withFirstSteps(reports: readonly Report[]): Finding[] {
@@ -29,35 +33,36 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
         compareCertainty(a.report, b.report),
     )
     .map(({ report, reason }) => {
-      const chosen = chooseStep(reason);
-      const mayBeMeant = SEPARATING.includes(chosen.step) && report.checks.includes("lanes");
-      const firstStep = mayBeMeant
-        ? msg`If these members are meant to share one pool, change nothing. Otherwise: ${chosen.firstStep}`
-        : chosen.firstStep;
-      return {
-        ...report,
-        ...chosen,
-        firstStep,
-        brief: briefOf(report, shortStep(reason, chosen), mayBeMeant),
-      };
+      const { step, parts: own } = chooseStep(reason);
+      const mayBeMeant = SEPARATING.includes(step) && report.checks.includes("lanes");
+      const parts = mayBeMeant ? [UNLESS_MEANT, ...own] : own;
+      return { ...report, step, firstStep: inFull(parts), brief: briefOf(report, parts) };
     });
 }
 
-export function chooseStep(situation: Situation): Pick<Finding, "step" | "firstStep"> {
+function briefOf({ members, outageIn }: Report, parts: Parts): Brief {
+  const places = new Set(members.map(clusterName).filter((name) => name !== ""));
+  return {
+    place: outageIn ?? (places.size === 1 ? [...places].join() : ""),
+    names: members.map(({ name, pod }) => pod ?? name).sort(compareNames),
+    step: inReport(parts),
+  };
+}
+
+export function chooseStep(situation: Situation): { readonly step: FirstStep; readonly parts: Parts } {
   const row = ROWS[situation.kind];
   const facts = new Map(Object.entries({ ...situation, program: familyOf(situation.program) }));
   const rule = row.when?.find((each) =>
     Object.entries(each).every(([name, value]) => name === "step" || facts.get(name) === value),
   );
   const { step } = rule ?? row;
-  const words = FIRST[step];
-  return { step, firstStep: typeof words === "function" ? words(situation) : words };
+  return { step, parts: partsOf(FIRST[step], situation) };
 }
 
 /** The first step for a merged Raft, for use in texts other than findings. */
 export function stepForMergedRaft(kind: ProductId): Message {
   const facts = { raft: "merged", certainty: "certain", platform: "unknown" } as const;
-  return chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).firstStep;
+  return inFull(chooseStep({ ...facts, kind: "raft", program: hasRaft(kind) ? kind : "consul" }).parts);
 }
 
 /** Whether the sides are to be cut apart: at once, or as soon as the merge is confirmed. */

@@ -1,5 +1,5 @@
-/** The words of the steps for members that are down or sick. */
-import { joinMessages, msg, term, type Message } from "../../base/message.ts";
+/** The words of the steps for members that are down or unhealthy. */
+import { msg, term, type Message } from "../../base/message.ts";
 import {
   agentProductOf,
   hasForceLeave,
@@ -9,9 +9,12 @@ import {
   raftProductOf,
   type ProductId,
 } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { isNodeId, peerName } from "../evidence/raft.ts";
-import type { Situation, StepWords } from "./finding.ts";
-import { NEVER_RETURN, RECOVERY, setting } from "./layerSteps.ts";
+import { listPeers } from "./checks.ts";
+import type { Situation } from "./finding.ts";
+import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
+import { caution, detail, say, type Part, type Parts, type StepWords } from "./stepParts.ts";
 
 /** How to replace an agent's gossip key. Restarting with another `encrypt` isn't enough. */
 export function replaceKey(kind: ProductId): Message {
@@ -22,105 +25,168 @@ export function replaceKey(kind: ProductId): Message {
   return msg`To replace a key, stop the agent and move ${twin} away: it overrides \`encrypt\`. \`${commands.listKeys}\` shows the keys in use.`;
 }
 
-export function gossipPort(port = 0): Message {
+function gossipPort(port = 0): Message {
   return port === 0 ? msg`the gossip port` : msg`port ${port}`;
 }
 
+const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
+
 /** Adds what must not be done while servers are missing. */
-function withCaution(words: (situation: Situation) => Message, { mayBeRecovered = false } = {}): StepWords {
-  return (situation) => {
-    if (situation.kind === "quorumLost")
-      return msg`${words(situation)} Don't force-leave a server or delete its data. Only if they are gone for good, ${RECOVERY}`;
-    return joinMessages([
-      words(situation),
-      situation.kind === "serversDown" ? msg`Until then, don't restart or stop another server.` : "",
-      mayBeRecovered ? NEVER_RETURN : "",
-    ]);
-  };
+function whileMissing({ kind }: Situation, ...step: Parts): Parts {
+  if (kind === "quorumLost") return [...step, ...recover(msg`Only if they are lost for good:`)];
+  return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
 }
 
-function startWithData({ who = "", members = [] }: Situation): Message {
-  return msg`start ${who} again with ${members.length}{its|their} data, or check ${members.length}{its|their} network`;
+/** For a cluster that may have been recovered without these servers. `recover` has that warning already. */
+function ifRecovered({ kind }: Situation): Parts {
+  return kind === "quorumLost" ? [] : [detail(NEVER_RETURN)];
 }
 
-function startUnlessRecovered(situation: Situation): Message {
-  return msg`Unless the cluster has been recovered with peers.json, ${startWithData(situation)}.`;
+function start({ who = "", members = [], whoCount = members.length }: Situation): Part {
+  return say(msg`Start ${who} with ${whoCount}{its|their} data, or check ${whoCount}{its|their} network.`);
+}
+
+function startUnlessRecovered(situation: Situation): Part {
+  const { kind, who = "", members = [], whoCount = members.length } = situation;
+  // One old server can't form a quorum of its own.
+  if (kind === "serversDown" && members.length === 1) return start(situation);
+  return say(
+    msg`Start ${who} with ${whoCount}{its|their} data, unless you have already recovered with peers.json.`,
+  );
 }
 
 /** Nomad removes a peer only by its ID. */
-export function removePeer({ program, deadPeer }: Situation): Message {
-  const { removePeer: command, listPeers } = raftProductOf(program).raft;
+export function removePeer(condition: Message, { program, deadPeer }: Situation): Parts {
+  const command = raftProductOf(program).raft.removePeer;
   return deadPeer !== undefined && isNodeId(deadPeer.id)
-    ? msg`\`${command.replace(/ID$/, deadPeer.id)}\``
-    : msg`\`${term(command)}\`, with its ID from \`${term(listPeers)}\``;
+    ? [say(condition, command.replace(/ID$/, deadPeer.id))]
+    : [detail(condition, term(command)), detail(msg`This shows its ID:`, listPeers(program))];
 }
 
-export function openUdp({ scope, who = "", others, port }: Situation): Message {
+/** `where` says which rules may be in the way. */
+export function openUdp({ scope, who = "", others, port }: Situation, where: Message): Parts {
   if (scope !== "paths")
-    return msg`Open ${gossipPort(port)} for UDP to and from ${who}: in the firewall, security group, network ACL, and Docker's published ports. If this began with a container restart, clear the host's conntrack entries.`;
-  return others === undefined
-    ? msg`Open ${gossipPort(port)} for UDP between all members, in both directions.`
-    : msg`Open ${gossipPort(port)} for UDP between ${who} and ${others}, in both directions.`;
+    return [
+      say(msg`Open ${gossipPort(port)} for UDP to and from ${who}: ${where}.`),
+      detail(msg`If this began with a container restart, clear the host's conntrack entries.`),
+    ];
+
+  const ends = others === undefined ? msg`all members` : msg`${who} and ${others}`;
+  return [say(msg`Open ${gossipPort(port)} for UDP between ${ends}, in both directions: ${where}.`)];
 }
 
 export const HEALTH_STEPS = {
-  startPeers: withCaution((situation) =>
-    joinMessages([
-      msg`Raft still counts on ${situation.members?.length ?? 0}{this server|these servers}: ${startWithData(situation)}.`,
-      situation.deadPeer === undefined
-        ? ""
-        : msg`If ${peerName(situation.deadPeer)} is gone for good, remove it: ${removePeer(situation)}.`,
-    ]),
-  ),
-  startUnlessRecovered: withCaution(startUnlessRecovered, { mayBeRecovered: true }),
-  startIfLeaderless: withCaution(
-    (situation) =>
-      msg`Run \`${term(raftProductOf(situation.program).raft.listPeers)} -stale\` on ${situation.host ?? ""}. Only if there is no leader, ${startWithData(situation)}. If there is one, add empty servers instead, without \`bootstrap_expect\`.`,
-  ),
-  addEmptyServers: ({ who = "" }) =>
-    msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`. ${NEVER_RETURN}`,
-  joinServers: withCaution(
-    ({ program }) =>
-      msg`If the cluster is new, start the missing servers, and check that ${setting(program, "join")} leads them to the others.`,
-    { mayBeRecovered: true },
-  ),
-  checkZone: withCaution(({ host = "" }) => msg`Check the zone of ${host}, and the routes to it.`),
+  startPeers: (situation) => [
+    ...whileMissing(situation, start(situation)),
+    ...(situation.deadPeer === undefined
+      ? []
+      : removePeer(msg`If ${peerName(situation.deadPeer)} is gone for good:`, situation)),
+  ],
+  startUnlessRecovered: (situation) => [
+    ...whileMissing(situation, startUnlessRecovered(situation)),
+    ...ifRecovered(situation),
+  ],
+  startIfLeaderless: (situation) => {
+    const { program, host = "", who = "", members = [] } = situation;
+    return whileMissing(
+      situation,
+      say(msg`Ask ${host} who leads:`, listPeers(program)),
+      say(msg`Only if none does, start ${who} with ${members.length}{its|their} data.`),
+      detail(msg`If one does, add empty servers instead, without \`bootstrap_expect\`.`),
+    );
+  },
+  addEmptyServers: ({ who = "" }) => [
+    say(
+      msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`.`,
+    ),
+    caution(NEVER_RETURN),
+  ],
+  joinServers: (situation) => [
+    ...whileMissing(
+      situation,
+      say(
+        msg`If the cluster is new, start the missing servers, and check their ${setting(situation.program, "join")}.`,
+      ),
+    ),
+    ...ifRecovered(situation),
+  ],
+  checkZone: (situation) =>
+    whileMissing(situation, say(msg`Check the zone of ${situation.host ?? ""}, and the routes to it.`)),
   checkClients: ({ who = "" }) =>
-    msg`Check whether the hosts of ${who} still exist. If they do, run \`lanekeeper diagnose\` on the log of one of them.`,
-  compareWithLan: ({ host = "", port }) =>
-    msg`Run \`consul members\` in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP. Otherwise check that datacenter's LAN pool first.`,
-  openRpc: (situation) =>
-    joinMessages([
-      situation.missing === "stopped" ? startUnlessRecovered(situation) : "",
-      msg`Check that all these servers run, and that they reach each other on TCP port ${situation.port ?? 0}. If they do, run \`lanekeeper diagnose\` on a server's log. Don't force-leave a server or delete its data.`,
-    ]),
-  holdFirstElection: ({ port = 0 }) =>
-    msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them. If it isn't, start its old servers with their data. Don't use peers.json.`,
-  correctPeers: msg`If another server has a leader, join that one. Otherwise run \`lanekeeper peers-json\` with the URL of each server: it prints a correct peers.json. Don't delete any data.`,
-  restoreAddresses: msg`Give the servers their old addresses back, and delete no data. If they must stay at the new ones, ${RECOVERY}`,
-  awaitAddresses: ({ port = 0 }) =>
-    msg`Wait a minute: Consul follows servers that have moved, and may already have a leader, which \`consul info\` shows. If it has none then, open TCP port ${port} between the servers. Don't delete any data.`,
-  reachFollower: ({ who = "", port = 0 }) =>
-    msg`Check TCP port ${port} between ${who} and the other servers, in both directions, and then the log and the disk of ${who}. Until then, don't restart or stop another server.`,
-  reconnectMember: ({ who = "", port }) =>
-    msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}. Don't force-leave the members that it lists as failed.`,
-  reconnectSides: ({ who = "", port }) =>
-    msg`Check routes and firewalls between ${who} and the others, for TCP and UDP on ${gossipPort(port)}. Don't force-leave the failed members: they are running.`,
+    msg`Check whether the hosts of ${who} still exist. If they do, run ${CLI.diagnose} on the log of one of them.`,
+  compareWithLan: ({ host = "", port }) => [
+    say(
+      msg`If this lists all servers as alive in ${host}, open ${gossipPort(port)} between them, for TCP and UDP:`,
+      term("consul members"),
+    ),
+    detail(msg`Otherwise check that datacenter's LAN pool first.`),
+  ],
+  openRpc: (situation) => [
+    ...(situation.missing === "stopped" ? [startUnlessRecovered(situation)] : []),
+    say(msg`Check that all servers run and connect on TCP port ${situation.port ?? 0}.`),
+    detail(msg`If they do, run ${CLI.diagnose} on a server's log.`),
+    KEEP_SERVERS,
+  ],
+  holdFirstElection: ({ port = 0 }) => [
+    say(
+      msg`If the cluster is new, give all servers the same \`bootstrap_expect\`, start that many, and open TCP port ${port} between them.`,
+    ),
+    caution(msg`If it isn't, start its old servers with their data. Don't use peers.json.`),
+  ],
+  correctPeers: recover(
+    msg`If another server has a leader, join that one. Otherwise, with the URL of each server:`,
+  ),
+  restoreAddresses: recover(msg`Give the servers their old addresses back. If they must keep the new ones:`),
+  awaitAddresses: ({ port = 0 }) => [
+    say(
+      msg`Wait a minute: Consul follows servers that have moved. If \`consul info\` then shows no leader, open TCP port ${port} between them.`,
+    ),
+    KEEP_SERVERS,
+  ],
+  reachFollower: ({ who = "", port = 0 }) => [
+    say(
+      msg`Check TCP port ${port} between ${who} and the other servers, in both directions, then the log, certificate, and disk there.`,
+    ),
+    KEEP_OTHERS,
+  ],
+  reconnectMember: ({ who = "", port }) => [
+    say(msg`Check the firewall, routes and gossip key of ${who}, for TCP and UDP on ${gossipPort(port)}.`),
+    caution(msg`Don't force-leave the members that it lists as failed.`),
+  ],
+  reconnectSides: ({ who = "", port }) => [
+    say(
+      msg`Check routes and firewalls between ${who} and the others, for TCP and UDP on ${gossipPort(port)}.`,
+    ),
+    caution(msg`Don't force-leave the failed members: they are running.`),
+  ],
   checkLink: ({ who = "", others = "", port }) =>
     msg`Check routes and firewall rules between ${who} and ${others}, in both directions, for TCP and UDP on ${gossipPort(port)}.`,
   joinSides: ({ program }) => {
     const kind = poolKindOf(program);
     const join = term(agentProductOf(kind).commands.join);
     if (hasRaft(kind))
-      return msg`Compare the Raft peers of both sides first. If each side has its own leader, don't join them: one side would lose its data. Otherwise, join them with \`${join}\` and set \`retry_join\`.`;
+      return [
+        say(msg`Compare the Raft peers of both sides first:`, listPeers(program)),
+        caution(msg`If each side has its own leader, don't join them: one side would lose its data.`),
+        detail(msg`Otherwise, join them with \`${join}\` and set \`retry_join\`.`),
+      ];
+
     return hasForceLeave(kind)
       ? msg`If they should be one pool, join them with \`${join}\` and set \`retry_join\`.`
       : msg`If they should be one pool, give both sides the same join addresses, and restart the smaller side, one member at a time.`;
   },
-  compareViews: ({ port }) =>
-    msg`Check that the members that see fewer others reach them on ${gossipPort(port)}, and that all have the same gossip key or label. Don't force-leave or forget a member that others still see.`,
-  giveKey: ({ who = "", program }) =>
-    msg`If ${who} belongs to this pool, give it the pool's key. ${replaceKey(program)}`,
+  compareViews: ({ port }) => [
+    say(
+      msg`Check that all members reach each other on ${gossipPort(port)}, and have the same gossip key or label.`,
+    ),
+    caution(msg`Don't force-leave or forget a member that others still see.`),
+  ],
+  giveKey: ({ who = "", program }) => [
+    say(
+      msg`If ${who} belongs to this pool, stop it, give it the pool's key, move its keyring files away, and start it.`,
+    ),
+    detail(replaceKey(program)),
+  ],
   readLastLog: msg`Read its log from just before its last start. Look for an error, an out-of-memory kill, or a failed health check.`,
   startAgain: msg`Start it again, unless you removed it on purpose.`,
   readUptime: ({ who = "" }) =>
@@ -130,23 +196,32 @@ export const HEALTH_STEPS = {
   correctAddress: ({ who = "", program, port }) =>
     msg`Correct ${setting(program, "advertise", port)} of ${who}. If it is right, open ${gossipPort(port)} for TCP and UDP.`,
   openWanPort: ({ who = "", port }) =>
-    msg`If ${who} runs, open ${gossipPort(port)} for TCP and UDP to it from all servers. If that is open, correct its WAN advertise address.`,
+    msg`If ${who} runs, open ${gossipPort(port)} for TCP and UDP to it from all servers, or correct its WAN advertise address.`,
   checkRoute: ({ host = "", port }) =>
     msg`Check the route to ${host}, and that ${gossipPort(port)} is open for TCP and UDP between all servers, in both directions.`,
-  openUdp,
+  openUdp: (situation) =>
+    openUdp(situation, msg`in firewalls, security groups, network ACLs, and Docker's published ports`),
   checkUdpAtBothEnds: ({ port }) =>
     msg`Check that ${gossipPort(port)} is open for UDP on all members, and then the firewall and VPN of this machine.`,
   openTcp: ({ who = "", port }) =>
     msg`Open ${gossipPort(port)} for TCP to ${who}. Until then, no member can join through it or start a state exchange with it.`,
-  checkMtu: ({ who = "" }) =>
-    msg`Check the MTU of the interfaces and tunnels of ${who}, and that its firewall lets fragments pass. Gossip packets have up to 1,400 bytes.`,
+  checkMtu: ({ who = "" }) => [
+    say(msg`Check the MTU of the interfaces and tunnels of ${who}: gossip packets have up to 1,400 bytes.`),
+    detail(msg`Its firewall must let fragments pass.`),
+  ],
   checkLoad: ({ who = "" }) =>
     msg`Check the host of ${who} for CPU starvation, CPU limits, swapping, and pauses of its VM.`,
-  checkLatency: ({ who = "" }) =>
-    msg`Check the path to ${who} for a saturated link, a tunnel, or a detour. Members that are this far apart belong in separate pools.`,
+  checkLatency: ({ who = "" }) => [
+    say(msg`Check the path to ${who} for a saturated link, a tunnel, or a detour.`),
+    detail(msg`Members that are this far apart belong in separate pools.`),
+  ],
   findDrops: ({ who = "" }) =>
     msg`Check the network of ${who} for drops: interface errors, full UDP buffers (\`netstat -su\`), a full conntrack table, a saturated link.`,
-  findDropsOnPaths: ({ who = "" }) =>
-    msg`Check the network between ${who} and the other members for drops. It answers this machine, so begin with what differs on that path: a tunnel, a router, a full conntrack table.`,
+  findDropsOnPaths: ({ who = "" }) => [
+    say(
+      msg`Check the network between ${who} and the other members for drops: a tunnel, a router, a full conntrack table.`,
+    ),
+    detail(msg`It answers this machine, so begin with what differs on that path.`),
+  ],
   checkThisMachine: msg`Check the firewall, VPN and routes between this machine and the pool.`,
 } as const satisfies Readonly<Record<string, StepWords>>;

@@ -131,14 +131,14 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       merged: /^\[FAIL.*merged/,
       trouble: /^\[(FAIL\] Slow member|WARN\] .* ha(s|ve) failed)/,
       unknown: /^.*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
-      well: /^.* is healthy/,
+      well: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     json: (poolJson(view) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(`${overview.tone}: ${toTerminal(reportDocument(overview))}`, {
       merged: /^merge/,
       trouble: /^(degraded|broken)/,
       unknown: /^question: .*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
-      well: /^(well|question): .* is healthy/,
+      well: /^question: .* Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     tree: reading(
       poolRow({ pool: KNOWN_POOL, view, status, problem: undefined, whole: wholeOf(view), parts: [] }).icon ??

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { saveRaft } from "../../../engine/diagnose/verdict/brief.ts";
+import { inReport } from "../../../engine/diagnose/verdict/stepParts.ts";
+import { saveRaft } from "../../../engine/diagnose/verdict/steps.ts";
 import type { CheckResult } from "../../../engine/view/checkResult.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { textOf } from "../../../webview/l10n.ts";
@@ -56,7 +57,7 @@ it("is red for an outage, and not for a server that can be spared", () => {
 });
 
 it("is red for an outage in a merge, and begins with what saves the data", () => {
-  const brief = { place: "east", names: [], step: saveRaft({ program: "consul" }) };
+  const brief = { place: "east", names: [], step: inReport(saveRaft("consul")) };
   const report = read(withFinding(withFinding(EAST, "quorumLost", /s1/), "raft", /c1/, { brief }));
   expect([report.tone, report.lead?.kind]).toEqual(["broken", "raft"]);
   expect(step(report)).toMatch(/^Copy Raft's folder.*Don't restart a server/);

@@ -152,14 +152,14 @@ describe("Raft's peers", () => {
   it("lead to a recovery only after the servers", () => {
     const [finding] = findingsIn(withRaft("aff", 3, false));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
-      /^Raft still counts on these servers: start s2 and s3.*gone for good.*lanekeeper peers-json.*must never return/,
+      /^Start s2 and s3 with their data, or.*lost for good.*lanekeeper peers-json.*must never return/,
     );
   });
 
   it("are read before a majority starts with its data, because the others may have been recovered", () => {
     const [finding] = findingsIn(evidence([servers("aff")]));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
-      /^Run `.*list-peers -stale` on s1\. Only if there is no leader, start/,
+      /^Ask s1 who leads: `.*list-peers -stale`\. Only if none does, start/,
     );
   });
 

@@ -107,14 +107,20 @@ describe("the answers on the RPC port", () => {
     (said) => {
       const { findings, servers } = ask("ana", said);
       expect(findings).toMatchObject([{ outageIn: "dc1", certainty: "likely" }]);
-      expect(textOf(findings[0]?.firstStep ?? "")).toContain("start s2 again with its data");
+      expect(textOf(findings[0]?.firstStep ?? "")).toContain("Start s2 with its data");
       expect(textOf(findings[0]?.sentence ?? "")).toMatch(/s1 runs, but has no vote|may not all have a vote/);
       expect(servers).toMatchObject([{ gone: ["s2"] }]);
     },
   );
 
+  it("don't send anyone to start a server that Raft removed before the outage", () => {
+    expect(textOf(ask("lfa", "3::23").findings[0]?.firstStep ?? "")).toMatch(/^Start s2 with its data/);
+  });
+
   it("name the peer to start, although a removed server has never listed it", () => {
-    expect(textOf(ask("a-a", "1::123").findings[0]?.firstStep ?? "")).toContain("start 10.1.0.2:8300 again");
+    expect(textOf(ask("a-a", "1::123").findings[0]?.firstStep ?? "")).toContain(
+      "Start 10.1.0.2:8300 with its data",
+    );
   });
 
   it("don't take one empty server for a cluster that never had a leader", () => {
@@ -243,9 +249,9 @@ it("allows for a leader of Consul that pasted peers have at its old address", ()
 it.each([
   ["dead-peer", "raftStranger", "remove-peer -id=09d6b3f8", 2],
   ["peer-is-a-client", "raftStranger", "remove-peer", 1],
-  ["two-failed", "quorumLost", "start srv-2 and srv-3", 0],
+  ["two-failed", "quorumLost", "Start srv-2 and srv-3", 0],
   ["two-unlisted", "quorumLost", "lanekeeper peers-json", 0],
-  ["gossip-lags", "noLeader", "all these servers run", 1],
+  ["gossip-lags", "noLeader", "all servers run", 1],
   ["new-addresses", "noLeader", "old addresses back", 1],
   ["cloned", "sharedNodeId", "node-id", 1],
   ["different-data", "differentData", "Restart no server", 2],

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
+import { inFull } from "../../../../engine/diagnose/verdict/stepParts.ts";
 import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
 import { textOf } from "../../../../engine/base/message.ts";
 import { worded } from "../../../support/worded.ts";
@@ -84,7 +85,8 @@ it.each([
   ["alertmanager", { kind: "pools", raft: "apart" }, "labelAlertmanagers"],
   ["alertmanager", { kind: "foreignJoin" }, "removeRingJoin"],
 ] as const)("gives %s no step of Consul for %o", (program, facts, expected) => {
-  const { step, firstStep } = chooseStep({ ...LIKELY, program, ...facts });
+  const { step, parts } = chooseStep({ ...LIKELY, program, ...facts });
+  const firstStep = inFull(parts);
   expect(step).toBe(expected);
   expect(textOf(firstStep)).not.toMatch(/consul|retry_join|serf_/i);
 });

@@ -4,6 +4,7 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { checkText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { inFull } from "../../../../engine/diagnose/verdict/stepParts.ts";
 import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
 import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
 import { explain } from "../../../../engine/diagnose/explain/explain.ts";
@@ -164,13 +165,15 @@ it.each([
   const steps = kinds.flatMap((kind) =>
     (["kubernetes", "docker", "unknown"] as const).map((platform) =>
       textOf(
-        chooseStep({
-          kind,
-          program,
-          platform,
-          certainty: "likely",
-          ...(kind === "joinFailed" && { isEffect: true }),
-        }).firstStep,
+        inFull(
+          chooseStep({
+            kind,
+            program,
+            platform,
+            certainty: "likely",
+            ...(kind === "joinFailed" && { isEffect: true }),
+          }).parts,
+        ),
       ),
     ),
   );
@@ -218,7 +221,7 @@ it.each([
   ["ring", "reusedAddress", "cluster_label", /--cluster/],
   ["alertmanager", "reusedAddress", "--cluster.label", /cluster_label/],
 ] as const)("the step of %s for %s names %s", (program, kind, own, foreign) => {
-  const step = textOf(chooseStep({ kind, program, platform: "unknown", certainty: "likely" }).firstStep);
+  const step = textOf(inFull(chooseStep({ kind, program, platform: "unknown", certainty: "likely" }).parts));
   expect(step).toContain(own);
   expect(step).not.toMatch(foreign);
 });

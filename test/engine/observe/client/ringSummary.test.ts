@@ -5,6 +5,7 @@ import { toTerminal } from "../../../../engine/base/terminal.ts";
 import { membersPart, poolJson } from "../../../../engine/cli/poolOutput.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { onePool } from "../../../../engine/diagnose/verdict/twoPools.ts";
+import { inFull } from "../../../../engine/diagnose/verdict/stepParts.ts";
 import { FIRST } from "../../../../engine/diagnose/verdict/steps.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { summarizeRings } from "../../../../engine/observe/client/ringSummary.ts";
@@ -101,7 +102,7 @@ it("shows product and roles where a key has them, and reads that output again", 
 it("gives two named pools that are one the first step for rings", () => {
   const view = viewOf(captured("mixed-loki-0"));
   expect(worded(onePool({ name: "a", view }, { name: "b", view })?.firstStep)).toContain(
-    worded(FIRST.labelRings),
+    worded(inFull(FIRST.labelRings)),
   );
 });
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { memberByName } from "../../../../engine/diagnose/evidence/member.ts";
-import { shortStep } from "../../../../engine/diagnose/verdict/brief.ts";
 import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
+import { inFull, inReport } from "../../../../engine/diagnose/verdict/stepParts.ts";
 import { copyRaft } from "../../../../engine/diagnose/verdict/steps.ts";
 import {
   FINDING_KINDS,
@@ -21,20 +21,17 @@ const USUAL = {
   port: 8301,
 } as const;
 
-/** A log gets no report. */
-const ONLY_IN_LOGS = ["foreignJoin", "nothingListens"];
-
 const STEPS = (FINDING_KINDS as FindingKind[]).flatMap((kind) => {
   const { when = [] }: KindRow = KINDS[kind];
   return [{}, ...when].map((facts) => {
     const situation = { ...USUAL, ...facts, kind };
     const chosen = chooseStep(situation);
-    return { kind, name: chosen.step, long: textOf(chosen.firstStep), parts: shortStep(situation, chosen) };
+    return { kind, name: chosen.step, long: textOf(inFull(chosen.parts)), parts: inReport(chosen.parts) };
   });
 });
 
 it("has at most 25 words, besides commands and cautions", () => {
-  const tooLong = STEPS.filter(({ kind }) => !ONLY_IN_LOGS.includes(kind)).filter(
+  const tooLong = STEPS.filter(
     ({ parts }) => parts.flatMap(({ text, caution }) => (caution ? [] : textOf(text).split(" "))).length > 25,
   );
   expect(tooLong.map(({ kind, name }) => `${kind} ${name}`)).toEqual([]);
@@ -49,4 +46,23 @@ it("keeps the copy of Raft's folder, and every warning against force-leave", () 
       expect(short.includes(copy), name).toBe(long.includes(copy));
     if (/Don't[^.]*force-leave/.test(long)) expect(short, name).toMatch(/Don't[^.]*force-leave/);
   }
+});
+
+it("saves a snapshot only after the copy", () => {
+  const saving = STEPS.filter(({ long }) => long.includes("snapshot save"));
+  expect(saving).not.toEqual([]);
+  for (const { name, long } of saving) expect(long.split("snapshot save")[0], name).toContain("cp -a");
+});
+
+it("mentions an earlier recovery only where the old servers could form a quorum", () => {
+  const shown = (...names: string[]): string => {
+    const { parts } = chooseStep({
+      ...USUAL,
+      kind: "serversDown",
+      members: names.map((name) => memberByName(name)),
+    });
+    return textOf(inFull(inReport(parts)));
+  };
+  expect(shown("a")).not.toContain("peers.json");
+  expect(shown("a", "b")).toContain("unless you have already recovered with peers.json");
 });
