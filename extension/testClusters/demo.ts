@@ -1,7 +1,7 @@
 /** *Open Demo*: a window with the demo's configs, its test cluster, and the wrong config beside the dashboard. */
 import * as vscode from "vscode";
 import type { ClusterSpec } from "../../engine/index.ts";
-import { CLUSTER_COMMANDS } from "../contributions.ts";
+import { CLUSTER_COMMANDS, VIEWS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
 import type { Services } from "../services.ts";
@@ -24,8 +24,8 @@ const DEMO: ClusterSpec = {
 };
 const CONFIG = "serf-cache.json";
 /** The widths needed for the config's longest line and for the picture, px. */
-const CONFIG_PX = 320;
-const PICTURE_PX = 900;
+const CONFIG_PX = 250;
+const PICTURE_PX = 670;
 
 const { executeCommand } = vscode.commands;
 
@@ -50,6 +50,7 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
     const original = await vscode.workspace.fs.readFile(vscode.Uri.joinPath(shipped, CONFIG));
     guide = new DemoGuide(services, dashboards, config, new TextDecoder().decode(original));
     await guide.restoreConfig();
+    await executeCommand(`${VIEWS.pools}.focus`);
     await splitEditors();
     await vscode.window.showTextDocument(config, { viewColumn: vscode.ViewColumn.Two, preview: false });
     await executeCommand("workbench.action.focusFirstEditorGroup");
