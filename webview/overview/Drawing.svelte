@@ -17,14 +17,18 @@
   /** The height that the small dots of all groups share, px. */
   const CROWDS_PX = 260;
   /** The width of a column of link labels, px. */
-  const LINKS_PX = 250;
+  const LINKS_PX = 210;
+  /** So many groups beside the first need no scrolling, and keep their places. */
+  const IN_SIGHT_MAX = 2;
   const NAMES_PER_ROW = { alone: 6, usual: 4, brief: 1 };
 
   let element: HTMLElement;
   let widthPx = $state(0);
   let lines = $state.raw<readonly { readonly look: string[]; readonly d: string }[]>([]);
   const [home, ...rest] = $derived(picture.cards);
-  const others = $derived([...rest].sort((a, b) => urgency(b) - urgency(a)));
+  const others = $derived(
+    rest.length > IN_SIGHT_MAX ? [...rest].sort((a, b) => urgency(b) - urgency(a)) : rest,
+  );
   const leftCount = $derived(picture.isBrief && widthPx >= TWO_SIDES_PX ? Math.floor(others.length / 2) : 0);
   const rows = $derived(Math.max(1, others.length - leftCount));
   const isAlone = $derived(others.length === 0);

@@ -3,7 +3,7 @@
   import { firstContact } from "../../engine/view/incident.ts";
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
-  import { shownName, stateOf, type FindingRow } from "../../engine/view/view.ts";
+  import { shownName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
@@ -35,8 +35,8 @@
     );
   const sorted = $derived([...findings].sort((a, b) => Number(isOutage(b)) - Number(isOutage(a))));
 
-  function namedMembers({ members }: FindingRow): FindingRow["members"] {
-    return members.slice(0, NAMED_MAX).sort((a, b) => compareNames(shownName(view, a), shownName(view, b)));
+  function namedMembers(of: PoolView, { members }: FindingRow): FindingRow["members"] {
+    return members.slice(0, NAMED_MAX).sort((a, b) => compareNames(shownName(of, a), shownName(of, b)));
   }
 </script>
 
@@ -53,10 +53,17 @@
         <Sentence text={finding.sentence} />
       </p>
       <p class="finding-facts quiet">
-        {#each namedMembers(finding) as id (id)}
+        {#each namedMembers(source.view, source.finding) as id (id)}
+          {@const row = whole.rowOf({ view: source.view, id })}
+          {@const state = source.view.columns.state[id]}
+          {@const isDisputed = isOwn && state !== view.columns.state[id]}
           <span>
-            <Button label={shownName(view, id)} look="link" onclick={() => dashboard.openMember(id)} />
-            <StateBadge state={stateOf(view.columns.state[id])} />
+            <Button
+              label={shownName(source.view, id)}
+              look="link"
+              onclick={() => dashboard.openMember(row)}
+            />
+            <StateBadge state={stateOf(state)} suffix={isDisputed ? t`in ${own.info.name}` : ""} />
           </span>
         {/each}
         {#if members.length > NAMED_MAX}<span>{t`and ${members.length - NAMED_MAX} more`}</span>{/if}

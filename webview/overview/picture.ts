@@ -124,20 +124,13 @@ function chooseGroups(pools: readonly DividedPool[]): Group[] {
   ];
   const sources = new Map<string, PoolView>();
   for (const { datacenter, view } of preferred) if (!sources.has(datacenter)) sources.set(datacenter, view);
-  const places = placesOfDatacenters(pools);
+
+  // In the order of the side bar, which no merge changes.
+  const isHome = ({ datacenter }: Group): number => Number(datacenter === own?.groups[0]?.datacenter);
   return pools
     .flatMap(({ groups }) => groups)
     .filter(({ datacenter, view }) => sources.get(datacenter) === view)
-    .sort((a, b) => (places.get(a.datacenter) ?? 0) - (places.get(b.datacenter) ?? 0));
-}
-
-/** The page's own datacenter comes first, then those of the WAN pool by name, then the rest. */
-function placesOfDatacenters(pools: readonly DividedPool[]): Map<string, number> {
-  const wanFirst = [...pools].sort((a, b) => Number(isLan(a)) - Number(isLan(b)));
-  const byName = ({ groups }: DividedPool): Group[] => [...groups].sort((a, b) => compareNames(a.key, b.key));
-  const order = [...(pools[0]?.groups.slice(0, 1) ?? []), ...wanFirst.flatMap(byName)];
-  const names = new Set(order.map(({ datacenter }) => datacenter));
-  return new Map([...names].map((name, at) => [name, at]));
+    .sort((a, b) => isHome(b) - isHome(a) || compareNames(a.datacenter, b.datacenter));
 }
 
 function isLan({ view }: { readonly view: PoolView }): boolean {
