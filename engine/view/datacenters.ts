@@ -100,22 +100,21 @@ function sizeOf({ view, ids, states = view.columns.state }: MemberGroup): number
   return Math.max(listed.length, ...listed.map((id) => Number(tagRecord(view, id)["expect"]) || 0));
 }
 
-/** `12 clients`, followed by how many of them aren't alive: `1 failed`, `2 left`. */
+/** `12 clients`, followed by how many of them aren't alive: `1 failed`, `2 have left`. */
 export function headCount(group: MemberGroup, noun: "member" | "client"): string[] {
   const { view, ids, states = view.columns.state } = group;
-  const words = {
-    failed: t`failed`,
-    suspect: t`suspect`,
-    leaving: t`leaving`,
-    left: t`left`,
-    unknown: t`unknown`,
+  const texts = {
+    failed: (count: number) => t`${wholeText(count)} failed`,
+    suspect: (count: number) => t`${wholeText(count)} suspect`,
+    leaving: (count: number) => t`${wholeText(count)} leaving`,
+    left: (count: number) => t`${wholeText(count)} ${count}{has|have} left`,
+    unknown: (count: number) => t`${wholeText(count)} unknown`,
   };
-
   const alive = stateCode("alive");
   const notAlive = ids.filter((id) => states[id] !== alive);
-  const others = Object.entries(words).flatMap(([state, word]) => {
+  const others = Object.entries(texts).flatMap(([state, text]) => {
     const count = notAlive.filter((id) => stateOf(states[id]) === state).length;
-    return count === 0 ? [] : `${wholeText(count)} ${word}`;
+    return count === 0 ? [] : text(count);
   });
 
   const all = wholeText(ids.length);

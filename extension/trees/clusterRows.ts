@@ -22,14 +22,14 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
   const contextValue = `cluster.${state}.${status?.runs ?? "sockets"}`;
 
   if (!isRunning) {
-    const description = failure === undefined ? t`test cluster · stopped` : t`failed: ${failure}`;
+    const description = failure === undefined ? t`test cluster · stopped` : t`test cluster · failed`;
     const click = [COMMANDS.observePool, { poolId: `${name}/` }] as const;
     return {
       ...row,
       contextValue,
       description,
       click,
-      tooltip: `${description}\n${t`Click to start it again.`}`,
+      tooltip: `${failure ?? description}\n${t`Click to start it again.`}`,
     };
   }
   if (status === undefined) return { ...row, contextValue, description: t`test cluster · starting …` };
@@ -44,13 +44,12 @@ export function clusterRow(facts: ClusterFacts, observed: TreeRow | undefined): 
   });
   const faults = status.faults.map(({ id, text, untilMs, sinceMs }) => {
     const seconds = Math.round(((untilMs ?? 0) - sinceMs) / 1_000);
-    const lasting = untilMs === undefined ? t`until you clear it` : t`for ${seconds} s`;
+    const lasting = untilMs === undefined ? "" : t`for ${seconds} s`;
     return { ...childRow(`fault/${id}`, text, lasting, "fault"), fault: id };
   });
 
   const size = t`test cluster · ${countText(status.agents.length, "member")} ${paceOf(status)}`;
-  const description =
-    observed === undefined ? size : `${observed.description} · ${t`test cluster`} ${paceOf(status)}`;
+  const description = observed === undefined ? size : `${observed.description} · ${paceOf(status)}`;
   return {
     ...row,
     contextValue,

@@ -20,15 +20,20 @@ import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.t
 /** At most this many members are below one row; the dashboard has all of them. */
 export const MEMBERS_MAX = 200;
 
-/** Members that need attention come first. Suspicions don't affect the order, because they last only seconds. */
+/** Those that have failed or have a warning. Suspicions don't count, because they last only seconds. */
+export function inTrouble(whole: WholeCluster, rows: readonly MemberId[]): MemberId[] {
+  const warnings = warningsOf(whole);
+  return rows.filter((row) => warnings.has(row) || stateOf(whole.view.columns.state[row]) === "failed");
+}
+
+/** Members in trouble come first. */
 export function memberRows(whole: WholeCluster, rows: readonly MemberId[], parentId: string): TreeRow[] {
   const { view, own } = whole;
 
   const warnings = warningsOf(whole);
-  const isFirst = (row: MemberId): number =>
-    Number(warnings.has(row) || stateOf(view.columns.state[row]) === "failed");
+  const first = new Set(inTrouble(whole, rows));
   const shown = sortedByName(view, [...rows])
-    .sort((a, b) => isFirst(b) - isFirst(a))
+    .sort((a, b) => Number(first.has(b)) - Number(first.has(a)))
     .slice(0, MEMBERS_MAX)
     .map((row) => memberItem(whole, row, warnings.get(row) ?? "", parentId));
   if (rows.length === shown.length) return shown;

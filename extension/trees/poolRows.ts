@@ -35,12 +35,13 @@ import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
-import { memberRows } from "./memberRows.ts";
+import { inTrouble, memberRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
 import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
 const MERGES_MAX = 5;
+const TROUBLED_CLIENTS_MAX = 5;
 const DATACENTERS_MAX = 100;
 
 /** What the tree needs to know of a pool. */
@@ -216,16 +217,30 @@ function datacenterMenu({ name, view }: Datacenter, pools: readonly PoolFacts[])
 }
 
 function serversAndClients(whole: WholeCluster, { rows }: Datacenter, parent: TreeRow): TreeRow[] {
-  const { view } = whole;
   const isServerRow = (row: number): boolean => isServer(whole.placeOf(row).view, whole.placeOf(row).id);
-  const ids = rows.filter((row) => !isServerRow(row));
-  if (ids.length === 0 || ids.length === rows.length) return memberRows(whole, rows, parent.id);
-  const [label = "", ...others] = headCount({ view, ids }, "client");
-  const id = `${parent.id}/clients`;
-  const clients = plainRow(parent.poolId, "clients", "group", label, others.join(", "));
+  const servers = rows.filter(isServerRow);
+  const clients = rows.filter((row) => !isServerRow(row));
+  if (servers.length === 0 || clients.length === 0) return memberRows(whole, rows, parent.id);
+
+  const folded = (key: string, label: string, members: readonly number[]): TreeRow => {
+    const id = `${parent.id}/${key}`;
+    const row = plainRow(parent.poolId, key, "group", label, "");
+    return { ...row, id, expansion: "collapsed", below: () => memberRows(whole, members, id) };
+  };
+
+  const serverRows = memberRows(whole, servers, parent.id);
+  const troubled = new Set(inTrouble(whole, clients).slice(0, TROUBLED_CLIENTS_MAX));
+  const rest = clients.filter((row) => !troubled.has(row));
+  const [count = "", ...states] = headCount({ view: whole.view, ids: rest }, "client");
+  const restRow = { ...folded("clients", count, rest), description: states.join(", ") };
+  if (troubled.size === 0) return [...serverRows, restRow];
+
+  // web-7 has failed: it is in sight, and what is healthy is folded.
+  const areServersWell = parent.icon !== "outage" && serverRows.every(({ icon }) => icon === "alive");
   return [
-    ...memberRows(whole, rows.filter(isServerRow), parent.id),
-    { ...clients, id, expansion: "collapsed", below: () => memberRows(whole, ids, id) },
+    ...(areServersWell ? [folded("servers", t`${servers.length}{1 server|# servers}`, servers)] : serverRows),
+    ...memberRows(whole, [...troubled], parent.id),
+    ...(rest.length === 0 ? [] : [{ ...restRow, label: t`${rest.length} more` }]),
   ];
 }
 
@@ -284,8 +299,8 @@ function readingRows(facts: PoolFacts): TreeRow[] {
   const rows: TreeRow[] = recording === undefined ? [] : [runningRow(pool, recording)];
 
   for (const other of status?.sameAs ?? []) {
-    const detail = t`${other.address}: each lists the other as alive`;
-    rows.push(plainRow(poolId, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, detail));
+    const row = plainRow(poolId, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, "");
+    rows.push({ ...row, tooltip: t`${other.address}: each lists the other as alive` });
   }
 
   if (problemsOf(facts).some(({ mayNeedVia }) => mayNeedVia)) {

@@ -31,13 +31,25 @@ it("is cluster, datacenters and members, with an outage first and open", () => {
     "    [failed] fra-s1: failed",
     "    [left] fra-s3: left",
     "    [alive] fra-s2:",
-    "    [group] 2 clients: 1 failed",
+    "    [failed] fra-c2: failed",
+    "    [group] 1 more:",
     "  [well] ams: 1 of 1 server · 1 client",
     "  [well] lon: 1 of 1 server · only servers seen",
     "  [problem] WAN: fra degraded",
   ]);
   const withCommands = below(top).filter(({ contextValue }) => contextValue.startsWith("pool.attached"));
   expect(withCommands.map(({ poolId }) => poolId)).toEqual(["fra LAN", "ams LAN", "ams WAN"]);
+});
+
+it("shows a failed client without a click, folds what is healthy, and keeps the cluster's mark calm", () => {
+  const [top, ...rows] = drawn(topOf(poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1 a-c2:failed a-c3" })));
+  expect(top).toMatch(/^\[well\] a LAN: a-c2 failed/);
+  expect(rows).toEqual([
+    "  [problem] a: 3 of 3 servers · 3 clients, 1 failed",
+    "    [group] 3 servers:",
+    "    [failed] a-c2: failed",
+    "    [group] 2 more:",
+  ]);
 });
 
 it("keeps a datacenter's row short, and says below it how many servers may fail", () => {
@@ -150,7 +162,5 @@ it("calls members foreign that came into the pool, even if they outnumber its ow
 
 it("says that two observed pools are the same one", () => {
   const sameAs = [{ id: "b", name: "dc2 LAN", address: "10.2.0.1:8301" }];
-  expect(drawn(poolRow(factsOf([samplePool(5)], { sameAs })))).toContain(
-    "  [merge] Same pool as dc2 LAN: 10.2.0.1:8301: each lists the other as alive",
-  );
+  expect(drawn(poolRow(factsOf([samplePool(5)], { sameAs })))).toContain("  [merge] Same pool as dc2 LAN:");
 });
