@@ -65,6 +65,7 @@ export function barSummary(
     problem: () => labels,
     election: downText,
     offWan: downText,
+    serverCrashed: downText,
     serverLeft: downText,
     failed: downText,
     suspect: downText,

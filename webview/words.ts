@@ -21,6 +21,8 @@ export const STATE_WORDS: Readonly<Record<MemberState, string>> = {
   reaped: t`reaped`,
 };
 
+export const CRASHED = t`failed, then left`;
+
 export const CERTAINTY_LABELS: Readonly<Record<FindingRow["certainty"], string>> = {
   certain: t`certain`,
   likely: t`likely`,

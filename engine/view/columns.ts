@@ -32,6 +32,8 @@ export const COLUMNS = {
   stateSinceMs: { array: Float64Array, holds: "time" },
   /** When it last came back after it had failed. */
   returnedAtMs: { array: Float64Array, holds: "time" },
+  /** 1 if it was suspect or failed just before its present state. */
+  wasDown: { array: Uint8Array, holds: "number" },
   firstSeenMs: { array: Float64Array, holds: "time" },
   lastSeenMs: { array: Float64Array, holds: "time" },
   /** Index into `ORIGINS`: which pool the member joined first. */

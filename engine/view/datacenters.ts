@@ -54,7 +54,8 @@ function mayHoldServer({ view, ids }: MemberGroup): boolean {
   return isUnnamed === true && ids.some((id) => roleOf(view, id) === "");
 }
 
-function isMissed({ findings }: PoolView, id: MemberId): boolean {
+/** Whether a finding counts the member as a missing server. */
+export function isMissed({ findings }: PoolView, id: MemberId): boolean {
   return findings.some((finding) => countsServers(finding) && finding.members.includes(id));
 }
 

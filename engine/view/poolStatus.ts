@@ -155,6 +155,7 @@ function labelOf(
       return t`${named} out of reach over the WAN`;
     case "split":
       return t`split in two`;
+    case "serverCrashed":
     case "failed":
       return t`${named} failed`;
     case "suspect":

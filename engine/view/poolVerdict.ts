@@ -1,7 +1,7 @@
 /** Derives the verdict on a live or recorded pool from its view. */
 import { listed, msg } from "../base/message.ts";
 import { hasRaft, hasWanPool, productOfRole } from "../base/products.ts";
-import { isServer, ownDatacenter, shownDatacenter } from "./datacenters.ts";
+import { isMissed, isServer, ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { isGone } from "./memberStates.ts";
 import { ALERTMANAGER, isRingView, systemOf } from "./ring.ts";
 import type { Effect } from "./report/parts.ts";
@@ -178,13 +178,17 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
   if (!isRaftOnly(view) && !has("alive") && !has("suspect") && !has("failed"))
     yield { kind: "gap", sentence: msg`No member is alive.` };
 
-  const { stateSinceMs } = view.columns;
-  // A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool.
-  const justLeftAtMs = nowMs - SETTLED_MS - Math.max(EXAMINED_AFTER_MS, view.count);
+  const crashed = namesIn(view, "left", (id) => hasCrashed(view, id, nowMs) && !isMissed(view, id));
+  yield* aboutMembers(
+    "serverCrashed",
+    crashed,
+    msg`${crashed.length}{Server|Servers} ${listed(crashed)} failed, and ${crashed.length}{is|are} now listed as left.`,
+  );
+
   const left = namesIn(
     view,
     "left",
-    (id) => (stateSinceMs[id] || -Infinity) > justLeftAtMs && roleOf(view, id) === "server",
+    (id) => hasServerJustLeft(view, id, nowMs) && !hasCrashed(view, id, nowMs),
   );
   yield* aboutMembers(
     "serverLeft",
@@ -198,6 +202,19 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
     returned,
     msg`${listed(returned)} failed and came back in the last 5 minutes.`,
   );
+}
+
+/** A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool. */
+function hasServerJustLeft(view: PoolView, id: MemberId, nowMs: number): boolean {
+  const forMs = nowMs - (view.columns.stateSinceMs[id] || -Infinity);
+  return forMs < SETTLED_MS + Math.max(EXAMINED_AFTER_MS, view.count) && roleOf(view, id) === "server";
+}
+
+/** Whether a missing server is listed as left although it was seen to fail. Autopilot does that within seconds. */
+export function hasCrashed(view: PoolView, id: MemberId, nowMs = view.atMs): boolean {
+  const { state, wasDown } = view.columns;
+  if (stateOf(state[id]) !== "left" || wasDown[id] !== 1) return false;
+  return hasServerJustLeft(view, id, nowMs) || isMissed(view, id);
 }
 
 /** Whether the API gives no member list, while servers still say who leads. */

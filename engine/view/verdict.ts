@@ -30,6 +30,8 @@ const OUTCOME_OF = {
   pastMerge: "trouble",
   /** Servers that run, but that the WAN pool has lost. */
   offWan: "trouble",
+  /** A server was seen to fail, and has just been marked as left. */
+  serverCrashed: "trouble",
   failed: "trouble",
   suspect: "trouble",
   /** One pool of the cluster is silent, while others answer. */

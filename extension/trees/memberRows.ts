@@ -13,8 +13,9 @@ import {
   type WholeCluster,
 } from "../../engine/index.ts";
 import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
+import { hasCrashed } from "../../engine/view/poolVerdict.ts";
 import { t, textOf } from "../../webview/l10n.ts";
-import { raftText, STATE_WORDS } from "../../webview/words.ts";
+import { CRASHED, raftText, STATE_WORDS } from "../../webview/words.ts";
 import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.ts";
 
 /** At most this many members are below one row; the dashboard has all of them. */
@@ -94,6 +95,7 @@ function looksOf(
 
   if (whole.pools.some((pool) => pool.view === view && pool.isStale))
     return { icon: "unknown", description: t`was ${word}` };
+  if (hasCrashed(view, id)) return { icon: "failed", description: CRASHED };
   // Show a time instead of an age, which would need refreshes: each refresh closes the row's tooltip.
   if (state !== "alive")
     return {

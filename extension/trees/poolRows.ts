@@ -179,7 +179,8 @@ function datacenterRow(
 ): TreeRow {
   const { name, view } = datacenter;
   const reasons = reasonsAbout(whole, datacenter);
-  const isOpen = isOnly || hasReason({ reasons }, "problem", "failed", "serverLeft", "offWan");
+  const isOpen =
+    isOnly || hasReason({ reasons }, "problem", "failed", "serverCrashed", "serverLeft", "offWan");
   const isForeign = foreignDatacenters(view).has(name);
 
   const { counts, spare } = datacenterTexts(datacenter);

@@ -4,7 +4,7 @@ import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { isActive, isDown } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { returnedIds } from "../../engine/view/poolVerdict.ts";
+import { hasCrashed, returnedIds } from "../../engine/view/poolVerdict.ts";
 import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
 import {
   isTest,
@@ -19,7 +19,7 @@ import {
 } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t, textOf } from "../l10n.ts";
-import { STATE_WORDS } from "../words.ts";
+import { CRASHED, STATE_WORDS } from "../words.ts";
 import type { Group } from "./groups.ts";
 
 export interface Dot {
@@ -90,7 +90,8 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
   const shown = !isBrief && ids.length <= ALL_NAMED_MAX ? ids : notable(group, warnings, isBrief);
   return shown
     .map((id): Dot => {
-      const state = stateOf(group.states[id]);
+      const listed = stateOf(group.states[id]);
+      const state = listed === "left" && hasCrashed(view, id) ? "failed" : listed;
       return {
         key: dotKey(view, id),
         view,
@@ -160,7 +161,9 @@ export function isTroubled({ state, warning }: Dot): boolean {
 }
 
 /** `failed 4 min`, `suspect 3 s`. No countdown: that depends on how many members agree, which a guest can't see. */
-export function stateText({ state, sinceMs }: Dot, nowMs: number): string {
+export function stateText({ view, id, state, sinceMs }: Dot, nowMs: number): string {
+  if (state === "failed" && hasCrashed(view, id)) return CRASHED;
+
   const word = STATE_WORDS[state];
   if (sinceMs === 0 || state === "alive") return word;
   return `${word} ${unbroken(durationText(nowMs - sinceMs))}`;

@@ -3,6 +3,7 @@
  * Changes are tracked only if they go through the setters here.
  */
 import { formatAddress, type Address } from "../../base/address.ts";
+import { isDown } from "../../view/memberStates.ts";
 import type { PoolEvent } from "../../view/event.ts";
 import { copyColumns, ORIGINS, pickRows, type Origin } from "../../view/columns.ts";
 import type { ViewDelta, WholeParts } from "../../view/delta.ts";
@@ -79,7 +80,10 @@ export class ViewBuilder {
   setBelief(id: MemberId, state: MemberState, incarnation: number, nowMs: number, sinceMs = nowMs): void {
     const { columns } = this.table;
     if (this.state(id) === "failed" && state === "alive") columns.returnedAtMs[id] = nowMs;
-    if (this.state(id) !== state) columns.stateSinceMs[id] = sinceMs;
+    if (this.state(id) !== state) {
+      columns.stateSinceMs[id] = sinceMs;
+      columns.wasDown[id] = Number(isDown(this.state(id)));
+    }
     columns.state[id] = stateCode(state);
     columns.incarnation[id] = incarnation;
     this.touched(id, nowMs);

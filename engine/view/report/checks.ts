@@ -70,6 +70,7 @@ const REASONS: Readonly<Record<ReasonKind, Effect>> = {
   split: { check: "network", status: "error" },
   offWan: { check: "wan", status: "error" },
   election: { check: "leader", status: "error" },
+  serverCrashed: { check: "servers", status: "warning" },
   serverLeft: { check: "servers", status: "warning" },
   problem: { check: "members", status: "error" },
   doubt: { check: "members", status: "warning" },

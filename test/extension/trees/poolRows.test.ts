@@ -52,6 +52,18 @@ it("shows a failed client without a click, folds what is healthy, and keeps the 
   ]);
 });
 
+it("keeps a crashed server red after Autopilot has marked it as left, for as long as it is missed", () => {
+  const view = poolOf("lan", { a: "a-s1:left a-s2 a-s3" });
+  view.columns.wasDown[0] = 1;
+  view.columns.stateSinceMs[0] = view.atMs;
+  const later = { ...view, atMs: view.atMs + 60_000 };
+
+  expect(drawn(topOf(view))[0]).toMatch(/^\[problem\] a LAN: a-s1 failed/);
+  expect([view, withFinding(later, "serversDown", /s1/), later].map((each) => drawn(topOf(each))[2])).toEqual(
+    ["    [failed] a-s1: failed, then left", "    [failed] a-s1: failed, then left", "    [left] a-s1: left"],
+  );
+});
+
 it("keeps a datacenter's row short, and says below it how many servers may fail", () => {
   const servers = [{ cluster: "a", size: 3, running: 3, leader: "a-s1", mayFail: 1, areFollowersRead: true }];
   const rows = drawn(topOf({ ...poolOf("lan", { a: "a-s1 a-s2 a-s3 a-c1" }), servers }));

@@ -56,9 +56,18 @@ it("makes no finding of a restart, but doesn't call the pool well meanwhile", ()
   expect([read("aaa", 60), read("aaf", 10), read("aal", 15), read("aaa", 5)]).toEqual([
     "well",
     "trouble",
-    "unknown",
+    "trouble",
     "well",
   ]);
+  expect([read("aal", 15), read("aaa", 5)]).toEqual(["unknown", "well"]);
+});
+
+it("stays in trouble from a server's crash to its finding, although Autopilot marks it as left", () => {
+  const read = watch();
+  read("aaa", 60);
+  const steps = [read("aaf", 5), ...Array.from({ length: 12 }, () => read("aal", 5))];
+  expect([...new Set(steps)]).toEqual(["trouble", "trouble serversDown:s3"]);
+  expect(read("aala", 5)).toBe("well");
 });
 
 it("reports a server that stays away, until another one replaces it", () => {
