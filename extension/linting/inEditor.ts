@@ -76,7 +76,7 @@ export function registerHovers(linting: Linting): vscode.Disposable {
 
 export function registerCompletion(linting: Linting): vscode.Disposable {
   const provider: vscode.CompletionItemProvider = {
-    async provideCompletionItems(document, position): Promise<vscode.CompletionItem[] | undefined> {
+    async provideCompletionItems(document, position): Promise<vscode.CompletionList | undefined> {
       const config = configOf(document);
       if (config === undefined || linting.fleet === undefined) return undefined;
 
@@ -88,7 +88,12 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
       const { span, items } = completions;
       const range = new vscode.Range(document.positionAt(span.start), document.positionAt(span.end));
       const quote = config.text[span.start] === '"' ? '"' : "";
-      return items.map(({ kind, label, snippet, description }) => {
+
+      // Only gossip settings are known, and VS Code's loose matching would offer one of them for `acl`.
+      const typed = document.getText(range.with({ end: position })).replace(/^["-]+/, "");
+      const matching = items.filter(({ label }) => label.includes(typed));
+
+      const offered = matching.map(({ kind, label, snippet, description }) => {
         const item =
           kind === "address"
             ? new vscode.CompletionItem({ label, description }, vscode.CompletionItemKind.Value)
@@ -99,6 +104,7 @@ export function registerCompletion(linting: Linting): vscode.Disposable {
         item.range = range;
         return item;
       });
+      return new vscode.CompletionList(offered, true);
     },
   };
 

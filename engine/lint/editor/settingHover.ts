@@ -36,7 +36,9 @@ export function settingHover(
   if (join !== undefined) lines.push(joinLine(fleet, agent, join));
   else if (meaning !== undefined) lines.push(textOf(meaning));
   lines.push(...keyLines(fleet, agent, assignment), ...valueLines(agent, assignment));
-  lines.push(...laneLines(fleet, agent));
+  if (assignment.key === PRODUCTS[agent.product].clusterNoun) lines.push(...laneLines(fleet, agent));
+  if (lines.length === 0) return undefined;
+
   // A chart has its own names for some settings.
   const { key, written } = assignment;
   const isRenamed = /^\w+$/.test(written) && written !== "chart" && written !== key.split(".").at(-1);
@@ -114,7 +116,8 @@ function joinLine(fleet: Fleet, agent: Agent, join: Join): string {
 }
 
 function keyLines(fleet: Fleet, { key }: Agent, { entry }: Assignment): string[] {
-  if (key?.kind !== "literal" || !isSameLocation(key.setting.entry, entry)) return [];
+  if (key?.kind !== "literal" || key.problem !== undefined || !isSameLocation(key.setting.entry, entry))
+    return [];
   const sharing = fleet.agents.filter(
     (other) => other.key?.kind === "literal" && other.key.identity === key.identity,
   );

@@ -55,6 +55,16 @@ it("shows a gossip key as its fingerprint and the files that share it", () => {
   expect(JSON.stringify(hover)).not.toContain(KEY.slice(0, 8));
 });
 
+it("gives a malformed key no fingerprint, and describes the cluster only at its name", () => {
+  const text = 'datacenter = "fra"\nserver = true\nencrypt = "my-secret-key"\nlog_level = "info"\n';
+  const { fleet, sourceOf } = createSession([["consul.hcl", text]], { rules: [] });
+  const linesAt = (word: string) => settingHover(fleet, "consul.hcl", text.indexOf(word), sourceOf)?.lines;
+
+  expect(linesAt("datacenter")?.at(-1)).toBe('The files describe datacenter "fra" with 1 server.');
+  expect(linesAt("encrypt")).toEqual([expect.stringMatching(/^The gossip key/)]);
+  expect(linesAt("log_level")).toBeUndefined();
+});
+
 it("says nothing where no setting stands", () => {
   expect(hoverOver("hosts/a/etc/consul.d/10-base.hcl", "nothing of the kind")).toBeUndefined();
 });
