@@ -39,9 +39,9 @@ export const TABLE_COLUMNS: readonly TableColumn[] = [
   { key: "dc", label: t`Datacenter`, minPx: 104, share: 1 },
   { key: "role", label: t`Role`, minPx: 94, share: 0.8 },
   { key: "build", label: t`Version`, minPx: 80, share: 0.8 },
-  { key: "inc", label: t`Incarnation`, minPx: 100, share: 0, isNumber: true },
+  { key: "inc", label: t`Incarnation`, minPx: 116, share: 0, isNumber: true, isAsked: true },
   { key: "rtt", label: t`RTT`, minPx: 80, share: 0, isNumber: true },
-  { key: "accusers", label: t`Suspected By`, minPx: 90, share: 0, isNumber: true },
+  { key: "accusers", label: t`Suspected By`, minPx: 136, share: 0, isNumber: true },
   { key: "first", label: t`First Seen`, minPx: 150, share: 0, isAsked: true },
   { key: "tags", label: t`Tags`, minPx: 220, share: 3, isAsked: true },
 ];

@@ -17,6 +17,7 @@ import {
   type ShownCluster,
 } from "../protocol.ts";
 import { keepState, keptState, postMessage } from "../vscodeApi.ts";
+import { withReporterNames } from "../timeline/reporterNames.ts";
 import { Announcer } from "./announcer.svelte.ts";
 import { FilterState, PictureState, RemedyState, SelectionState } from "./choices.svelte.ts";
 import { FederationState } from "./federation.svelte.ts";
@@ -75,7 +76,12 @@ class Dashboard {
       ),
   );
   /** The events of `whole`. */
-  readonly log = $derived(this.whole?.log(this.pool.log, this.federation.logs) ?? this.pool.log);
+  readonly log = $derived(
+    withReporterNames(
+      this.whole?.log(this.pool.log, this.federation.logs) ?? this.pool.log,
+      this.whole?.pools.map(({ view }) => view) ?? [],
+    ),
+  );
   /** The view of the API that can be asked about this pool, if there is one. */
   readonly api = $derived(
     [

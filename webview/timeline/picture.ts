@@ -11,8 +11,6 @@ const ROW_PX = 22;
 const GAP_PX = 8;
 /** The least width, so that a short state stays visible. */
 const SPAN_PX_MIN = 3;
-/** Text is condensed by at most this factor to fit. Anything longer is truncated. */
-const CONDENSED_MAX = 1.4;
 
 export interface Picture {
   readonly widthPx: number;
@@ -24,10 +22,10 @@ export interface Picture {
   readonly lanes: readonly Swimlane[];
 }
 
-/** Room for the longest label, but at most about a third of the picture, px. */
+/** Room for the longest name, but at most half of the picture, px. */
 function labelWidth(widthPx: number, labels: readonly string[]): number {
   const longest = Math.max(0, ...labels.map(({ length }) => length));
-  return Math.round(Math.min(Math.max(180, 7 * longest + 20), 0.34 * widthPx));
+  return Math.round(Math.min(Math.max(180, 7 * longest + 20), widthPx / 2));
 }
 
 export function layoutPicture(
@@ -36,10 +34,10 @@ export function layoutPicture(
   marks: readonly Mark[],
   lanes: readonly Swimlane[],
 ): Picture {
-  const labelPx = labelWidth(widthPx, [
-    ...marks.map(({ text }) => text),
-    ...lanes.map(({ member }) => member),
-  ]);
+  const labelPx = labelWidth(
+    widthPx,
+    lanes.map(({ member }) => member),
+  );
   const rows = marks.length + lanes.length;
   const heightPx = AXIS_PX + rows * ROW_PX + (marks.length > 0 && lanes.length > 0 ? GAP_PX : 0) + 4;
   return { widthPx, heightPx, labelPx, window, marks, lanes };
@@ -106,15 +104,17 @@ function paintAxis({ context, picture, colour }: Painter): void {
   }
 }
 
+/** Its text is a sentence, so it has the whole width, and the bar runs below it. */
 function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mark, row: number): void {
   const { widthPx, labelPx, window, heightPx } = picture;
-  const middle = rowTop(picture, row) + ROW_PX / 2;
+  const top = rowTop(picture, row);
+  const bottom = top + ROW_PX - 2;
   const tint = mark.kind === "note" ? foreground : foreign;
   const from = Math.max(labelPx, xOf(picture, mark.fromMs));
 
   const text = `${mark.kind === "mix" ? "⚠" : "⚑"} ${mark.text}`;
   context.fillStyle = foreground;
-  context.fillText(fitted(context, text, CONDENSED_MAX * (labelPx - 10)), 2, middle, labelPx - 10);
+  context.fillText(fitted(context, text, widthPx - 4), 2, top + 8);
 
   const toMs = Math.min(mark.toMs ?? window.toMs, window.toMs);
   if (toMs < window.fromMs || mark.fromMs > window.toMs) return;
@@ -122,11 +122,11 @@ function paintMark({ context, picture, foreign, foreground }: Painter, mark: Mar
   context.fillStyle = tint;
   context.strokeStyle = tint;
   context.lineWidth = 1;
-  context.fillRect(from, middle - 3, to - from, 6);
+  context.fillRect(from, bottom - 4, to - from, 4);
 
   if (!isWithin(mark.fromMs, window)) return;
   context.setLineDash([3, 3]);
-  line(context, Math.round(from) + 0.5, middle + 3, Math.round(from) + 0.5, heightPx);
+  line(context, Math.round(from) + 0.5, bottom, Math.round(from) + 0.5, heightPx);
   context.setLineDash([]);
 }
 

@@ -1,0 +1,21 @@
+/** An event has the address that was asked. People know that member by its name. */
+import type { EventLog } from "../../engine/view/event.ts";
+import { addressOf, shownName, type PoolView } from "../../engine/view/view.ts";
+
+/** An address that several members have had stays as it is. */
+export function withReporterNames(log: EventLog, views: readonly PoolView[]): EventLog {
+  const asked = new Set(log.events.map(({ by }) => by).filter((by) => by !== ""));
+  if (asked.size === 0) return log;
+
+  const names = new Map<string, string>();
+  const add = (address: string, name: string): void => {
+    if (asked.has(address)) names.set(address, (names.get(address) ?? name) === name ? name : address);
+  };
+  for (const view of views) {
+    for (let id = 0; id < view.count; id += 1) add(addressOf(view, id), shownName(view, id));
+    for (const { address, member } of view.reporters)
+      if (member !== undefined) add(address, shownName(view, member));
+  }
+
+  return { ...log, events: log.events.map((event) => ({ ...event, by: names.get(event.by) ?? event.by })) };
+}
