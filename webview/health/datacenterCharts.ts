@@ -18,6 +18,7 @@ import type { HealthChart, Series } from "./series.ts";
 export interface ChartedPool {
   readonly view: PoolView;
   readonly isStale: boolean;
+  readonly nowMs: number;
   readonly log: EventLog;
   readonly samples: readonly RoundTripSample[];
 }
@@ -29,7 +30,7 @@ export interface Datacenter extends ChartedPool {
   readonly ids: readonly MemberId[];
 }
 
-/** Each datacenter once, from the pool that knows it best. A server is in the LAN and in the WAN pool. */
+/** Each datacenter from the pool that knows it best. If that is silent, also from the WAN pool, which has its servers. */
 export function datacentersIn(pools: readonly ChartedPool[]): Datacenter[] {
   const all = pools.flatMap((pool) => {
     const { view } = pool;
@@ -45,7 +46,12 @@ export function datacentersIn(pools: readonly ChartedPool[]): Datacenter[] {
 
   const best = new Map<string, Datacenter>();
   for (const each of all) if (bestFirst(each, best.get(each.name) ?? each) <= 0) best.set(each.name, each);
-  return [...best.values()];
+
+  const inWan = all.filter(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
+  return [...best.values()].flatMap((each) => [
+    each,
+    ...inWan.filter(({ name }) => each.isStale && name === each.name).slice(0, 1),
+  ]);
 }
 
 function bestFirst(a: Datacenter, b: Datacenter): number {
@@ -65,14 +71,19 @@ function isApi({ view }: ChartedPool): boolean {
 /** The time between two points, ms. */
 const STEP_MS = 15_000;
 
-/** Charts of the last `spanMs` before the view's moment. */
+/** Charts of the last `spanMs`. A silent pool's view stands still, but its charts go on. */
 export function datacenterCharts(datacenter: Datacenter, spanMs: number): HealthChart[] {
-  const { view, log } = datacenter;
-  const fromMs = Math.max(log.fromMs, view.atMs - spanMs);
-  const length = Math.max(1, Math.ceil((view.atMs - fromMs) / STEP_MS));
-  const times = Array.from({ length }, (_, i) => view.atMs - (length - 1 - i) * STEP_MS);
+  const { view, log, isStale, nowMs } = datacenter;
+  const toMs = isStale ? Math.max(nowMs, view.atMs) : view.atMs;
+  const fromMs = Math.max(log.fromMs, toMs - spanMs);
+  const length = Math.max(1, Math.ceil((toMs - fromMs) / STEP_MS));
+  const times = Array.from({ length }, (_, i) => toMs - (length - 1 - i) * STEP_MS);
 
-  return [statesChart(datacenter, times), eventsChart(datacenter, times), roundTripChart(datacenter, spanMs)];
+  return [
+    statesChart(datacenter, times),
+    eventsChart(datacenter, times),
+    roundTripChart(datacenter, toMs - spanMs, toMs),
+  ];
 }
 
 /** Leaves a gap wherever the pool didn't answer. A flat line there would look healthy. */
@@ -84,7 +95,7 @@ function whileHeard(
   const turns = log.events.filter(({ kind }) => kind === "poolSilent" || kind === "poolAnswers");
   return times.map((atMs) => {
     const isSilent = turns.filter((turn) => turn.atMs <= atMs).at(-1)?.kind === "poolSilent";
-    return isSilent || (isStale && atMs === view.atMs) ? undefined : valueAt(atMs);
+    return isSilent || (isStale && atMs >= view.atMs) ? undefined : valueAt(atMs);
   });
 }
 
@@ -160,9 +171,10 @@ function eventsChart(datacenter: Datacenter, times: readonly number[]): HealthCh
   };
 }
 
-function roundTripChart(datacenter: Datacenter, spanMs: number): HealthChart {
-  const { view, name } = datacenter;
-  const samples = datacenter.samples.filter(({ atMs }) => atMs >= view.atMs - spanMs && atMs <= view.atMs);
+function roundTripChart(datacenter: Datacenter, fromMs: number, toMs: number): HealthChart {
+  const { view, name, isStale } = datacenter;
+  const samples = datacenter.samples.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+  if (isStale && samples.at(-1)?.atMs !== toMs) samples.push({ atMs: toMs });
   const measured = samples.map(({ roundTrips }) => roundTrips?.find((each) => each.datacenter === name));
 
   return {

@@ -51,16 +51,15 @@ export function chartSentence(chart: HealthChart): string {
   if (unknown !== "") return t`${title}: unknown. ${unknown}`;
   const parts = series.map(({ label, values }) => {
     const known = values.filter((value) => value !== undefined);
-    const last = known.at(-1);
-    if (last === undefined) return t`${label} unknown`;
-    return t`${label} ${valueText(last)}, at most ${valueText(known.reduce((a, b) => Math.max(a, b), 0))}`;
+    if (known.length === 0) return t`${label} unknown`;
+    return t`${label} ${valueText(values.at(-1))}, at most ${valueText(known.reduce((a, b) => Math.max(a, b), 0))}`;
   });
   return `${title}, ${unit}: ${parts.join("; ")}.`;
 }
 
 /** Rounds to three digits, or to one below 0.1; from 1,000 on, to a whole number. */
 export function valueText(value: number | undefined): string {
-  if (value === undefined) return "–";
+  if (value === undefined) return t`unknown`;
   if (value === 0 || value >= 1_000) return wholeText(Math.round(value));
   return String(Number(value.toPrecision(value < 0.1 ? 1 : 3)));
 }

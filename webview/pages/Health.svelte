@@ -42,8 +42,11 @@
   </div>
   <PictureSwitch />
 </div>
-{#each datacenters as datacenter, index (datacenter.name)}
-  <ChartGroup title={datacenter.title} startsOpen={index < OPEN_MAX}>
+{#each datacenters as datacenter, index (`${datacenter.name} ${datacenter.view.info.poolType}`)}
+  <ChartGroup
+    title={datacenter.isStale ? t`${datacenter.title}: no answer` : datacenter.title}
+    startsOpen={index < OPEN_MAX}
+  >
     {#each datacenterCharts(datacenter, spanMs) as chart (chart.id)}<ChartCard {chart} />{/each}
   </ChartGroup>
 {/each}

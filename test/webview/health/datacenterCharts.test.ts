@@ -7,6 +7,7 @@ import {
   datacentersIn,
   type ChartedPool,
 } from "../../../webview/health/datacenterCharts.ts";
+import { chartSentence } from "../../../webview/health/series.ts";
 import { poolOf } from "../overview/scenes.ts";
 import { confirmed, happened, logOf } from "../timeline/sampleLog.ts";
 
@@ -19,6 +20,7 @@ function observed(view: PoolView, events: readonly PoolEvent[] = []): ChartedPoo
   return {
     view: { ...view, atMs: 60_000 },
     isStale: false,
+    nowMs: 60_000,
     log: logOf(events, [["web-1", "alive"]]),
     samples: [],
   };
@@ -59,6 +61,20 @@ it("leaves a gap while the pool doesn't answer", () => {
   expect(linesOf({ ...pool, isStale: true }, "events")).toMatchObject([
     { failed: [0, undefined, 0, undefined] },
   ]);
+});
+
+it("charts a dead datacenter as unknown up to now, and its servers as the WAN pool lists them", () => {
+  const samples = [{ atMs: 55_000, roundTrips: [{ datacenter: "east", medianMs: 1, slowestMs: 2 }] }];
+  const dead = { ...observed(LAN), samples, isStale: true, nowMs: 90_000 };
+  const wan = observed(poolOf("wan", { east: "east-s1:failed" }));
+  const [states, , roundTrips, servers] = datacentersIn([dead, wan])
+    .flatMap((each) => datacenterCharts(each, 900_000))
+    .map(chartSentence);
+
+  expect(linesOf(dead, "states")).toMatchObject([{ alive: [3, 3, 3, undefined, undefined, undefined] }]);
+  expect(states).toContain("alive unknown");
+  expect(roundTrips).toContain("median unknown");
+  expect(servers).toContain("failed 1");
 });
 
 it("draws no suspicions for an API, which doesn't know them", () => {
