@@ -40,7 +40,6 @@ export { MEMBER_NAME, refusalOfPool } from "./observe/client/admission.ts";
 export { coveringRanges, missingRanges } from "./observe/client/ranges.ts";
 export { memoryOf } from "./observe/client/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
-export type { Confirmation } from "./diagnose/verdict/checks.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
 export type { Journal } from "./remediate/runbook/journal.ts";

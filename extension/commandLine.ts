@@ -13,8 +13,8 @@ export async function runCommandLine(
   { keys = [], signal }: Options,
 ): Promise<{ readonly code: number; readonly text: string }> {
   const input = keys.map((key) => `${Buffer.from(key).toString("base64")}\n`).join("");
-  // Makes VS Code's executable run the script as Node.
-  const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1" };
+  // Makes VS Code's executable run the script as Node, and the advice name the editor's commands.
+  const env = { ...process.env, ELECTRON_RUN_AS_NODE: "1", LANEKEEPER_IN_EDITOR: "1" };
 
   // Imported here, because it would slow activation down by a tenth.
   const { spawn } = await import("node:child_process");

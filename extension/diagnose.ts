@@ -4,8 +4,8 @@
  */
 import path from "node:path";
 import * as vscode from "vscode";
-import type { Confirmation, Diagnosis } from "../engine/index.ts";
-import { msg, t } from "../webview/l10n.ts";
+import type { Diagnosis } from "../engine/index.ts";
+import { t } from "../webview/l10n.ts";
 import { countText } from "../webview/words.ts";
 import { runCommandLine } from "./commandLine.ts";
 import { COMMANDS } from "./contributions.ts";
@@ -88,19 +88,14 @@ async function diagnoseText(
 ) {
   const { diagnose, diagnosisMarkdown, markdownText, parseLane } = await loadTools();
   const declared = lanes.map(parseLane).flatMap((lane) => (lane.ok ? [lane.value] : []));
-  const { findings, unknowns, ...rest } = lanes.length === 0 ? withoutLanes : diagnose([source], declared);
+  const diagnosis = lanes.length === 0 ? withoutLanes : diagnose([source], declared);
 
-  const inEditorWords = (check: Confirmation): Confirmation =>
-    check === "lanes" ? msg`run “Lanekeeper: Name the Pools and Diagnose Again…”` : check;
-  const page = diagnosisMarkdown({
-    ...rest,
-    findings: findings.map((finding) => ({ ...finding, checks: finding.checks.map(inEditorWords) })),
-    unknowns: unknowns.map((unknown) => ({ ...unknown, check: inEditorWords(unknown.check) })),
-  });
+  const page = diagnosisMarkdown(diagnosis);
 
+  const { findings, censuses } = diagnosis;
   const needsLanes =
     findings.some(({ checks }) => checks.includes("lanes")) ||
-    (findings.length === 0 && rest.censuses.some(({ question }) => question !== undefined));
+    (findings.length === 0 && censuses.some(({ question }) => question !== undefined));
   return { markdown: `${t`Source: ${markdownText(source.name)}`}\n\n${page}`, needsLanes };
 }
 
@@ -131,9 +126,8 @@ function diagnoseFiles(
     cancel.onCancellationRequested(() => stop.abort());
     const args = ["diagnose", "--verbose", ...lanes.map((lane) => `--lane=${lane}`), "--", ...paths];
     const { text } = await runCommandLine(program, args, { signal: stop.signal });
-    const again = t`For --lane, run “Lanekeeper: Name the Pools and Diagnose Again…”.`;
     return {
-      markdown: `# ${t`Diagnosis`}\n\n${text.replace(/^/gm, "    ")}\n\n${again}\n`,
+      markdown: `# ${t`Diagnosis`}\n\n${text.replace(/^/gm, "    ")}\n`,
       needsLanes: false,
     };
   });

@@ -7,6 +7,8 @@ import { startProgress } from "./progress.ts";
 import { addExamples } from "./examples.ts";
 import { refuseLostValues } from "./options.ts";
 import { VERSION } from "../base/version.ts";
+import { setBundle } from "../base/message.ts";
+import { editorWords } from "../view/commandWords.ts";
 import { guardSecrets } from "./secretGuard.ts";
 import { hintAtOptions, withMeantCommand } from "./guesses.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
@@ -64,6 +66,8 @@ const COMMANDS: Readonly<Record<string, Group>> = {
 
 /** Runs the process. A bug or a promise that never settles exits with 2, where Node would use 1 ("found") or 0. */
 export async function lanekeeper(): Promise<void> {
+  if (process.env["LANEKEEPER_IN_EDITOR"] === "1") setBundle(editorWords());
+
   watchOutputStreams();
   process.on("uncaughtException", (error) => {
     process.stderr.write(`${error.stack ?? String(error)}\n`);

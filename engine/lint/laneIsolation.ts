@@ -4,6 +4,7 @@
  */
 import { listed, msg, t, textOf } from "../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS } from "../base/products.ts";
+import { CLI } from "../view/commandWords.ts";
 import { lineText } from "../remediate/firewall/plainText.ts";
 import type { Roster } from "../remediate/firewall/roster.ts";
 import { agentIn, type RosterMember } from "../diagnose/evidence/member.ts";
@@ -15,7 +16,7 @@ import { isLinkLocal, isLoopbackHost, isUnspecified } from "./model/host.ts";
 import type { Join } from "./model/join.ts";
 import type { ConfigLane } from "./model/lane.ts";
 
-const SOURCE_NOTE = msg`These rules may be incomplete, because their hosts come from configuration files. A single missing host keeps the pools connected. If the pools are running, read their members instead (--from HOST:PORT).`;
+const SOURCE_NOTE = msg`These rules may be incomplete, because their hosts come from configuration files. A single missing host keeps the pools connected. If the pools are running, read their members instead${CLI.fromPool}.`;
 
 export interface LaneIsolation {
   readonly roster: Roster;

@@ -2,13 +2,28 @@
  * The commands and flags that advice names. The editor shows the same advice, but has commands of its own, so it
  * translates these.
  */
-import { t, term, type Bundle } from "../base/message.ts";
+import { t, term, type Bundle, type Sentence } from "../base/message.ts";
 
 /** Each stays English. */
 export const CLI = {
   checkPool: term("`lanekeeper check-pool`"),
   diagnose: term("`lanekeeper diagnose`"),
   runbook: term("`lanekeeper unmix plan`"),
+  addCidr: term("add --cidr {0}"),
+  lane: term("--lane"),
+  oneLane: term("--lane '*'"),
+  laneExample: term("such as `lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE`"),
+  diagnoseLanes: term("lanekeeper diagnose {0}"),
+  observeRing: term("`lanekeeper observe --ring --once MEMBER:7946`"),
+  checkKube: term("lanekeeper check-pool --kube NAMESPACE"),
+  planRing: term("`lanekeeper unmix plan --ring --a RANGE --b RANGE --from MEMBER:7946 -o unmix`"),
+  raftKind: term("`--kind=raft`"),
+  withKind: term("with `--kind={0}`"),
+  inWan: term("with --plane wan"),
+  fromPool: term(" (--from HOST:PORT)"),
+  writeBaseline: term("--write-baseline"),
+  seed: term(", --seed {0}"),
+  otherSeed: term(" Try another --seed."),
   label: term(" (`--label`)"),
   ring: term(" (`--ring`, kind `ring`)"),
   kindPools: term(" (`--kind=pools`)"),
@@ -22,11 +37,29 @@ export const CLI = {
   noRing: term(": run the same command with --no-ring"),
 } as const;
 
+/** Fills in `{0}` and `{1}`. The editor's wording may use other values than the command line's. */
+export function withValues({ pattern }: Sentence, ...args: Sentence["args"]): Sentence {
+  return { pattern, args };
+}
+
 /** The editor's wording for `CLI`, without flags. Add it to the user's translation bundle after that is set. */
 export function editorWords(): Bundle {
+  const namePools = t`“Name the Pools and Diagnose Again”`;
   return {
     ...Object.fromEntries(Object.values(CLI).map(({ pattern }) => [pattern, ""])),
     [CLI.checkPool.pattern]: t`“Check Pool Health”`,
+    [CLI.addCidr.pattern]: t`add ${"{0}"} to the pool's IP ranges`,
+    [CLI.lane.pattern]: namePools,
+    [CLI.oneLane.pattern]: t`${namePools}, and enter ${"*"}`,
+    [CLI.laneExample.pattern]: t`with ${namePools}`,
+    [CLI.diagnoseLanes.pattern]: t`${namePools}, and enter ${"{1}"}`,
+    [CLI.observeRing.pattern]: t`“Observe Pool” with a member's gossip address`,
+    [CLI.checkKube.pattern]: t`“Observe Pool”, through Kubernetes`,
+    [CLI.planRing.pattern]: t`“Separate Pools”`,
+    [CLI.raftKind.pattern]: t`the kind “Merged pools and Raft”`,
+    [CLI.withKind.pattern]: t`of this kind`,
+    [CLI.inWan.pattern]: t`at a server's WAN gossip address`,
+    [CLI.writeBaseline.pattern]: t`“Create Baseline”`,
     [CLI.diagnose.pattern]: t`“Diagnose Pasted Output”`,
     [CLI.wholeFinding.pattern]: t`The failed check above`,
     [CLI.ringOrNot.pattern]: t`Serf agents need firewall rules, and Loki, Tempo, and Mimir need labels.`,

@@ -32,7 +32,8 @@ it.skipIf(isSkipped)("asks before it sends, and then shows the cut link", { time
   await workbench.row("dc1-client-7 is cut off from dc1-client-8").first().click();
   await workbench.row("until you clear it").first().click();
   await workbench
-    .row(/is (stopped|cut off).*until you clear it/)
+    .row(/is (stopped|cut off)/)
+    .locator(".codicon-flame")
     .first()
     .waitFor();
 

@@ -66,7 +66,8 @@ describe.skipIf(isSkipped)("Test Clusters", () => {
     await dashboard.locator(".foot .quiet").click();
     await workbench.row("until you clear it").first().click();
     await workbench
-      .row(/is (stopped|cut off).*until you clear it/)
+      .row(/is (stopped|cut off)/)
+      .locator(".codicon-flame")
       .first()
       .waitFor();
     await workbench.row("dc1-client-3 suspect").first().waitFor();

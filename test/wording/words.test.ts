@@ -26,3 +26,23 @@ it("makes no text of the engine before the reader's language is known", () => {
   );
   expect(early, "outside of a function, write msg`…`").toEqual([]);
 });
+
+/** Flags of Alertmanager, Ansible, systemctl and the generated scripts, which the user runs in any case. */
+const OTHERS_FLAGS = /--(cluster\.|extra-vars|now|confirm-within|backup)/g;
+const FOR_TERMINAL = [
+  "engine/diagnose/explain/explainText.ts --all",
+  "engine/diagnose/verdict/diagnosisText.ts --verbose",
+  "engine/observe/client/problems.ts --via",
+  "engine/remediate/runbook/practiceCommands.ts --name",
+  "engine/remediate/runbook/stepText.ts --why",
+  "engine/view/report/facts.ts --cidr",
+];
+
+it("names Lanekeeper's flags only through `CLI`, which the editor rewords, or in texts for the terminal", () => {
+  const flags = sources.flatMap(({ file, keys }) =>
+    keys
+      .flatMap(({ text }) => text.replace(OTHERS_FLAGS, "").match(/--[a-z][\w-]*/g) ?? [])
+      .map((flag) => `${file} ${flag}`),
+  );
+  expect(flags.filter((flag) => !FOR_TERMINAL.includes(flag))).toEqual([]);
+});

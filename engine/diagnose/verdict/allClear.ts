@@ -1,5 +1,6 @@
 /** The verdict on pasted text: the gaps that prevent an all-clear, and the headline if there are none. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
 import { namesIn, type Examination } from "./examine.ts";
@@ -97,5 +98,5 @@ function federationIn(pools: readonly Pool[]): Message {
     .find(({ length }) => length > 1);
   return names === undefined
     ? ""
-    : msg`${listed(names.sort())} are federated. If that isn't intended, name each of them with --lane.`;
+    : msg`${listed(names.sort())} are federated. If that isn't intended, name each of them with ${CLI.lane}.`;
 }

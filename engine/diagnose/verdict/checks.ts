@@ -2,6 +2,7 @@
 import { msg, term, type Sentence, type Message } from "../../base/message.ts";
 import { hasRaft, PRODUCTS, raftProductOf, type Product, type ProductId } from "../../base/products.ts";
 import { utcText } from "../../base/time.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { FindingKind, FirstStep } from "../../view/findingKinds.ts";
 import type { Member } from "../evidence/member.ts";
 import { isRing } from "./pools.ts";
@@ -66,13 +67,13 @@ export const RUN = {
   members: (program: ProductId) => inWords(askMembers(program)),
   raftBothSides: (program: ProductId) => inWords({ command: listPeers(program), where: EACH_SERVER }),
   raftEach: (program: ProductId) => inWords({ command: listPeers(program), where: EVERY_SERVER }),
-  ringLive: msg`run \`lanekeeper observe --ring --once MEMBER:7946\`, which reads the heartbeats in the rings`,
+  ringLive: msg`run ${CLI.observeRing}, which reads the heartbeats in the rings`,
   wanLists: msg`run \`consul members -wan -detailed\` on a server of each datacenter`,
   membersDetailed: msg`run \`consul members -detailed\` and \`consul members -wan -detailed\` on one server`,
   allNames: msg`read the members with a token that has node_prefix "" { policy = "read" }, or compare their number with \`consul info\` (serf_lan: members)`,
   oneList: (program: ProductId) =>
     msg`run \`${askMembers(program).command}\` once, and paste the output with its command line, because rows of several agents may have run together here`,
-  lanes: msg`name each pool by a datacenter, an IP range, or names, such as \`lanekeeper diagnose --lane 10.1.0.0/16 --lane 'dev-*' FILE\``,
+  lanes: msg`name each pool by a datacenter, an IP range, or names, ${CLI.laneExample}`,
 } as const;
 
 /** A key of `RUN`, or a sentence that was written for one finding. */

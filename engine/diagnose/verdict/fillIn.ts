@@ -10,6 +10,7 @@ import {
   type ProductId,
   type RaftProduct,
 } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { ringPageIn } from "../../view/ring.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { Match } from "../catalog/lookup.ts";
@@ -57,6 +58,7 @@ export const OF_PRODUCT: Readonly<Partial<Record<string, (kind: ProductId, line:
     msg`Only if \`${listPeers(kind)}\` shows that the other servers have a leader while this one is stopped, move its data directory aside and start it. Let it become a voter before you touch the next.`,
   ownAddress: (kind) => ownAddress(kind),
   replaceKey,
+  planRing: () => CLI.planRing,
   listPeers,
   removePeer: (kind) => raftProductOf(kind).raft.removePeer,
   rpcPort: ofRaft(({ raft }) => raft.port),

@@ -1,6 +1,7 @@
 /** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
-import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { hostOf } from "../../view/ring.ts";
 import { environmentOf } from "../census/names.ts";
@@ -159,7 +160,7 @@ export function* idleInstances({ pools }: Case): Generator<Gap> {
       yield {
         kind: "mismatch",
         what: msg`${from}: ${namesOf(idle)} ${idle.length}{is|are} in the ring, but not active or not in the pool. Writes may fail.`,
-        ask: { command: "lanekeeper check-pool --kube NAMESPACE", where: "" },
+        ask: { command: textOf(CLI.checkKube), where: "" },
       };
   }
 }

@@ -1,8 +1,9 @@
 /** What only the user can say: whether groups of members belong together. */
 import { groupBy } from "../../base/collections.ts";
-import { either, msg } from "../../base/message.ts";
+import { either, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
 import { areInOneLane, isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { isServer, type Member } from "../evidence/member.ts";
 import { NO_POD } from "../evidence/pods.ts";
@@ -21,7 +22,8 @@ export function askWithLanes(
     ...lanes.flatMap((lane) => ["--lane", lane]),
     ...texts.map(({ name, argument = name }) => argument),
   ];
-  return { command: `lanekeeper diagnose ${words.map(quoteIfNeeded).join(" ")}`, where: "" };
+  const command = withValues(CLI.diagnoseLanes, words.map(quoteIfNeeded).join(" "), lanes.join(" | "));
+  return { command: textOf(command), where: "" };
 }
 
 /** As a lane, this says that all members are meant to be one pool. */
@@ -52,7 +54,7 @@ export function* tooManyServers({ censuses, lanes, evidence, texts }: Case): Gen
       if (!areTooMany(pool, members) || areInOneLane(lanes, members) || areOneRelease(members)) continue;
       yield {
         kind: "question",
-        what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with --lane '*'.`,
+        what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with ${CLI.oneLane}.`,
         ask: canRaftTell ? askFor(pool.program).raft : askWithLanes([ONE_POOL], texts),
       };
     }

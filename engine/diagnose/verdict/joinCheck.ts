@@ -4,6 +4,7 @@
  */
 import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { MemberList } from "../evidence/evidence.ts";
 import { isPresent, type Member } from "../evidence/member.ts";
@@ -133,7 +134,7 @@ function otherKinds(a: Side, b: Side): JoinAnswer | undefined {
     effect: "merges",
     sentence: msg`Two clusters of different kinds: ${a.place} is ${KINDS[kindOf(a)]}, ${b.place} is ${KINDS[kindOf(b)]}. The join would merge them.`,
     advice: isLanWanMerge
-      ? msg`Don't join them. For \`consul join -wan\`, check both sides with --plane wan.`
+      ? msg`Don't join them. For \`consul join -wan\`, check both sides ${CLI.inWan}.`
       : msg`Don't join them.`,
   };
 }

@@ -5,6 +5,7 @@
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { Reason } from "../../view/verdict.ts";
@@ -123,7 +124,7 @@ function answer(verdict: NextStart["verdict"], troubles: readonly Trouble[]): st
     ];
   return [
     t`When this agent starts, it rejoins these members by itself, whatever its configuration says.`,
-    t`To find out whether they belong together, name the pools with --lane, or add the output of \`members\` of a running agent, for each of these pools.`,
+    t`To find out whether they belong together, name the pools with ${CLI.lane}, or add the output of \`members\` of a running agent, for each of these pools.`,
   ];
 }
 

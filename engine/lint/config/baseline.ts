@@ -6,6 +6,7 @@ import { jsonText } from "../../base/json.ts";
 import { newerFormat } from "../../base/newerFormat.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
+import { CLI } from "../../view/commandWords.ts";
 import type { LintFinding } from "../finding.ts";
 import { DIFFERS_FROM_LIVE_POOL } from "./ruleNames.ts";
 
@@ -44,12 +45,12 @@ export function whyKeepBaseline(text: string): string | undefined {
 
 export function readBaseline(text: string): Result<readonly BaselineEntry[], string> {
   const value = parseJson(text);
-  if (value === undefined) return fail(t`it isn't JSON. Write a new one with --write-baseline`);
+  if (value === undefined) return fail(t`it isn't JSON. Write a new one with ${CLI.writeBaseline}`);
   const { version, findings } = value;
   const newer = newerFormat(version, VERSION);
   if (newer !== undefined) return fail(newer);
   if (version !== VERSION)
-    return fail(t`its version isn't ${VERSION}. Write a new one with --write-baseline`);
+    return fail(t`its version isn't ${VERSION}. Write a new one with ${CLI.writeBaseline}`);
   if (!Array.isArray(findings) || !findings.every(isEntry)) {
     return fail(t`\`findings\` isn't a list of entries with path, rule, and fingerprint`);
   }

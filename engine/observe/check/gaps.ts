@@ -1,5 +1,6 @@
 /** The reasons why a check can't call a pool healthy, although the table of causes may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { adviceWithFlags } from "../client/problems.ts";
 import { rangesToType } from "../client/ranges.ts";
@@ -52,8 +53,8 @@ export function notChecked(results: Results, checked: readonly Peer[], findings:
     ),
     ...about(
       outside,
-      (names) => msg`Not contacted, because outside the allowed ranges: ${names}. To include them, add
-        --cidr ${ranges.join(",")}.`,
+      (names) => msg`Not contacted, because outside the allowed ranges: ${names}. To include them,
+        ${withValues(CLI.addCidr, ranges.join(","))}.`,
       unlessFailed(results, outside, UNPINGED),
     ),
     ...about(

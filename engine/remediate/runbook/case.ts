@@ -5,6 +5,7 @@ import { CONSUL, hasWanPool } from "../../base/products.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
 import { sharedRaft, stateBetween } from "../../diagnose/census/raftBetween.ts";
 import { isListedTogether } from "../../diagnose/census/raftState.ts";
 import type { FirewallFormatId } from "../firewall/format.ts";
@@ -174,11 +175,11 @@ export function kindRefusal(roster: Roster, rule: SidesRule, kind: MergeKind = "
   if (kind === "raft" || kind === "lan-wan" || lanWanMerge(roster) !== undefined) return undefined;
   const split = splitMembers(roster.members, rule);
   if (isRaftUndecided(roster, split, rule))
-    return t`${RAFT_UNDECIDED} Use \`--kind=raft\`: it copies Raft, and reads every server twice. If Raft is separate, it goes on as the runbook for pools.`;
+    return t`${RAFT_UNDECIDED} Use ${CLI.raftKind}: it copies Raft, and reads every server twice. If Raft is separate, it goes on as the runbook for pools.`;
 
   const shared = sharedRaft({ ...split, lanes: rule }, roster.raft);
   if (shared === undefined) return undefined;
-  return t`${sharedRaftText(shared, rule)} A runbook with \`--kind=${kind}\` would cost the quorum. Use \`--kind=raft\`, for merged pools and Raft.`;
+  return t`${sharedRaftText(shared, rule)} A runbook ${withValues(CLI.withKind, kind)} would cost the quorum. Use the one for merged pools and Raft${CLI.kindRaft}.`;
 }
 
 /** Rings are separated by labels: their runbook reads members' pages, and has no firewall rules. */

@@ -5,6 +5,7 @@
 import { msg, t } from "../../base/message.ts";
 import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { CLI } from "../../view/commandWords.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import { isNodeId } from "../../diagnose/evidence/raft.ts";
 import { copyRaft } from "../../diagnose/verdict/steps.ts";
@@ -219,7 +220,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
   };
 }
 
-const STILL_FEDERATED = msg`If one side is federated, the other datacenters keep both sides in one WAN pool, and send requests to either. Separate that pool too: observe it with --plane wan.`;
+const STILL_FEDERATED = msg`If one side is federated, the other datacenters keep both sides in one WAN pool, and send requests to either. Separate that pool too: observe it ${CLI.inWan}.`;
 
 /** What is left to do when the runbook has ended. */
 export function reviewAfterRestore(journal: Journal): Remaining {

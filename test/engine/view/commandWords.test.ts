@@ -2,9 +2,10 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { RING_WAY } from "../../../engine/diagnose/verdict/steps.ts";
 import { streamProblem } from "../../../engine/observe/client/problems.ts";
-import { editorWords } from "../../../engine/view/commandWords.ts";
+import { CLI, editorWords, withValues } from "../../../engine/view/commandWords.ts";
 
 it.each([
+  [withValues(CLI.addCidr, "10.2.0.0/24"), "add --cidr 10.2.0.0/24", "add 10.2.0.0/24 to the pool's"],
   [streamProblem("10.1.0.1:7946", "ended", 0).advice, "agents' config (`--label`).", "agents' config."],
   [RING_WAY, "Follow `lanekeeper unmix plan`", "Follow the runbook of “Separate Pools”"],
 ])(

@@ -40,7 +40,7 @@ const running = { name: "loopback", status: STATUS, failure: undefined, isRunnin
 
 it("has its faults with their time and its datacenters below it, and its notes in the tooltip", () => {
   const row = clusterRow(running, poolRow(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1:failed" })])));
-  expect(row.description).toMatch(/^dc1-c1 failed · 1 alive.* · test cluster on loopback$/);
+  expect(row.description).toMatch(/^dc1-c1 failed · 1 alive.* · on loopback$/);
   expect(row.contextValue).toBe("cluster.running.sockets");
   expect(row.tooltip).toContain("a note");
   expect(row.below?.()).toMatchObject([

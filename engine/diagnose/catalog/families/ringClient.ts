@@ -139,7 +139,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     weight: "watch",
     means:
       "{member|A member} hadn't renewed its entry in the ring for a long time, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command has the steps: `lanekeeper unmix plan --ring --a RANGE --b RANGE --from MEMBER:7946 -o unmix`.",
+    todo: "Nothing, if the pod is gone. If {member|that member} belongs to another system, the two rings have merged. This command has the steps: {planRing}.",
     source: "grafana/dskit ring/basic_lifecycler_delegates.go, AutoForgetDelegate",
   },
   {
@@ -165,7 +165,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
       "autoforget removed ingester loki-ingester-2 from the ring because it was not healthy after 1m0s",
     weight: "watch",
     means: "{member} hadn't renewed its entry in the ring for that long, so this process removed it.",
-    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command has the steps: `lanekeeper unmix plan --ring --a RANGE --b RANGE --from MEMBER:7946 -o unmix`.",
+    todo: "Nothing, if the pod is gone. If {member} belongs to another system, the two rings have merged. This command has the steps: {planRing}.",
     source: "grafana/loki pkg/ingester/ingester.go, setupAutoForget",
     fact: ({ member = "" }) => ({ kind: "ringInstance", member, system: "loki" }),
   },

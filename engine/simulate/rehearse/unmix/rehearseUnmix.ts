@@ -5,6 +5,7 @@
 import { ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
+import { CLI } from "../../../view/commandWords.ts";
 import { isShortCure, largerFirst, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import { otherSideSightings, sightingText } from "../../../remediate/runbook/checks.ts";
 import { openJournal, type Journal, type StepId } from "../../../remediate/runbook/journal.ts";
@@ -117,8 +118,7 @@ class Performance {
     const { pool } = this.operator;
     const mergedMs = pool.merge();
     this.startedAt = pool.world.now;
-    if (mergedMs === undefined)
-      return this.result(false, t`The simulated pool didn't form. Try another --seed.`);
+    if (mergedMs === undefined) return this.result(false, t`The simulated pool didn't form.${CLI.otherSeed}`);
     this.log(
       t`${this.selection.case.members.length} members list each other, ${waitText(mergedMs)} after one join`,
     );

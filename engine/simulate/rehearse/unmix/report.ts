@@ -3,6 +3,7 @@ import { list, pageTitle, paragraph, script, section, stressed, title } from "..
 import { toMarkdown } from "../../../base/markdown.ts";
 import { toTerminal } from "../../../base/terminal.ts";
 import { t } from "../../../base/message.ts";
+import { CLI, withValues } from "../../../view/commandWords.ts";
 import { lineText } from "../../../remediate/firewall/plainText.ts";
 import { waitText } from "../../../remediate/runbook/windows.ts";
 import type { UnmixRehearsal } from "./rehearseUnmix.ts";
@@ -49,7 +50,7 @@ export function unmixRehearsalJson(rehearsal: UnmixRehearsal): unknown {
 }
 
 function footer({ members, seed, tookMs }: UnmixRehearsal): string {
-  return t`Simulated with a copy of the pool (${members} members, --seed ${seed}), ${waitText(tookMs)} in simulated time. Nothing was sent.`;
+  return t`Simulated with a copy of the pool (${members} members${withValues(CLI.seed, seed)}), ${waitText(tookMs)} in simulated time. Nothing was sent.`;
 }
 
 function verdictText({ holds, verdict }: UnmixRehearsal): string {
