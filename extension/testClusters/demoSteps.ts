@@ -117,7 +117,7 @@ const STEPS: readonly Step[] = [
   {
     number: 4,
     when: ({ hasMerged }) => hasMerged,
-    sentence: t`One wrong address has merged two pools, and the finding below the picture names its line: remove it.`,
+    sentence: t`One wrong address has merged two pools, and the step below names its line: remove it.`,
     button: [t`Remove ${WRONG_ADDRESS} and Save`, "fix"],
   },
   {
@@ -146,13 +146,18 @@ const STEPS: readonly Step[] = [
   {
     number: 5,
     when: readyAt("isolate"),
-    sentence: t`These firewall rules block gossip between east and cache, and on real hosts you would run them yourself.`,
+    sentence: t`The runbook has written firewall rules that block gossip between east and cache: click a file below to read them.`,
     button: [t`Apply the Rules`, "doRunbookStep"],
   },
   {
     number: 6,
     when: at("waitFailed"),
-    sentence: t`Watch east and cache mark each other as failed, although both still run: this takes a minute or two.`,
+    sentence: t`Watch the link between east and cache, which the rules cut within a minute. Their members still run, so they stay green.`,
+  },
+  {
+    number: 6,
+    when: (seen) => at("waitFailed")(seen) && seen.runbook?.untilMs !== undefined,
+    sentence: t`The link is cut, and each side is healthy by itself. The runbook waits until they stop sending gossip to each other.`,
   },
   {
     number: 6,

@@ -17,10 +17,10 @@ const FRAME_MS = 3_500;
 
 describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
   it.each([
-    { look: "dark", theme: "Default Dark Modern", width: 1280 },
+    { look: "dark", theme: "Default Dark Modern", width: 1440 },
     { look: "light", theme: "Default Light Modern", width: 820 },
   ])("leads to separated pools in $look, at $width pixels", async ({ look, theme, width }) => {
-    const size = { width, height: 800 };
+    const size = { width, height: 900 };
     const workbench = await openDemo({ settings: { "workbench.colorTheme": theme }, viewport: size });
     const frames: Buffer[] = [];
     await walkDemo(workbench, "apart", async (name) => {

@@ -4,22 +4,39 @@ import { seriousFindings } from "../support/vscode/accessibility.ts";
 import type { Workbench } from "../support/vscode/workbench.ts";
 
 const LONGEST_STEP_MS = 200_000;
+const SIDE_BAR_FROM_PX = 1280;
 export const UNWANTED =
   /can't tell|not checked|\/etc\/|\d{4} ms|\blanes?\b|undefined|NaN|side unknown|has no server/i;
 
-/** Words of each sentence, and what the page shows with it. Those with a name are photographed. */
-const STORY: readonly { says: string; shows?: string; name?: string }[] = [
-  { says: "Each box is", shows: "15 alive · 0 suspect · 0 failed", name: "start" },
-  { says: "Watch east-client-2", shows: "east-client-2 of east is suspected", name: "suspected" },
+/** Words of each sentence, and what the page and the side bar show with it. Those with a name are photographed. */
+const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: string }[] = [
+  { says: "Each box is", shows: "15 alive · 0 suspect · 0 failed", row: /^cache3 members/, name: "start" },
+  {
+    says: "Watch east-client-2",
+    shows: "east-client-2 of east is suspected",
+    row: /^east3.*1 suspect/,
+    name: "suspected",
+  },
   { says: "Watch the arrows go", name: "refuting" },
   { says: "refuted the suspicion", shows: "are healthy" },
-  { says: "get the command", shows: "west-client-3 of west has failed", name: "failed" },
-  { says: "the underlined address", shows: "14 alive · 0 suspect · 0 failed", name: "config" },
-  { says: "has merged two pools", shows: "serf-cache.json:7", name: "merged" },
+  {
+    says: "get the command",
+    shows: "west-client-3 of west has failed",
+    row: /^west-client-3failed/,
+    name: "failed",
+  },
+  {
+    says: "the underlined address",
+    shows: "14 alive · 0 suspect · 0 failed",
+    row: /^west3.*1 has left/,
+    name: "config",
+  },
+  { says: "has merged two pools", shows: "serf-cache.json:7", row: /^Merged pools/, name: "merged" },
   { says: "The config is right", shows: "No address found" },
   { says: "you have done its first", shows: "Remove what rejoins the pools" },
-  { says: "These firewall rules", shows: "sh rules.sh apply", name: "rules" },
-  { says: "Watch east and cache", shows: "Wait 2", name: "isolated" },
+  { says: "has written firewall rules", shows: "sh rules.sh apply", name: "rules" },
+  { says: "Watch the link" },
+  { says: "The link is cut", shows: "no longer gossip", name: "isolated" },
   { says: "force-leave its members" },
   { says: "no agent has saved an address" },
   { says: "the firewall rules can go" },
@@ -34,23 +51,25 @@ export async function walkDemo(
 ): Promise<void> {
   const { page } = workbench;
   const isFull = photograph !== undefined;
+  const isWide = (page.viewportSize()?.width ?? 0) >= SIDE_BAR_FROM_PX;
   const dashboard = await workbench.webview(".guide");
   const guide = dashboard.getByRole("group", { name: "Demo" });
   const mainButtons = dashboard.locator(".is-primary, vscode-button[appearance=primary]");
   await page.locator(".squiggly-error").waitFor();
 
-  for (const [index, { says, shows = says, name }] of STORY.entries()) {
+  for (const [index, { says, shows = says, row, name }] of STORY.entries()) {
     // The slow motion passes by itself, so a busy machine may miss its details.
     if (name === "refuting" && !isFull) continue;
     await guide.getByText(says).waitFor({ timeout: LONGEST_STEP_MS });
     // At once, because a wrong headline would end by itself.
     if (name === "apart") expect(await dashboard.locator(".headline").innerText()).toContain("are healthy");
     await dashboard.getByText(shows).first().waitFor();
+    if (row !== undefined && isFull && isWide) await workbench.row(row).first().waitFor();
     if (name === "suspected" && isFull)
       await dashboard.locator(".arrow").nth(2).waitFor({ state: "attached" });
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
-    if (says.startsWith("Watch")) continue;
+    if (says.startsWith("Watch") || name === "isolated") continue;
     expect(await seriousFindings(dashboard)).toEqual([]);
     expect(await mainButtons.count()).toBe(1);
     if (name === last) break;
