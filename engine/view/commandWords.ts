@@ -22,6 +22,7 @@ export const CLI = {
   inWan: term("with --plane wan"),
   fromPool: term(" (--from HOST:PORT)"),
   writeBaseline: term("--write-baseline"),
+  widen: term(" Or accept wider ranges (`--widen 24,64`)."),
   seed: term(", --seed {0}"),
   otherSeed: term(" Try another --seed."),
   label: term(" (`--label`)"),

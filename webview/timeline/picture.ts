@@ -22,10 +22,10 @@ export interface Picture {
   readonly lanes: readonly Swimlane[];
 }
 
-/** Room for the longest name, but at most half of the picture, px. */
+/** Room for the longest name, but at most about a third of the picture, px. */
 function labelWidth(widthPx: number, labels: readonly string[]): number {
   const longest = Math.max(0, ...labels.map(({ length }) => length));
-  return Math.round(Math.min(Math.max(180, 7 * longest + 20), widthPx / 2));
+  return Math.round(Math.min(Math.max(180, 7 * longest + 20), 0.34 * widthPx));
 }
 
 export function layoutPicture(

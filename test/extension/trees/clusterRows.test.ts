@@ -69,5 +69,6 @@ it("shows no members of a stopped cluster, starts it on a click, and says why on
     { name: "a", status: undefined, failure: "address in use", isRunning: false },
     undefined,
   );
-  expect(failed.description).toBe("failed: address in use");
+  expect(failed.description).toBe("test cluster · failed");
+  expect(failed.tooltip).toContain("address in use");
 });

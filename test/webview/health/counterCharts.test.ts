@@ -67,7 +67,7 @@ it("reads a chart in one sentence", () => {
   );
   expect(chartSentence(chart(charts, "health"))).toMatch(/^Lifeguard health score: unknown\./);
   expect([valueText(undefined), valueText(0), valueText(0.0123), valueText(12_345)]).toEqual([
-    "–",
+    "unknown",
     "0",
     "0.01",
     "12,345",

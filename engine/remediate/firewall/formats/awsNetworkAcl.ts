@@ -1,6 +1,7 @@
 /** AWS network ACL as Terraform: numbered, stateless deny rules, one per range, protocol and run of ports. */
 import { formatCidr } from "../../../base/address.ts";
 import { msg, t } from "../../../base/message.ts";
+import { CLI } from "../../../view/commandWords.ts";
 import { familyOf } from "../cidrs.ts";
 import type { FirewallFormat } from "../format.ts";
 import { closedPorts, type Policy, type Side } from "../policy.ts";
@@ -45,7 +46,7 @@ function ruleCount(policy: Policy): number {
 function exceededLimit(policy: Policy): string | undefined {
   const count = ruleCount(policy);
   if (count <= RULES_MAX) return undefined;
-  return t`Too many rules for AWS: one network ACL needs ${count}, and has room for ${RULES_MAX}. Accept wider ranges (\`--widen 24,64\`), or have the quota raised and set the variable \`lanekeeper_rules_max\`.`;
+  return t`Too many rules for AWS: one network ACL needs ${count}, and has room for ${RULES_MAX}. Have the quota raised and set the variable \`lanekeeper_rules_max\`.${CLI.widen}`;
 }
 
 function module(policy: Policy): string {
