@@ -203,6 +203,14 @@ describe.skipIf(isSkipped)("two datacenters that could merge", () => {
   it("are helped by completion of gossip settings", async () => {
     const { page } = workbench;
     await page.keyboard.press("Control+End");
+    const unrelated = page.locator(".suggest-widget .monaco-list-row", { hasText: "serf_lan_allowed_cidrs" });
+    await page.keyboard.type("a");
+    await page.keyboard.press("Control+Space");
+    await unrelated.waitFor();
+    await page.keyboard.type("cl");
+    await unrelated.waitFor({ state: "hidden" });
+
+    await page.keyboard.press("Control+Backspace");
     await page.keyboard.type("gossip_");
     await page.keyboard.press("Control+Space");
     await page.locator(".suggest-widget .monaco-list-row.focused", { hasText: "gossip_lan" }).waitFor();

@@ -81,7 +81,16 @@ describe.skipIf(isSkipped)("the side bar", { timeout: 300_000 }, () => {
     await page.locator(".foot", { hasText: "300 alive" }).waitFor();
     await workbench.row("us-west-23 of 3 servers · 87 clients").click();
     await workbench.row(/^87 clients/).click();
+
+    await workbench.page.setViewportSize({ width: 1440, height: 900 });
+    await page.getByRole("tab", { name: "Members" }).click();
+    await page.getByRole("columnheader", { name: "Suspected By" }).waitFor();
     await workbench.screenshot("sidebar-300");
+    const clipped = await page
+      .locator(".table, .table-head > *")
+      .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).length);
+    expect(clipped).toBe(0);
+
     await workbench.row(/^us-west-2-client-2$/).click();
     await page.getByRole("row", { name: /us-west-2-client-2 /, selected: true }).waitFor();
   });
