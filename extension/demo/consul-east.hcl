@@ -2,7 +2,6 @@ node_name = "east-server-1"
 datacenter = "east"
 data_dir = "/opt/consul/east"
 server = true
-bootstrap_expect = 3
 bind_addr = "127.71.1.1"
 retry_join = ["127.71.1.2", "127.71.1.3"]
 retry_join_wan = ["127.71.2.1"]

@@ -146,7 +146,7 @@ const STEPS: readonly Step[] = [
   {
     number: 5,
     when: readyAt("isolate"),
-    sentence: t`The runbook has written firewall rules that block gossip between east and cache: click a file below to read them.`,
+    sentence: t`The runbook has written firewall rules that block gossip between east and cache: click rules.txt to read them.`,
     button: [t`Apply the Rules`, "doRunbookStep"],
   },
   {
@@ -157,7 +157,7 @@ const STEPS: readonly Step[] = [
   {
     number: 6,
     when: (seen) => at("waitFailed")(seen) && seen.runbook?.untilMs !== undefined,
-    sentence: t`The link is cut, and each side is healthy by itself. The runbook waits until they stop sending gossip to each other.`,
+    sentence: t`The link is cut: all members of east and cache run, but each side has lost the other. The runbook waits for gossip to settle.`,
   },
   {
     number: 6,

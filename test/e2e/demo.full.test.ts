@@ -13,6 +13,7 @@ import { UNWANTED, walkDemo } from "./demoWalk.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const TEN_MINUTES = 600_000;
+const ANIMATED = /start|suspected|failed|merged|rules|isolated|apart/;
 const FRAME_MS = 3_500;
 
 describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
@@ -24,9 +25,10 @@ describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {
     const workbench = await openDemo({ settings: { "workbench.colorTheme": theme }, viewport: size });
     const frames: Buffer[] = [];
     await walkDemo(workbench, "apart", async (name) => {
-      frames.push(
-        await workbench.page.screenshot({ path: `.vscode-test/screenshots/demo-${look}-${name}.png` }),
-      );
+      const frame = await workbench.page.screenshot({
+        path: `.vscode-test/screenshots/demo-${look}-${name}.png`,
+      });
+      if (ANIMATED.test(name)) frames.push(frame);
     });
 
     if (look !== "dark") return;

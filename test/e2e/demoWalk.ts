@@ -17,7 +17,7 @@ const STORY: readonly { says: string; shows?: string; row?: RegExp; name?: strin
     row: /^east3.*1 suspect/,
     name: "suspected",
   },
-  { says: "Watch the arrows go", name: "refuting" },
+  { says: "Watch the arrows go", row: /^demo15 alive/, name: "refuting" },
   { says: "refuted the suspicion", shows: "are healthy" },
   {
     says: "get the command",
@@ -69,6 +69,10 @@ export async function walkDemo(
       await dashboard.locator(".arrow").nth(2).waitFor({ state: "attached" });
     if (name !== undefined) await photograph?.(`${index}-${name}`);
     expect(await dashboard.locator("body").innerText()).not.toMatch(UNWANTED);
+    while (says === "Watch the link" && (await guide.getByText(says).isVisible())) {
+      expect(await dashboard.locator(".foot").innerText()).toContain("14 alive · 0 suspect · 0 failed");
+      await page.waitForTimeout(1_000);
+    }
     if (says.startsWith("Watch") || name === "isolated") continue;
     expect(await seriousFindings(dashboard)).toEqual([]);
     expect(await mainButtons.count()).toBe(1);

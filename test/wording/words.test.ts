@@ -32,8 +32,6 @@ const OTHERS_FLAGS = /--(cluster\.|extra-vars|now|confirm-within|backup)/g;
 const FOR_TERMINAL = [
   "engine/diagnose/explain/explainText.ts --all",
   "engine/diagnose/verdict/diagnosisText.ts --verbose",
-  "engine/diagnose/verdict/steps.ts --a",
-  "engine/diagnose/verdict/steps.ts --b",
   "engine/observe/client/problems.ts --via",
   "engine/remediate/runbook/practiceCommands.ts --name",
   "engine/remediate/runbook/stepText.ts --why",

@@ -123,7 +123,10 @@ function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Messa
   const count = names.length;
   const who = listed(names, NAMES_MAX);
 
-  if (kind === "pastMerge") return msg`Failed members of another pool are still listed in ${placeOf(seen)}`;
+  if (kind === "pastMerge")
+    return sides.length < 2
+      ? msg`Failed members of another pool are still listed in ${placeOf(seen)}`
+      : msg`Pools ${listed(sides)} were merged, and aren't fully separated yet`;
   if (finding !== undefined) {
     const { kind, certainty } = finding;
     const isCertain = certainty === "certain";
