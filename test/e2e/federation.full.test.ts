@@ -181,7 +181,6 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
 
   it("gives the force-leave command of one failed member, which works", async () => {
     await agents.get("east-c1")?.stop();
-    await workbench.row(/^1 client1 failed/).click();
     await workbench
       .row(/^east-c1.*failed/)
       .first()

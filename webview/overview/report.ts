@@ -120,9 +120,12 @@ export function problemText({ message, advice }: PoolProblem): string {
 
 /** The two boxes that a merge, or else a question, is about. None if that is ambiguous, or they have no names. */
 function sideNames({ links }: Picture): string[] {
-  const merges = links.filter(({ kind }) => kind === "merge");
-  const [link, ...others] =
-    merges.length > 0 ? merges : links.filter(({ kind, detail }) => kind === "question" && detail === "");
+  const byUrgency = [
+    links.filter(({ kind }) => kind === "merge"),
+    links.filter(({ kind }) => kind === "separated"),
+    links.filter(({ kind, detail }) => kind === "question" && detail === ""),
+  ];
+  const [link, ...others] = byUrgency.find((some) => some.length > 0) ?? [];
   return link === undefined || others.length > 0 || link.to.isUnnamed ? [] : [link.from.title, link.to.title];
 }
 
