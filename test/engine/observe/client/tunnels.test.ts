@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { guestBudget } from "../../../../engine/observe/client/budget.ts";
-import { Guest, type GuestOptions } from "../../../../engine/observe/client/guest.ts";
+import { Guest } from "../../../../engine/observe/client/guest.ts";
+import type { GuestOptions } from "../../../../engine/observe/client/guestContext.ts";
 import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
 import { looksLikeTunnel, sshFailure } from "../../../../engine/observe/client/tunnels.ts";
 import { FakeNetwork, type FakeMember } from "../../../simulation/fakePool.ts";
