@@ -2,11 +2,11 @@
  * Builds a view from what members report: states from push/pulls or an API, and the suspect, alive and dead
  * messages that come with acks. It does no I/O; `nowMs` is ms since 1970.
  *
- * An observer never decides by itself that a member has failed. It only shows what members report.
+ * An observer never decides by itself that a member has failed. It only shows what members report, and
+ * `transition` of `belief.ts` says what each report changes.
  */
 import { formatAddress } from "../../base/address.ts";
-import { unreachable } from "../../base/assert.ts";
-import { msg, term, type Message } from "../../base/message.ts";
+import { msg } from "../../base/message.ts";
 import { isPresent } from "../../diagnose/evidence/member.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import { listedState } from "../../diagnose/input/cells.ts";
@@ -20,18 +20,8 @@ import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem } from ".
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
 import { ListedStates, answerOfKnown, memberAt, stateOfRow, stateIn, type AgentReading } from "./answer.ts";
-import {
-  Absences,
-  Accusations,
-  eventForChange,
-  eventForRise,
-  PartitionSide,
-  isStaying,
-  mayBeUnaware,
-  predatesReturn,
-  SPREAD_MS,
-  supersedes,
-} from "./stateRules.ts";
+import { supersedes, transition, type Belief, type MemberEvent, type MemberReport } from "./belief.ts";
+import { Absences, Accusations, PartitionSide } from "./stateRules.ts";
 import { datacenterOf } from "./viewTable.ts";
 import { SeenIdentities } from "./seenIdentities.ts";
 import { MemberLimit } from "./memberLimit.ts";
@@ -50,9 +40,6 @@ interface OwnProbe extends Pick<Probe, "over" | "outcome" | "rttMs"> {
 
 const LASTING: ReadonlySet<MemberState> = new Set(["alive", "failed", "left"]);
 const UNKNOWN_ADDRESS = formatAddress({ ip: "", port: 0 });
-
-/** Where a report comes from: the address that was asked, or the member that accused another one. */
-type Source = string | { readonly accuser: string };
 
 export class Observer {
   readonly viewBuilder: ViewBuilder;
@@ -90,103 +77,41 @@ export class Observer {
   ): void {
     this.contact.answered(nowMs, reporter);
     this.reporters.setRings(reporter, rings);
+
+    // Each side of a partition lists the other as failed. Believing both would flip the members with every answer.
     if (this.partition.isAcross(reporter, (id) => stateIn(this.viewBuilder, id, rows, serf))) {
       this.rememberAnswer(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
       return this.findings.evaluate(nowMs);
     }
     if (this.partition.isHome(reporter))
-      this.restore(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
-    const answer = new ListedStates(this.viewBuilder.table.count + rows.count + (serf?.known.size ?? 0));
-    this.limit.begin();
-    for (let row = 0; row < rows.count; row += 1) {
-      const name = rows.names[row] ?? "";
-      if (!this.limit.takesIn(name)) continue;
-      const id = this.viewBuilder.table.idOf(name, nowMs);
-      const incarnation = rows.incarnations[row] ?? 0;
-      const state = stateOfRow(rows, row, name, serf);
-      const isSame = this.identities.isSame(id, rows, row);
-      if (!isSame || !this.findings.claims.isEmpty)
-        this.compareAddress(id, rows, row, state, nowMs, reporter);
-      const isUpdated = !isSame && this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
-      if (!isUpdated) this.catchUp(nowMs, id, incarnation, reporter, isSame);
-      if (!this.viewBuilder.isBelieved(id, state, incarnation))
-        this.handleRow(nowMs, reporter, id, state, incarnation);
-      answer.set(id, state, incarnation);
-    }
+      this.handleOwnSide(nowMs, reporter, answerOfKnown(this.viewBuilder, rows, serf));
+
+    const answer = this.handleRows(nowMs, reporter, rows, serf);
     if (serf !== undefined) this.handleRemembered(nowMs, reporter, answer, serf);
+
     if (serf !== undefined && this.origins.handleAnswer(nowMs, reporter, serf, this.contact.pauses))
       this.findings.touch();
     if (rings !== undefined) this.findings.handleRings(nowMs, rings);
     if (serf !== undefined) this.raft.handleUserState(rows.userState);
+
     this.rememberAnswer(nowMs, reporter, answer);
     this.findings.evaluate(nowMs);
   }
 
-  /** Restores members that the other side's reports marked as failed before the partition was noticed. */
-  private restore(nowMs: number, reporter: string, answer: ListedStates): void {
-    const own = this.viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
-    const accused = new Set(own.map((accusation) => accusation.accused));
-    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
-      const held = this.viewBuilder.state(id);
-      const isFromOtherSide = held === "failed" || (held === "suspect" && !accused.has(id));
-      if (!isFromOtherSide || answer.state(id) !== "alive") continue;
-      if (this.viewBuilder.heldMs(id, nowMs) < SPREAD_MS) continue;
-      const incarnation = this.viewBuilder.incarnation(id);
-      // Leave a real refutation or return to `handleRow`. A restart doesn't always raise the incarnation.
-      if (answer.incarnation(id) > incarnation || isGone(this.reporters.stateOf(reporter, id))) continue;
-      this.setState(nowMs, id, "alive", incarnation);
-      const detail = msg`only the other side of a partition reported it as ${term(held)}`;
-      this.notify(nowMs, "memberCorrected", id, reporter, detail, held);
-    }
-  }
-
-  /** Handles an incarnation that has risen while address and tags stayed the same. */
-  private catchUp(nowMs: number, id: MemberId, incarnation: number, by: string, isSameBytes = false): void {
-    const before = this.viewBuilder.incarnation(id);
-    if (incarnation <= before || before === 0) return;
-    const held = this.viewBuilder.state(id);
-    if (held === "suspect") this.change(nowMs, id, "alive", incarnation, by, "");
-    if (held !== "alive") return;
-    this.setState(nowMs, id, "alive", incarnation);
-    const { table } = this.viewBuilder;
-    const event = eventForRise(before, incarnation, { count: table.tagCount(id), isSameBytes });
-    this.viewBuilder.notify({ atMs: nowMs, member: table.name(id), by, incarnation, ...event });
-    this.findings.signals.recordRise(nowMs, table.name(id));
-  }
-
   /** Handles gossip that came with an ack from the member at `by`. */
   handleGossip(nowMs: number, by: string, message: Suspect | ReceivedAlive | Dead): void {
+    // The other side of a partition accuses the members of the side that is shown.
     if (this.partition.isAcross(by)) return;
-    this.handleRumor(nowMs, by, message);
-    this.findings.evaluate(nowMs);
-  }
 
-  private handleRumor(nowMs: number, by: string, message: Suspect | ReceivedAlive | Dead): void {
-    const id = this.viewBuilder.table.find(message.node);
-    if (id === undefined && (message.kind !== "alive" || !this.limit.takesIn(message.node))) return;
-    switch (message.kind) {
-      case "suspect":
-        return this.handleSuspect(nowMs, by, message);
-      case "dead": {
-        const state = message.from === message.node ? "left" : "failed";
-        const source = state === "failed" ? { accuser: message.from } : message.from;
-        return this.believe(nowMs, id ?? 0, state, message.incarnation, source);
-      }
-      case "alive":
-        return this.handleAlive(nowMs, by, message);
-      default:
-        return unreachable(message);
-    }
+    if (message.kind === "alive") this.handleAlive(nowMs, by, message);
+    else this.handleSuspectOrDead(nowMs, by, message);
+    this.findings.evaluate(nowMs);
   }
 
   /** A member announced that it is leaving, or was force-left. */
   handleLeave(nowMs: number, by: string, { node, prune }: Omit<LeaveIntent, "time">): void {
     const id = this.viewBuilder.table.find(node);
-    if (id === undefined) return;
-    const held = this.viewBuilder.state(id);
-    const incarnation = this.viewBuilder.incarnation(id);
-    if (isGone(held)) this.change(nowMs, id, prune ? "reaped" : "left", incarnation, by, "forced");
-    else if (held === "alive") this.change(nowMs, id, "leaving", incarnation, by, "");
+    if (id !== undefined) this.apply(nowMs, id, by, { kind: "leave", prune });
   }
 
   /** Records how a request of the guest to a member ended. */
@@ -196,6 +121,7 @@ export class Observer {
     if (id !== undefined && outcome === "silent" && this.viewBuilder.state(id) === "suspect")
       this.partition.lose(this.viewBuilder.address(id));
 
+    // A request that spans a break in our own contact says nothing about the member.
     const count = (): void => {
       if (this.contact.hasLastedSince(nowMs - waitedMs))
         this.findings.signals.recordProbe(nowMs, name, over, outcome, rttMs);
@@ -264,6 +190,103 @@ export class Observer {
     this.publishReporters();
   }
 
+  /** The only way in which a member's state changes. `by` is where the report comes from. */
+  private apply(nowMs: number, id: MemberId, by: string, report: MemberReport): void {
+    for (const { belief, event } of transition(this.viewBuilder.belief(id, nowMs), report)) {
+      const before = this.viewBuilder.state(id);
+      this.setBelief(nowMs, id, belief);
+      if (event === undefined) continue;
+
+      // An event without a new state is about a higher incarnation.
+      const shown = this.notify(nowMs, id, by, event);
+      if (belief.state === before) this.findings.signals.recordRise(nowMs, shown.member);
+      else this.findings.signals.recordEvent(shown, before);
+      if (event.kind === "memberSuspected") this.onSuspicion(shown.member);
+    }
+  }
+
+  private setBelief(nowMs: number, id: MemberId, { state, incarnation }: Belief): void {
+    // A state's age is unknown in the first answer, and for an old failure that only a later answer lists.
+    const held = this.viewBuilder.state(id);
+    const isUnwatched = this.reporters.answeredAtMs === 0 || this.viewBuilder.address(id) === UNKNOWN_ADDRESS;
+    const isOld = held === "unknown" && LASTING.has(state) && isUnwatched;
+    this.viewBuilder.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
+
+    if (state !== "suspect") this.accusations.drop(id);
+    if (held === state) return;
+    this.origins.handleChange(nowMs, held, state);
+
+    // A suspect member is still present, so a suspicion can't change the findings.
+    if (!isPresent({ state: held }) || !isPresent({ state })) this.findings.touch();
+  }
+
+  private notify(nowMs: number, id: MemberId, by: string, { kind, detail, accuser }: MemberEvent): PoolEvent {
+    const event: PoolEvent = {
+      atMs: nowMs,
+      kind,
+      member: this.viewBuilder.table.name(id),
+      ...(accuser === undefined ? { by } : { by: accuser, isAccusation: true }),
+      incarnation: this.viewBuilder.incarnation(id),
+      detail,
+    };
+    this.viewBuilder.notify(event);
+    return event;
+  }
+
+  private handleRows(
+    nowMs: number,
+    reporter: string,
+    rows: PushPullColumns,
+    serf: SerfState | undefined,
+  ): ListedStates {
+    const { table } = this.viewBuilder;
+    const answer = new ListedStates(table.count + rows.count + (serf?.known.size ?? 0));
+    this.limit.begin();
+
+    for (let row = 0; row < rows.count; row += 1) {
+      const name = rows.names[row] ?? "";
+      if (!this.limit.takesIn(name)) continue;
+
+      const id = table.idOf(name, nowMs);
+      const incarnation = rows.incarnations[row] ?? 0;
+      const state = stateOfRow(rows, row, name, serf);
+      answer.set(id, state, incarnation);
+
+      const isSameBytes = this.identities.isSame(id, rows, row);
+      if (!isSameBytes || !this.findings.claims.isEmpty)
+        this.compareAddress(id, rows, row, state, nowMs, reporter);
+      const isUpdated = !isSameBytes && this.handleIdentity(id, rows, row, incarnation, nowMs, reporter);
+
+      // For speed: nearly all rows repeat what is believed.
+      if (this.viewBuilder.isBelieved(id, state, incarnation)) continue;
+      this.apply(nowMs, id, reporter, {
+        kind: "row",
+        state,
+        incarnation,
+        identity: { isUpdated, isSameBytes, tagCount: table.tagCount(id) },
+        listedBefore: this.reporters.stateOf(reporter, id),
+        isMentioned: this.reporters.isMentioned(id, nowMs),
+      });
+    }
+
+    return answer;
+  }
+
+  private handleOwnSide(nowMs: number, reporter: string, answer: ListedStates): void {
+    const own = this.viewBuilder.get("accusations").filter(({ accuser }) => !isGone(answer.state(accuser)));
+    const accused = new Set(own.map((accusation) => accusation.accused));
+
+    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
+      if (answer.state(id) !== "alive" || this.viewBuilder.state(id) === "alive") continue;
+      this.apply(nowMs, id, reporter, {
+        kind: "ownSide",
+        incarnation: answer.incarnation(id),
+        listedBefore: this.reporters.stateOf(reporter, id),
+        isAccused: accused.has(id),
+      });
+    }
+  }
+
   /** Records the address that a reporter lists for a member. A lasting disagreement is a name conflict. */
   private compareAddress(
     id: MemberId,
@@ -275,16 +298,15 @@ export class Observer {
   ): void {
     const claimed = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
     const isSame = this.viewBuilder.isAt(id, claimed);
+
+    // A member that is down may have moved. Agreement matters only because it ends an open claim.
     if (state !== "alive" || (isSame && this.findings.claims.isEmpty)) return;
+
     const held = this.viewBuilder.address(id);
     if (held !== UNKNOWN_ADDRESS)
       this.findings.claims.handle(id, reporter, formatAddress(claimed), held, nowMs);
   }
 
-  /**
-   * A member that is missing from a complete list was reaped. One missing from a partial list may only be
-   * hidden.
-   */
   private handleList(
     nowMs: number,
     reporter: string,
@@ -299,15 +321,16 @@ export class Observer {
       const state = listedState(status);
       this.setIdentity(nowMs, id, ip, port, tags, reporter);
       this.viewBuilder.setVersions(id, versions);
-      if (this.viewBuilder.state(id) !== state) this.change(nowMs, id, state, 0, reporter, "");
+      this.apply(nowMs, id, reporter, { kind: "api", state });
       answer.set(id, state, 0);
     }
     const { states, incarnations } = answer.trimmed(this.viewBuilder.table.count);
     this.reporters.setAnswer(reporter, nowMs, states, incarnations);
+
+    // A member that is missing from a partial list may only be hidden.
     if (isPartial) return;
     states.forEach((code, id) => {
-      if (code === 0 && this.viewBuilder.state(id) !== "reaped")
-        this.change(nowMs, id, "reaped", 0, reporter, "");
+      if (code === 0) this.apply(nowMs, id, reporter, { kind: "api", state: "reaped" });
     });
   }
 
@@ -320,7 +343,9 @@ export class Observer {
     nowMs: number,
     reporter: string,
   ): boolean {
+    // This reporter hasn't heard of the member's last update yet.
     if (incarnation < this.viewBuilder.incarnation(id)) return false;
+
     this.identities.remember(id, rows, row);
     const tags = decodeTags(rows.meta(row));
     this.viewBuilder.setVersions(id, rows.versions(row) ?? [0, 0, 0, 0, 0, 0]);
@@ -349,88 +374,44 @@ export class Observer {
     const datacenter = datacenterOf(name, tags, this.viewBuilder.get("info"));
     const isChanged = this.viewBuilder.setIdentity(id, ip, port, tagSet, datacenter);
     if (isChanged) this.findings.touch();
-    if (isChanged && !isNew) this.notify(nowMs, "memberUpdated", id, by, msg`address or tags`);
+    if (isChanged && !isNew)
+      this.notify(nowMs, id, by, { kind: "memberUpdated", detail: msg`address or tags` });
     return isChanged;
   }
 
-  /**
-   * Handles a row of a push/pull. A member that was gone is alive again if this reporter has newly said so,
-   * or if no other reporter lists it.
-   */
-  private handleRow(
-    nowMs: number,
-    reporter: string,
-    id: MemberId,
-    state: MemberState,
-    incarnation: number,
-  ): void {
-    const held = this.viewBuilder.state(id);
-    const isUnlisted = held === "reaped" && !this.reporters.isMentioned(id, nowMs);
-    const listedBefore = this.reporters.stateOf(reporter, id);
-    const heldMs = this.viewBuilder.heldMs(id, nowMs);
-    const isChanged = isUnlisted || (listedBefore !== "alive" && !mayBeUnaware(listedBefore, held, heldMs));
-    const isReturn = isGone(held) && state === "alive" && isChanged;
-    if (isReturn || isStaying(state, held, heldMs)) this.change(nowMs, id, state, incarnation, reporter, "");
-    else this.believe(nowMs, id, state, incarnation, reporter);
-  }
+  private handleSuspectOrDead(nowMs: number, by: string, message: Suspect | Dead): void {
+    // These messages have no address, so they can't introduce a member.
+    const id = this.viewBuilder.table.find(message.node);
+    if (id === undefined) return;
 
-  private believe(nowMs: number, id: MemberId, state: MemberState, incarnation: number, by: Source): void {
-    const held = { state: this.viewBuilder.state(id), incarnation: this.viewBuilder.incarnation(id) };
-    if (supersedes({ state, incarnation }, held)) this.change(nowMs, id, state, incarnation, by, "");
-  }
+    // A leave is credited to the member itself, not to the one that passed it on.
+    if (message.kind === "dead") return this.apply(nowMs, id, message.from, message);
+    this.apply(nowMs, id, by, message);
 
-  private change(
-    nowMs: number,
-    id: MemberId,
-    state: MemberState,
-    incarnation: number,
-    by: Source,
-    detail: Message,
-  ): void {
-    // A failed member must have come back before it can be suspected again.
-    if (this.viewBuilder.state(id) === "failed" && state === "suspect")
-      this.change(nowMs, id, "alive", incarnation, by, "");
-    const held = this.viewBuilder.state(id);
-    this.setState(nowMs, id, state, incarnation);
-    const event = held === state ? undefined : eventForChange(held, state);
-    if (event !== undefined)
-      this.notify(nowMs, event.kind, id, by, detail === "" ? event.detail : detail, held);
-  }
-
-  private setState(nowMs: number, id: MemberId, state: MemberState, incarnation: number): void {
-    const held = this.viewBuilder.state(id);
-    // A state's age is unknown in the first answer, and for an old failure that only a later answer lists.
-    const isUnwatched = this.reporters.answeredAtMs === 0 || this.viewBuilder.address(id) === UNKNOWN_ADDRESS;
-    const isOld = held === "unknown" && LASTING.has(state) && isUnwatched;
-    this.viewBuilder.setBelief(id, state, incarnation, nowMs, isOld ? 0 : nowMs);
-    if (state !== "suspect") this.accusations.drop(id);
-    if (held === state) return;
-    this.origins.handleChange(nowMs, held, state);
-    // A suspect member is still present, so a suspicion can't change the findings.
-    if (!isPresent({ state: held }) || !isPresent({ state })) this.findings.touch();
-  }
-
-  private handleSuspect(nowMs: number, by: string, { node, from, incarnation }: Suspect): void {
-    const accused = this.viewBuilder.table.idOf(node, nowMs);
-    if (this.viewBuilder.state(accused) === "suspect") this.catchUp(nowMs, accused, incarnation, by);
-    const held = this.viewBuilder.state(accused);
-    if (incarnation < this.viewBuilder.incarnation(accused) || isGone(held)) return;
-    if (held !== "suspect") this.change(nowMs, accused, "suspect", incarnation, { accuser: from }, "");
-    this.accusations.add(accused, from, incarnation, nowMs);
+    // Every accuser of the running suspicion is shown, not only the first.
+    const { state, incarnation } = this.viewBuilder.belief(id, nowMs);
+    if (state === "suspect" && message.incarnation >= incarnation)
+      this.accusations.add(id, message.from, message.incarnation, nowMs);
   }
 
   private handleAlive(nowMs: number, by: string, message: ReceivedAlive): void {
-    const id = this.viewBuilder.table.idOf(message.node, nowMs);
-    const held = { state: this.viewBuilder.state(id), incarnation: this.viewBuilder.incarnation(id) };
-    if (!supersedes({ state: "alive", incarnation: message.incarnation }, held)) return;
+    const { node, incarnation, ip, port, meta, versions } = message;
+    if (!this.limit.takesIn(node)) return;
+
+    // An old message must not bring back an old address or old tags.
+    const id = this.viewBuilder.table.idOf(node, nowMs);
+    const held = this.viewBuilder.belief(id, nowMs);
+    if (!supersedes({ state: "alive", incarnation }, held)) return;
     if (held.state === "unknown") this.origins.handleNewName(id);
-    const isSameBytes = this.identities.hasMeta(id, message.meta);
+
+    const isSameBytes = this.identities.hasMeta(id, meta);
     this.identities.forget(id);
-    const tags = decodeTags(message.meta);
-    const isUpdated = this.setIdentity(nowMs, id, message.ip, message.port, tags.ok ? tags.value : [], by);
-    if (!isUpdated) this.catchUp(nowMs, id, message.incarnation, by, isSameBytes);
-    if (message.versions !== undefined) this.viewBuilder.setVersions(id, message.versions);
-    this.change(nowMs, id, "alive", message.incarnation, by, "");
+    const tags = decodeTags(meta);
+    const isUpdated = this.setIdentity(nowMs, id, ip, port, tags.ok ? tags.value : [], by);
+    if (versions !== undefined) this.viewBuilder.setVersions(id, versions);
+
+    const identity = { isUpdated, isSameBytes, tagCount: this.viewBuilder.table.tagCount(id) };
+    this.apply(nowMs, id, by, { kind: "alive", incarnation, identity });
   }
 
   /** Adds to `answer` the failed and left members that Serf still remembers although memberlist has dropped them. */
@@ -440,10 +421,8 @@ export class Observer {
       if ((known !== undefined && answer.names(known)) || !this.limit.takesIn(name)) continue;
       const id = this.viewBuilder.table.idOf(name, nowMs);
       const state = serf.left.has(name) ? "left" : "failed";
-      const incarnation = this.viewBuilder.incarnation(id);
-      if (!predatesReturn(this.viewBuilder.state(id), this.viewBuilder.heldMs(id, nowMs)))
-        this.handleRow(nowMs, reporter, id, state, incarnation);
-      answer.set(id, state, incarnation);
+      this.apply(nowMs, id, reporter, { kind: "remembered", state });
+      answer.set(id, state, this.viewBuilder.incarnation(id));
     }
   }
 
@@ -463,19 +442,20 @@ export class Observer {
     if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
     this.reporters.setAnswer(reporter, nowMs, after.states, after.incarnations);
     this.contact.expectNext(nowMs);
-    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
-      if (this.viewBuilder.state(id) !== "reaped") this.forget(nowMs, id, after.states[id] !== 0, reporter);
-    }
+
+    this.handleAbsent(nowMs, reporter, answer);
     this.publishReporters();
   }
 
-  /** Marks a member as reaped once no list has it: at once if it was gone already, else after a delay. */
-  private forget(nowMs: number, id: MemberId, isNamedNow: boolean, reporter: string): void {
-    const isNamed = isNamedNow || this.reporters.isMentioned(id, nowMs);
-    const isLost = this.absences.isForgotten(id, isNamed, nowMs);
-    if (isNamed || !(isLost || isGone(this.viewBuilder.state(id)))) return;
-    const detail = isLost ? msg`no member that was asked lists it anymore` : "";
-    this.change(nowMs, id, "reaped", this.viewBuilder.incarnation(id), reporter, detail);
+  private handleAbsent(nowMs: number, reporter: string, answer: ListedStates): void {
+    for (let id = 0; id < this.viewBuilder.table.count; id += 1) {
+      if (this.viewBuilder.state(id) === "reaped") continue;
+
+      // Each member reaps by its own clock, so one list without the name isn't enough.
+      const isNamed = answer.names(id) || this.reporters.isMentioned(id, nowMs);
+      const isForLong = this.absences.isForgotten(id, isNamed, nowMs);
+      if (!isNamed) this.apply(nowMs, id, reporter, { kind: "absent", isForLong });
+    }
   }
 
   private publishReporters(): void {
@@ -485,26 +465,5 @@ export class Observer {
       ...this.limit.problems(),
       ...this.reporters.problems(),
     ]);
-  }
-
-  private notify(
-    nowMs: number,
-    kind: PoolEvent["kind"],
-    id: MemberId,
-    by: Source,
-    detail: Message,
-    before = this.viewBuilder.state(id),
-  ): void {
-    const event: PoolEvent = {
-      atMs: nowMs,
-      kind,
-      member: this.viewBuilder.table.name(id),
-      ...(typeof by === "string" ? { by } : { by: by.accuser, isAccusation: true }),
-      incarnation: this.viewBuilder.incarnation(id),
-      detail,
-    };
-    this.viewBuilder.notify(event);
-    this.findings.signals.recordEvent(event, before);
-    if (kind === "memberSuspected") this.onSuspicion(event.member);
   }
 }

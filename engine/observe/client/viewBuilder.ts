@@ -18,6 +18,7 @@ import {
   type PoolView,
 } from "../../view/view.ts";
 import { RTT_BUCKETS, rttBucket } from "../../view/vitals.ts";
+import type { HeldBelief } from "./belief.ts";
 import { EVENTS_KEPT_MAX } from "./poolSource.ts";
 import { ViewTable } from "./viewTable.ts";
 
@@ -47,9 +48,9 @@ export class ViewBuilder {
     return stateOf(this.table.columns.state[id]);
   }
 
-  /** How long the member has been in its state. */
-  heldMs(id: MemberId, nowMs: number): number {
-    return nowMs - (this.table.columns.stateSinceMs[id] ?? 0);
+  belief(id: MemberId, nowMs: number): HeldBelief {
+    const forMs = nowMs - (this.table.columns.stateSinceMs[id] ?? 0);
+    return { state: this.state(id), incarnation: this.incarnation(id), forMs };
   }
 
   /** Whether the table already has this state and incarnation. */
