@@ -55,6 +55,7 @@ export class PoolMirror {
       return update;
     }
 
+    // An old delta is in the view already. A newer one shows a gap, and so will all others until the view comes.
     if (!this.isViewAsked && delta.revision > (this.view?.revision ?? -Infinity)) {
       this.isViewAsked = true;
       this.askForView();

@@ -124,7 +124,9 @@ function countedAsFailed(all: Pools): Reason<never>[] {
 
 /** The names of the members in a state. Signals take precedence over lists, because they have the majority's view. */
 export function namesIn({ signals, lists, logs }: Evidence, wanted: MemberState): string[] {
+  // A log may have ended long ago, so it counts only if nothing lists the members.
   if (signals.length + lists.length === 0 && wanted === "failed") return failedAtEnd(logs);
+
   const members = (signals.length > 0 ? signals : lists).flatMap((each) => each.members);
   return [...new Set(members.filter(({ state }) => state === wanted).map(({ name }) => name))];
 }

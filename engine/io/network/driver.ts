@@ -102,7 +102,9 @@ export class Driver<Command, Event> implements Outbox<Event> {
 
   /** Closes everything at once; the machine takes no more steps. */
   end(): void {
+    // Node throws if a UDP socket is closed twice.
     if (this.isClosed) return;
+
     this.isClosed = true;
     clearTimeout(this.timer);
     for (const socket of this.sockets.values()) socket.close();
@@ -133,10 +135,14 @@ export class Driver<Command, Event> implements Outbox<Event> {
   dial({ ip, port }: Address): StreamId {
     const id = this.nextStream;
     this.nextStream += 1;
+
+    // A tunnel checks addresses at its far end. The failure comes later, as a real one does: the machine needs the id
+    // first.
     if (this.isClosed || (this.tunnel === undefined && !isReachable(ip, port))) {
       setImmediate(() => this.step({ kind: "streamClosed", stream: id, reason: "unreachable" }));
       return id;
     }
+
     this.traffic.streamsOut += 1;
     const opened = (): void =>
       this.step({ kind: "streamOpened", stream: id, peer: { ip, port }, dialed: true });
@@ -150,6 +156,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
     const closed = new AbortController();
     this.opening.set(id, closed);
     const stream = await tunnel.connect(to, closed.signal).catch(() => undefined);
+
+    // The machine may have closed the stream while the tunnel was opening it.
     if (!this.opening.delete(id)) return;
     if (stream === undefined) return this.step({ kind: "streamClosed", stream: id, reason: "unreachable" });
     this.wire(id, stream);
@@ -170,6 +178,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
     this.streams.delete(id);
     this.opening.get(id)?.abort();
     this.opening.delete(id);
+
+    // A stream that is still connecting has nothing to flush.
     if (stream !== undefined && "connecting" in stream && stream.connecting === true) stream.destroy();
     else if (stream !== undefined) this.linger(stream);
   }
@@ -207,11 +217,13 @@ export class Driver<Command, Event> implements Outbox<Event> {
 
   /** Handles an incoming stream. */
   private accept(stream: TcpSocket): void {
+    // A socket whose peer has already gone may have no address.
     const ip = parseIp(stream.remoteAddress ?? "");
     if (!ip.ok || this.isClosed || this.acceptedCount >= ACCEPTED_MAX) {
       stream.destroy();
       return;
     }
+
     this.acceptedCount += 1;
     const id = this.nextStream;
     this.nextStream += 1;
@@ -223,6 +235,8 @@ export class Driver<Command, Event> implements Outbox<Event> {
   /** Turns a stream's events into inputs. */
   private wire(id: StreamId, stream: Stream): Stream {
     this.streams.set(id, stream);
+
+    // The machine hears nothing more of a stream that it has closed itself.
     let reason: StreamEnd = "ended";
     stream.on("data", (bytes: Buffer) => {
       this.traffic.bytesIn += bytes.length;

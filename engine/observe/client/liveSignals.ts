@@ -100,7 +100,10 @@ export class LiveSignals {
   recordEvent({ atMs, kind, member, by, isAccusation }: PoolEvent, before: MemberState): void {
     if (before !== "failed" && (kind === "memberJoined" || before === "unknown"))
       this.recordStart(atMs, member);
+
+    // The state in which a member is first seen is no change that we have watched.
     if (before === "unknown") return;
+
     // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
     if (kind === "memberFailed" && before === "alive")
       this.record(atMs, member, { kind: "suspected", from: "", to: member });
@@ -148,6 +151,8 @@ export class LiveSignals {
     const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, SETTLED_MS)];
     const { last, outages } = this;
     const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages]);
+
+    // A new array would have the pool examined again.
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
     // A gossip address doesn't say which product is there.

@@ -183,10 +183,12 @@ export class ViewBuilder {
 
   /** A copy of everything, at a revision that the next delta continues. */
   snapshot(nowMs: number): PoolView {
+    // Only a snapshot may renumber the strings: deltas refer to the numbers that readers have.
     if (this.table.isWasteful) {
       this.table.forgetUnused();
       this.renumbered += 1;
     }
+
     this.atMs = nowMs;
     this.revision += 1;
     this.clearChanges();

@@ -37,8 +37,11 @@ export class Announcements implements Sleeper {
   /** `timeoutMs` 0 means no time limit. */
   leave(now: Instant, timeoutMs: number, out: Out): void {
     const { membership } = this;
+
+    // A second goodbye wouldn't be queued, so there would be nothing to wait for.
     if (membership.hasLeft) return out.event({ kind: "leaveFinished", isSpread: true });
     membership.hasLeft = true;
+
     const incarnation = membership.table.incarnation(membership.table.find(this.name));
     const wait = this.wait(now, "leaveFinished", timeoutMs);
     const goodbye = { kind: "dead", incarnation, node: this.name, from: this.name } as const;
@@ -46,7 +49,9 @@ export class Announcements implements Sleeper {
   }
 
   update(now: Instant, timeoutMs: number, out: Out, announce: (onFinished: () => void) => void): void {
+    // An update is an alive message, which would undo the leave.
     if (this.membership.hasLeft) return out.event({ kind: "updateFinished", isSpread: false });
+
     const wait = this.wait(now, "updateFinished", timeoutMs);
     announce(() => (wait.isSpread = true));
   }

@@ -46,12 +46,17 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
    */
   queue(subject: string, message: Message, onFinished?: () => void): void {
     const { ranks } = this;
+
+    // A subject keeps its slot number after its message is gone.
     const old = this.bySubject?.get(subject);
     if (old !== undefined && this.messages[old] !== undefined) this.remove(old);
+
+    // Slots aren't reused, so a queue that never runs empty would grow forever.
     if (this.messages.length > 2 * ranks.length + EMPTY_SLOTS_MIN) this.compact();
     const slot = this.messages.push(message) - 1;
     if (subject !== "") (this.bySubject ??= new Map()).set(subject, slot);
     if (onFinished !== undefined) (this.onFinished ??= new Map()).set(slot, onFinished);
+
     const rank = Math.max(0, LENGTH_MAX - message.length) * SLOTS + (SLOTS - 1 - slot);
     let at = ranks.push(rank) - 1;
     for (; at > 0 && (ranks[at - 1] ?? 0) > rank; at -= 1) ranks[at] = ranks[at - 1] ?? 0;
@@ -95,6 +100,8 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
     const limit = Math.min(TRANSMITS_MAX, retransmitLimit(this.retransmitMult, this.pool.size));
     let staying = sent;
     while (staying > 0 && (sentRanks[staying - 1] ?? 0) >= limit * ONE_TRANSMIT) staying -= 1;
+
+    // Both lists are sorted. Merging from the end needs no second array.
     for (let old = kept - 1, fresh = staying - 1; fresh >= 0;) {
       const rank = sentRanks[fresh] ?? 0;
       const to = old + fresh + 1;
@@ -106,6 +113,7 @@ export class TransmitLimitedQueue<Message extends { readonly length: number }> {
         fresh -= 1;
       }
     }
+
     if (staying === sent) return;
     for (let done = staying; done < sent; done += 1) ranks.pop();
     for (const rank of sentRanks.slice(staying, sent)) this.finish(slotOf(rank));

@@ -78,6 +78,8 @@ export class SharedColumn {
     const position = positions.get(index) ?? indices.push(index) - 1;
     positions.set(index, position);
     own[position] = value;
+
+    // Beyond this, sharing saves little or no memory.
     if (position * CELLS_PER_DIFFERENCE <= this.cells.length) return;
     this.cells = this.cells.slice();
     this.shared = undefined;

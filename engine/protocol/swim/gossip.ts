@@ -62,7 +62,10 @@ export class Gossip implements Sleeper {
 
   private sendTo(targets: readonly number[], out: Outbox<SwimEvent>): void {
     for (const [index, id] of targets.entries()) {
+      // Each packet uses up transmissions, so the queue may run out within a round.
       if (!this.packets.sendGossip(this.table.identity(id), out)) return;
+
+      // memberlist sends one packet after another, so a blocked send holds up the rest.
       if (!this.uplink.isBlocked) continue;
       this.stuck = targets.slice(index + 1);
       return;
@@ -81,6 +84,8 @@ export class Gossip implements Sleeper {
   private mayReceiveGossip(now: Instant, id: number): boolean {
     const { table } = this;
     if (table.name(id) === this.name) return false;
+
+    // A member that was declared dead may still refute. One that left won't.
     const state = table.state(id);
     if (state !== "dead") return state !== "left";
     return table.goneMs(id, now) <= this.config.gossipToTheDeadTimeMs;

@@ -166,6 +166,8 @@ export class MemberTable {
     let kept = 0;
     for (let position = 0; position < this.count; position += 1) {
       const id = this.at(position);
+
+      // The dead are kept for a while, so that they still get gossip and an old alive message can't revive them.
       if (this.isDeadOrLeft(id) && this.goneMs(id, now) > keepMs) {
         forgotten.push(this.name(id));
         this.forget(id);
@@ -199,6 +201,8 @@ export class MemberTable {
     }
     other.walk ??= { start: 0, step: 1 };
     this.order = other.order;
+
+    // Only a step that shares no factor with the size visits every member.
     let step = 0;
     while (!areCoprime(step, this.count)) step = random.below(this.count);
     this.walk = { start: random.below(this.count), step };

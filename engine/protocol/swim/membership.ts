@@ -92,14 +92,23 @@ export class Membership implements Sleeper {
 
   suspect(now: Instant, suspect: Suspect, out: Out): void {
     const { table } = this;
+
+    // Only an alive message introduces a member, and a lower incarnation has been refuted already.
     const id = table.find(suspect.node);
     if (id < 0 || suspect.incarnation < table.incarnation(id)) return;
+
+    // A further accuser shortens the running suspicion; it must not start the time again.
     const open = this.suspicions.get(id);
     if (open !== undefined) return this.confirm(id, open, suspect, out);
+
+    // A member that is gone stays gone until it says itself that it is alive.
     if (!table.isAlive(id)) return;
+
+    // Nobody else may raise our incarnation, so nobody else can clear us.
     if (suspect.node === this.name) {
       return this.refute(id, suspect.incarnation, "suspect", suspect.from, out);
     }
+
     this.spread(suspect.node, suspect);
     table.setIncarnation(id, suspect.incarnation);
     table.setState(id, "suspect", now);
@@ -109,13 +118,20 @@ export class Membership implements Sleeper {
   /** Source: state.go deadNode. `onFinished` is called when our own goodbye has been spread. */
   dead(now: Instant, dead: Dead, out: Out, onFinished?: () => void): void {
     const { table } = this;
+
+    // An equal incarnation is enough to die: the member would have raised it to refute.
     const id = table.find(dead.node);
     if (id < 0 || dead.incarnation < table.incarnation(id)) return;
+
+    // Passing on a death that we know of would keep the rumour going forever.
     this.suspicions.delete(id);
     if (table.isDeadOrLeft(id)) return;
+
+    // Our own goodbye is a dead message too, and must not be refuted.
     if (dead.node === this.name && !this.hasLeft) {
       return this.refute(id, dead.incarnation, "dead", dead.from, out);
     }
+
     this.spread(dead.node, dead, onFinished);
     table.setIncarnation(id, dead.incarnation);
     table.setState(id, dead.node === dead.from ? "left" : "dead", now);
@@ -148,19 +164,26 @@ export class Membership implements Sleeper {
    */
   reap(now: Instant, out: Out): void {
     const forgotten = this.table.reap(this.config.gossipToTheDeadTimeMs, this.parts.random, now);
+
+    // Without its row, an old alive message about a member is news again.
     if (forgotten.length > 0) this.duplicates?.clear();
     for (const name of forgotten) out.event({ kind: "memberReaped", name });
   }
 
   /** Why an alive message is ignored; undefined if it is not. */
   private refusalOf(alive: ReceivedAlive): string | undefined {
+    // Refuting a late message about us would bring us back into the pool.
     if (this.hasLeft && alive.node === this.name) return "we have left";
+
     const { versions } = alive;
     // Differs from memberlist, which accepts an alive message without versions. Passing it on would crash old
     // agents.
     if (versions === undefined) return "it does not tell its versions";
+
+    // Protocol versions begin at 1. A member with an empty range would make every push/pull fail (`incompatibility`).
     const [pMin, pMax] = versions;
     if (pMin === 0 || pMax === 0 || pMin > pMax) return `protocol versions ${pMin} to ${pMax} are no range`;
+
     if (alive.ip === "" || alive.node === "") return "it has no name or no address";
     if (!isAllowed(this.config, alive.ip)) return `${alive.ip} is not allowed here`;
     return this.parts.delegate.notifyAlive(alive);
@@ -174,21 +197,29 @@ export class Membership implements Sleeper {
     own: { readonly isBootstrap: boolean; readonly onFinished: (() => void) | undefined },
   ): boolean {
     const { table } = this;
+
+    // Names come from the network, so the table needs a limit.
     const known = table.find(alive.node);
     if (known < 0 && table.isFull) return false;
+
+    // Two agents may have been given one name. The first keeps it, whatever the incarnation of the second.
     const isMoved = known >= 0 && hasMoved(table, known, alive);
     if (isMoved && !this.mayMove(now, known)) {
       this.conflict(known, alive, out);
       return false;
     }
+
     const id = known >= 0 ? known : table.insert(identityOf(alive), this.parts.random, now);
     // For a new address, rumours that we have handled before may count again.
     if (isMoved) this.duplicates?.clear();
 
+    // A member at a new address is a new process, which counts from 1 again. Our own incarnation isn't old news either:
+    // an earlier process with our name may have used it for other meta.
     const isOurs = alive.node === this.name;
     const before = table.incarnation(id);
     const isOutdated = isOurs ? alive.incarnation < before : alive.incarnation <= before && !isMoved;
     if (isOutdated) return !isOurs;
+
     this.suspicions.delete(id);
     if (isOurs && !own.isBootstrap) this.denyAlive(id, alive, out);
     else this.believe(now, id, alive, out, own.onFinished);
@@ -200,9 +231,12 @@ export class Membership implements Sleeper {
     const was = table.member(id);
     if (this.parts.joinGossip?.isMuted === true) onFinished?.();
     else this.spread(alive.node, withVersions(alive), onFinished);
+
     table.setIdentity(id, identityOf(alive));
     table.setIncarnation(id, alive.incarnation);
     if (was.state !== "alive") table.setState(id, "alive", now);
+
+    // A new member starts as dead in the table, so this covers first joins too.
     if (was.state === "dead" || was.state === "left") {
       out.event({ kind: "memberJoined", member: table.member(id) });
       return;
@@ -223,12 +257,16 @@ export class Membership implements Sleeper {
       alive.incarnation === this.table.incarnation(id) &&
       sameBytes(alive.meta, meta) &&
       sameVersions(alive.versions, versions);
+
+    // Our refutation comes back by gossip too. Refuting an echo would never end.
     if (!isEcho) this.refute(id, alive.incarnation, "alive", "", out);
   }
 
   private mayMove(now: Instant, id: number): boolean {
     const state = this.table.state(id);
     const reclaimMs = this.config.deadNodeReclaimTimeMs;
+
+    // A member that left has given up its name. A dead one may only be cut off.
     const isReclaimable = reclaimMs > 0 && this.table.goneMs(id, now) > reclaimMs;
     return state === "left" || (state === "dead" && isReclaimable);
   }
@@ -254,7 +292,10 @@ export class Membership implements Sleeper {
 
   private confirm(id: number, suspicion: Suspicion, suspect: Suspect, out: Out): void {
     const { node: name, from } = suspect;
+
+    // Only a confirmation that counts is passed on, so that the rumour dies out.
     if (!suspicion.confirm(from)) return;
+
     const until = this.suspicions.set(id, suspicion);
     this.spread(name, suspect);
     out.event({ kind: "suspicionConfirmed", name, from, confirmations: suspicion.confirmations, until });
@@ -272,16 +313,20 @@ export class Membership implements Sleeper {
     from: string,
     out: Out,
   ): void {
+    // After a restart, the pool may remember a higher incarnation of ours than we do.
     this.nextIncarnation();
     if (accusedIncarnation >= this.ownIncarnation) this.ownIncarnation = (accusedIncarnation + 1) >>> 0;
     const incarnation = this.ownIncarnation;
     this.table.setIncarnation(id, incarnation);
+
     const { address, meta, versions } = this.table.identity(id);
     const { ip, port } = address;
     const alive = { kind: "alive", incarnation, node: this.name, ip, port, meta, versions } as const;
     // Queued under our address, as upstream does, so that it does not replace queued messages about our name.
     this.spread(ip, withVersions(alive));
     out.event({ kind: "refuted", accusation, from, incarnation });
+
+    // Being accused suggests that we are slow to answer. Source: Lifeguard, LHA-Probe.
     if (this.parts.awareness.apply(1))
       out.event({ kind: "awarenessChanged", score: this.parts.awareness.score });
   }

@@ -224,6 +224,8 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
 
   private begin(now: Instant, out: Out): void {
     this.life = "running";
+
+    // In a simulation that starts converged, the pool knows us already.
     if (this.table.size === 0) this.announce(now, out);
     this.prober.start(now);
     this.gossip.start(now);
@@ -268,13 +270,16 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   /** Runs every part that is due, then sets `deadline` to the next one. */
   private wake(now: Instant, out: Out): void {
     for (;;) {
+      // This step's input may have been the shutdown.
       if (this.life !== "running") {
         this.deadline = NEVER;
         return;
       }
+
       this.gossip.rest(now);
       this.deadline = this.nextDeadline();
       if (this.deadline > now) return;
+
       // Gossip goes first, so that it sends only what was known before.
       if (this.gossip.deadline <= now) this.gossip.due(now, out);
       if (this.prober.deadline <= now) this.prober.due(now, out);
@@ -302,12 +307,16 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   private handlePacket(now: Instant, from: Address, bytes: Uint8Array, out: Out): void {
     const opened = this.codec.open(bytes, this.security);
     if (!opened.ok) return out.event({ kind: "packetDropped", from, reason: opened.error });
+
+    // A damaged part doesn't spoil the others.
     const { received, problems, missingParts } = opened.value;
     for (const reason of problems) out.event({ kind: "packetDropped", from, reason });
     if (missingParts > 0) {
       const reason = { kind: "truncatedCompound", message: `${missingParts} parts are cut off` } as const;
       out.event({ kind: "packetDropped", from, reason });
     }
+
+    // A repeat changes no belief. But while messages wait it takes room in their queue, so then it isn't skipped.
     const { hasBacklog } = this.uplink;
     const { duplicates } = this.membership;
     const isIdle = this.handoff.size === 0 && !hasBacklog;
@@ -315,6 +324,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
       this.tally.countReceived(type);
       if (!isIdle || duplicates?.has(number) !== true) this.handleMessage(now, from, message, number, out);
     }
+
     this.handoff.handleWaiting(now, hasBacklog, out);
   }
 
@@ -340,10 +350,12 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   }
 
   private answer({ seqNo, node, source }: Ping, from: Address, out: Out): void {
+    // The ping may be for a member that had this address before. Our ack would keep that one alive.
     if (node !== "" && node !== this.name) {
       const reason: PacketProblem = { kind: "unexpectedNode", message: `a ping for ${node}` };
       return out.event({ kind: "packetDropped", from, reason });
     }
+
     const ack = { kind: "ackResp", seqNo, payload: this.delegate.ackPayload() } as const;
     this.packets.sendWithBroadcasts(source ?? from, ack, out);
   }

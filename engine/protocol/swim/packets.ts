@@ -84,6 +84,8 @@ export class Packets {
   sendParts(to: Recipient, parts: readonly Part[], out: PacketOutbox): void {
     for (const part of parts) this.tally.countSent(part.type);
     const sealing = this.understandsCrc(to) ? this.checkedSealing : this.plainSealing;
+
+    // Old agents misread a compound with more parts.
     if (parts.length <= COMPOUND_PARTS_MAX) return out.send(to.address, this.codec.seal(parts, sealing));
     for (let from = 0; from < parts.length; from += COMPOUND_PARTS_MAX) {
       out.send(to.address, this.codec.seal(parts.slice(from, from + COMPOUND_PARTS_MAX), sealing));
@@ -169,6 +171,8 @@ export class Handoff {
 
   enqueue(from: Address, message: Gossiped, number: number, out: Out): void {
     const queue = message.kind === "alive" ? this.high : this.low;
+
+    // Dropping is safe: gossip is repeated, and a push/pull makes up for the rest.
     if (queue.length < this.config.handoffQueueDepth) {
       queue.push({ from, message, number });
       this.size += 1;
@@ -211,10 +215,12 @@ export class Handoff {
   }
 
   private alive(now: Instant, from: Address, alive: ReceivedAlive, number: number, out: Out): void {
+    // This checks the sender. `Membership` checks the address that the message announces.
     if (!isAllowed(this.config, from.ip)) {
       const reason = { kind: "notAllowed", message: `${from.ip} is not allowed here` } as const;
       return out.event({ kind: "packetDropped", from, reason });
     }
+
     // Protocol 1 has no ports.
     const hasPort = this.config.protocolVersion >= 2 && alive.port !== 0;
     const isSettled = this.membership.alive(now, hasPort ? alive : { ...alive, port: this.ownPort }, out);

@@ -96,7 +96,11 @@ export class Pings implements Sleeper {
    */
   relay(now: Instant, request: IndirectPing, from: Address, out: Out): void {
     const { seqNo, target: ip, node, nack, source = from } = request;
+
+    // Even a stranger may ask, so neither the number of requests nor their target can be trusted.
     if (this.errands.size >= ERRANDS_MAX || ip === "") return;
+
+    // Protocol 1 has no ports: all members use the same one.
     const port = this.config.protocolVersion < 2 || request.port === 0 ? this.self.port : request.port;
     this.send(now, node, { ip, port }, out, (ackedAt, to) => {
       if (ackedAt !== undefined)

@@ -111,6 +111,8 @@ export class Prober implements Sleeper {
   get deadline(): Instant {
     const { round } = this;
     if (round === undefined) return this.ticker.next;
+
+    // memberlist's probe waits inside a blocked send, and notices no timeout until that returns.
     if (round.isStuck) return this.parts.uplink.isBlocked ? NEVER : -Infinity;
     return round.isIndirect ? round.until : round.directUntil;
   }
@@ -130,8 +132,11 @@ export class Prober implements Sleeper {
   }
 
   succeed(now: Instant, round: Round, payload: Uint8Array, out: Out): void {
+    // A round that has ended must not end the next one.
     if (this.round !== round) return;
     this.finish(round, round.isIndirect ? "ackedLate" : "acked", -1, out);
+
+    // A later ack may have come through a helper, so its time isn't the round trip to the target.
     if (!round.isIndirect) this.parts.delegate.notifyPingComplete(round.target, now - round.sentAt, payload);
   }
 
@@ -164,11 +169,13 @@ export class Prober implements Sleeper {
   private nextTarget(now: Instant, out: Out): number {
     const { table } = this.parts.membership;
     for (let looked = 0; looked < table.size; looked += 1) {
+      // Reaping shuffles the table. In the middle of a pass, that would skip some members and repeat others.
       if (this.index >= table.size) {
         this.parts.membership.reap(now, out);
         this.index = 0;
         continue;
       }
+
       const id = table.at(this.index);
       this.index += 1;
       if (!table.isDeadOrLeft(id) && table.name(id) !== this.self.node) return id;
@@ -181,6 +188,8 @@ export class Prober implements Sleeper {
     const { packets } = this.parts;
     const ping = this.pingOf(round);
     if (state === "alive" || !this.config.buddySystem) return packets.sendWithBroadcasts(address, ping, out);
+
+    // Gossip may never reach the suspect, and it can refute only what it has heard.
     const suspect = packets.codec.encode({ kind: "suspect", incarnation, node: name, from: this.self.node });
     packets.sendParts(round.target, [packets.codec.encode(ping), suspect], out);
   }
@@ -204,6 +213,8 @@ export class Prober implements Sleeper {
       round.isStuck = this.parts.uplink.isBlocked;
       if (round.isStuck) return;
     }
+
+    // The TCP ping has only what is left of the round, and a blocked send may have used that up.
     const { address, versions } = round.target;
     if (this.config.disableTcpPings || (versions?.[1] ?? 0) < TCP_PING_SINCE || round.until <= now) return;
     round.stream = this.parts.streams.dial(now, address, round.until - now, round, out);
@@ -212,8 +223,11 @@ export class Prober implements Sleeper {
   private askOne(round: Round, id: number, out: Out): void {
     const { seqNo, target } = round;
     const helper = this.parts.membership.table.identity(id);
+
+    // An older helper never nacks. Expecting it to would count against our own health.
     const nack = (helper.versions?.[1] ?? 0) >= NACK_SINCE;
     if (nack) round.nacksExpected += 1;
+
     const { ip, port } = target.address;
     const node = target.name;
     const source = this.self;
@@ -222,10 +236,13 @@ export class Prober implements Sleeper {
   }
 
   private giveUp(now: Instant, round: Round, out: Out): void {
+    // The member runs; only UDP doesn't get through.
     if (round.hasAnsweredTcp) return this.finish(round, "tcpOnly", -1, out);
+
     const { nacksExpected, nacksReceived, target } = round;
     // If nacks that we asked for are missing, the fault may be our own connection.
     const delta = nacksExpected > 0 ? Math.max(0, nacksExpected - nacksReceived) : 1;
+
     const { name: node, incarnation } = target;
     this.parts.membership.suspect(now, { kind: "suspect", incarnation, node, from: this.self.node }, out);
     this.finish(round, "failed", delta, out);

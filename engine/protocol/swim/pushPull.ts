@@ -59,6 +59,8 @@ export class PushPulls implements Sleeper {
       this.isInInitialDelay = false;
       return this.scheduleNext(now);
     }
+
+    // The next interval begins when this exchange has ended, so slow ones don't pile up.
     this.next = NEVER;
     const { table } = this;
     const [id] = table.pick(
@@ -84,6 +86,8 @@ export class PushPulls implements Sleeper {
         else failures.push({ peer, reason });
         next(later, into);
       };
+
+      // In a plain join, the other side has our table before we can refuse theirs.
       if (looksFirst) this.look(at, peer, to, done);
       else this.exchangeWith(at, peer, true, to, done);
     };
@@ -180,6 +184,8 @@ export class Exchange {
   refusalOf(join: boolean, rows: readonly PushPullNode[]): string | undefined {
     const misfit = incompatibility(rows, this.membership.table);
     if (misfit !== undefined) return misfit;
+
+    // As in memberlist, the delegate can refuse only a join, not a periodic push/pull.
     return join ? this.delegate.notifyMerge(rows) : undefined;
   }
 
@@ -193,7 +199,10 @@ export class Exchange {
     const rows = this.withPorts(state.nodes);
     const refusal = this.refusalOf(state.join, rows);
     if (refusal !== undefined) return refusal;
+
     this.membership.merge(now, rows, out);
+
+    // A guest sends no user state, and Serf takes an empty one for an error.
     if (state.userState.length > 0) this.delegate.mergeRemoteState(state.userState, state.join);
     return undefined;
   }

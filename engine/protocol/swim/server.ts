@@ -42,7 +42,9 @@ export class Server implements Conversation {
   }
 
   failed(_now: Instant, stream: OpenStream, problem: WireError | StreamEnd, out: Out): void {
+    // The stream has ended or timed out, so nobody is there to read an error.
     if (typeof problem === "string") return;
+
     out.event({ kind: "packetDropped", from: stream.peer, reason: problem });
     const error = errorReplyText(problem);
     if (error !== undefined) this.write(stream, { kind: "err", error }, out);

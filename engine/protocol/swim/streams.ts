@@ -83,22 +83,29 @@ export class Streams implements Sleeper {
 
   opened(now: Instant, id: StreamId, peer: Address, dialed: boolean, out: Out): void {
     if (!dialed) return this.accept(now, id, peer, out);
+
+    // The dial may have timed out, or been dropped, before the connection came about.
     const entry = this.open.get(id);
     if (entry === undefined) return out.close(id);
+
     entry.dueAt = now + entry.timeoutMs;
     this.findDeadline();
     entry.conversation.opened?.(now, entry, out);
   }
 
   data(now: Instant, id: StreamId, bytes: Uint8Array, out: Out): void {
+    // A stream carries one message. Bytes may still follow it, or arrive after a timeout.
     const entry = this.open.get(id);
     if (entry === undefined) return;
+
+    // TCP may deliver a message in pieces.
     const reader = entry.reader ?? new StreamReader({ ...this.security, dialed: entry.dialed });
     const answer = this.codec.readStream(bytes, reader, this.security);
     if (answer === undefined) {
       entry.reader = reader;
       return;
     }
+
     this.remove(entry);
     if (answer.ok) {
       this.tally.countReceived(MESSAGE_TYPE[answer.value.kind]);
@@ -136,7 +143,9 @@ export class Streams implements Sleeper {
   }
 
   private accept(now: Instant, id: StreamId, peer: Address, out: Out): void {
+    // Each open stream may hold a whole table in memory.
     if (this.inbound >= INBOUND_MAX) return out.close(id);
+
     const timeoutMs = this.config.tcpTimeoutMs;
     const entry = { id, peer, dialed: false, conversation: this.server, timeoutMs, dueAt: now + timeoutMs };
     this.add(entry);

@@ -49,8 +49,12 @@ export class Suspicion {
 
   /** Adds an accuser; false if it is already counted, or if no more are needed. */
   confirm(from: string): boolean {
+    // The window is at its minimum already.
     if (this.confirmations >= this.expected) return false;
+
+    // Gossip repeats each accusation, but only independent ones are evidence.
     if (from === this.first || from === this.second || this.others.includes(from)) return false;
+
     this.confirmations += 1;
     if (this.second === undefined) this.second = from;
     else if (this.confirmations < this.expected) this.others = [...this.others, from];

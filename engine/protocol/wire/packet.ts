@@ -127,9 +127,12 @@ function openOuter(
 ): Result<Uint8Array, WireError> {
   const stripped = stripLabel(bytes);
   if (!stripped.ok) return stripped;
+
+  // A label keeps pools apart even if they share a key, so a missing one is as wrong as another one.
   const { label, rest } = stripped.value;
   if (label !== "") framing.push({ layer: "label", label });
   if (label !== security.label) return fail(labelMismatch(label, security.label));
+
   const plain = decrypted(rest, security, framing);
   return plain.ok ? checkedCrc(plain.value, framing) : plain;
 }
@@ -140,14 +143,19 @@ function decrypted(
   framing: Framing[],
 ): Result<Uint8Array, WireError> {
   if (security.keyring === undefined) return ok(bytes);
+
+  // While a pool is moving to encryption, some members still send plain text.
   const opened = open(security.keyring, bytes, labelBytes(security.label));
   if (!opened.ok) return security.verifyIncoming === false ? ok(bytes) : opened;
+
   framing.push({ layer: "encryption", version: opened.value.version, keyIndex: opened.value.keyIndex });
   return ok(opened.value.plain);
 }
 
 function checkedCrc(bytes: Uint8Array, framing: Framing[]): Result<Uint8Array, WireError> {
+  // The checksum is optional: agents add it only if they know that the receiver understands it.
   if (bytes.length < CRC_HEADER_BYTES || bytes[0] !== MESSAGE_TYPE.hasCrc) return ok(bytes);
+
   const claimed = new DataView(bytes.buffer, bytes.byteOffset, CRC_HEADER_BYTES).getUint32(1);
   const body = bytes.subarray(CRC_HEADER_BYTES);
   if (crc32(body) !== claimed) {
@@ -181,6 +189,7 @@ class InnerWrappers {
 
   /** Handles the wrapper or message at `bytes[start, end)`. */
   handle(bytes: Uint8Array, start: number, end: number, depth: number): void {
+    // Wrappers can hold wrappers, so without a limit one packet could overflow the stack.
     const type = start < end ? bytes[start] : undefined;
     if (type !== MESSAGE_TYPE.compress && type !== MESSAGE_TYPE.compound) {
       this.onMessage(bytes, start, end, this.problems);
