@@ -243,6 +243,7 @@ function readMember(record: JsonRecord = {}): ListedMember | undefined {
   const name = asText(record["Name"]);
   const status = statusOf(record["Status"]);
   if (name === undefined || status === undefined) return undefined;
+
   return {
     name,
     ip: canonicalIp(asText(record["Addr"]) ?? ""),

@@ -60,6 +60,7 @@ export function parseApiUrl(
 ): Result<ApiUrl, string> {
   const match = /^(?:([a-z]+):\/\/)?([^/?#]+)(\/[^?#]*)?$/i.exec(text.trim());
   if (match === null) return fail(t`"${text}" is no address of an HTTP API, such as http://10.1.0.4:8500`);
+
   const [, scheme = "http", authority = "", path = ""] = match;
   const written = scheme.toLowerCase();
   if (written !== "http" && written !== "https")
@@ -68,9 +69,11 @@ export function parseApiUrl(
     return fail(
       t`A name or password does not belong into the address: set CONSUL_HTTP_AUTH or NOMAD_HTTP_AUTH; the token is asked for by itself`,
     );
+
   const usedScheme = isTlsAsked ? "https" : written;
   const parsed = parseHostPort(authority, usual[usedScheme]);
   if (!parsed.ok) return parsed;
+
   const { host, port } = parsed.value;
   const shownHost = host.includes(":") ? `[${host}]` : host;
   return ok({ url: `${usedScheme}://${shownHost}:${port}${path.replace(/\/+$/, "")}`, host, port });

@@ -40,6 +40,7 @@ export function readCoordinate(reader: MsgpackReader): VivaldiCoordinate {
   let error = 0;
   let adjustment = 0;
   let height = 0;
+
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(SCHEMA, header, i);
@@ -49,6 +50,7 @@ export function readCoordinate(reader: MsgpackReader): VivaldiCoordinate {
     else if (field === 3) height = readFloat(reader);
     else reader.skip();
   }
+
   const coordinate = { vec, error, adjustment, height };
   if (vec.length !== DIMENSIONS || !isValid(coordinate)) {
     const message = `a coordinate has ${DIMENSIONS} finite dimensions, this one ${vec.length}`;

@@ -85,6 +85,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     const { identities = new Identities(), codec = WIRE_CODEC } = options;
     const { broadcastTimeoutMs } = config;
     assert(encodeTags(options.tags).ok, "a member's tags fit into 512 bytes");
+
     this.ownTags = options.tags;
     this.vivaldi = new VivaldiClient(random);
     this.membership = new SerfMembership(
@@ -98,6 +99,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
     this.queues = this.newQueues();
     this.joins = new Joins(name, random, snapshot?.state);
     this.snapshotter = snapshot && new Snapshotter(snapshot);
+
     this.queries = new Queries({
       name,
       config,
@@ -109,6 +111,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
       memberCount: () => this.swim.memberCount,
     });
     this.restoreClocks(snapshot);
+
     this.swim = new SwimNode({
       name,
       address,
@@ -121,6 +124,7 @@ export class SerfNode implements Machine<SerfCommand, SerfEvent>, SerfParts {
       codec,
       delegate: new SerfDelegate(this),
     });
+
     this.tickers = {
       reap: new Ticker(config.reapIntervalMs),
       reconnect: new Ticker(config.reconnectIntervalMs),

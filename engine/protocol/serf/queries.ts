@@ -86,6 +86,7 @@ export class Queries {
   voteOnName(context: StepContext, onLost: () => void): void {
     const { name, config, random, ownAddress, memberCount } = this.options;
     if (this.vote !== undefined || config.protocolVersion < 4) return;
+
     const { ip, port } = ownAddress();
     // Source: query.go, DefaultQueryTimeout.
     const timeoutMs =
@@ -103,8 +104,10 @@ export class Queries {
       relayFactor: 0,
       timeoutMs,
     };
+
     const bytes = encodeSerfMessage({ kind: "query", ...query });
     if (bytes.length > config.querySizeLimit) return;
+
     this.vote = { query, endsAt: context.now + timeoutMs, votes: new Map(), onLost };
     this.handle(context, query);
     context.spread("queries", bytes);
@@ -252,16 +255,19 @@ function matchesFilters(
     report(`a query has ${filters.length} filters, at most ${FILTERS_MAX} are looked at`);
     return false;
   }
+
   return filters.every((filter) => {
     const reader = new MsgpackReader(filter, 1, "serf filter");
     if (filter[0] === NODE_FILTER) {
       const names = NAMES.read(reader);
       return reader.error === undefined && names.includes(name);
     }
+
     if (filter[0] !== TAG_FILTER) {
       report(`a query has a filter of unknown type ${filter[0] ?? "none"}`);
       return false;
     }
+
     const { tag, expression } = TAG.read(reader);
     if (reader.error !== undefined) return false;
     const matched = matchesPattern(expression, tagValue(tags, tag) ?? "");

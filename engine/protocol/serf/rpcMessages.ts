@@ -47,6 +47,7 @@ export function encodeRpcRequest(request: RpcRequest, seq: number): Uint8Array {
   writer.key(REQUEST, 1);
   writer.uint(seq);
   if (request.command === "members" || request.command === "stats") return writer.finish();
+
   writer.mapHeader(1);
   if (request.command === "handshake") {
     writer.text("Version");
@@ -58,6 +59,7 @@ export function encodeRpcRequest(request: RpcRequest, seq: number): Uint8Array {
     writer.text("Node");
     writer.text(request.node);
   }
+
   return writer.finish();
 }
 
@@ -69,6 +71,7 @@ export function readRpcMember(reader: MsgpackReader): ListedMember {
   let port = 0;
   let tags = pairs.absent;
   const versions = [0, 0, 0, 0, 0, 0];
+
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(MEMBER, header, i);
@@ -80,6 +83,7 @@ export function readRpcMember(reader: MsgpackReader): ListedMember {
     else if (field >= 5) versions[field - 5] = reader.uint(255);
     else reader.skip();
   }
+
   return { name, ip, port, status, tags, versions };
 }
 

@@ -191,14 +191,17 @@ export class MemberTable {
     this.incarnations = other.incarnations.copy();
     this.goneSince = new Map(other.goneSince);
     this.count = other.count;
+
     // A table that already shares its order was prepared by an earlier copy.
     if (other.walk === undefined)
       for (const id of other.ids()) this.identities.keep(id, other.row.get(id) >>> 2);
+
     if (this.count < SHARED_ORDER_MIN) {
       this.order = other.order.slice(0, this.count);
       this.walk = undefined;
       return this.shuffle(random);
     }
+
     other.walk ??= { start: 0, step: 1 };
     this.order = other.order;
 

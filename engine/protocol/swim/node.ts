@@ -87,6 +87,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const { name, address, config, random, keyring, label = "", uplink = OPEN_UPLINK } = options;
     const { codec = WIRE_CODEC, joinGossip } = options;
     const delegate = options.delegate ?? SILENT_DELEGATE;
+
     this.name = name;
     this.config = config;
     this.delegate = delegate;
@@ -94,6 +95,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     this.codec = codec;
     this.self = { ...address, node: name };
     this.security = { label, keyring, verifyIncoming: config.gossipVerifyIncoming };
+
     const table = new MemberTable(options.identities);
     const awareness = new Awareness(config.awarenessMaxMultiplier);
     const broadcasts = new TransmitLimitedQueue<Part>(config.retransmitMult, table);
@@ -104,10 +106,12 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
     const server = new Server(name, exchange, delegate, (stream, message, out) =>
       this.streams.write(stream, message, out),
     );
+
     this.table = table;
     this.awareness = awareness;
     this.membership = membership;
     this.packets = packets;
+
     this.streams = new Streams(config, this.security, server, this.tally, codec);
     this.pings = new Pings(this.self, config, this.acks, packets);
     this.gossip = new Gossip(name, config, table, packets, random, uplink);
@@ -129,6 +133,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
   step(now: Instant, input: Input<SwimCommand>, out: Out): void {
     if (this.life === "stopped") return;
     if (this.life === "unborn") this.begin(now, out);
+
     switch (input.kind) {
       case "datagram":
         this.handlePacket(now, input.from, input.bytes, out);
@@ -150,6 +155,7 @@ export class SwimNode implements Machine<SwimCommand, SwimEvent> {
       default:
         return unreachable(input);
     }
+
     this.wake(now, out);
   }
 

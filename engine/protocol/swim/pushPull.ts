@@ -137,6 +137,7 @@ export class PushPulls implements Sleeper {
         answered(at, fail(`${formatAddress(peer)}: ${why}`), to);
       },
     };
+
     this.streams.dial(now, peer, this.config.tcpTimeoutMs, conversation, out);
   }
 

@@ -81,6 +81,7 @@ export function snappyDecompress(packed: Uint8Array, sizeBytesMax: number): Resu
     for (let i = 0; i < bytes; i += 1) value += (packed[at++] ?? 0) * 2 ** (8 * i);
     return value;
   };
+
   let size = 0;
   for (let shift = 0; ; shift += 7) {
     const byte = readUint(1);
@@ -92,8 +93,10 @@ export function snappyDecompress(packed: Uint8Array, sizeBytesMax: number): Resu
     const message = `the snappy block unpacks to ${size} bytes; at most ${sizeBytesMax} are read`;
     return fail({ kind: "tooLarge", offset: 0, layer: "compress", message });
   }
+
   const out = new Uint8Array(size);
   let written = 0;
+
   while (at < packed.length) {
     const tag = readUint(1);
     const kind = tag & 3;
@@ -107,9 +110,11 @@ export function snappyDecompress(packed: Uint8Array, sizeBytesMax: number): Resu
       length = 4 + (lengthBits & 7);
       distance = (tag >> 5) * 256 + readUint(1);
     } else distance = readUint(kind === 2 ? 2 : 4);
+
     const hasSource = isLiteral ? at + length <= packed.length : distance > 0 && distance <= written;
     if (!hasSource || written + length > size)
       return broken("the snappy block refers to bytes that are not there", at);
+
     if (isLiteral) {
       out.set(packed.subarray(at, at + length), written);
       at += length;
@@ -119,5 +124,6 @@ export function snappyDecompress(packed: Uint8Array, sizeBytesMax: number): Resu
     }
     written += length;
   }
+
   return written === size ? ok(out) : broken("the snappy block ends early", at);
 }

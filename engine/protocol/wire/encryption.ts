@@ -60,6 +60,7 @@ export function open(
   if (bytes.length < ENCRYPTION_OVERHEAD_BYTES[version]) {
     return fail(broken("truncated", `too small to decrypt: ${bytes.length} bytes`));
   }
+
   const sealed = bytes.subarray(1);
   for (const [keyIndex, key] of keyring.all.entries()) {
     const plain = keyring.aead.open(key, sealed, additional);
@@ -68,6 +69,7 @@ export function open(
     if (stripped === undefined) return fail(broken("malformed", "the padding is not PKCS#7"));
     return ok({ plain: stripped, version, keyIndex });
   }
+
   return fail(broken("noKeyFits", `none of ${keyring.all.length} keys decrypts this`));
 }
 

@@ -50,10 +50,12 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
   const out = encoderOut;
   const table = encoderTable;
   const bitsMax = 8 * sizeBytesMax;
+
   let width = WIDTH_START;
   let highestCode = END;
   out[0] = 0;
   let bitAt = put(out, 0, CLEAR, width);
+
   let prefix = input[0] ?? 0;
   for (let i = 1; i < input.length; i += 1) {
     const symbol = input[i] ?? 0;
@@ -63,9 +65,11 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
       prefix = code;
       continue;
     }
+
     bitAt = put(out, bitAt, prefix, width);
     if (bitAt > bitsMax) break;
     prefix = symbol;
+
     highestCode += 1;
     if (highestCode >> width !== 0) width += 1;
     table[key] = highestCode;
@@ -77,7 +81,9 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
       highestCode = END;
     }
   }
+
   clearTable(highestCode);
+
   if (input.length > 0) {
     // The last string, which ends with the input, also takes a table entry.
     bitAt = put(out, bitAt, prefix, width);
@@ -88,6 +94,7 @@ export function lzwCompressWithin(input: Uint8Array, sizeBytesMax: number): Uint
       width = WIDTH_START;
     }
   }
+
   const size = (put(out, bitAt, END, width) + 7) >> 3;
   return size > sizeBytesMax ? undefined : copyBytes(out, 0, size);
 }
@@ -121,12 +128,14 @@ export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<U
   const sizeMax = CLEAR + sizeBytesMax;
   let out: Uint8Array = decoderOut;
   let outMax = Math.min(out.length - SLACK, sizeMax);
+
   const bitsMax = 8 * input.length;
   let bitAt = 0;
   let width = WIDTH_START;
   let highestCode = END;
   let size = CLEAR;
   let lastLength = 0;
+
   for (;;) {
     const at = bitAt >> 3;
     // The three bytes that hold the next code, whatever its width.
@@ -134,6 +143,7 @@ export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<U
     const code = (bits >> (bitAt & 7)) & ((1 << width) - 1);
     bitAt += width;
     if (bitAt > bitsMax) return broken(at, "truncated", "the compressed bytes end before their end code");
+
     if (code === END) return ok(copyBytes(out, CLEAR, size));
     if (code === CLEAR) {
       width = WIDTH_START;
@@ -142,11 +152,13 @@ export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<U
       continue;
     }
     if (code > highestCode) return broken(at, "malformed", `code ${code} was never defined`);
+
     // The newest entry is the previous string plus the next byte, even if that byte is not written yet.
     if (lastLength > 0) {
       starts[highestCode] = size - lastLength;
       lengths[highestCode] = lastLength + 1;
     }
+
     const length = lengths[code] ?? 0;
     const end = size + length;
     if (end > outMax) {
@@ -154,6 +166,7 @@ export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<U
       out = grown(out, size, 2 * end + SLACK);
       outMax = Math.min(out.length - SLACK, sizeMax);
     }
+
     let from = starts[code] ?? 0;
     // Copies forward, byte by byte, because source and target may overlap by one. Always copies four bytes
     // first: most strings are no longer, and this costs less than a mispredicted branch.
@@ -164,6 +177,7 @@ export function lzwDecompress(input: Uint8Array, sizeBytesMax: number): Result<U
     for (size += 4, from += 4; size < end; size += 1, from += 1) out[size] = out[from] ?? 0;
     size = end;
     lastLength = length;
+
     highestCode += 1;
     if (highestCode >> width === 0) continue;
     // A full table takes no new entries until the encoder clears it.

@@ -58,6 +58,7 @@ const writer = new MsgpackWriter();
 /** The message with its type byte, byte for byte what an agent writes. */
 export function encodeMessage(message: EncodableMessage): Uint8Array {
   writer.byte(MESSAGE_TYPE[message.kind]);
+
   switch (message.kind) {
     case "ping":
       writePing(message);
@@ -94,6 +95,7 @@ export function encodeMessage(message: EncodableMessage): Uint8Array {
     default:
       return unreachable(message);
   }
+
   return writer.finish();
 }
 

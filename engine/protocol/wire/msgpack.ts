@@ -112,6 +112,7 @@ export class MsgpackReader {
     const code = this.code();
     if (code < 0x80) return code;
     if (code >= 0xe0) return code - 0x100;
+
     switch (code) {
       case 0xcc:
         return this.big(1);
@@ -235,6 +236,7 @@ export class MsgpackReader {
       this.tooDeep();
       return null;
     }
+
     const code = this.next;
     if (code === 0xc0) {
       this.position += 1;
@@ -246,6 +248,7 @@ export class MsgpackReader {
     if (isArrayCode(code)) return this.arrayValue(depth);
     if (isRawCode(code)) return this.raw();
     if (code !== 0xcf && code !== 0xd3) return this.int();
+
     this.position += 1;
     const wide = this.big64(code === 0xd3);
     return Number.isSafeInteger(Number(wide)) ? Number(wide) : wide;
@@ -411,6 +414,7 @@ const slots = new Uint8Array(SLOTS * SLOT_BYTES);
 export function internText(bytes: Uint8Array, start: number, length: number): string {
   if (length === 0) return "";
   if (length >= SLOT_BYTES) return textFromBytes(bytes.subarray(start, start + length));
+
   let hash = length;
   // FNV-1: names differ in their last digits only, and simpler hashes let thousands of them collide.
   for (let i = 0; i < length; i += 1) hash = Math.imul(hash, 0x0100_0193) ^ (bytes[start + i] ?? 0);
@@ -418,10 +422,12 @@ export function internText(bytes: Uint8Array, start: number, length: number): st
   const beside = home ^ 1;
   if (holds(home, bytes, start, length)) return texts[home] ?? "";
   if (holds(beside, bytes, start, length)) return texts[beside] ?? "";
+
   // Not character by character: V8 would keep a rope, 32 bytes for each.
   const text = textFromBytes(bytes.subarray(start, start + length));
   // Cached only with one character per byte, as ASCII has.
   if (text.length !== length) return text;
+
   const slot = slots[home * SLOT_BYTES] === 0 ? home : beside;
   texts[slot] = text;
   slots[slot * SLOT_BYTES] = length;

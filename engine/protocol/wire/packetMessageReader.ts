@@ -57,6 +57,7 @@ export function readIndirectPing(reader: MsgpackReader): IndirectPing {
   let sourceIp = "";
   let sourcePort = 0;
   let sourceNode = "";
+
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(INDIRECT_PING, header, i);
@@ -70,6 +71,7 @@ export function readIndirectPing(reader: MsgpackReader): IndirectPing {
     else if (field === 7) sourceNode = reader.text();
     else reader.skip();
   }
+
   const request = { kind: "indirectPing", seqNo, target, port, node, nack } as const;
   const source: ReplyTo = { ip: sourceIp, port: sourcePort, node: sourceNode };
   return sourceIp === "" || sourcePort === 0 ? request : { ...request, source };
@@ -117,6 +119,7 @@ export function readAlive(reader: MsgpackReader): ReceivedAlive {
   let port = 0;
   let meta: Uint8Array = EMPTY_BYTES;
   let versions: Versions | undefined = undefined;
+
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(ALIVE, header, i);
@@ -128,6 +131,7 @@ export function readAlive(reader: MsgpackReader): ReceivedAlive {
     else if (field === 5) versions = readVersions(reader);
     else reader.skip();
   }
+
   return { kind: "alive", incarnation, node, ip, port, meta, versions };
 }
 

@@ -83,6 +83,7 @@ export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
   let join = false;
   let nodeCount = 0;
   let userStateBytes = 0;
+
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(PUSH_PULL_HEADER, header, i);
@@ -91,6 +92,7 @@ export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
     else if (field === 2) join = reader.bool();
     else reader.skip();
   }
+
   if (nodeCount > PUSH_PULL_NODES_MAX) {
     reader.fail(
       "tooLarge",
@@ -102,6 +104,7 @@ export function readPushPullHeader(reader: MsgpackReader): PushPullHeader {
     const claim = `the header claims ${userStateBytes} bytes of user state`;
     reader.fail("tooLarge", start, `${claim}, at most ${USER_STATE_BYTES_MAX} are read`);
   }
+
   return { join, nodeCount, userStateBytes };
 }
 
@@ -113,6 +116,7 @@ function readNode(reader: MsgpackReader): PushPullNode {
   let incarnation = 0;
   let stateNumber = 0;
   let versions: Versions | undefined = undefined;
+
   const header = reader.struct();
   for (let i = 0; i < header >> 1 && reader.error === undefined; i += 1) {
     const field = reader.field(PUSH_NODE_STATE, header, i);
@@ -125,6 +129,7 @@ function readNode(reader: MsgpackReader): PushPullNode {
     else if (field === 6) versions = readVersions(reader);
     else reader.skip();
   }
+
   return { name, ip, port, meta, incarnation, state: NODE_STATES[stateNumber] ?? "alive", versions };
 }
 

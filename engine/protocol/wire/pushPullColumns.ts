@@ -83,15 +83,18 @@ export function decodePushPullColumns(message: Uint8Array): Result<PushPullColum
     reader.fail("truncated", reader.position, `the message ends before its ${header.nodeCount} nodes`);
   }
   if (reader.error !== undefined) return fail(reader.error);
+
   const columns = new PushPullColumns(message, header.join, header.nodeCount);
   for (let row = 0; row < header.nodeCount && reader.error === undefined; row += 1) {
     readRow(reader, columns, row);
   }
+
   const start = reader.position;
   if (header.userStateBytes > reader.remaining) {
     reader.fail("truncated", start, `the user state ends before its ${header.userStateBytes} bytes`);
   }
   if (reader.error !== undefined) return fail(reader.error);
+
   columns.userState = message.subarray(start, start + header.userStateBytes);
   return ok(columns);
 }

@@ -53,11 +53,13 @@ const TEXT_BYTES_MAX = 256;
  */
 export function decodeRingStore(state: Uint8Array): RingStore | undefined {
   if (state[0] === 0x0a) return alertmanagerState(state);
+
   const view = new DataView(state.buffer, state.byteOffset, state.length);
   const keys: string[] = [];
   const instances: RingInstance[] = [];
   const partitions: RingPartition[] = [];
   let roomBytes = UNPACKED_BYTES_MAX;
+
   for (let at = 0; at < state.length;) {
     const end = at + 4 > state.length ? Infinity : at + 4 + view.getUint32(at);
     const pair = end > state.length ? undefined : fieldsOf(state.subarray(at + 4, end));
@@ -65,10 +67,12 @@ export function decodeRingStore(state: Uint8Array): RingStore | undefined {
     const codec = textOf(pair, 3);
     if (codec === "" || keys.length + instances.length + partitions.length > ENTRIES_MAX) return undefined;
     at = end;
+
     const isDeleted = numberOf(pair, 4) !== 0;
     if (isDeleted) continue;
     const key = textOf(pair, 1);
     keys.push(key);
+
     if (codec !== "ringDesc" && codec !== "partitionRingDesc") continue;
     const value = snappyDecompress(bytesOf(pair, 2), roomBytes);
     if (!value.ok) return undefined;
@@ -79,6 +83,7 @@ export function decodeRingStore(state: Uint8Array): RingStore | undefined {
         : addPartitions(partitions, key, value.value);
     if (!isRead) return undefined;
   }
+
   return keys.length === 0 ? undefined : { of: "ring", keys, instances, partitions };
 }
 
@@ -168,11 +173,13 @@ function everyField(
     at = Infinity;
     return Infinity;
   };
+
   const bytes = (length: number): Uint8Array => {
     const start = at;
     at += length;
     return message.subarray(start, at);
   };
+
   while (at < message.length) {
     const tag = varint();
     const type = tag % 8;
