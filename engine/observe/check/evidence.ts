@@ -15,6 +15,7 @@ export function evidenceOf(results: Results): Evidence {
   const distinct = [...groupBy(results.lists, contentOf).values()].flatMap(
     (alike) => alike.find(({ isSettled }) => isSettled) ?? alike.slice(0, 1),
   );
+
   return {
     ...NO_EVIDENCE,
     signals: [signalsOf(results)],
@@ -46,6 +47,7 @@ function signalsOf(results: Results): PoolSignals {
   const members = [...results.members, ...results.left].map((member) =>
     placedByName(member, kind, target.poolType),
   );
+
   return {
     kind,
     poolType: target.poolType,

@@ -36,13 +36,16 @@ export function notChecked(results: Results, checked: readonly Peer[], findings:
   const hasNoFinding = ({ name }: Named): boolean =>
     !findings.some(({ members }) => members.some((member) => member.name === name));
   const members = results.members.filter(hasNoFinding);
+
   const outside = members.filter((each) => each.ip !== "" && results.peerOf(each) === undefined);
   const ranges = rangesToType(outside.map(({ ip }) => ip));
+
   const isLeftOut = (member: KnownMember): boolean => {
     const peer = results.peerOf(member);
     if (peer === undefined || checked.some(({ name }) => name === member.name)) return false;
     return member.state !== "alive" || results.missesOf(peer) >= SCREENING_MISSES;
   };
+
   return [
     ...seedProblems(results).map((sentence) => gap(sentence, UNLISTED)),
     ...about(
@@ -101,6 +104,7 @@ export function unexplained(
   const refusing = usable.filter((peer) => has(peer, "refused"));
   const silent = usable.filter((peer) => !has(peer, "refused") && !has(peer, "answered"));
   const answering = usable.filter((peer) => !has(peer, "refused") && has(peer, "answered"));
+
   const isUnreliable = (peer: Peer): boolean => {
     const own = results.sentTo(peer).filter(({ request }) => request.kind !== "indirect");
     const neverWorks = own.some(({ request: { kind } }) =>
@@ -110,6 +114,7 @@ export function unexplained(
   };
   const isDoubted = ({ name }: Peer): boolean =>
     results.lists.some(({ members }) => members.get(name)?.state !== "alive");
+
   const isAnswering = (name: string): boolean => answering.some((peer) => peer.name === name);
   const answeringPairs = pairs.filter(({ from, to }) => isAnswering(from) && isAnswering(to));
   const broken = answeringPairs.filter(({ result }) => result !== "reached");
@@ -121,8 +126,10 @@ export function unexplained(
     const lost = own.reduce((sum, pair) => sum + pair.pings - pair.answered, 0);
     return lost > Math.max(LOST_PINGS_MAX, MISSED_SHARE_MAX * pings);
   };
+
   const pairNames = (some: readonly CheckedPair[]): Named[] =>
     some.map(({ from, to }) => ({ name: `${from} → ${to}` }));
+
   return [
     ...about(
       refusing.filter((peer) => has(peer, "answered")),

@@ -36,13 +36,16 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
   const serf = decoded.ok ? decoded.value : undefined;
   const store = decodeRingStore(rows.userState);
   const rings = store && summarizeRings(store, rows);
+
   const members = new Map<string, KnownMember>();
   let kind: PoolKind = serf === undefined ? "memberlist" : "serf";
   let reporter = "";
+
   for (const name of serf?.known.keys() ?? []) {
     const state = serf?.left.has(name) === true ? "left" : "failed";
     members.set(name, { name, ip: "", port: 0, state, agent: NO_FACTS, known: "nothing", incarnation: 0 });
   }
+
   for (const [row, name] of rows.names.entries()) {
     const tags = decodeTags(rows.meta(row));
     const agent = agentFacts(Object.fromEntries(tags.ok ? tags.value : []));
@@ -51,9 +54,11 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
     const incarnation = rows.incarnations[row] ?? 0;
     const inRings = ringFacts(rings?.members.get(name)?.rings ?? 0, name);
     members.set(name, { name, ...address, ...inRings, state, agent, known: "tags", incarnation });
+
     if (hasRaft(agent.product)) kind = agent.product;
     if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
   }
+
   // The table of causes keeps the empty name for this machine.
   members.delete("");
   return { from: askedAt, reporter, kind, members, rings };

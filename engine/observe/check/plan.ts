@@ -33,6 +33,7 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
   let results = yield seeds.map((to) => ({ kind: "list", to }));
   const { isTcpOnly } = PRODUCTS[results.kind];
   if (reachable(results).length > CHECKED_MAX) results = yield* screen(results, random);
+
   for (let hop = 0; hop < LIST_HOPS; hop += 1) {
     const added = choose(results, checked, random);
     checked.push(...added);
@@ -41,6 +42,7 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
     );
     results = yield unread.map((to) => ({ kind: "list", to }));
   }
+
   for (const pauseMs of SETTLING_MS)
     if (doListsDiffer(results.lists)) results = yield readAgain(results, pauseMs);
 
@@ -55,8 +57,10 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
   );
   // In a small pool, each pair is tried several times, so that every member has enough pings to show loss.
   const tries = Math.floor((CHECKED_MAX - 1) / Math.max(1, peers.length - 1));
+
   results = yield [...direct, ...repeat(tries, pairs)];
   if (isTcpOnly) return;
+
   results = yield [...retryPairs(results, pairs, RETRIES), ...repeatPings(results, peers)];
   // Try once more, so that a member that restarted during the check doesn't look reachable from only some peers.
   const reached = peers.filter((to) => peers.some((from) => results.pairOf(from, to).result === "reached"));

@@ -90,13 +90,16 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
 
   step(now: Instant, input: Input<"stop">, out: Outbox<CheckReport>): void {
     if (this.isDone) return;
+
     this.startedAt ??= now;
     const durationMs = now - this.startedAt;
     if (input.kind === "command" || now >= this.startedAt + this.limitMs)
       return this.finish(durationMs, false, out);
+
     const { sentCount } = this.requests;
     this.requests.step(now, input, out);
     if (this.requests.sentCount > sentCount) this.options.onProgress?.(this.requests.sentCount);
+
     if (!this.isListed && this.requests.exchanges.some(({ result }) => result === "answered")) {
       this.isListed = true;
       this.showFirstLook();
@@ -108,6 +111,7 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
         );
     }
     this.serverPoll?.step(now, input, out);
+
     while (this.requests.isIdle) {
       const results = this.results();
       if (results.members.length > CHECKED_MAX) this.limitMs = LARGE_POOL_MS_MAX;

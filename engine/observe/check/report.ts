@@ -68,6 +68,7 @@ export function buildReport(
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
+
   const { findings: found, servers, verdict } = examineResults(results);
   const missed = isComplete ? unexplained(results, peers, pairs) : [];
   const symptoms = found.length === 0 ? missed : [];
@@ -77,6 +78,7 @@ export function buildReport(
     ...symptoms,
     ...(beside?.gaps ?? []),
   ];
+
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
 
@@ -91,6 +93,7 @@ export function buildReport(
     all.findings,
     symptoms.map(({ sentence }) => sentence),
   );
+
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
   return {
@@ -131,6 +134,7 @@ export function answerOf(
   const open = verdict.reasons.filter(
     (reason) => reason.finding === undefined && outcomeOf(reason) === "unknown",
   );
+
   return {
     judged: verdict,
     verdict: toCheckVerdict(verdict),

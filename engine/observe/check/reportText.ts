@@ -103,6 +103,7 @@ function findingBlocks(finding: PlainFinding): Block[] {
 /** One row for each member: its answers to this machine, then one column for each member that it pinged. */
 function memberTable({ members, pairs }: CheckReport): Block[] {
   if (members.length === 0) return [];
+
   const columns = pairs.length === 0 ? [] : members;
   const markOf = (from: string, to: string): string => {
     const pair = pairs.find((each) => each.from === from && each.to === to);
@@ -111,6 +112,7 @@ function memberTable({ members, pairs }: CheckReport): Block[] {
   const cells = (texts: readonly string[]) =>
     unbroken(texts.map((text) => text.padStart(String(members.length).length)).join(" "));
   const numbers = cells(columns.map((_, at) => `${at + 1}`));
+
   const body = members.map(({ name, address, state, tcp, udp, paddedUdp }, at) => [
     `${at + 1}`,
     name,

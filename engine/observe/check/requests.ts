@@ -136,12 +136,15 @@ export class Requests {
     const [address, queue] = next;
     const [request, ...rest] = queue;
     if (request === undefined || now < this.sendAt(request) || !this.paces.take(address, now)) return;
+
     this.waiting.delete(address);
     if (rest.length > 0) this.waiting.set(address, rest);
     this.nextSendAt = now + 1_000 / REQUESTS_PER_SECOND;
+
     const exchange: Exchange = { request, sentAt: now, result: "silent" };
     this.exchanges.push(exchange);
     this.sentCount += 1;
+
     const seqNo = this.random.uint32();
     const { name: node, endpoint } = request.to;
     if (request.kind === "list" || request.kind === "tcp") {
@@ -150,6 +153,7 @@ export class Requests {
       this.streams.set(stream, { exchange, pending, seqNo });
       return;
     }
+
     this.pings.set(seqNo, exchange);
     this.useKeyOf(endpoint);
     if (request.kind === "indirect") {
@@ -191,21 +195,26 @@ export class Requests {
     const open = this.streams.get(stream);
     const plain = open?.pending.push(bytes);
     if (open === undefined || plain === undefined) return;
+
     out.close(stream);
     this.streams.delete(stream);
+
     const { exchange, pending } = open;
     const address = pending.endpoint.text;
     const hasKey = this.keys.length > 0;
     const encryption = pending.framing.find((wrapper) => wrapper.layer === "encryption");
     const key = encryption === undefined ? undefined : this.security.keyring?.all[encryption.keyIndex];
+
     exchange.result = "answered";
     if (!plain.ok) exchange.problem = wireProblem(address, plain.error, pending.head, hasKey);
     else if (!acceptAnswer(open, plain.value)) exchange.problem = noState(address, plain.value, hasKey);
+
     if (key === undefined) {
       if (exchange.problem !== undefined && isAboutKey(exchange.problem)) exchange.key = UNKNOWN_KEY;
       else if (exchange.problem === undefined) exchange.key = NO_KEY;
       return;
     }
+
     // A member that can't decrypt a request encrypts its error with its own key, so that key gets one try.
     const isFirstAnswer = !this.keyAt.has(address);
     this.keyAt.set(address, key);

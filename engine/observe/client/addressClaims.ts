@@ -64,6 +64,7 @@ export class Claims {
       );
       const [first] = lasting;
       if (first === undefined) continue;
+
       claims.push({
         id,
         name: nameOf(id),

@@ -51,15 +51,18 @@ function onlyServersJoin(pool: string): PoolProblem {
 export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): PoolProblem | undefined {
   const pool = refusalOfPool(view.info);
   if (pool !== undefined) return pool;
+
   const members = rowsOf(view);
   if (members.some(({ tags }) => productOfRole(tags["role"]) === "nomad"))
     return onlyServersJoin(view.info.name);
+
   if (!MEMBER_NAME.test(name)) {
     return refused(
       msg`"${name}" isn't a valid member name.`,
       msg`Use up to 128 letters, digits, dots and dashes.`,
     );
   }
+
   const namesake = members.find((member) => member.name === name && !isFormerObserver(member));
   if (namesake !== undefined) {
     return refused(
@@ -67,6 +70,7 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
       msg`Choose another name.`,
     );
   }
+
   const neighbour = members.find(
     (member) => member.address === formatAddress(address) && member.state !== "left",
   );
@@ -76,6 +80,7 @@ export function refusalToJoin({ name, address }: JoinIdentity, view: PoolView): 
       msg`Choose another address or port.`,
     );
   }
+
   return riskToLanes(members) ?? unreachableFromPool(address, members);
 }
 
@@ -136,6 +141,7 @@ function riskToLanes(members: readonly MemberRow[]): PoolProblem | undefined {
       GUEST,
     );
   }
+
   const stray = agents.find(
     ({ name, tags }) =>
       nodeOfWanName(name, tags["dc"] ?? "") !== undefined &&

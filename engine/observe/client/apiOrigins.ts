@@ -52,20 +52,24 @@ export class ApiOrigins {
     const now = { atMs, clock, count };
     const before = this.readings[0];
     const last = this.readings.at(-1);
+
     if (before === undefined || last === undefined || clock < last.clock) {
       this.hasMerged = false;
       return this.begin(now);
     }
+
     this.readings = [...this.readings, now];
     const newcomers = Array.from({ length: count - before.count }, (_, at): MemberId => before.count + at);
     if (newcomers.length === 0) {
       if (!this.isReturn && this.isJump(0, before, now)) this.jumpedAtMs = atMs;
       return this.begin(now);
     }
+
     if (count > last.count && this.readings.length <= READINGS_MAX) {
       for (const id of newcomers) this.viewBuilder.setOrigin(id, "unheard");
       return true;
     }
+
     const origin = this.originOf(newcomers.length, before, now);
     this.hasMerged ||= origin === "ahead";
     for (const id of newcomers) this.viewBuilder.setOrigin(id, origin);

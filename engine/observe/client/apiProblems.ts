@@ -27,6 +27,7 @@ export type HostFailure =
 export function apiFailure(address: string, failure: HostFailure, detail: Message): PoolProblem {
   const hostAndPort = hostPort(address);
   const checkPort = address.includes("://") ? CHECK_API_PORT : CHECK_RPC_PORT;
+
   switch (failure) {
     case "unresolved":
       return problem(
@@ -126,6 +127,7 @@ export function httpRefusal(
       msg`If that is the agent, give its address instead.`,
     );
   }
+
   if (status === 400 && /HTTP request to an HTTPS server/i.test(text)) {
     return {
       ...problem("tls", msg`${url} is an HTTPS port.`, msg`Use https:// for this address.`),
@@ -139,6 +141,7 @@ export function httpRefusal(
       msg`Unset CONSUL_PARTITION for this agent.`,
     );
   }
+
   if (status === 403 && /ACL not found/i.test(text)) {
     return problem("forbidden", msg`${url} does not know the token (ACL not found).`, NEW_TOKEN);
   }
@@ -153,6 +156,7 @@ export function httpRefusal(
       msg`Write the proxy's address as http://NAME:PASSWORD@HOST:PORT.`,
     );
   }
+
   if (status === 429) {
     return problem("stalled", msg`${url} gets too many requests to answer ${path} (429).`, FEWER_REQUESTS);
   }
@@ -163,6 +167,7 @@ export function httpRefusal(
       msg`See the agent's log.`,
     );
   }
+
   return problem(
     "notAgent",
     msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`,

@@ -89,6 +89,7 @@ export class GuestTransport {
   /** Sends one datagram. */
   send(what: GuestMessage, to: Endpoint, out: Outbox<unknown>): void {
     assert(!this.isRing, "members of Loki, Tempo and Mimir don't receive datagrams");
+
     const message =
       what.kind === "ping"
         ? encodeMessage({ kind: "ping", seqNo: what.seqNo, node: what.node })
@@ -98,6 +99,7 @@ export class GuestTransport {
             target: this.own(what.target).ip,
             port: what.target.address.port,
           });
+
     const seal = (plain: Uint8Array): Uint8Array =>
       sealPacket([plain], { ...this.security, crc: false, compress: false });
     let bytes = seal(message);
@@ -107,6 +109,7 @@ export class GuestTransport {
       const length = PADDED_PACKET_BYTES - bytes.length;
       bytes = seal(concatBytes([message, Uint8Array.from({ length }, () => padding.below(256))]));
     }
+
     this.traffic.packetsOut += 1;
     this.traffic.bytesOut += bytes.length;
     this.tally.countSent(MESSAGE_TYPE[what.kind]);

@@ -19,9 +19,11 @@ export function joinServices(
 ): JoinService[] {
   const [first] = pool.pods;
   if (first === undefined) return [];
+
   const own = pods.filter((pod) => installationOf(pod) === installationOf(first));
   const ofRelease = pods.filter(({ release }) => release === first.release);
   const ownIps = new Set(own.flatMap(({ ips }) => ips));
+
   const services = [...groupBy(slices, ({ service }) => service)].flatMap(([service, parts]) => {
     const endpoints = parts.flatMap((part) => part.endpoints);
     const hasOneOf = (some: readonly Pod[]): boolean =>
@@ -31,6 +33,7 @@ export function joinServices(
       : GOSSIP_NAME.test(service) && parts.some(({ release }) => release === first.release);
     return isJoined ? [{ name: `${pool.namespace}/${service}`, ips: endpoints.map(({ ip }) => ip) }] : [];
   });
+
   // Each component may have a Service of its own.
   const served = new Set(services.flatMap(({ ips }) => ips));
   const missing = alwaysMembers(pool).filter(({ ips }) => !ips.some((ip) => served.has(ip)));

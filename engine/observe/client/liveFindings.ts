@@ -141,6 +141,7 @@ export class LiveFindings {
     this.isCensusStale ||= haveMembersChanged;
     this.isStale = false;
     this.evaluatedAtMs = nowMs;
+
     const { rows } = this;
     const reporters = this.viewBuilder.get("reporters");
     const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
@@ -162,16 +163,20 @@ export class LiveFindings {
       returns: this.returns.list(this.nameOf, nowMs),
     };
     this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
+
     const { all, findings, servers } = examine(evidence);
     this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
+
     // The census and the edges cover the whole view, even if its members are in several pools.
     const [pool] = (all.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : all).pools;
     const podMembers = this.pods.length === 0 ? [] : all.pools.flatMap(({ members }) => members);
     for (const { id, release = "", pod = "" } of podMembers)
       if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
+
     this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
     this.show("servers", servers);
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
+
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
       const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);

@@ -77,11 +77,13 @@ export class LiveSignals {
   ): void {
     const signal: Probe = { kind: "probe", atMs, from: THIS_MACHINE, to, over, outcome, rttMs };
     if (over !== "udp" || outcome !== "late") return this.record(atMs, to, signal);
+
     const isMissed = ({ member, signal: old }: Recorded): boolean =>
       member === to && old.kind === "probe" && old.over === "udp" && old.outcome === "silent";
     const at = this.recorded.map(isMissed).lastIndexOf(true);
     const missed = this.recorded[at];
     if (missed === undefined) return;
+
     const { probeTimeoutMs } = timingsOf(this.viewBuilder.get("info"), 1);
     this.recorded[at] = {
       atMs,
@@ -132,6 +134,7 @@ export class LiveSignals {
     this.recorded = this.recorded.filter(
       ({ atMs, signal }) => nowMs - atMs < (signal.kind === "probe" ? PROBES_COUNT_MS : CHANGES_COUNT_MS),
     );
+
     const listed = this.listMembers();
     const recorded = this.recordedSignals();
     const signals = [
@@ -139,12 +142,14 @@ export class LiveSignals {
       ...this.alwaysSuspected(nowMs, listed),
       ...this.disagreements.signals(nowMs),
     ];
+
     const raft = this.viewBuilder.get("raftAnswers") ?? [];
     const reporters = this.viewBuilder.get("reporters");
     const problems = this.viewBuilder.get("problems");
     const isComplete = !isIncomplete({ reporters, problems }) && !isRaftOnly({ problems });
     const info = this.viewBuilder.get("info");
     const pods = podReporters(info, reporters).map(({ member, address }) => [member, address] as const);
+
     // The members' ages matter only in relation to each other, once the latest change has settled.
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
     const knownUntilMs = this.contact.knownUntilMs(nowMs);
@@ -176,12 +181,14 @@ export class LiveSignals {
     const { poolType } = this.viewBuilder.get("info");
     const { stateSinceMs, firstSeenMs: firstSeen } = this.viewBuilder.table.columns;
     const [beganMs = 0] = firstSeen;
+
     return listed.map((member) => {
       const sinceMs = stateSinceMs[member.id ?? 0] ?? 0;
       // An Alertmanager's own name is random.
       const label = member.system === ALERTMANAGER ? pods.get(member.id) : undefined;
       const named = placedByName(member, kind, poolType);
       const placed = label === undefined ? named : { ...named, label };
+
       const { firstSeenMs = beganMs } = member;
       const ageMs = firstSeenMs > beganMs ? nowMs - firstSeenMs : undefined;
       return sinceMs === 0 ? placed : { forMs: nowMs - sinceMs, ageMs, ...placed };

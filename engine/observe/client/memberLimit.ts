@@ -42,6 +42,7 @@ export class MemberLimit {
     const problems: PoolProblem[] = [];
     const shown = wholeText(this.membersMax);
     const more = wholeText(this.leftOut);
+
     if (this.leftOut > 0) {
       problems.push({
         kind: "tooLarge",
@@ -49,6 +50,7 @@ export class MemberLimit {
         advice: this.adviceWhenFull(),
       });
     }
+
     if (this.isMisnamed) {
       problems.push({
         kind: "garbage",
@@ -56,6 +58,7 @@ export class MemberLimit {
         advice: msg`Find out what answers at that address. It isn't an agent.`,
       });
     }
+
     return problems;
   }
 

@@ -18,6 +18,7 @@ export function readMembersPage(reporter: string, body: string): Result<AgentRea
   const { lists, stores } = json.ok ? findRecords(cluster ?? json.value, NO_COMMAND) : readHtml(body);
   const list = lists.find(({ ring }) => ring === "members" || isAlertmanager);
   if (list === undefined) return fail(noMembers(reporter, isAlertmanager || /use memberlist/.test(body)));
+
   const running = list.members.filter(isPresent);
   const rings = isAlertmanager ? ringBit("sil") : 0;
   return ok({
@@ -89,6 +90,7 @@ export function problemsInMetrics(
     return new Map(Array.from(lines, ([, peer = "", value]) => [peer, Number(value)]));
   };
   const total = (name: string): number => byPeer(name).get("") ?? 0;
+
   const announced = byPeer("alive_messages_total");
   const pinged = byPeer("pings_seconds_count");
   const silent = [...announced].filter(([peer]) => peer !== self && !pinged.has(peer));
@@ -97,6 +99,7 @@ export function problemsInMetrics(
     ? silent.length > 0 || total("peers_joined_total") > announced.size
     : silent.some(([peer, times]) => times >= ANNOUNCEMENTS_MIN && members.some(({ name }) => name === peer));
   if (!isInDoubt) return [];
+
   return [
     problem(
       "partial",

@@ -73,6 +73,7 @@ export function withSilence(
     isConfirmed: false,
     clock: 0,
   };
+
   const isConfirmed = before.isConfirmed || answer.reporter !== before.reporter || answer.isOwn;
   const silence = { ...before, isConfirmed, clock: answer.clock ?? before.clock };
   return newcomer.state === "announced"

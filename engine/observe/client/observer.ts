@@ -152,19 +152,24 @@ export class Observer {
     const isPartial = partial !== undefined;
     if (members !== undefined) this.handleList(nowMs, reporter, members, isPartial);
     else this.reporters.repeatAnswer(reporter, nowMs);
+
     const selfId = self === undefined ? undefined : this.viewBuilder.table.find(self);
     if (selfId !== undefined) this.reporters.setMember(reporter, selfId);
     this.reporters.setPartial(reporter, partial?.message);
+
     const info = this.viewBuilder.get("info");
     if (rest.isEncrypted !== undefined && rest.isEncrypted !== info.encrypted)
       this.viewBuilder.set("info", { ...info, encrypted: rest.isEncrypted });
+
     if (rest.views !== undefined) this.reporters.setViews(nowMs, rest.views, this.viewBuilder);
     this.raft.handleApis(nowMs, rest.views ?? [{ reporter, self, ...rest }, ...(rest.otherReports ?? [])]);
     this.findings.handleReading(nowMs, rest);
+
     for (const [name, coordinate] of rest.coordinates) {
       const id = this.viewBuilder.table.find(name);
       if (id !== undefined) this.viewBuilder.setCoordinate(id, coordinate);
     }
+
     this.setPoolProblems(partial === undefined ? problems : [partial, ...problems]);
     const hasNewOrigin = this.origins.handleClock(nowMs, rest.clock);
     if (hasNewOrigin || isPartial !== wasPartial) this.findings.touch();
@@ -315,6 +320,7 @@ export class Observer {
   ): void {
     const answer = new ListedStates(this.viewBuilder.table.count + members.length);
     this.limit.begin();
+
     for (const { name, ip, port, tags, versions, status } of members) {
       if (!this.limit.takesIn(name)) continue;
       const id = this.viewBuilder.table.idOf(name, nowMs);
@@ -324,6 +330,7 @@ export class Observer {
       this.apply(nowMs, id, reporter, { kind: "api", state });
       answer.set(id, state, 0);
     }
+
     const { states, incarnations } = answer.trimmed(this.viewBuilder.table.count);
     this.reporters.setAnswer(reporter, nowMs, states, incarnations);
 
@@ -429,17 +436,20 @@ export class Observer {
   private rememberAnswer(nowMs: number, reporter: string, answer: ListedStates): void {
     const after = answer.trimmed(this.viewBuilder.table.count);
     const before = this.reporters.lastOf(reporter);
+
     const self = memberAt(this.viewBuilder, reporter, after.states);
     if (self !== undefined) {
       this.reporters.setMember(reporter, self);
       this.findings.signals.recordProbe(nowMs, this.viewBuilder.table.name(self), "tcp", "answered");
     }
+
     const isReturned = this.findings.returns.answered(reporter, before, after, nowMs, (id) =>
       this.reporters.reportersListing(id),
     );
     const isListNew = after.states.some((state, id) => (state === 0) !== ((before.states[id] ?? 0) === 0));
     // The detectors depend on who lists whom, and on how long an address claim has lasted.
     if (isReturned || !this.findings.claims.isEmpty || isListNew) this.findings.touch();
+
     this.reporters.setAnswer(reporter, nowMs, after.states, after.incarnations);
     this.contact.expectNext(nowMs);
 

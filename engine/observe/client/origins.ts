@@ -154,6 +154,7 @@ export class Origins {
    */
   handleAnswer(nowMs: number, reporter: string, serf: SerfState, pauses: readonly Pause[] = []): boolean {
     this.pauses = pauses;
+
     const { time, known } = serf;
     const before = this.clocks.get(reporter);
     this.clocks.set(reporter, time);
@@ -161,6 +162,7 @@ export class Origins {
       before !== undefined && time < before && time < (this.clockAt(nowMs - BURST_MS) ?? 0);
     if (this.readings.length === 0 || hasClockRestarted)
       return this.begin({ atMs: nowMs, clock: time, untilMs: nowMs }, known);
+
     const { columns, count } = this.viewBuilder.table;
     for (; this.seen < count; this.seen += 1)
       this.newcomers.set(this.seen, {
@@ -170,11 +172,13 @@ export class Origins {
       });
     this.answeredAtMs = nowMs;
     this.findAnnouncedAgain(nowMs, known);
+
     const joins = new Joins(known);
     const sender = this.senderAt(reporter, known);
     for (const [id, newcomer] of this.newcomers) {
       const joinTime = known.get(this.viewBuilder.table.name(id));
       if (joinTime === undefined || hasJoined(newcomer, "elsewhere")) continue;
+
       if (joinTime > 0) {
         const { silence } = newcomer;
         const one: Announced =
@@ -189,6 +193,7 @@ export class Origins {
               };
         if (newcomer.state === "announced" && newcomer.joined === "here" && joinTime > newcomer.joinTime)
           this.announcedAgain(nowMs, id, joinTime);
+
         const isOld = joinTime < time - LATEST && !one.isNext;
         const isForeign = sender.isForeign && (id === sender.id || isOld);
         this.newcomers.set(id, isForeign ? { ...one, joined: "elsewhere" } : one);
@@ -200,6 +205,7 @@ export class Origins {
         );
       }
     }
+
     const latest = this.readings.at(-1);
     if (latest !== undefined && time <= latest.clock) latest.untilMs = nowMs;
     else
@@ -294,16 +300,19 @@ export class Origins {
       isPresent({ state: this.viewBuilder.state(id) }),
     );
     if (isMerged) this.mergedUntilMs = nowMs;
+
     const mergeTimes = new Set(foreigners.map(([, { seenMs }]) => Math.floor(seenMs / 1_000) * 1_000));
     const isAtMerge = (ms: number, forMs = MERGE_MS): boolean =>
       [...mergeTimes].some((atMs) => Math.abs(ms - atMs) <= forMs);
     const firstMergeMs = this.cameBefore.length > 0 ? 0 : Math.min(...mergeTimes);
     const isWhileMerged = (ms: number): boolean =>
       isAtMerge(ms) || (ms > firstMergeMs && ms <= this.mergedUntilMs);
+
     const inviters = [...this.again].flatMap(([id, { atMs }]) => (isAtMerge(atMs, BURST_MS) ? [id] : []));
     const gapMin = isAtMerge(this.loopedAtMs, BURST_MS) ? Infinity : GAP;
     const arrivedInMerge = (each: Newcomer): boolean =>
       isAtMerge(each.seenMs) && isOfOtherPool(each, gapMin, nowMs);
+
     const arrivals = [...this.newcomers.values()].filter((each): each is Announced =>
       hasJoined(each, "here"),
     );
@@ -314,6 +323,7 @@ export class Origins {
     const wasWatched = !joiners.some(({ seenMs }) => isAfterPause(seenMs, this.pauses));
     const bridge = wasWatched && inviters.length === 0 && joiners.length === 1 ? joiners[0] : undefined;
     const inviter = inviters.length === 1 ? inviters[0] : undefined;
+
     const originOf = (id: MemberId, newcomer: Newcomer): Origin => {
       if (newcomer === bridge) return "bridge";
       if (arrivedInMerge(newcomer)) return "elsewhere";
@@ -324,6 +334,7 @@ export class Origins {
       if (newcomer.state === "silent" && nowMs - newcomer.silence.sinceMs < CALM_MS) return "unheard";
       return hasJoined(newcomer, "here") ? "here" : "unknown";
     };
+
     let isChanged = false;
     for (const [id, newcomer] of this.newcomers)
       if (newcomer.state !== "listed")

@@ -32,7 +32,9 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
     if (mayContact({ ip, port })) kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
   }
   const members = [...kept.values()].slice(0, EACH_MAX).flat();
+
   if (view.edges.every(({ expected }) => expected)) return { members };
+
   const entryOf = (id: MemberId) =>
     [
       originKey(memberName(view, id), addressOf(view, id)),

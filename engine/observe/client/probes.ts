@@ -128,6 +128,7 @@ export class Probes {
         t`members of Loki, Tempo and Mimir accept this request from members only`,
         out,
       );
+
     if (!this.paces.take(asked.text, now)) return false;
     const seqNo = this.nextSeqNo();
     const open = { probeId, probe, asked, seqNo, sentAt: now };

@@ -79,6 +79,7 @@ export function wireProblem(
     const advice = banner === TLS_SERVER ? joinMessages([CHECK_PORT, CHECK_TLS]) : CHECK_PORT;
     return problem("notGossip", msg`${address} is ${banner}, not a gossip port.`, advice);
   }
+
   switch (error.kind) {
     case "encrypted":
       return problem("keyNeeded", msg`The pool at ${address} is encrypted.`, msg`Set its gossip key.`);

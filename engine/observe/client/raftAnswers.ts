@@ -30,13 +30,16 @@ export class RaftAnswers {
   update(nowMs: number, reports: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
     const isFirstLook = this.history.size === 0;
     if (this.history.size > REPORTERS_MAX) this.history.clear();
+
     const needsNames = reports.some(({ raft, self }) => raft === undefined || self === undefined);
     const servers = needsNames ? listMembers().filter(isServer) : [];
     // Peers are never compared with WAN addresses.
     const isWan = servers.some(isWanSelf);
+
     return reports.flatMap(({ reporter, self = "", raft, status, health, apiHost, forwardedTo }) => {
       const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
       if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined)) return [];
+
       const answer = {
         from: `Raft (${reporter})`,
         member: self,
@@ -47,6 +50,7 @@ export class RaftAnswers {
         forwardedTo,
         hasOnlyAddresses: raft === undefined,
       };
+
       const hasLeader = leaderOf(answer) !== "";
       const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
       let last = this.history.get(reporter);
@@ -55,6 +59,7 @@ export class RaftAnswers {
         last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
         this.history.set(reporter, last);
       }
+
       return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
     });
   }

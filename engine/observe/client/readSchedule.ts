@@ -115,11 +115,13 @@ export class ReadSchedule {
   private takeTurn(now: Instant, free: readonly Asked[]): Asked | undefined {
     this.lastTurnAt = now;
     this.nextTurnAt = now + this.budget.readIntervalMs * readScale(this.members);
+
     const isAnyAnswering = [...this.asked.values()].some((one) => one.hasAnswered && one.failures === 0);
     const due = free
       .filter((one) => now >= one.turnAt + this.pauseMs(one))
       // A member that was force-left behind a partition still answers.
       .filter(({ listed, failures }) => listed !== "left" || failures === 0 || !isAnyAnswering);
+
     // In a rolling restart many addresses are outdated, so fall back to the member that last responded.
     const fallback = due.find((one) => one === this.lastResponder && one.failures === 0);
     const inTurn =
@@ -127,6 +129,7 @@ export class ReadSchedule {
       due.find(({ isNew }) => isNew) ??
       least(due, (one) => one.turnAt);
     if (inTurn === undefined) return undefined;
+
     const mayBeEarly = !this.wasLastTurnEarly && !inTurn.isNew && this.misses === 0;
     const isEarly = ({ isPresent, missedPings, turnAt }: Asked): boolean =>
       isPresent && missedPings >= MISSED_PINGS_MAX && now >= turnAt + EARLY_TURN_MS;

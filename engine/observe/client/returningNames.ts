@@ -90,6 +90,7 @@ export class Returns {
       this.dropped.delete(id);
       return true;
     }
+
     const keptBy = keepers(id).filter((keeper) => keeper !== reporter && !known.by.has(keeper));
     known.by.delete(reporter);
     known.times += 1;

@@ -43,6 +43,7 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     addTo(namesAtIp, rows.ip(row), name);
     addTo(namesOnHost, hostOf(name), name);
   }
+
   const located = instances
     .filter(({ state }) => state !== "left")
     .map((instance) => ({ ...instance, ip: ipOf(instance) }));
@@ -50,9 +51,11 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
   const keysWithHostIds = new Set(located.flatMap(({ key, id }) => (namesOnHost.has(id) ? [key] : [])));
   const ownersOf = ({ key, id, ip }: (typeof located)[number]): readonly string[] =>
     namesOnHost.get(id) ?? (keysWithHostIds.has(key) ? undefined : namesAtIp.get(ip)) ?? [];
+
   // Take the current time from the upper quartile of the heartbeats, because any single clock may be wrong.
   const beats = located.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
   const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
+
   const keys = new Set<string>();
   const running = new Map<string, readonly string[]>();
   const strays: StrayInstance[] = [];
@@ -62,9 +65,11 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
     if (owners.length === 0 || (!isFresh && !namesOnHost.has(id)))
       strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
+
     if (owners.length === 0 || !isFresh) continue;
     keys.add(key);
     running.set(id, owners);
+
     // If several members may own the instance, its address has to decide.
     const candidates = owners.length === 1 ? owners : (namesAtIp.get(ip) ?? []);
     const member = candidates.length === 1 ? members.get(candidates[0] ?? "") : undefined;
@@ -72,6 +77,7 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
     member.rings |= ringBit(key);
     if (registeredMs > 0) member.ageMs = Math.max(member.ageMs, heartbeatMs - registeredMs);
   }
+
   const used = strays.filter(({ key }) => keys.has(key)).slice(0, STRAYS_MAX);
   const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
     key,
@@ -111,17 +117,20 @@ export class RingTracker {
   handleAnswer(nowMs: number, { isAlertmanager, members, strays }: RingSummary): void {
     // An ingester that is restarting just now keeps its old entry.
     if (this.answeredAtMs === 0) for (const { id } of strays) this.resident(id, nowMs);
+
     const present = new Map<MemberId, Resident>();
     for (const [name, { rings, ageMs }] of members) {
       const id = this.viewBuilder.table.find(name);
       if (id === undefined) continue;
       this.viewBuilder.setRings(id, rings, systemOfRings(rings, name));
+
       const startMs = isAlertmanager ? startOfPeer(name) : nowMs - ageMs;
       if (startMs === undefined) continue;
       const resident = this.resident(isAlertmanager ? this.viewBuilder.address(id) : hostOf(name), nowMs);
       resident.ranBefore ||= startMs < resident.absentAtMs - JOIN_MS;
       present.set(id, resident);
     }
+
     const newcomers = [...new Set(present.values())].filter(
       ({ absentAtMs, appearedAtMs }) => absentAtMs > 0 && appearedAtMs >= this.answeredAtMs - TOGETHER_MS,
     );
@@ -130,6 +139,7 @@ export class RingTracker {
       for (const resident of newcomers) resident.origin = resident.ranBefore ? "elsewhere" : "either";
     const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");
     for (const resident of newcomers) if (isMerged && resident.origin === "here") resident.origin = "either";
+
     for (const [id, { origin }] of present) this.viewBuilder.setOrigin(id, origin);
     this.answeredAtMs = nowMs;
   }

@@ -131,10 +131,12 @@ export class Rounds {
     const before = new Map(this.targets.map(({ name, incarnation }) => [name, incarnation]));
     const listed = new Map<string, Listed>();
     let newcomers = 0;
+
     for (let row = 0; row < rows.count; row += 1) {
       const name = rows.names[row] ?? "";
       const address = { ip: rows.ip(row), port: rows.ports[row] ?? 0 };
       addresses.set(name, address);
+
       const state = rows.state(row);
       const text = formatAddress(address);
       if (state === "dead" || state === "left") {
@@ -144,17 +146,20 @@ export class Rounds {
       }
       listed.set(text, state);
       if (state === "suspect") this.reads.hint(now, isServerAt(rows, row));
+
       const endpoint = this.transport.admit(address);
       if (!(endpoint instanceof Endpoint)) continue;
       const isBack = this.addresses.size > 0 && !before.has(name);
       const isNew = isBack && newcomers < NEWCOMERS_MAX;
       if (this.reads.add(endpoint, isNew) && isNew) newcomers += 1;
+
       const target = { name, endpoint, incarnation: rows.incarnations[row] ?? 0 };
       targets.push(target);
       if (target.incarnation > (before.get(name) ?? Infinity))
         this.followUps.recordIncarnation(target, target.incarnation);
       if (state === "suspect" || isBack) this.followUps.add(target, "doubted");
     }
+
     // Members forget dead peers within a minute. Keep the addresses of those that we still ask.
     const forgotten = [...this.addresses].filter(([name]) => !addresses.has(name));
     for (const [name, address] of forgotten)
@@ -162,6 +167,7 @@ export class Rounds {
     this.reads.learn(rows.count, listed);
     for (const [name, address] of forgotten)
       if (this.reads.at(formatAddress(address)) !== undefined) addresses.set(name, address);
+
     this.rows = rows;
     this.addresses = addresses;
     this.targets = inOrderOf(this.targets, targets);

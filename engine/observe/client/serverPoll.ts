@@ -87,10 +87,12 @@ export class ServerPoll implements Machine<Suspicion, never> {
     this.isRoundOpen = true;
     this.startedAt = now;
     this.nextRoundAt = now + ROUND_MS;
+
     const servers = this.listMembers()
       .filter((member) => this.mayAsk(member))
       .slice(0, SERVERS_MAX);
     this.serverNames = servers.map(({ name }) => name);
+
     const unasked = new Map(servers.map((server) => [rpcAddressOf(server), server]));
     for (const [stream, connection] of this.connections) {
       const { server, askedAt, state } = connection;
@@ -101,10 +103,12 @@ export class ServerPoll implements Machine<Suspicion, never> {
         this.close(stream, out);
         continue;
       }
+
       unasked.delete(address);
       if (askedAt === undefined) this.write(stream, encodeStatusCalls(), out);
       connection.askedAt ??= now;
     }
+
     for (const server of unasked.values()) {
       this.transport.traffic.streamsOut += 1;
       const stream = out.dial({ ip: server.ip, port: server.agent.rpcPort });
@@ -156,6 +160,7 @@ export class ServerPoll implements Machine<Suspicion, never> {
     const { stream } = input;
     const connection = this.connections.get(stream);
     if (connection === undefined) return;
+
     const { server, state } = connection;
     switch (input.kind) {
       case "streamOpened":

@@ -185,6 +185,7 @@ export function sshFailure(via: Via, stderr: string): PoolProblem {
       msg`Check that \`${login}\` works.`,
     );
   }
+
   if (UNTRUSTED.test(stderr))
     return problem(
       "login",
@@ -193,6 +194,7 @@ export function sshFailure(via: Via, stderr: string): PoolProblem {
     );
   if (REFUSED.test(stderr))
     return problem("login", msg`${via.host} refused the ssh login: check that \`${login}\` works.`, "");
+
   const said = lastWords(stderr.trim().split("\n").at(-1) ?? "").replace(/^ssh: /, "");
   const reason = PROXY_ENDED.test(said)
     ? msg`the connection through its jump host or proxy command ended without a message`

@@ -211,8 +211,10 @@ export class ViewBuilder {
    */
   takeDelta(nowMs: number): ViewDelta | undefined {
     if (!this.hasChanges) return undefined;
+
     this.atMs = nowMs;
     this.revision += this.table.isWasteful ? 2 : 1;
+
     const ids = Uint32Array.from(this.dirtyRows);
     const coordinates = [...this.dirtyCoordinates].flatMap((id) => {
       const coordinate = this.coordinates.get(id);
@@ -228,6 +230,7 @@ export class ViewBuilder {
       ...(coordinates.length > 0 ? { coordinates } : {}),
       ...Object.fromEntries([...this.dirtyLists].map((list) => [list, this.lists[list]])),
     };
+
     this.clearChanges();
     return delta;
   }

@@ -111,9 +111,11 @@ export class ViewTable {
       Array.from({ length: set.length / 2 }, (_, i) => [textOf(set[2 * i]), textOf(set[2 * i + 1])]);
     const newSetIds = new Map<number, number>();
     const texts = textColumns(columns);
+
     this.strings = new StringTable();
     this.tagSets = [[]];
     this.tagSetIds = new Map([["", 0]]);
+
     for (let id = 0; id < count; id += 1) {
       for (const column of texts) column[id] = this.strings.id(textOf(column[id]));
       const oldSetId = columns.tags[id] ?? 0;
@@ -121,6 +123,7 @@ export class ViewTable {
       newSetIds.set(oldSetId, newSetId);
       columns.tags[id] = newSetId;
     }
+
     this.used = { textLength: this.strings.length, tagSets: this.tagSets.length };
   }
 

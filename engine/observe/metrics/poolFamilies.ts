@@ -59,6 +59,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   const up = labelled.map(({ reading: { view }, labels }) =>
     gauge(labels, view !== undefined && isAnswering(view) ? 1 : 0),
   );
+
   return [
     family(
       "lanekeeper_up",
@@ -212,6 +213,7 @@ function trafficFamilies(seen: readonly Seen[]): MetricFamily[] {
       const [out, into] = of(view);
       return [total({ ...labels, direction: "out" }, out), total({ ...labels, direction: "in" }, into)];
     });
+
   return [
     family(
       "lanekeeper_traffic_packets",
@@ -244,6 +246,7 @@ function trafficFamilies(seen: readonly Seen[]): MetricFamily[] {
 function eventFamilies(pools: readonly { labels: Labels; counters: PoolCounters }[]): MetricFamily[] {
   const counted = (of: (counters: PoolCounters) => number): Sample[] =>
     pools.map(({ labels, counters }) => total(labels, of(counters)));
+
   return [
     family(
       "lanekeeper_events",
@@ -287,6 +290,7 @@ function memberFamilies(seen: readonly Seen[]): MetricFamily[] {
       .filter(({ state }) => state !== "reaped")
       .map((row) => ({ row, labels: { ...labels, member: labelText(row.name) } })),
   );
+
   return [
     family(
       "lanekeeper_member_alive",

@@ -71,10 +71,12 @@ export function parseAssertion(text: string): Result<Assertion, string> {
   const [, when = "finally", what = "", operator = "", number = ""] = match ?? [];
   if (match === null || what === "")
     return fail(`"${text}" isn't a statement; write it like: finally state:failed dc:dc1 = 0`);
+
   const holds = (count: number): boolean => OPERATORS[operator as Operator](count, Number(number));
   const [word = "", kind = "", ...rest] = what.split(/\s+/);
   const assertionOn = (count: (view: PoolView, events: number) => number): Result<Assertion, string> =>
     ok(new Assertion(text.trim(), when as When, count, (event) => kind === "" || event.kind === kind, holds));
+
   if (word === "events" || word === "findings") {
     // A misspelt kind would count nothing, and then "= 0" would always hold.
     const kinds: readonly string[] =
@@ -84,6 +86,7 @@ export function parseAssertion(text: string): Result<Assertion, string> {
         `"${[kind, ...rest].join(" ")}" isn't a kind of ${word}; choose one of ${kinds.join(", ")}`,
       );
   }
+
   if (word === "events") return assertionOn((_, events) => events);
   if (word === "findings")
     return assertionOn(
@@ -91,6 +94,7 @@ export function parseAssertion(text: string): Result<Assertion, string> {
         findings.filter((each) => kind === "" || toPublicKind(each.kind) === kind || each.certainty === kind)
           .length,
     );
+
   const filter = parseFilter(what);
   const [problem] = filter.problems;
   if (problem !== undefined) return fail(problem);

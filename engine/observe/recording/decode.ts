@@ -37,15 +37,18 @@ export class LineDecoder {
 
   view(line: ViewLine): Result<PoolView, string> {
     const { columns, vantages: reporters, coordinates, info, raft, atMs, count, strings, tagSets } = line;
+
     this.answers = new Map();
     this.count = line.count;
     this.texts = line.strings.length;
     this.tagSets = line.tagSets.length;
+
     const wrong =
       this.wrongTagSets(line.tagSets) ??
       this.wrongColumns(columns, line.count, line.count) ??
       this.wrongIds(line);
     if (wrong !== undefined) return fail(wrong);
+
     this.revision += 1;
     return ok({
       revision: this.revision,
@@ -69,6 +72,7 @@ export class LineDecoder {
 
   delta(line: DeltaLine): Result<ViewDelta, string> {
     if (this.revision === 0) return fail(t`a change before the first view`);
+
     const {
       ids,
       columns,
@@ -81,17 +85,21 @@ export class LineDecoder {
       raft,
       ...lists
     } = line;
+
     const added = line.count - this.count;
     if (added < 0 || added > ids.length) return fail(t`${line.count} members after ${this.count}`);
+
     this.count = line.count;
     this.texts += strings.length;
     this.tagSets += tagSets.length;
+
     const wrong =
       this.wrongTagSets(tagSets) ??
       (ids.some((id) => id >= line.count) ? t`a member that is not there` : undefined) ??
       this.wrongColumns(columns, ids.length, line.count) ??
       this.wrongIds(line);
     if (wrong !== undefined) return fail(wrong);
+
     this.revision += 1;
     return ok({
       ...defined({

@@ -61,15 +61,18 @@ export class IncidentReport implements UpdateSink {
     const isFirst = this.view === undefined;
     this.view = view;
     const { atMs } = view;
+
     const verdict = poolVerdict(view);
     const lasting = findingsOf(verdict, "merge");
     const merge = view.findings.find((each) => lasting.includes(each));
     const [finding] = mergesOf(verdict);
     const alive = finding === undefined ? 0 : countAlive(view, finding);
     const last = { atMs, alive, merge };
+
     const wasMerged = this.incident?.last.merge !== undefined;
     const isNewIncident = merge !== undefined && !wasMerged && atMs - this.mergedAtMs > RELAPSE_MS;
     if (merge !== undefined || wasMerged) this.mergedAtMs = atMs;
+
     if (this.incident !== undefined && !isNewIncident) {
       const isPeak = finding !== undefined && alive > countAlive(this.incident.view, this.incident.finding);
       // The pool's clock identifies the joining member only some time after the others have appeared.
@@ -77,6 +80,7 @@ export class IncidentReport implements UpdateSink {
       const hasMergeChanged = merge !== undefined && merge !== this.incident.last.merge;
       const later = hasMergeChanged ? firstContact(view, merge, fromMs) : undefined;
       const contact = known === undefined ? later : { ...known, through: known.through ?? later?.through };
+
       this.incident = { ...this.incident, ...(isPeak ? { view, finding } : {}), contact, last };
       if (alive !== this.levels.at(-1)?.alive) this.levels.push({ atMs, alive });
     } else if (finding !== undefined) {

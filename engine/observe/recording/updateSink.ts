@@ -94,6 +94,7 @@ export function mapMessages(entry: RecordedUpdate, change: (message: Message) =>
     ...(findings && { findings: findings.map(findingOf) }),
     ...(problems && { problems: problems.map(problemOf) }),
   });
+
   if (entry.kind === "view") return { ...entry, view: { ...entry.view, ...listsOf(entry.view) } };
   if (entry.kind === "delta") return { ...entry, delta: { ...entry.delta, ...listsOf(entry.delta) } };
   return { ...entry, events: entry.events.map((event) => ({ ...event, detail: change(event.detail) })) };

@@ -140,6 +140,7 @@ export class LineEncoder {
       raft: rest.raft?.map(toPublicFields),
       coordinates: [...coordinates],
     });
+
     return {
       kind: "view",
       atMs,
