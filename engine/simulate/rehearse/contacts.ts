@@ -59,15 +59,18 @@ class Planner {
     const agents = [true, false].flatMap((isCertain) =>
       all.filter((agent) => this.pools.isCertain(agent) === isCertain),
     );
+
     // LAN joins go first: they imply an unknown seed's datacenter, while a WAN join only implies another one.
     const joins = agents.flatMap((agent) => agent.joins.map((join) => ({ agent, join })));
     for (const { agent, join } of this.majorityFirst(joins.filter(({ join }) => join.list === "lan")))
       this.follow(agent, join, "lan");
     for (const { agent, join } of joins) if (join.list === "wan") this.follow(agent, join, "wan");
+
     for (const agent of agents) this.discover(agent);
     this.snapshots();
     this.registrations();
     this.services();
+
     const unknownKeys = this.members.members.filter(({ seal }) => seal.kind === "any").length;
     if (unknownKeys > 0)
       this.assumptions.add(
@@ -78,6 +81,7 @@ class Planner {
     const settings = new Set(all.flatMap(writtenGossipSettings));
     if (settings.size > 0)
       this.assumptions.add(t`Times depend on the gossip settings in the files: ${[...settings].join(", ")}.`);
+
     const { members, contacts } = splitWanPools(this.members.members, this.contacts, this.fleet);
     const crossings = contacts.filter(({ from, to }) => from.pool !== to.pool);
     return { members, crossings, skipped: this.skipped, assumptions: [...this.assumptions] };
@@ -112,6 +116,7 @@ class Planner {
           ? t`no file says whether the agent is a server`
           : t`the agent has no such pool`,
       );
+
     const { target } = join;
     switch (target.kind) {
       case "host":
@@ -138,18 +143,21 @@ class Planner {
       if (to.length === 0) this.leaveOut(join, t`no agent there gossips at port ${port}`);
       return;
     }
+
     const foreign = foreignNamespaceOf(join, agent, this.fleet);
     if (foreign !== undefined) {
       const to = foreign.other && this.members.side(foreign.other, from.pool.poolType);
       if (to !== undefined) return this.add(from, to, join);
       return this.leaveOut(join, t`no file describes the pool in namespace ${foreign.namespace}`);
     }
+
     if (isLoopbackHost(host) || isUnspecified(host))
       return this.leaveOut(join, t`it is a loopback address, which no file describes`);
     if (Object.values(PRODUCTS).some(({ services }) => port in services))
       return this.leaveOut(join, t`port ${port} isn't a gossip port`);
     if (agent.isDev)
       return this.leaveOut(join, t`no file shows which cluster an agent with -dev finds there`);
+
     const behind = this.unknownSeedAt(agent, from, join, host, port);
     const to =
       behind.find(({ address }) => address.port === port) ??
@@ -174,6 +182,7 @@ class Planner {
     const key = `${foreign?.id ?? agent.product}|${seedOf(join, agent) ?? host}`;
     const before = this.unknownSeeds.get(key)?.find((one) => this.isSameSeed(join, one.namedBy, agent));
     if (before !== undefined) return before.members;
+
     const isRemote = join.list === "wan";
     const pool = foreign ?? (isRemote ? this.remote(host) : lan);
     const members = this.members.addUnknownSeed(host, {
@@ -186,6 +195,7 @@ class Planner {
           : { kind: "any" },
       label: foreign === undefined ? from.label : "",
     });
+
     addTo(this.unknownSeeds, key, { namedBy: agent, members });
     return members;
   }
@@ -214,12 +224,14 @@ class Planner {
       if (name !== undefined && own !== undefined && name !== own && port !== undefined)
         return this.pools.foreign(`dns|${name}`, "consul", t`Consul LAN pool of ${name}`);
     }
+
     if (agent.product === "memberlist") {
       const named = systemInName(joinMemberHost(host) ?? "");
       if (named === undefined || named === agent.system || !RING_SYSTEMS.includes(agent.system))
         return undefined;
       return this.systemPool(named, agent.site);
     }
+
     const product = port === undefined ? undefined : productOfPort(port);
     if (product === undefined || product === agent.product) return undefined;
     return this.pools.foreign(
@@ -235,6 +247,7 @@ class Planner {
     const { autoJoin } = join.target;
     if (isIncomparable(autoJoin)) return this.leaveOut(join, t`only the running agent knows what it finds`);
     if (dependsOnHost(autoJoin)) return this.leaveOut(join, t`what it finds depends on where the agent runs`);
+
     const users = this.fleet.agents.filter(
       (other) =>
         other !== agent &&
@@ -246,6 +259,7 @@ class Planner {
     );
     if (users.some(({ site }) => areTwoEnvironments(site, agent.site)))
       this.leaveOut(join, t`another environment has the same selector, and may be in the same cloud account`);
+
     for (const other of users.filter(({ site }) => site === agent.site)) {
       const to = this.members.side(other, join.list === "wan" ? "wan" : "lan");
       if (to !== undefined) this.add(from, to, join);

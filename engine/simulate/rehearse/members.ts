@@ -79,6 +79,7 @@ export class SimulatedMembers {
         }),
       ];
     }
+
     const server = { ...identity(name, datacenter, this.hosts), port: CONSUL.raft.port };
     const lan = this.consulLan(shared, server, pool, { ip, port: lanPort }, serverLanTags(server), "");
     return [lan, this.consulWan(shared, server, { ip, port: CONSUL.wanPort })];
@@ -92,10 +93,12 @@ export class SimulatedMembers {
     const seal = encryptionOf(agent, this.fleet.clusters.of(agent).agents);
     const shared = { agent, seal, label: clusterLabel(agent)?.value ?? "", bind: undefined };
     const address = { ip, port: lanPort };
+
     if (agent.product !== "consul") {
       const own = agent.product === "nomad" ? NOMAD_SERVER : { tags: tagsOf(agent), guard: undefined };
       return void this.add({ ...shared, ...own, name, pool, address });
     }
+
     const datacenter = agent.cluster.kind === "unknown" ? pool.title : agent.cluster.name;
     const who = identity(name, datacenter, this.hosts);
     if (agent.isServer !== true) {
@@ -103,6 +106,7 @@ export class SimulatedMembers {
       const tags = clientTags({ ...who, segment });
       return void this.consulLan(shared, who, this.pools.segment(pool, segment), address, tags, segment);
     }
+
     this.server(agent, shared, { ...who, port: CONSUL.raft.port }, pool, address);
   }
 
@@ -114,15 +118,18 @@ export class SimulatedMembers {
     address: Address,
   ): void {
     this.consulLan(shared, server, pool, address, serverLanTags(server), "");
+
     for (const { name, port, bind } of segmentsOf(agent)) {
       const isOwnAddress = bind !== undefined && !isUnspecified(bind) && bind !== reachableIp(agent)?.value;
       // Consul does not start with two pools at one address and port.
       if (!isOwnAddress && this.at(agent, port.value) !== undefined) continue;
+
       const place = { ip: isOwnAddress ? this.nextIp() : address.ip, port: port.value };
       const inside = { ...server, segment: name };
       const listener = { ...shared, bind: isOwnAddress ? bind : undefined };
       this.consulLan(listener, inside, this.pools.segment(pool, name), place, serverLanTags(inside), name);
     }
+
     const wanPort = agent.ports.wan ?? CONSUL.wanPort;
     const isFree = this.at(agent, wanPort) === undefined;
     if (whyNoWanPool(agent) === undefined && isFree)

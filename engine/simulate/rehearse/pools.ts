@@ -169,11 +169,13 @@ export function splitWanPools(
   const groups = new Map<number, SimulatedMember[]>();
   wanMembers.forEach((member, index) => addTo(groups, links.find(index), member));
   if (groups.size < 2) return { members, contacts };
+
   const moved = new Map<SimulatedMember, SimulatedMember>();
   for (const group of groups.values()) {
     const pool = poolOf(group);
     for (const member of group) moved.set(member, { ...member, pool });
   }
+
   const inPlace = (member: SimulatedMember): SimulatedMember => moved.get(member) ?? member;
   return {
     members: members.map(inPlace),
@@ -193,6 +195,7 @@ function linksOf(
 ): UnionFind {
   const links = new UnionFind(wanMembers.length);
   const index = new Map(wanMembers.map((member, at) => [member, at]));
+
   // Each simulated agent has a unique IP, so a WAN member's IP identifies its LAN pool.
   const lanPools = new Map(
     members.flatMap(({ pool, address }) => (pool.poolType === "lan" ? [[address.ip, pool] as const] : [])),
@@ -204,17 +207,20 @@ function linksOf(
     if (mate === undefined) firstByLanPool.set(lan, at);
     else links.join(mate, at);
   });
+
   for (const { from, to } of contacts) {
     const a = index.get(from);
     const b = index.get(to);
     if (a !== undefined && b !== undefined && !cannotBeFederated(from, to, lanPools, fleet)) links.join(a, b);
   }
+
   // Settings or a shared primary datacenter may show that two LAN pools are federated by hand.
   const onePerLanPool = [...firstByLanPool.values()];
   for (const one of onePerLanPool)
     for (const other of onePerLanPool)
       if (one < other && shareWanPool(wanMembers[one], wanMembers[other], fleet, lanPools))
         links.join(one, other);
+
   return links;
 }
 

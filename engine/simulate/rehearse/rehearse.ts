@@ -84,6 +84,7 @@ export function rehearse(session: FleetSession): Rehearsal {
   const { fleet } = session;
   const coverage = session.coverage();
   const { members, crossings: contacts, skipped, assumptions } = planRehearsal(fleet);
+
   const allGroups = [...groupBy(contacts, likenessOf).values()];
   const groups = allGroups.slice(0, CROSSINGS_MAX);
   const representatives = groups.flatMap((group) => group.slice(0, 1));
@@ -93,6 +94,7 @@ export function rehearse(session: FleetSession): Rehearsal {
       .slice(1)
       .map(({ from, at }) => ({ by: from.name, place: fleet.describe(at) })),
   }));
+
   const beyondLimit = allGroups
     .slice(CROSSINGS_MAX)
     .flat()
@@ -102,6 +104,7 @@ export function rehearse(session: FleetSession): Rehearsal {
     text,
     why,
   }));
+
   return {
     pools: poolsOf(members),
     crossings,
@@ -150,14 +153,17 @@ function crossing(
   const { from, to, at, text } = contact;
   const sample = sampleOf([from.pool, to.pool], [contact], members);
   const late = simulate(sample, [contact], true);
+
   // Agents start in any order, so the two may also meet while they are alone.
   const early =
     late.firstMs === undefined && sample.length > 2 ? simulate([from, to], [contact], true) : undefined;
   const isEarly = early?.firstMs !== undefined;
+
   const isTimed = late.wholeMs !== undefined && (count <= TIMED_MAX || late.wholeMs > SLOW_MS);
   let result = late;
   if (isEarly) result = early;
   else if (isTimed) result = medianRun(sample, [contact], count);
+
   const isHeld = result.firstMs === undefined;
   return {
     from: from.pool,
@@ -219,12 +225,14 @@ function mergesOf(
   const merged = contacts.filter((_, index) => crossings[index]?.outcome === "merged");
   const early = new Set(contacts.filter((_, index) => crossings[index]?.isEarly));
   const groups = connectedGroups(merged);
+
   const simulateTogether = (group: ConnectedPools): JoinResult => {
     const sample = group.contacts.every((contact) => early.has(contact))
       ? [...new Set(group.contacts.flatMap(({ from, to }) => [from, to]))]
       : sampleOf([...group.pools], group.contacts, members);
     return medianRun(sample, group.contacts, groups.length);
   };
+
   return groups.map((group) => {
     const joins = crossings.filter((_, index) => group.contacts.some((each) => each === contacts[index]));
     const onlyJoin = group.contacts.length === 1 ? joins[0] : undefined;
@@ -293,16 +301,19 @@ export function rehearseWithFixes(
   const asIs = rehearsed(texts, options, refine);
   let now = { texts, ...asIs };
   const fixes: TriedFix[] = [];
+
   for (let round = 0; round < ROUNDS_MAX && now.rehearsal.crossings.length > 0; round += 1) {
     const lines = new Set(now.rehearsal.crossings.flatMap(placesOf));
     const proven = now.proof.together(now.findings.filter((finding) => lines.has(placeOf(finding))));
     const chosen = proven.flatMap(({ fix }) => fix ?? []);
     const result = applyFixes(chosen, (path) => now.texts.get(path));
     if (result.applied.length === 0) break;
+
     for (const finding of proven) fixes.push({ place: placeOf(finding), title: finding.fix?.title ?? "" });
     const fresh = new Map([...now.texts, ...result.texts]);
     now = { texts: fresh, ...rehearsed(fresh, options, refine) };
   }
+
   return {
     asIs: asIs.rehearsal,
     fixed: fixes.length === 0 ? undefined : { rehearsal: now.rehearsal, fixes },

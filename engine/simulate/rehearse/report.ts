@@ -53,6 +53,7 @@ export function verdict({ merges, crossings, pools, skipped, joinCount, unread }
   const [merge] = merges;
   if (merge !== undefined) return mergesText(merge, merges);
   if (pools.length + unread.length === 0) return t`No agents that gossip were found.`;
+
   const isWhole = skipped.length + unread.length === 0;
   const simulated = joinCount - skipped.length;
   return textOf(

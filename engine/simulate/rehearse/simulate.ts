@@ -106,8 +106,10 @@ class JoinSimulation {
     const { world } = this;
     this.form();
     world.runFor(FORM_MS);
+
     this.startedAt = world.now;
     for (const { from, to } of contacts) this.byName.get(from.name)?.serf.join(to.address);
+
     let wholeAt: Instant | undefined;
     const isOver = (): boolean => {
       if (!this.hasChanged) return false;
@@ -117,6 +119,7 @@ class JoinSimulation {
     };
     world.runFor(WATCH_MS, isOver);
     if (this.firstAt !== undefined && wholeAt === undefined) world.runFor(REST_MS, isOver);
+
     const mergedMembers = this.running.filter((one) => this.hasForeign(one));
     return {
       firstMs: this.firstAt === undefined ? undefined : this.firstAt - this.startedAt,

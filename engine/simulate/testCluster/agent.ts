@@ -78,6 +78,7 @@ function lanOptions(plan: AgentPlan, spec: ClusterSpec): Options {
   const common = { swim: lan(SWIM), disableCoordinates: sizeOf(spec) > COORDINATES_MAX };
   if (plan.product === "serf" || isPlainRogue(plan))
     return { name, address, config: serfAgent(common), tags: serfTags(plan) };
+
   const guard = lanGuard({ node: name, datacenter, id, segment: "" });
   const tags = role === "server" ? serverLanTags(serverOf(plan)) : clientTags(identityOf(plan));
   return {

@@ -87,9 +87,11 @@ export class Cluster implements FaultTarget {
       pool.settled();
       apart.delete(pool);
       if (apart.size > 0) return;
+
       this.joinGossip.isMuted = false;
       onDone(isComplete);
     };
+
     for (const pool of [...apart]) {
       const [first, ...others] = pool.running;
       if (first === undefined) continue;
@@ -98,6 +100,7 @@ export class Cluster implements FaultTarget {
         settled(pool, true);
       } else this.gatherings.add(new Gathering(first, others, (isWhole) => settled(pool, isWhole)));
     }
+
     for (const gathering of this.gatherings) gathering.begin();
   }
 
@@ -228,6 +231,7 @@ export class Cluster implements FaultTarget {
     for (const poolType of ["lan", "wan"] as const) {
       const options = nodeOptions(agent.plan, poolType, spec);
       if (options === undefined) continue;
+
       const running = runtime.start({
         ...options,
         keyring,
@@ -242,9 +246,11 @@ export class Cluster implements FaultTarget {
         bind: poolType === "lan" ? agent.bind : undefined,
         onEvent: (event) => this.handle(agent, poolType, running, event),
       });
+
       agent.nodes.set(poolType, running);
       this.pools.get(this.poolKey(agent, poolType))?.joined(running);
     }
+
     agent.state = "running";
   }
 

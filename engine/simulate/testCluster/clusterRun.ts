@@ -90,6 +90,7 @@ export class ClusterRun {
       this.scenario = { id, title: textOf(title), step: run.step, steps, words: run.words, verdict };
       this.listener();
     };
+
     const script = scenario.script(run);
     for (let wait = script.next(); wait.done !== true; wait = script.next()) {
       reportProgress(false);
@@ -100,6 +101,7 @@ export class ClusterRun {
       this.awaited = undefined;
       if (this.state === "stopped") return;
     }
+
     reportProgress(true);
   }
 
@@ -110,16 +112,19 @@ export class ClusterRun {
     const pools = [...cluster.pools.values()].sort(
       (a, b) => Number(b.key === poolKey) - Number(a.key === poolKey),
     );
+
     if (pacer?.isPaused === true)
       return Promise.resolve({
         kind: "notAsked",
         reason: t`the simulated time of the test cluster is paused`,
       });
+
     const home = pools.find(({ running }) => running.some(({ node }) => node.options.name === probe.member));
     const others = (home ?? pools[0])?.running.map(({ node }) => node.options.name) ?? [];
     const helper = probe.kind === "pingFrom" ? probe.helper : others.find((name) => name !== probe.member);
     if (helper === undefined)
       return Promise.resolve({ kind: "notAsked", reason: t`no other member runs that could ping it` });
+
     const asked = { ...probe, kind: "pingFrom", helper } as const;
     for (const pool of pools) {
       const answer = pool.pingFrom(asked);
@@ -201,6 +206,7 @@ export class ClusterRun {
   ): Promise<Result<string, string>> {
     const { pacer, cluster } = this.engine;
     if (pacer === undefined) return fail(textOf(ONLY_SIMULATED));
+
     switch (command.kind) {
       case "pause":
         pacer.isPaused = command.isPaused;
@@ -245,6 +251,7 @@ export class ClusterRun {
       return fail(t`no member is named ${agent === undefined ? name : through}`);
     if (agent === other) return fail(t`a member joins through another one`);
     if (agent.state !== "running") return fail(t`${name} does not run`);
+
     const outcome = new Promise<Result<string, string>>((resolve) => {
       const end = cluster.onEvent((who, poolType, event) => {
         if (who !== agent || poolType !== "lan" || event.kind !== "joinFinished") return;
@@ -257,6 +264,7 @@ export class ClusterRun {
         );
       });
     });
+
     cluster.joinThrough(agent, other);
     cluster.noteFault({ detail: t`${name} joins through ${through}`, fault: 0 });
     return state === "paused"

@@ -49,11 +49,13 @@ export function throttleCondition(
   let lookedAt = -Infinity;
   let answer = false;
   const end = cluster.onEvent((_agent, _poolType, event) => (hasChanged ||= isMembershipChange(event)));
+
   return {
     end,
     isSo: () => {
       const { now } = cluster.runtime;
       if (!hasChanged || now - lookedAt < CHECK_MS_PER_MEMBER * cluster.agents.length) return answer;
+
       hasChanged = false;
       lookedAt = now;
       answer = isSo(cluster);

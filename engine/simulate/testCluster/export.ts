@@ -204,6 +204,7 @@ function kubernetesAdvice(
 function setOf(plan: AgentPlan, replicas: number, spec: ClusterSpec, topology: Topology): unknown[] {
   const name = setName(plan);
   const metadata = { name, namespace: spec.name, labels: { app: name } };
+
   const ports = PORTS[spec.product].map((text) => {
     const [protocol = "", port] = text.split(" ");
     return { name: `${protocol.toLowerCase()}-${port}`, port: Number(port), protocol };
@@ -214,6 +215,7 @@ function setOf(plan: AgentPlan, replicas: number, spec: ClusterSpec, topology: T
     metadata,
     spec: { clusterIP: "None", publishNotReadyAddresses: true, selector: { app: name }, ports },
   };
+
   // All pods of a set have the same arguments, so some join themselves. An agent counts that as success and
   // stops retrying, so such a pod must start only after the one before it answers.
   const joinsItself = seedsOf({ ...plan, name: OWN_NAME }, topology).some((seed) => setName(seed) === name);
@@ -229,6 +231,7 @@ function setOf(plan: AgentPlan, replicas: number, spec: ClusterSpec, topology: T
       template: { metadata: { labels: { app: name } }, spec: podSpec(plan, spec, topology) },
     },
   };
+
   return [service, set];
 }
 
@@ -237,6 +240,7 @@ function podSpec(plan: AgentPlan, spec: ClusterSpec, topology: Topology): unknow
     hostOf(other, spec, topology),
   );
   const field = (fieldPath: string): unknown => ({ fieldRef: { fieldPath } });
+
   const container = {
     name: spec.product,
     image: IMAGES[spec.product],
@@ -251,6 +255,7 @@ function podSpec(plan: AgentPlan, spec: ClusterSpec, topology: Topology): unknow
     lifecycle: { preStop: { exec: { command: [spec.product, "leave"] } } },
     ...(spec.isEncrypted ? { volumeMounts: [{ name: "key", mountPath: KEY_FOLDER, readOnly: true }] } : {}),
   };
+
   return {
     containers: [container],
     ...(spec.isEncrypted ? { volumes: [{ name: "key", secret: { secretName: KEY_SECRET } }] } : {}),

@@ -55,6 +55,7 @@ export class Faults {
     if (forMs !== undefined && !(forMs > 0)) return fail(t`a fault lasts longer than 0 s`);
     const undo = this.begin(fault);
     if (!undo.ok) return undo;
+
     const { runtime } = this.target;
     const id = this.nextId;
     this.nextId += 1;
@@ -65,6 +66,7 @@ export class Faults {
       sinceMs,
       untilMs: forMs === undefined ? undefined : sinceMs + forMs,
     };
+
     const cancelTimer =
       forMs === undefined ? () => undefined : runtime.after(forMs, () => void this.undo(id));
     this.held.set(id, { row, undo: undo.value, cancelTimer });
@@ -136,6 +138,7 @@ export class Faults {
   private beginOn(fault: MemberFault, agents: readonly ClusterAgent[]): Result<Undo, string> {
     const { target } = this;
     const { network } = target.runtime;
+
     switch (fault.kind) {
       case "kill":
         agents.forEach((agent) => target.kill(agent));
@@ -264,11 +267,13 @@ export class Faults {
     if (!to.ok) return to;
     if ("probability" in fault && !(fault.probability >= 0 && fault.probability <= 1))
       return fail(t`a probability is between 0 and 1`);
+
     const near = namesOf(from.value);
     // The targets of a partition still reach each other.
     const far = namesOf(to.value).filter((name) => fault.kind !== "partition" || !near.includes(name));
     const ways: (readonly [string[], string[]])[] = [[near, far]];
     if (!fault.isOneWay) ways.push([far, near]);
+
     const { network } = this.target.runtime;
     const undos = ways.map(([one, other]) =>
       fault.kind === "partition"

@@ -38,6 +38,7 @@ export async function startLocalCluster(
   const standard = planTopology(spec);
   if (!standard.ok) return standard;
   const key = spec.isEncrypted ? (options.key ?? new Secret(randomBytes(32))) : undefined;
+
   if (options.hasOneAddress !== true && (await hasAddress(standard.value))) {
     const started = await start(spec, "addresses", key);
     return started.ok
@@ -46,6 +47,7 @@ export async function startLocalCluster(
           t`${started.error}: another cluster or agent may be running there; stop it, or choose another range`,
         );
   }
+
   for (const firstPort of FIRST_PORTS) {
     // Claim the block first: a member that binds a free port in another cluster's block would join that cluster.
     const claim = await occupy(SHARED_IP, firstPort - 1);
@@ -53,6 +55,7 @@ export async function startLocalCluster(
     const started = await start(spec, { firstPort }, key, () => claim.value.close());
     if (started.ok) return started;
   }
+
   return fail(
     t`this machine has 127.0.0.1 only, with room for ${FIRST_PORTS.length} test clusters, and their ports are in use; stop a cluster, or use simulated time`,
   );
@@ -66,6 +69,7 @@ async function start(
 ): Promise<Result<LocalCluster, string>> {
   const topology = planTopology(spec, addressing);
   if (!topology.ok) return topology;
+
   const runtime = new SocketRuntime();
   const cluster = new Cluster({ spec, topology: topology.value, addressing, runtime, key });
   const end = (): void => {
@@ -73,12 +77,14 @@ async function start(
     runtime.end();
     onEnd?.();
   };
+
   cluster.startAll();
   const problem = await runtime.allListening;
   if (problem !== undefined) {
     end();
     return fail(problem);
   }
+
   const isComplete = await new Promise<boolean>((resolve) => cluster.gather(resolve));
   return ok({ cluster, addressing, isComplete, key, end });
 }

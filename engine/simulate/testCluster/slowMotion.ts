@@ -31,6 +31,7 @@ export function followSuspicion(cluster: Cluster, suspect: ClusterAgent): void {
     if (event.kind === "memberSuspected" && event.name === suspect.name) suspecting.add(agent);
     else if (event.kind === "memberRefuted" && event.name === suspect.name) suspecting.delete(agent);
     else return;
+
     if (suspecting.size === 0) return end();
     if (!isHeld) cluster.runtime.after(HOLD_MS, () => setHeld(false));
     setHeld(true);

@@ -65,10 +65,12 @@ export function attachCommands(
 ): AttachCommand[] {
   const first = cluster.agents.find(({ plan, isThere }) => plan.datacenter === datacenter && isThere);
   if (first === undefined) return [];
+
   const { datacenters } = cluster.spec;
   const { ip, port } = first.plan.lan;
   const { addressing } = cluster;
   const isIpShared = addressing !== "addresses";
+
   // Real agents get address .250 of the /24, which members leave free; or, on the shared address, ports below theirs.
   const ownIp = isIpShared ? ip : `${ip.split(".").slice(0, 3).join(".")}.250`;
   const guestPort = isIpShared ? addressing.firstPort - GUEST_PORTS : 0;
@@ -76,8 +78,10 @@ export function attachCommands(
   const serfPort = isIpShared ? ownPort : SERF.gossipPort;
   const rpcPort = isIpShared ? ownPort + 1 : SERF.rpcPort;
   const consulPorts = isIpShared ? [`-serf-lan-port=${ownPort + 2}`, `-http-port=${ownPort + 3}`] : [];
+
   const seed = formatAddress({ ip, port });
   const file = keyFile === undefined ? [] : [`-config-file=${keyFile}`];
+
   const serf = [
     ...["serf agent", `-node=real-serf-${datacenter}`, `-bind=${ownIp}:${serfPort}`],
     `-rpc-addr=${ownIp}:${rpcPort}`,
@@ -85,6 +89,7 @@ export function attachCommands(
     ...file,
   ];
   if (first.plan.product === "serf") return [{ program: "serf", command: serf.join(" ") }];
+
   const consul = [
     ...["consul agent", `-node=real-consul-${datacenter}`, `-datacenter=${datacenter}`],
     ...[`-bind=${ownIp}`, `-client=${ownIp}`, `-retry-join=${seed}`, "-data-dir=$(mktemp -d)"],

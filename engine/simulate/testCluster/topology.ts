@@ -61,6 +61,7 @@ export function planTopology(
   if (problem !== undefined) return fail(problem);
   const range = loopbackRange(spec.addressRange);
   if (!range.ok) return range;
+
   const agents: AgentPlan[] = [];
   let host = 0;
   for (const datacenter of spec.datacenters) {
@@ -71,6 +72,7 @@ export function planTopology(
       host = nextUsable(host + 1);
       const place = agentAddress(range.value, host, addressing, agents.length, product);
       if (!place.ok) return place;
+
       const wan = hasWanPool(product) && role === "server" ? place.value.wan : undefined;
       const { lan } = place.value;
       agents.push({
@@ -84,6 +86,7 @@ export function planTopology(
       });
     }
   }
+
   return ok({ agents, nextHost: nextSubnet(host) });
 }
 
@@ -96,6 +99,7 @@ export function planExtraAgent(
 ): Result<AgentPlan, string> {
   const range = loopbackRange(spec.addressRange);
   if (!range.ok) return range;
+
   const place = agentAddress(
     range.value,
     nextHost + number,
@@ -104,6 +108,7 @@ export function planExtraAgent(
     spec.product,
   );
   if (!place.ok) return place;
+
   const name = `rogue-${number}`;
   const id = nodeId(`${spec.name}/${name}`);
   return ok({
@@ -176,12 +181,14 @@ function agentAddress(
     const port = addressing.firstPort + 2 * index;
     return ok({ lan: { ip: SHARED_IP, port }, wan: { ip: SHARED_IP, port: port + 1 } });
   }
+
   const bytes = ipToBytes(range.base);
   const view = new DataView(bytes.buffer, bytes.byteOffset);
   view.setUint32(0, view.getUint32(0) + host);
   const ip = ipFromBytes(bytes);
   if (!ip.ok || !cidrContains(range, ip.value))
     return fail(t`${range.base}/${range.prefixBits} doesn't have enough addresses for this cluster`);
+
   const lanPort = PRODUCTS[product].gossipPort;
   return ok({
     lan: { ip: ip.value, port: lanPort },

@@ -74,16 +74,19 @@ export function runCell(cell: GridCell, seed: number): CellSample {
   const pool = new SwimPool(configOf(cell), seed);
   const convergedAt = converge(pool, cell);
   pool.world.run(convergedAt + REST_MS);
+
   const start = pool.world.now;
   const before = { ...pool.world.traffic };
   const isMerge = cell.mode === "merge";
   const declarations = new Declarations(start, isMerge ? "memberJoined" : "memberDead");
   pool.world.watch(declarations);
+
   const areSides = isMerge || cell.mode === "cut";
   const victims = (areSides ? pool.members.slice(-cell.C) : pool.choose(cell.C)).map(({ node }) => node);
   if (isMerge) pool.members.slice(-cell.C, cell.n - cell.C + 1).forEach((member) => pool.join(member, 0));
   const runMs = disturb(pool.world, victims, cell);
   pool.world.run(start + runMs);
+
   const { packets, packetBytes } = pool.world.traffic;
   const names = new Set(victims.map(({ name }) => name));
   return {
@@ -99,6 +102,7 @@ export function runCell(cell: GridCell, seed: number): CellSample {
 /** Begins the anomaly and returns how long to observe it, in ms. */
 function disturb(world: World<SwimCommand, SwimEvent>, victims: readonly Node[], cell: GridCell): number {
   const wantedMs = cell.virt_s === undefined ? undefined : Math.round(1_000 * cell.virt_s);
+
   switch (cell.mode) {
     case "merge":
       return wantedMs ?? MERGE_RUN_MS;

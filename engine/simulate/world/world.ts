@@ -131,9 +131,11 @@ export class World<C, E> implements NodeWorld<C, E> {
       const refused = { kind: "streamClosed", stream, reason: "refused" } as const;
       return this.plan(this.now, { happen: () => from.receive(refused) });
     }
+
     this.traffic.streams += 1;
     from.traffic.streamsOut += 1;
     if (to.isMuted) return;
+
     const accepted = to.nextStreamId();
     const connection = new Connection(
       this.queue,

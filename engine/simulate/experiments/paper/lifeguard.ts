@@ -55,6 +55,7 @@ export async function lifeguardGrid(
       return { ...setting, runs: await Promise.all(CONFIGURATIONS.map(runsOf)) };
     }),
   );
+
   return {
     columns: ["blocked", "for ms", "awake ms", ...CONFIGURATIONS.map(({ config }) => config)],
     rows: grid.map(({ C, D, I, runs }) => [C, D, I, ...runs.map((samples) => falsePositives(samples))]),
@@ -66,6 +67,7 @@ function totalsOf(grid: readonly Cells[]): Table {
   const sums = CONFIGURATIONS.map((_, index) =>
     grid.reduce((sum, { runs }) => sum + falsePositives(runs[index] ?? []), 0),
   );
+
   return {
     columns: ["configuration", "all", "% of SWIM", "at healthy members", "first s", "last s"],
     rows: CONFIGURATIONS.map(({ config }, index) => {

@@ -139,6 +139,7 @@ export function meanFirstProbe(n: number, seed: number, periods: number): number
   const pool = new SwimPool(config, seed);
   const names = Array.from({ length: n }, (_, member) => `n${member}`);
   pool.addConverged(names, 0);
+
   const probed = new Map(names.map((name) => [name, new Set<number>()]));
   pool.world.watch({
     onEvent(now, _node, event): void {
@@ -148,6 +149,7 @@ export function meanFirstProbe(n: number, seed: number, periods: number): number
     },
   });
   pool.run((periods + 1) * config.probeIntervalMs);
+
   let waits = 0;
   let count = 0;
   for (const beats of probed.values()) {
@@ -160,6 +162,7 @@ export function meanFirstProbe(n: number, seed: number, periods: number): number
       count += 1;
     }
   }
+
   return waits / count;
 }
 

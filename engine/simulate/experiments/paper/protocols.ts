@@ -40,6 +40,7 @@ export interface ProtocolGroup {
 /** Makes a group whose members know each other from the start. */
 export function createGroup(protocol: Protocol, n: number, seed: number, loss: number): ProtocolGroup {
   const link = plainLink({ kind: "uniform", minMs: 0.2, maxMs: 2 }, loss);
+
   switch (protocol) {
     case "swim":
     case "swim+suspicion":
@@ -97,6 +98,7 @@ function watched<C, E>(
 ): ProtocolGroup {
   const declarations: Declaration[] = [];
   const handled = new Uint32Array(n);
+
   world.watch({
     onEvent(now, _node, event): void {
       const whom = whomOf(event);
@@ -107,6 +109,7 @@ function watched<C, E>(
       if (to !== undefined) handled[to.index] = (handled[to.index] ?? 0) + 1;
     },
   });
+
   return {
     get now(): number {
       return world.now;

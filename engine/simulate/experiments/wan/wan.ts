@@ -108,6 +108,7 @@ function measureCost(
     config.probeIntervalMs,
     zoneOf,
   );
+
   const seen = { farBytes: 0, suspects: new Set<string>(), declaredAt: new Map<string, number[]>() };
   pool.world.watch({
     onPacket(_now, from, to, bytes): void {
@@ -118,6 +119,7 @@ function measureCost(
       else if (event.kind === "memberDead") seen.declaredAt.get(event.member.name)?.push(now);
     },
   });
+
   pool.run(SETTLE_MS);
   const before = { ...pool.world.traffic };
   seen.farBytes = 0;
@@ -130,8 +132,10 @@ function measureCost(
     farBytes: seen.farBytes / seconds,
     suspected: seen.suspects.size,
   };
+
   const exchange = pushPullOf(pool, config, n);
   const { firstS, lastS } = measureDeaths(pool, seen.declaredAt);
+
   return {
     members: n,
     packets: atRest.packets,

@@ -122,6 +122,7 @@ class Performance {
     this.log(
       t`${this.selection.case.members.length} members list each other, ${waitText(mergedMs)} after one join`,
     );
+
     this.setUp();
     this.journal = openJournal(this.selection.case, this.nowMs);
     for (const id of [...this.selection.absent, ...this.selection.whatIf.returners])
@@ -130,6 +131,7 @@ class Performance {
         { step: "evidence", what: "down", member: id },
         this.nowMs,
       );
+
     return this.selection.whatIf.order === undefined
       ? this.follow()
       : this.improvise(this.selection.whatIf.order);
@@ -174,11 +176,13 @@ class Performance {
     let stepSinceMs = this.nowMs;
     let alarmSinceMs: number | undefined;
     let lastStepId = "";
+
     for (;;) {
       const seen = this.operator.read(this.nowMs);
       this.noteRetries();
       const reopened = this.handle(observe(this.journal, seen, this.nowMs));
       if (reopened !== undefined) return this.result(false, reopened);
+
       const board = runbookStatus(this.journal, seen, this.nowMs);
       const { current, alarm } = board;
       if (current === undefined) return this.end(seen);
@@ -186,15 +190,18 @@ class Performance {
         lastStepId = current.id;
         stepSinceMs = this.nowMs;
       }
+
       alarmSinceMs = alarm === "" ? undefined : (alarmSinceMs ?? this.nowMs);
       if (alarmSinceMs !== undefined && this.nowMs - alarmSinceMs > ALARM_MS)
         return this.result(false, alarm);
+
       const longestMs = (current.window?.(this.journal).toMs ?? 0) + PATIENCE_MS;
       if (this.nowMs - stepSinceMs > longestMs)
         return this.result(
           false,
           t`The runbook stops at “${current.title}”. ${joinMessages([t`${board.check.progress}.`, ...board.check.missing])}`,
         );
+
       if (alarm === "") this.act(board, seen);
       this.operator.pass(READ_EVERY_MS);
     }
@@ -204,6 +211,7 @@ class Performance {
   private act(board: RunbookStatus, seen: Observation): void {
     const step = board.current?.id;
     if (step === undefined) return;
+
     const done = new Set<string>();
     for (const action of board.actions) {
       const key = actionKey(action);
@@ -212,8 +220,10 @@ class Performance {
         action.kind !== "forceLeave" &&
         this.journal.offered.some((each) => each.action === key && each.atMs >= this.journal.stepSinceMs);
       if (isPrune || wasOffered || done.has(key)) continue;
+
       const stillAllowed = runbookStatus(this.journal, seen, this.nowMs).actions;
       if (!stillAllowed.some((each) => actionKey(each) === key)) continue;
+
       done.add(key);
       this.handle(offer(this.journal, seen, action, this.nowMs));
       this.operator.do(action);
@@ -223,6 +233,7 @@ class Performance {
         this.handle(recordVerification(this.journal, this.operator.verify(), true, this.nowMs));
       }
     }
+
     this.confirm(step);
   }
 

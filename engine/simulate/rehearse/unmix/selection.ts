@@ -39,6 +39,7 @@ const SIDE_MAX = 24;
 export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<RehearsalCase, string> {
   const refusal = refusalOf(whole);
   if (refusal !== undefined) return fail(refusal);
+
   const named = new Set([
     ...whatIf.forgotten,
     ...whatIf.returners,
@@ -47,9 +48,11 @@ export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<Rehear
   const chosen = whole.members.filter(
     (member) => isInPool(member.state) && (isAmongFirst(member, whole.members) || named.has(member.id)),
   );
+
   const ids = new Map(chosen.map(({ id }, index) => [id, index]));
   const members = chosen.map((member, id) => ({ ...member, id }));
   const idOf = (id: number): number => ids.get(id) ?? -1;
+
   return ok({
     case: { ...whole, members },
     addresses: members.map(addressOf),
@@ -99,6 +102,7 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
   const absent = members.filter(({ state }) => state === "failed");
   const apart = members.filter(({ side }) => side === "apart");
   const { poolKind, poolType } = whole;
+
   return [
     ...(whole.kind === "pools" && hasSharedRaft(whole)
       ? [
@@ -183,12 +187,14 @@ export function retryLoopsOf(
   const agents = fleet.agents.filter(({ isDev }) => !isDev);
   const loops: RetryLoop[] = [];
   let strangers = 0;
+
   for (const agent of agents) {
     const from = members.find((member) => isAgent(member, agent));
     if (from === undefined) {
       strangers += 1;
       continue;
     }
+
     for (const join of agent.joins) {
       if (join.source === "command" || join.list !== list || join.target.kind !== "host") continue;
       const { host } = join.target;
@@ -197,6 +203,7 @@ export function retryLoopsOf(
         loops.push({ from: from.id, to: to.id, place: fleet.describe(join.at) });
     }
   }
+
   return { loops, strangers };
 }
 

@@ -33,10 +33,12 @@ export class SimulatedPool {
     const { members, poolKind, poolType } = runbookCase;
     const config = agentConfig(poolKind, poolType);
     const addressOf = ({ id, ip, port }: CaseMember): Address => addresses[id] ?? { ip, port };
+
     // Rules match these addresses. They cannot name a member whose address the case does not know.
     const places = members.map((member) => ({ side: member.side, ...addressOf(member) }));
     this.network = new RuledNetwork(new SeededRandom(seed), LINK, places);
     this.world = new SerfWorld(this.network);
+
     this.processes = members.map((member) =>
       this.world.start({
         name: member.name,

@@ -27,6 +27,7 @@ export const sickAccuser: ClusterScenario = {
       if (name === "dc1-client-1" && event.event.kind === "awarenessChanged")
         worst = Math.max(worst, event.event.score);
     });
+
     run.next(t`dc1-client-1 loses most packets that are sent to it, as if its receive buffer overflowed`);
     const cure = run.inject({
       kind: "loss",
