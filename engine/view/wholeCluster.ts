@@ -228,7 +228,10 @@ export class WholeCluster {
           (countsServers(finding) || stateAt(other) !== "alive"),
       );
     if (!isAboutHealth(finding)) return false;
+
+    // No other pool can know better about a finding without members, unless this one has gone silent.
     if (finding.members.length === 0) return this.isOutdated(view);
+
     // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
     const lost = view.findings.flatMap(({ kind, certainty, members }) =>
       kind === "wanUnreachable" && certainty !== "possible" ? members : [],
@@ -280,6 +283,8 @@ function mayBeSame(a: Place, b: Place): boolean {
   const idA = tagRecord(a.view, a.id)["id"];
   const idB = tagRecord(b.view, b.id)["id"];
   if (idA !== undefined && idB !== undefined) return idA === idB;
+
+  // Nothing else tells them apart across LAN and WAN. Within one type of pool, the address does.
   if (a.view.info.poolType !== b.view.info.poolType) return true;
   const addressA = addressOf(a.view, a.id);
   const addressB = addressOf(b.view, b.id);

@@ -118,7 +118,10 @@ async function attach(request: AttachRequest): Promise<void> {
   await pool?.detach();
   const trace = request.isTraced === true ? (line: string) => reply({ kind: "traced", line }) : undefined;
   const attached = await attachPool(request, trace);
+
+  // A pool that is down may come back. A wrong key won't fix itself, and each try leaves an error in a log.
   if (attached.ok || !isTransient(attached.error)) return watch(attached, request);
+
   const advice = t`${attached.error.advice} Lanekeeper keeps trying.`;
   const isFirstFailure = retryTimer === undefined;
   if (isFirstFailure) reply({ kind: "problem", problem: { ...attached.error, advice } });

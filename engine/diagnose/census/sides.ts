@@ -99,6 +99,7 @@ export function isInLane(lane: Lane, member: Placed): boolean {
   const cluster = member.datacenter ?? clusterName({ ...member, agent });
   const { allBut } = lane;
   if (allBut !== undefined) {
+    // A member isn't outside a lane just because we lack the fact that the lane goes by.
     const isKnown =
       (allBut.ranges.length === 0 || ip !== "") &&
       (allBut.clusters.length === 0 || cluster !== "" || agent.datacenter !== "") &&
