@@ -1,6 +1,6 @@
 /**
- * Is this cluster all right? Only `judge` answers that: for an examination (`diagnose/verdict/examine.ts`), and
- * for a view at its age (`poolVerdict.ts`). `report/` puts a verdict into words.
+ * Is this cluster all right? The most urgent reason decides. `judge` collects the reasons of an examination or a view,
+ * and `clusterVerdict.ts` joins those of several pools. `report/` puts a verdict into words.
  *
  * Invariant: `well` needs proof. A source names all that it couldn't see or explain, and any of that rules it out.
  */
