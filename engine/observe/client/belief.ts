@@ -265,7 +265,7 @@ function moveTo(held: Belief, belief: Belief, cause?: Partial<MemberEvent>): Cha
   }
 
   const event = eventFor(held.state, belief.state);
-  return [{ belief, event: event && { ...event, ...cause } }];
+  return [{ belief, event: event && Object.assign(event, cause) }];
 }
 
 const EVENT_OF_STATE: Readonly<Record<MemberState, PoolEvent["kind"]>> = {

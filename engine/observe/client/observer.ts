@@ -327,7 +327,7 @@ export class Observer {
       const state = listedState(status);
       this.setIdentity(nowMs, id, ip, port, tags, reporter);
       this.viewBuilder.setVersions(id, versions);
-      this.apply(nowMs, id, reporter, { kind: "api", state });
+      if (this.viewBuilder.state(id) !== state) this.apply(nowMs, id, reporter, { kind: "api", state });
       answer.set(id, state, 0);
     }
 
