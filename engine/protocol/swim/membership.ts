@@ -119,12 +119,13 @@ export class Membership implements Sleeper {
   dead(now: Instant, dead: Dead, out: Out, onFinished?: () => void): void {
     const { table } = this;
 
-    // An equal incarnation is enough to die: the member would have raised it to refute.
+    // A death counts at an equal incarnation too: the member would have raised it to refute.
     const id = table.find(dead.node);
     if (id < 0 || dead.incarnation < table.incarnation(id)) return;
 
-    // Passing on a death that we know of would keep the rumour going forever.
     this.suspicions.delete(id);
+
+    // Passing on a death that we know of would keep the rumour going forever.
     if (table.isDeadOrLeft(id)) return;
 
     // Our own goodbye is a dead message too, and must not be refuted.
