@@ -10,7 +10,6 @@ const CONFIG = "test/fixtures/workspace/accident/west.hcl";
 const LIST = "test/fixtures/outputs/P-serf.txt";
 const LINE = "memberlist: Was able to connect to web-1 but other probes failed, network may be misconfigured";
 const COMMANDS = {
-  "lint one file": ["lint", CONFIG],
   "diagnose one list": ["diagnose", LIST],
   "explain one line": ["explain", LINE],
   "--help": ["--help"],
