@@ -93,6 +93,7 @@ export function seenIn(view: PoolView): Seen {
     kind: isRing ? "ring" : (product ?? info.kind),
     poolTypes: [info.poolType],
     ...placesOf([ownDatacenter(view), ...own], servers),
+    unlistedAt: view.count === 0 && isRaftOnly(view) ? view.reporters[0]?.address : undefined,
     alive: countStates(view).alive,
     down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
     servers,

@@ -10,6 +10,8 @@ export interface Seen {
   /** The datacenters or regions whose members it lists, and those of which it knows only servers. */
   readonly clusters: readonly string[];
   readonly remote: readonly string[];
+  /** The API that gave no list, and so no name of a datacenter. */
+  readonly unlistedAt?: string | undefined;
   readonly alive: number;
   readonly down: readonly DownMember[];
   /** Each datacenter or region has a Raft of its own. One may have several entries, from several member lists. */

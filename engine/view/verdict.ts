@@ -69,7 +69,7 @@ export interface Reason<Found = Finding> {
   readonly names?: readonly string[];
   /** Its row in the report, if its kind doesn't say. */
   readonly effect?: Effect;
-  /** What protects data while a question is open. */
+  /** What to do about it. For a question, what protects data while it is open. */
   readonly step?: Step | undefined;
 }
 

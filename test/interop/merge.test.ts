@@ -23,6 +23,16 @@ const NAMED_MS_MAX = 2_000;
 const lab = new Lab();
 afterAll(() => lab.stop());
 
+async function observeBoth(...agents: RunningAgent[]): Promise<[code: number, printed: string]> {
+  const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const places = agents.map(({ ip }) => `${ip}:7946`);
+  const once = { poolType: "lan", cidr: [], once: true, output: "text" } as const;
+  const code = await runObserve(places, once, new Promise(() => undefined));
+  const shown = printed.mock.calls.join("");
+  printed.mockRestore();
+  return [code, shown];
+}
+
 describe("two plain Serf pools that one join made one", () => {
   const isSkipped = skip("interop", findAgent("serf") !== undefined, "serf is not installed");
   const start = (name: string, ip: string, dc: string, join?: string): Promise<RunningAgent> =>
@@ -40,6 +50,10 @@ describe("two plain Serf pools that one join made one", () => {
     const watch = await lab.watch(`${LOOPBACK}.1.1`, 7946, "lan", { cidrs: [`${LOOPBACK}.1.0/24`] });
     await watch.sees("a5");
     expect(watch.view.findings).toEqual([]);
+    expect(await observeBoth(a1, b1)).toEqual([
+      0,
+      expect.stringMatching(/Members +5 alive[^]*Members +2 alive/),
+    ]);
     const joinedAt = performance.now();
     await a1.command("join", `${LOOPBACK}.2.1`);
     const finding = await watch.finding("pools");
@@ -61,13 +75,10 @@ describe("two plain Serf pools that one join made one", () => {
     ]);
     logOf("P-serf-a1", a1);
     await lists(b1, "a1");
-    const printed = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    const places = [a1, b1].map(({ ip }) => `${ip}:7946`);
-    const once = { poolType: "lan", cidr: [], once: true, output: "text" } as const;
-    const code = await runObserve(places, once, new Promise(() => undefined));
-    const shown = printed.mock.calls.join("");
-    printed.mockRestore();
-    expect([code, shown]).toEqual([3, expect.stringMatching(/^Merged pools \(certain\): .* are one pool/m)]);
+    expect(await observeBoth(a1, b1)).toEqual([
+      3,
+      expect.stringMatching(/^Merged pools \(certain\): .* are one pool/m),
+    ]);
   });
 });
 

@@ -113,7 +113,9 @@ export class PoolWords {
         ? wordsOf(API, access)
         : joined(quoteIfNeeded(place), wordsOf(GOSSIP, access), ranges);
 
+    const mendable = view?.problems.find(({ kind, advice }) => kind === "partial" && advice !== "");
     return {
+      ...(mendable && { toSettle: [{ text: mendable.advice }] }),
       leader: place === undefined ? undefined : t`add the URL of an agent`,
       wan: t`add the URL of a server`,
       network: isInKubernetes

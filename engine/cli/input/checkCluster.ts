@@ -18,7 +18,7 @@ import { isIncomplete, isRaftOnly } from "../../view/poolVerdict.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
 import { problemText, streams, warn } from "../terminal.ts";
 import { gap, UNLISTED } from "../../observe/check/gaps.ts";
-import type { PoolView } from "../../view/view.ts";
+import type { PoolProblem, PoolView } from "../../view/view.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
@@ -66,7 +66,7 @@ export async function checkCluster(
       const { whole, gaps } = reading;
       return ok({ report: apiReport(whole, Date.now() - startedAtMs, gaps), view: whole.own });
     }
-    if (pings === undefined) return fail(failuresIn(cluster).join(" "));
+    if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
     const report = await checkPool(
       { ...pings, readBeside, onProgress },
@@ -103,9 +103,13 @@ function readingOf(cluster: WatchedCluster, { onePool }: CheckPoolOptions): Besi
   const strangers = answering.filter((each) => each !== found && !guests.includes(each));
   const unread = [main, ...parts].flatMap((session) => cluster.watch.unreadOf(session));
   const gaps = [
-    ...cluster.gaps.map((text) => gap(text, { check: "leader", status: "unchecked" })),
-    ...failuresIn(cluster, guests.length > 0).map((text) =>
-      gap(text, { check: own?.view.servers?.length ? "servers" : "members", status: "unchecked" }),
+    ...cluster.gaps,
+    ...failuresIn(cluster, guests.length > 0).map((problem) =>
+      gap(
+        problemText(problem),
+        { check: own?.view.servers?.length ? "servers" : "members", status: "unchecked" },
+        problem,
+      ),
     ),
     ...strangers.map((each) =>
       gap(t`${each.main.pool.name} isn't in the cluster of ${main.pool.name}. Check it by itself.`, UNLISTED),
@@ -118,9 +122,9 @@ function readingOf(cluster: WatchedCluster, { onePool }: CheckPoolOptions): Besi
 }
 
 /** Why addresses that the user gave didn't answer. The pings report on gossip addresses by themselves. */
-function failuresIn(cluster: WatchedCluster | undefined, isPinged = false): string[] {
+function failuresIn(cluster: WatchedCluster | undefined, isPinged = false): PoolProblem[] {
   const sessions = cluster?.named.filter(({ pool }) => !isPinged || pool.api !== undefined) ?? [];
-  return sessions.flatMap(({ problem }) => (problem === undefined ? [] : problemText(problem)));
+  return sessions.flatMap(({ problem }) => problem ?? []);
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
@@ -132,7 +136,10 @@ function notesOn({ named, notes, gaps }: WatchedCluster, reading: BesideGossip |
       ({ kind }) => kind !== "raftOnly" && (kind !== "partial" || isIncomplete(view)),
     );
   });
-  return [...notes.filter((note) => !gaps.includes(note)), ...problems.map(problemText)];
+  return [
+    ...notes.filter((note) => !gaps.some(({ sentence }) => sentence === note)),
+    ...problems.map(problemText),
+  ];
 }
 
 /** Prints each trouble once, as soon as it is known. */

@@ -2,6 +2,7 @@
 import { t } from "../../base/message.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/clusterAccess.ts";
+import { gap, type Gap } from "../../observe/check/gaps.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";
@@ -26,7 +27,7 @@ export class WatchedCluster implements SessionHost<LocalSession> {
   /** Why an API that the variables name couldn't tell who leads. */
   readonly notes: string[] = [];
   /** Those of the `notes` that are about a server of this very cluster. They rule out an all-clear. */
-  readonly gaps: string[] = [];
+  readonly gaps: Gap[] = [];
   /** Called when sessions have changed, or were added. */
   onChange = (): void => undefined;
 
@@ -140,7 +141,8 @@ export class WatchedCluster implements SessionHost<LocalSession> {
       const why = api.problem?.message ?? t`Nothing shows that it belongs to this cluster.`;
       const note = t`${api.pool.name} didn't say who leads: ${why}`;
       this.notes.push(note);
-      if (isServerHost(view, api.pool.host)) this.gaps.push(note);
+      if (isServerHost(view, api.pool.host))
+        this.gaps.push(gap(note, { check: "leader", status: "unchecked" }, api.problem));
       await api.end();
     }
   }

@@ -32,8 +32,9 @@ function gossipPort(port = 0): Message {
 const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
 
 /** Adds what must not be done while servers are missing. */
-function whileMissing({ kind }: Situation, ...step: Parts): Parts {
-  if (kind === "quorumLost") return [...step, ...recover(msg`Only if they are lost for good:`)];
+function whileMissing({ kind, whoCount = 0 }: Situation, ...step: Parts): Parts {
+  if (kind === "quorumLost")
+    return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`)];
   return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
 }
 

@@ -156,7 +156,7 @@ export class ConsulAgent implements ApiAgent {
     if (isFiltered === true) return filteredByHeader(url, members.length);
     if (counted !== undefined)
       return members.length < counted ? fewerThanCounted(url, members.length, counted) : undefined;
-    return self.ok || isFiltered === false ? undefined : wholenessUnknown(url, members.length);
+    return self.ok || isFiltered === false ? undefined : wholenessUnknown(url, members.length, self.error);
   }
 
   private counted(self: Result<ConsulSelf, PoolProblem>): number | undefined {

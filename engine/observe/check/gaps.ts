@@ -10,6 +10,7 @@ import type { CheckedPair, Results } from "./results.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { Effect } from "../../view/report/parts.ts";
 import type { Reason } from "../../view/verdict.ts";
+import type { PoolProblem } from "../../view/view.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
 const MISSED_SHARE_MAX = 0.1;
@@ -27,8 +28,10 @@ const UNRELIABLE: Effect = { check: "network", status: "warning" };
 /** It adds nothing to the report that a failed member doesn't answer. */
 const EXPECTED: Effect = { check: "members", status: "ok" };
 
-export function gap(sentence: Message, effect: Effect): Gap {
-  return { kind: "gap", sentence, effect };
+/** Mending its `cause` is the report's next step. */
+export function gap(sentence: Message, effect: Effect, cause?: PoolProblem): Gap {
+  const step = cause && [{ text: msg`${cause.message} ${adviceWithFlags(cause)}` }];
+  return { kind: "gap", sentence, effect, step };
 }
 
 /** The members that couldn't be asked, unless a finding is about them. */

@@ -229,7 +229,15 @@ export function onePartition(url: string, count: number, partition: string, isAs
 }
 
 /** The list may be incomplete: the token isn't allowed to read the agent's own member count. */
-export function wholenessUnknown(url: string, count: number): PoolProblem {
+/** `why` is the failure of the request for the agent's own count of members. */
+export function wholenessUnknown(url: string, count: number, why: PoolProblem): PoolProblem {
+  if (why.kind !== "forbidden")
+    return problem(
+      "partial",
+      msg`${url} lists ${count}{one member|# members}, but didn't say whether that is all: ${why.message}`,
+      why.advice,
+    );
+
   return partial(
     msg`${url} lists ${count}{one member|# members}. ACLs may hide others, which this token can't find out.`,
   );

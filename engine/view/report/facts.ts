@@ -100,7 +100,7 @@ function servers(each: Leadership, seen: Seen): Facts {
   if (isNoneBehind === true) return { status: "ok", facts: clauses(count, msg`none is behind`, spare) };
   return {
     status: "unchecked",
-    facts: clauses(count, spare, msg`who follows isn't known without Autopilot's API`),
+    facts: clauses(count, spare, msg`Autopilot's API hasn't confirmed that all follow`),
   };
 }
 

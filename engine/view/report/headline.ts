@@ -69,8 +69,9 @@ export function headlineOf(
   return withoutTrouble(reasons, rows, seen);
 }
 
-export function placeOf({ clusters }: Pick<Seen, "clusters">): Message {
-  return clusters.length === 0 ? msg`this pool` : listed(clusters);
+export function placeOf({ clusters, unlistedAt }: Pick<Seen, "clusters" | "unlistedAt">): Message {
+  if (clusters.length > 0) return listed(clusters);
+  return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
 }
 
 function isTrouble(status: Mark): boolean {

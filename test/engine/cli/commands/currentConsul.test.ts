@@ -31,7 +31,7 @@ describe("a secured Consul 1.21", () => {
     expect((await run("one-node", "observe", "--once")).stderr).toContain("says that ACLs hide others");
     expect(await run("one-node", "check-pool")).toMatchObject({
       status: 2,
-      stdout: expect.stringContaining("members may be missing"),
+      stdout: expect.stringMatching(/members may be missing[^]*\n\n.*node_prefix/),
     });
   });
 
