@@ -3,7 +3,7 @@
  * syntax. `LINT_INTEROP_CASES` sets how many randomly changed texts are tried; Consul needs 50 ms for each.
  */
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, expect, it } from "vitest";
@@ -11,7 +11,7 @@ import { SeededRandom } from "../../engine/base/random.ts";
 import { parseHcl1 } from "../../engine/lint/parse/hcl1.ts";
 import { parseJsonConfig } from "../../engine/lint/parse/json.ts";
 import { findAgent, skip } from "../support/agents/agents.ts";
-import { CORPUS } from "../support/corpus.ts";
+import { CORPUS, HAS_CORPUS } from "../support/corpus.ts";
 import { HCL_SEEDS, JSON_SEEDS, mutated } from "../engine/lint/parse/mutations.ts";
 
 const CASES = Number(process.env["LINT_INTEROP_CASES"] ?? 200);
@@ -113,7 +113,7 @@ it.skipIf(isSkipped)(
   600_000,
 );
 
-it.skipIf(isSkipped || !existsSync(FOLDER))(
+it.skipIf(isSkipped || !HAS_CORPUS)(
   "agrees with Consul about public config files",
   async () => {
     interface CorpusFile { readonly file: string; readonly kind: string } // prettier-ignore

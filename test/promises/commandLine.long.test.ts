@@ -7,6 +7,7 @@ import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { resolveApiTarget, type ApiFlags } from "../../engine/io/network/apiAccess.ts";
+import { proxyFor } from "../../engine/io/network/proxy.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { offered, OFFERED } from "./offered.ts";
 import { listening, printed, User } from "./user.ts";
@@ -38,6 +39,7 @@ beforeAll(async () => {
     range,
     pool,
     neighbour: pool.replace(".1:", ".2:"),
+    other: pool.replace(".1.1:", ".2.1:"),
     silent: await listening(ear),
   };
 });
@@ -49,10 +51,10 @@ afterAll(async () => {
 /** Programs of users; what they say on the way is shown if one fails. */
 describe("a program that was written for an earlier release", () => {
   it.each([
-    ["reads exit codes and JSON in a shell", "sh $programs/watch.sh"],
-    ["lints in CI, with SARIF and a baseline", "sh $programs/ci.sh"],
-    ["asks the routes of the dashboard", "node $programs/page.mjs"],
-    ["scrapes the metrics", "node $programs/scrape.mjs"],
+    ["reads exit codes and JSON in a shell", 'sh "$programs/watch.sh"'],
+    ["lints in CI, with SARIF and a baseline", 'sh "$programs/ci.sh"'],
+    ["asks the routes of the dashboard", 'node "$programs/page.mjs"'],
+    ["scrapes the metrics", 'node "$programs/scrape.mjs"'],
   ])("%s", async (_what, line) => {
     const { code, out, err } = await user.run(line, {
       ...variables,
@@ -124,6 +126,20 @@ const SHOWN_BY: Readonly<Record<string, readonly [line: string, shown: RegExp]>>
     "NOMAD_ADDR=https://$silent NOMAD_CLIENT_KEY=none lanekeeper observe --http https://$silent --once",
     /cannot read the PEM file/,
   ],
+  CONSUL_CAPATH: ["CONSUL_CAPATH=none lanekeeper observe --http https://$silent --once", /CONSUL_CAPATH: /],
+  NOMAD_CAPATH: [
+    "NOMAD_ADDR=https://$silent NOMAD_CAPATH=none lanekeeper observe --http https://$silent --once",
+    /NOMAD_CAPATH: /,
+  ],
+  CONSUL_HTTP_AUTH: ["CONSUL_HTTP_AUTH=a:b lanekeeper observe --http $silent --once", /Basic YTpi/],
+  NOMAD_HTTP_AUTH: [
+    "NOMAD_ADDR=http://$silent NOMAD_HTTP_AUTH=a:b lanekeeper observe --http http://$silent --once",
+    /Basic YTpi/,
+  ],
+  LANEKEEPER_WEBHOOK: [
+    "LANEKEEPER_WEBHOOK=ftp://$silent lanekeeper observe $silent --once --webhook",
+    /webhook.*https:/,
+  ],
   SERF_RPC_AUTH: ["SERF_RPC_AUTH=jkl lanekeeper observe --rpc $silent --once", /AuthKey.jkl/],
   // Colours are only for terminals, and `script` is one.
   NO_COLOR: [
@@ -139,7 +155,21 @@ const ADDRESSES: Readonly<Record<string, ApiFlags>> = {
   SERF_RPC_ADDR: { rpc: true },
 };
 
+/** Not run either, because requests to this machine never take a proxy. */
+const PROXIES: Readonly<Record<string, readonly [url: string, proxy: string | undefined]>> = {
+  HTTP_PROXY: ["http://consul.example", "named.example"],
+  HTTPS_PROXY: ["https://consul.example", "named.example"],
+  NO_PROXY: ["http://named.example", undefined],
+};
+
 it.each(offered("environment"))("reads %s", async (name) => {
+  const [url, proxy] = PROXIES[name] ?? [];
+  if (url !== undefined) {
+    const chosen = proxyFor(new URL(url), { HTTP_PROXY: "other.example", [name]: "named.example" });
+    expect(chosen.ok && chosen.value?.host).toBe(proxy);
+    return;
+  }
+
   const flags = ADDRESSES[name];
   if (flags !== undefined) {
     const place = await resolveApiTarget(flags, { [name]: "10.1.0.4:9999" });

@@ -19,7 +19,7 @@ function run(line: string): Promise<Printed> {
 }
 
 /** The kinds that `surface` lists; other tests of this folder ask for the rest. */
-const LISTED = /^(?:lanekeeper|json|rule|setting|command|view|language|color|metric)\b/;
+const LISTED = /^(?:lanekeeper|json|rule|setting|command|view|language|color|metric|tool|action)\b/;
 
 it("still offers all that a release offered; UPDATE=1 adds what is new, before a release", async () => {
   const now = await surface(run);

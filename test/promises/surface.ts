@@ -1,6 +1,8 @@
 /** What the build offers to users' programs and files, one thing a line, as `offered.txt` has it. */
 import { readFileSync } from "node:fs";
 import * as v from "valibot";
+import { parse } from "yaml";
+import { TOOLS } from "../../engine/cli/commands/mcp/tools.ts";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { MeteredPool } from "../../engine/observe/metrics/poolMeter.ts";
 import type { Printed } from "../cases/commands.ts";
@@ -19,6 +21,8 @@ export async function surface(run: Run): Promise<ReadonlySet<string>> {
     ...[...rules.matchAll(/^(\S+) +(\S+)/gm)].map(([, code, id]) => `rule ${code} ${id}`),
     ...manifestLines(),
     ...metricLines(),
+    ...TOOLS.map(({ name, parameters }) => `tool ${name} ${Object.keys(parameters).join(" ")}`),
+    ...actionLines(),
   ]);
 }
 
@@ -93,4 +97,10 @@ function metricLines(): string[] {
   const { counters } = new MeteredPool();
   const reading = { name: "dc1", id: "dc1", view: samplePool(2), counters };
   return poolFamilies([reading], true).map(({ name }) => `metric ${name}`);
+}
+
+function actionLines(): string[] {
+  const action = v.object({ inputs: v.record(v.string(), v.unknown()) });
+  const { inputs } = v.parse(action, parse(readFileSync("action.yml", "utf8")));
+  return Object.keys(inputs).map((name) => `action ${name}`);
 }

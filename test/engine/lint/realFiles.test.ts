@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { discover } from "../../../engine/io/files/workspaceFiles.ts";
 import { RULES } from "../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../support/lint/lintFleet.ts";
-import { CORPUS } from "../../support/corpus.ts";
+import { CORPUS, HAS_CORPUS } from "../../support/corpus.ts";
 import { isErrorOrWarning } from "../../../engine/lint/finding.ts";
 
 /** Public configuration files, one folder a repository. They are other people's, so they are no part of the project. */
@@ -24,7 +24,7 @@ const verdicts = JSON.parse(readFileSync("test/fixtures/lint-verdicts.json", "ut
 const keyOf = ({ sha256, code, line }: Omit<Verdict, "verdict" | "because">): string =>
   `${sha256} ${code}:${line}`;
 
-describe.skipIf(!existsSync(FOLDER))("real files", () => {
+describe.skipIf(!HAS_CORPUS)("real files", () => {
   it("every loud finding has been judged once, and two per hundred files at most are false", () => {
     const found = new Map<string, string>();
     let files = 0;

@@ -1,8 +1,8 @@
 /** Real files of other people parse as they were found to parse. */
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { languageOf, parseConfig } from "../../../../engine/lint/parse/language.ts";
-import { CORPUS } from "../../../support/corpus.ts";
+import { CORPUS, HAS_CORPUS } from "../../../support/corpus.ts";
 
 const FOLDER = `${CORPUS}/corpus`;
 
@@ -11,14 +11,12 @@ interface CorpusFile {
   readonly parse: { readonly as: string; readonly outcome: string };
 }
 
-const isHere = existsSync(`${FOLDER}/index.json`);
-if (!isHere) console.warn(`skipped: there is no corpus of public config files in ${FOLDER}`);
-const index = isHere
+const index = HAS_CORPUS
   ? (JSON.parse(readFileSync(`${FOLDER}/index.json`, "utf8")) as { files: CorpusFile[] })
   : { files: [] };
 const ours = index.files.filter(({ parse }) => ["hcl1", "json", "yaml"].includes(parse.as));
 
-describe.skipIf(!isHere)("real files", () => {
+describe.skipIf(!HAS_CORPUS)("real files", () => {
   it.each(ours)("$file: $parse.outcome", ({ file, parse }) => {
     const text = readFileSync(`${FOLDER}/${file}`, "utf8");
     const language = languageOf(file, text);

@@ -1,8 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { RULES } from "../../../../engine/lint/rules/index.ts";
 import { lintFleet } from "../../../support/lint/lintFleet.ts";
-import { CORPUS } from "../../../support/corpus.ts";
+import { CORPUS, HAS_CORPUS } from "../../../support/corpus.ts";
 
 /** The specification's own examples; they are not part of the project. */
 const CATALOGUE = `${CORPUS}/spec/lint-rules.json`;
@@ -15,7 +15,7 @@ interface CatalogueEntry {
   readonly neg: Readonly<Record<string, string>>;
 }
 
-const entries = existsSync(CATALOGUE)
+const entries = HAS_CORPUS
   ? (JSON.parse(readFileSync(CATALOGUE, "utf8")) as CatalogueEntry[]).filter(({ code }) =>
       RULES.some((rule) => rule.code === code),
     )
