@@ -41,6 +41,9 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))("with 127
       }
     }
     expect(typed.join("\n")).toMatch(/fault partition[^]*force-leave[^]*cluster undo/);
+    expect(await type("lanekeeper unmix rehearse unmix")).toContain("It holds");
+    expect(await type("lanekeeper observe 127.77.1.1:7946 --once")).toContain("macOS has only 127.0.0.1");
+
     const list = await type("lanekeeper observe 127.0.0.1:21000 --once");
     expect(list.match(/^\S+(?= +\S+ +alive)/gm)).toEqual(["a-client-1", "a-client-2", "a-server-1"]);
     for (const name of Object.values(names)) await lab.stop(name, "SIGTERM");

@@ -36,6 +36,10 @@ export function streamProblem(
   receivedBytes: number,
   { hasAnswered = false, isOpen = false, isRing = false }: StreamFacts = {},
 ): PoolProblem {
+  const isNeverReached = !hasAnswered && !isOpen && receivedBytes === 0;
+  if ((reason === "unreachable" || reason === "timeout") && isNeverReached && isExtraLoopback(address))
+    return problem(reason, msg`${address} cannot be reached from this machine.`, CHECK_LOOPBACK);
+
   switch (reason) {
     case "refused":
       return problem("noListener", msg`Nothing listens on ${address} (connection refused).`, CHECK_PORT);
@@ -196,6 +200,7 @@ const CHECK_PORT = msg`Check host and port: Serf 7946, Consul LAN 8301 and WAN 8
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the member.`;
 /** Since macOS 15, a program without this permission gets EHOSTUNREACH. */
 export const CHECK_MACOS = msg`On macOS, also allow VS Code or your terminal in System Settings > Privacy & Security > Local Network.`;
+const CHECK_LOOPBACK = msg`Check that this machine has that address: macOS has only 127.0.0.1. For a test cluster, use the address that it showed when it started.`;
 const CHECK_TLS = msg`If the pool gossips over TLS (\`tls_enabled\`, \`--cluster.tls-config\`), Lanekeeper can't ask it: give its member page to ${CLI.diagnose}.`;
 const CHECK_LOAD = msg`Ask another member, or try again later.`;
 const CHECK_KEY = msg`Compare your key with the one in an agent's config, or in its keyring file if keys were rotated. During a key rotation, give both keys.`;
@@ -220,6 +225,10 @@ function noKeyThere(address: string): PoolProblem {
 function isOnLoopback(address: string): boolean {
   const parsed = parseHostPort(address, 1);
   return parsed.ok && isLoopback(parsed.value.host);
+}
+
+function isExtraLoopback(address: string): boolean {
+  return address.startsWith("127.") && !address.startsWith("127.0.0.1:");
 }
 
 /** A tunnel accepts a connection before it knows whether its far end does. */

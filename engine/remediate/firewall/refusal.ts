@@ -160,7 +160,10 @@ function sharedAddress({ a, b }: Split): PolicyRefusal | undefined {
   return {
     kind: "sharedAddress",
     message: msg`${lineText(other.name, 40)} (side A, ${other.state}) and ${lineText(first.name, 40)} (side B, ${first.state}) have the same address, ${first.ip}. A rule by address can't separate them.`,
-    advice: msg`If one of them is long gone, leave it out of both sides. If both are behind one NAT address, apply the rules before the translation.`,
+    advice:
+      first.ip === "127.0.0.1"
+        ? msg`In a test cluster, use \`lanekeeper cluster fault partition\` in place of rules. Real agents need an address for each side.`
+        : msg`If one of them is long gone, leave it out of both sides. If both are behind one NAT address, apply the rules before the translation.`,
     members: shared,
   };
 }

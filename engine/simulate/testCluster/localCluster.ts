@@ -41,11 +41,7 @@ export async function startLocalCluster(
 
   if (options.hasOneAddress !== true && (await hasAddress(standard.value))) {
     const started = await start(spec, "addresses", key);
-    return started.ok
-      ? started
-      : fail(
-          t`${started.error}: another cluster or agent may be running there; stop it, or choose another range`,
-        );
+    return started.ok ? started : fail(failureText(started.error));
   }
 
   for (const firstPort of FIRST_PORTS) {
@@ -54,6 +50,7 @@ export async function startLocalCluster(
     if (!claim.ok) continue;
     const started = await start(spec, { firstPort }, key, () => claim.value.close());
     if (started.ok) return started;
+    if (started.error.code !== "EADDRINUSE") return fail(failureText(started.error));
   }
 
   return fail(
@@ -61,14 +58,27 @@ export async function startLocalCluster(
   );
 }
 
+type StartFailure = Pick<NodeJS.ErrnoException, "code" | "message">;
+
+function failureText({ code, message }: StartFailure): string {
+  if (code === "EADDRINUSE")
+    return t`${message}: another cluster or agent may be running there; stop it, or choose another range`;
+  if (code === "EMFILE")
+    return t`too many open files: raise the limit (\`ulimit -n\`), start fewer members, or use simulated time`;
+  return message;
+}
+
 async function start(
   spec: ClusterSpec,
   addressing: Addressing,
   key: Secret | undefined,
   onEnd?: () => void,
-): Promise<Result<LocalCluster, string>> {
+): Promise<Result<LocalCluster, StartFailure>> {
   const topology = planTopology(spec, addressing);
-  if (!topology.ok) return topology;
+  if (!topology.ok) {
+    onEnd?.();
+    return fail({ message: topology.error });
+  }
 
   const runtime = new SocketRuntime();
   const cluster = new Cluster({ spec, topology: topology.value, addressing, runtime, key });

@@ -19,7 +19,7 @@ export class SocketRuntime implements Runtime {
   readonly random = systemRandom;
   readonly network = new Network(systemRandom);
   /** Resolves when all nodes that were started so far listen, or with the reason why one cannot. */
-  allListening = Promise.resolve<string | undefined>(undefined);
+  allListening = Promise.resolve<NodeJS.ErrnoException | undefined>(undefined);
   private readonly timers = new Set<NodeJS.Timeout>();
   private readonly ends = new Map<string, NetworkEnd>();
   /** Keeps idle time from counting as a stall. */
@@ -79,8 +79,8 @@ export class SocketRuntime implements Runtime {
 
 class SocketNode implements RunningNode {
   readonly node: SerfNode;
-  /** Resolves when the node listens, or with the system's error message. */
-  readonly listening: Promise<string | undefined>;
+  /** Resolves when the node listens, or with the system's error. */
+  readonly listening: Promise<NodeJS.ErrnoException | undefined>;
   private readonly pausable: Pausable<SerfCommand, SerfEvent>;
   /** Sits between the member and its gate, so that it also sees packets that a fault then drops. */
   private readonly wire: TracedMachine<SerfCommand, SerfEvent>;
@@ -97,7 +97,7 @@ class SocketNode implements RunningNode {
     this.driver = new Driver(gate, options.onEvent, undefined, () => runtime.now);
     this.listening = this.driver.listen(options.bind ?? options.address).then(
       () => undefined,
-      (error: unknown) => (error instanceof Error ? error.message : String(error)),
+      (error: unknown) => error as NodeJS.ErrnoException,
     );
   }
 

@@ -22,6 +22,8 @@ const RETRY_EVERY_MS = 30_000;
 
 export class RunbookOperator {
   readonly pool: SimulatedPool;
+  /** Why there were no rules when a step asked for them. */
+  refusal: string | undefined;
   private readonly rafts: Rafts;
   /** Kind `lan-wan`: the second entries of servers that are listed twice. */
   private readonly duplicates: ReadonlySet<number>;
@@ -115,7 +117,11 @@ export class RunbookOperator {
   block(ports: BlockedPorts): void {
     const { case: own, whatIf } = this.selection;
     const set = ruleSetOf(own, ports);
-    if (!set.ok) return;
+    if (!set.ok) {
+      this.refusal = set.error;
+      return;
+    }
+
     const { policy } = set.value;
     for (const { id } of hostsWithRules(this.selection))
       this.pool.network.apply(id, { policy, protocols: whatIf.protocols });

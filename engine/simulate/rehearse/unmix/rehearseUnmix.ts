@@ -2,7 +2,7 @@
  * Follows a runbook to its end on a simulated copy of the pool. It can also simulate another order of steps,
  * or incomplete rules, to show the consequences. The same case and seed give the same result.
  */
-import { ok, type Result } from "../../../base/result.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
 import { joinMessages, msg, t, textOf, type Message } from "../../../base/message.ts";
 import type { Instant } from "../../../base/time.ts";
 import { CLI } from "../../../view/commandWords.ts";
@@ -72,6 +72,9 @@ export function rehearseUnmix(
   if (!selection.ok) return selection;
   const performance = new Performance(selection.value, seed);
   const rehearsal = performance.run();
+  const { refusal } = performance.operator;
+  if (refusal !== undefined) return fail(refusal);
+
   return ok(
     rehearsal.holds || !performance.hasMergedRaft ? rehearsal : withRaftRunbook(rehearsal, selection.value),
   );
@@ -99,7 +102,7 @@ function withRaftRunbook(rehearsal: UnmixRehearsal, selection: RehearsalCase): U
 }
 
 class Performance {
-  private readonly operator: RunbookOperator;
+  readonly operator: RunbookOperator;
   private journal: Journal;
   private readonly lines: RehearsedLine[] = [];
   private startedAt: Instant = 0;

@@ -21,6 +21,7 @@ import {
 } from "../../../remediate/runbook/case.ts";
 import { isInPool } from "../../../view/memberStates.ts";
 import type { PoolKind } from "../../../view/view.ts";
+import { isOnOneLoopbackAddress } from "../../../remediate/runbook/practiceCommands.ts";
 
 export interface RehearsalCase {
   /** The case with only the members that take part, which get new ids. */
@@ -45,7 +46,7 @@ export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<Rehear
     ...whatIf.returners,
     ...whatIf.retryLoops.flatMap(({ from, to }) => [from, to]),
   ]);
-  const chosen = whole.members.filter(
+  const chosen = withAddressPerSide(whole).filter(
     (member) => isInPool(member.state) && (isAmongFirst(member, whole.members) || named.has(member.id)),
   );
 
@@ -83,6 +84,18 @@ function refusalOf(whole: RunbookCase): string | undefined {
     : undefined;
 }
 
+/** A test cluster at 127.0.0.1 blocks its members by name. To do the same, simulated rules need an address for each side. */
+function withAddressPerSide(whole: RunbookCase): readonly CaseMember[] {
+  if (!isBlockedByName(whole)) return whole.members;
+
+  const ips = { a: "127.0.0.1", b: "127.0.0.2", apart: "127.0.0.3" };
+  return whole.members.map((member) => ({ ...member, ip: ips[member.side] }));
+}
+
+function isBlockedByName(whole: RunbookCase): boolean {
+  return isOnOneLoopbackAddress(whole) && whole.kind !== "lan-wan";
+}
+
 /** Whether a member is among the first of its side, servers before clients. */
 function isAmongFirst(member: CaseMember, all: readonly CaseMember[]): boolean {
   const own = all.filter((other) => other.side === member.side && isInPool(other.state));
@@ -108,6 +121,9 @@ function assumptionsOf(whole: RunbookCase, members: readonly CaseMember[], whatI
       ? [
           t`The simulation assumes that the Raft clusters are still separate. Check with \`${listPeers(poolKind)}\`: if it lists servers of both sides, this result doesn't apply.`,
         ]
+      : []),
+    ...(isBlockedByName(whole)
+      ? [t`The members are a test cluster. No firewall rule separates real agents that share 127.0.0.1.`]
       : []),
     ...(leftOut === 0
       ? []

@@ -9,6 +9,7 @@ import {
 } from "../../../../engine/observe/client/problems.ts";
 import type { WireError } from "../../../../engine/protocol/wire/error.ts";
 import { worded } from "../../../support/worded.ts";
+import { textOf } from "../../../../engine/base/message.ts";
 
 const error = (kind: WireError["kind"]): WireError => ({
   kind,
@@ -87,4 +88,12 @@ it.each([
   [404, "404 page not found", "notAgent"],
 ] as const)("an API that answers %i %s: %s", (status, body, kind) => {
   expect(httpRefusal("http://10.0.0.1:8500", "/v1/agent/members", status, body).kind).toBe(kind);
+});
+
+it.each(["unreachable", "timeout"] as const)("knows that a loopback address may not exist: %s", (reason) => {
+  const advice = (address: string, hasAnswered = false): string =>
+    textOf(streamProblem(address, reason, 0, { hasAnswered }).advice);
+  expect(advice("127.77.1.1:7946")).toContain("macOS has only 127.0.0.1");
+  expect(advice("127.77.1.1:7946", true)).toContain("Check the route");
+  expect(advice("10.1.0.1:7946")).toContain("Check the route");
 });

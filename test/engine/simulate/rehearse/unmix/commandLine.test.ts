@@ -108,3 +108,24 @@ it("says what of the words is wrong", async () => {
     err: expect.stringContaining("which side refuses the other") as string,
   });
 });
+
+function allAt(ip: string): Partial<RehearseUnmixOptions> {
+  const from = path.join(folder, `${ip}.txt`);
+  writeFileSync(
+    from,
+    rows.map((row, index) => row.replace(/\S+:7946/, `${ip}:${21_000 + index}`)).join("\n"),
+  );
+  return { from, a: "a*", b: "b*" };
+}
+
+it("holds for a test cluster on a machine with only 127.0.0.1", async () => {
+  const { code, out } = await run(allAt("127.0.0.1"));
+  expect(code, out).toBe(0);
+  expect(out).toContain("The members are a test cluster.");
+});
+
+it("says why there are no rules, instead of rehearsing without them", async () => {
+  const { code, out, err } = await run(allAt("10.77.1.1"));
+  expect([code, out]).toEqual([1, ""]);
+  expect(err).toContain("A rule by address can't separate them");
+});
