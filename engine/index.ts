@@ -5,6 +5,7 @@ export { keyFingerprint } from "./base/secret.ts";
 export { fail, ok, type Result } from "./base/result.ts";
 export { escapeControlChars } from "./base/controlChars.ts";
 export { formatVia, parseVia, type Via } from "./base/via.ts";
+export { splitList } from "./base/shell.ts";
 export { series } from "./base/message.ts";
 export { parseDatacenters } from "./simulate/testCluster/topology.ts";
 export { parseApiUrl } from "./protocol/products/apiUrl.ts";

@@ -1,10 +1,16 @@
-/** Quotes words for a shell. Names come from the network and may contain quotes, newlines or `$()`. */
+/** Words to and from a shell. Names come from the network and may contain quotes, newlines or `$()`. */
 import { bytesFromText } from "./bytes.ts";
 import { escapeControlChars } from "./controlChars.ts";
 
+/** `C:\My Repo\unmix`, without anything that a shell interprets between double quotes. */
+const WINDOWS_PATH = /^[\p{L}\w ./:~()-]*(?:\\[\p{L}\w ./~()-]+)+$/u;
+
 /** For a command that is printed to be copied: quoted only if the shell needs it. */
 export function quoteIfNeeded(text: string): string {
-  return /^[\w./:@%+=,-]+$/.test(text) ? text : shellWord(text);
+  if (/^[\w./:@%+=,-]+$/.test(text)) return text;
+
+  // cmd.exe knows only double quotes.
+  return WINDOWS_PATH.test(text) && escapeControlChars(text) === text ? `"${text}"` : shellWord(text);
 }
 
 /**
@@ -25,4 +31,15 @@ export function shellWord(text: string): string {
 
 function octal(character: string): string {
   return Array.from(bytesFromText(character), (byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
+}
+
+/** The items of `a,b`. Blanks separate them too, because PowerShell passes that on as `a b`. */
+export function splitList(text: string): string[] {
+  return text.trim().split(/\s*,\s*|\s+/);
+}
+
+/** `*` stands for any text and `?` for one character. */
+export function wildcardPattern(word: string): RegExp {
+  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
+  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
 }

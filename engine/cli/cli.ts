@@ -12,6 +12,7 @@ import { editorWords } from "../view/commandWords.ts";
 import { guardSecrets } from "./secretGuard.ts";
 import { hintAtOptions, withMeantCommand } from "./guesses.ts";
 import { secretFiles } from "../io/files/secretFiles.ts";
+import { expandWildcards } from "./input/wildcards.ts";
 
 type Load = () => Promise<{ addCommand(program: Command): void }>;
 type Group = Readonly<Record<string, readonly [summary: string, load: Load]>>;
@@ -94,6 +95,8 @@ async function parseAndRun(words: readonly string[]): Promise<number> {
   const called = words.find((word) => word !== "help" && word !== "--") ?? "";
   const program = await programFor(called);
   program.hook("preAction", () => startProgress(called));
+  if (process.platform === "win32")
+    program.hook("preAction", (_program, command) => expandWildcards(command));
   const noteEmpty = (file: string): void => warn(`note: ${file} is empty, so no token from it is sent`);
   secretFiles.once("empty", noteEmpty);
   try {

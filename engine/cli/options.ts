@@ -1,6 +1,7 @@
 /** The options that several commands share. */
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { parseCidr } from "../base/address.ts";
+import { splitList } from "../base/shell.ts";
 
 /**
  * `--format`; the first of `formats` is the default. `--output` is an alias kept for scripts: the help hides it
@@ -208,7 +209,7 @@ export function cidrOption(description: string): Option {
 }
 
 function readRanges(text: string): string[] {
-  const ranges = text.split(",").map((range) => range.trim());
+  const ranges = splitList(text);
   for (const range of ranges) {
     const read = parseCidr(range);
     if (!read.ok) throw new InvalidArgumentError(read.error);

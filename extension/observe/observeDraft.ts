@@ -1,5 +1,5 @@
 /** The answers that the user has given to the steps of *Observe Pool…* so far. */
-import { parseCidr, type PreflightReport, type Via } from "../../engine/index.ts";
+import { parseCidr, splitList, type PreflightReport, type Via } from "../../engine/index.ts";
 import {
   poolId,
   seedText,
@@ -196,7 +196,7 @@ function apiOf({ source, tls }: ObserveDraft): KnownApi | undefined {
 }
 
 export function splitCidrs(text: string): string[] {
-  return text.split(/[\s,]+/).filter((part) => part !== "");
+  return splitList(text).filter((part) => part !== "");
 }
 
 export function cidrsProblem(text: string): string | undefined {

@@ -8,6 +8,7 @@ import { runCell } from "../../simulate/world/experiment.ts";
 import { ExperimentThreads } from "../../workers/experimentThreads.ts";
 import { compareLayouts, SERVERS_A_DATACENTER, tableOf } from "../../simulate/experiments/wan/wan.ts";
 import { formatOption } from "../options.ts";
+import { splitList } from "../../base/shell.ts";
 
 type Format = "text" | "csv";
 
@@ -150,6 +151,6 @@ function misuse(stderr: SimulationStreams["stderr"], message: string): 2 {
 
 /** Reads whole numbers within bounds, separated by commas; undefined for anything else. */
 function parseNumbers(text: string, min: number, max: number): number[] | undefined {
-  const values = text.split(",").map((word) => (/^\d+$/.test(word.trim()) ? Number(word) : NaN));
+  const values = splitList(text).map((word) => (/^\d+$/.test(word) ? Number(word) : NaN));
   return values.every((value) => value >= min && value <= max) ? values : undefined;
 }

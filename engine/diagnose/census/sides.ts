@@ -6,6 +6,7 @@ import { formatAddress, parseCidr, parseIp, rangesContain, type Cidr } from "../
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { splitList, wildcardPattern } from "../../base/shell.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { RaftPeer } from "../../view/view.ts";
@@ -36,16 +37,21 @@ const LIKE_RANGE = /^(?:\d[\d.]*(?:\/|\.\d+$)|[\da-f]*:[\da-f:.]*(?:\/|$))/i;
 
 /** Parses a selector, which also names the lane. A word may be a cluster, datacenter or member; `laneAmong` decides. */
 export function parseLane(text: string): Result<Lane, string> {
+  // Between commas, a blank is part of a name.
+  return laneOfTerms(text, text.includes(",") ? text.split(",") : splitList(text));
+}
+
+function laneOfTerms(text: string, terms: readonly string[]): Result<Lane, string> {
   const ranges: Cidr[] = [];
   const words: string[] = [];
   const patterns: RegExp[] = [];
-  for (const word of text.split(",").map((part) => part.trim())) {
+  for (const word of terms.map((term) => term.trim())) {
     if (word === "") continue;
     if (LIKE_RANGE.test(word)) {
       const range = parseCidr(word);
       if (!range.ok) return range;
       ranges.push(range.value);
-    } else if (/[*?]/.test(word)) patterns.push(patternOf(word));
+    } else if (/[*?]/.test(word)) patterns.push(wildcardPattern(word));
     else words.push(word);
   }
   if (ranges.length + words.length + patterns.length === 0) {
@@ -56,14 +62,17 @@ export function parseLane(text: string): Result<Lane, string> {
   return ok({ name: text.trim(), ranges, clusters: words, datacenters: words, names: words, patterns });
 }
 
-/** `*` stands for any text and `?` for one character. */
-function patternOf(word: string): RegExp {
-  const plain = word.replace(/[\\^$.+()|{}[\]]/g, "\\$&");
-  return new RegExp(`^${plain.replace(/\*+/g, ".*").replaceAll("?", ".")}$`, "i");
+/** Reads `web 1` or `web *` as a single term, if that selects somebody. */
+function termWithBlanks(text: string, members: readonly Member[]): Lane | undefined {
+  if (!/\s/.test(text) || text.includes(",")) return undefined;
+
+  const lane = laneOfTerms(text, [text]);
+  return lane.ok && members.some((member) => isInLane(lane.value, member)) ? lane.value : undefined;
 }
 
 /** Disambiguates a lane's words: a cluster's name then matches neither a member nor a datacenter in another region. */
-export function laneAmong(lane: Lane, members: readonly Member[]): Lane {
+export function laneAmong(parsed: Lane, members: readonly Member[]): Lane {
+  const lane = termWithBlanks(parsed.name, members) ?? parsed;
   const clusters = new Set(members.map(clusterName));
   const regions = new Set(members.map(({ agent }) => agent.region));
   return {
@@ -153,7 +162,9 @@ export interface Split {
 
 /** Parses one side. Members matched by name count as assigned by hand, so `dev-*` overrides the other side's range. */
 export function parseSide(members: readonly RosterMember[], text: string): Result<SideRule, string> {
-  const parsed = parseLane(text);
+  // As a list, `Ubuntu 22.04` would have a wrong address.
+  const term = termWithBlanks(text, members);
+  const parsed = term === undefined ? parseLane(text) : ok(term);
   if (!parsed.ok) return parsed;
   const lane = laneAmong(parsed.value, members);
   return ok({ ...lane, members: members.filter(({ name }) => isNamedBy(lane, name)).map(({ id }) => id) });

@@ -5,6 +5,7 @@
 import { jsonText } from "../../base/json.ts";
 import type {
   ArtifactChange,
+  ArtifactLocation,
   Location,
   Log,
   Notification,
@@ -113,7 +114,7 @@ function toLocation({ path, line, column, endLine, endColumn }: FindingLocation)
 }
 
 function locationIn(path: string, region: Region): Location {
-  return { physicalLocation: { artifactLocation: { uri: uriOf(path), uriBaseId: ROOT }, region } };
+  return { physicalLocation: { artifactLocation: artifactAt(path), region } };
 }
 
 function fix({ title, edits }: Fix): NonNullable<SarifResult["fixes"]>[number] {
@@ -121,7 +122,7 @@ function fix({ title, edits }: Fix): NonNullable<SarifResult["fixes"]>[number] {
   return {
     description: { text: title },
     artifactChanges: paths.map((path): ArtifactChange => ({
-      artifactLocation: { uri: uriOf(path), uriBaseId: ROOT },
+      artifactLocation: artifactAt(path),
       replacements: edits
         .filter((edit) => edit.path === path)
         .map(({ span, text }) => ({
@@ -132,7 +133,8 @@ function fix({ title, edits }: Fix): NonNullable<SarifResult["fixes"]>[number] {
   };
 }
 
-/** A relative URI reference: each segment encoded, the slashes kept. */
-function uriOf(path: string): string {
-  return path.split("/").map(encodeURIComponent).join("/");
+/** Relative to the root, except for a file on another drive of Windows. */
+function artifactAt(path: string): ArtifactLocation {
+  const uri = path.split("/").map(encodeURIComponent).join("/");
+  return /^[a-z]:\//i.test(path) ? { uri: `file:///${uri.replace("%3A", ":")}` } : { uri, uriBaseId: ROOT };
 }

@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
+import { splitList } from "../../base/shell.ts";
 import { isIngester } from "../../diagnose/census/names.ts";
 import { installationOf, podName, type Pod } from "../../diagnose/evidence/pods.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
@@ -38,8 +39,14 @@ export function parseKubeTarget(text: string): Result<KubeTarget, string> {
   return ok(
     /^[\w.-]+$/.test(selector)
       ? { namespace, name: `${namespace}/${selector}` }
-      : { namespace, labelSelector: selector },
+      : { namespace, labelSelector: withCommas(selector) },
   );
+}
+
+/** `app=consul tier=db` is a list; `app in (consul, nomad)` needs its blanks. */
+function withCommas(selector: string): string {
+  const labels = splitList(selector);
+  return labels.every((label) => /^\w[\w./-]*[!=]?=[\w.-]+$/.test(label)) ? labels.join() : selector;
 }
 
 /** Groups running pods into pools. With `name`, returns only the installation of that name, or else the pod. */

@@ -4,6 +4,7 @@ import { base64FromBytes } from "../../base/bytes.ts";
 import type { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
 import { agentProductOf, SERF } from "../../base/products.ts";
+import { quoteIfNeeded } from "../../base/shell.ts";
 import type { ClusterStatus, ScenarioStatus } from "../../view/cluster.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Addressing } from "./topology.ts";
@@ -80,8 +81,7 @@ export function attachCommands(
   const consulPorts = isIpShared ? [`-serf-lan-port=${ownPort + 2}`, `-http-port=${ownPort + 3}`] : [];
 
   const seed = formatAddress({ ip, port });
-  const file = keyFile === undefined ? [] : [`-config-file=${keyFile}`];
-
+  const file = keyFile === undefined ? [] : [`-config-file=${quoteIfNeeded(keyFile)}`];
   const serf = [
     ...["serf agent", `-node=real-serf-${datacenter}`, `-bind=${ownIp}:${serfPort}`],
     `-rpc-addr=${ownIp}:${rpcPort}`,

@@ -15,6 +15,7 @@ import { bytesFromText, hexFromBytes } from "../../base/bytes.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 import { CONSUL, hasWanPool, PRODUCTS } from "../../base/products.ts";
+import { splitList } from "../../base/shell.ts";
 import type { ClusterSpec, DatacenterSpec } from "../../view/cluster.ts";
 import { LABEL_BYTES_MAX } from "../../protocol/wire/label.ts";
 
@@ -206,10 +207,10 @@ function nodeId(name: string): string {
 /** Parses `dc1=3+12,dc2=3+12`: the servers and clients of each datacenter. */
 export function parseDatacenters(text: string): Result<DatacenterSpec[], string> {
   const datacenters: DatacenterSpec[] = [];
-  for (const part of text.split(",")) {
-    const match = /^\s*([a-z0-9][a-z0-9-]{0,31})=(\d{1,4})(?:\+(\d{1,4}))?\s*$/.exec(part);
+  for (const part of splitList(text)) {
+    const match = /^([a-z0-9][a-z0-9-]{0,31})=(\d{1,4})(?:\+(\d{1,4}))?$/.exec(part);
     if (match === null)
-      return fail(t`"${part.trim()}" isn't a datacenter; write NAME=SERVERS+CLIENTS, such as dc1=3+12`);
+      return fail(t`"${part}" isn't a datacenter; write NAME=SERVERS+CLIENTS, such as dc1=3+12`);
     const [, name = "", servers = "0", clients = "0"] = match;
     datacenters.push({ name, servers: Number(servers), clients: Number(clients) });
   }

@@ -4,6 +4,7 @@
  */
 import { jsonText } from "../../../base/json.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { splitList } from "../../../base/shell.ts";
 import type { FirewallFormatId } from "../../../remediate/firewall/format.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import type { MergeKind } from "../../../view/findingKinds.ts";
@@ -140,7 +141,7 @@ function parseRetryLoops(runbookCase: RunbookCase, words: readonly string[]): Re
 }
 
 function actsOf(order: string): Result<Act[], string> {
-  const words = order.split(",").map((word) => word.trim());
+  const words = splitList(order);
   const acts = words.flatMap((word) => ACTS.find((act) => act === word) ?? []);
   return acts.length === words.length
     ? ok(acts)

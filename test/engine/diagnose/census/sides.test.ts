@@ -121,3 +121,18 @@ describe("Nomad's servers", () => {
     expect(toStoredJournal(read.value)).toEqual(stored);
   });
 });
+
+it.each([
+  ["web db", [0, 1]],
+  ["10.0.0.0/16 db", [0, 1]],
+  ["web 1", [2]],
+  ["web *", [2]],
+  ["web 1,db", [1, 2]],
+  ["Ubuntu 22.04", [3]],
+])("takes the blanks of '%s' for commas, unless they are in a member's name", (side, ids) => {
+  const members = ["web", "db", "web 1", "Ubuntu 22.04"].map((name, id) => ({
+    ...member(name, `10.${id}.0.1`),
+    id,
+  }));
+  expect(placesOf(members, side, "nobody")["a"]).toEqual(ids);
+});

@@ -79,3 +79,11 @@ it("names the other place, the fix and the fingerprint", () => {
 it("has an empty list of results for a clean run, not none", () => {
   expect((JSON.parse(sarifReport(NOTHING)) as Log).runs[0]?.results).toEqual([]);
 });
+
+it("names a file on another drive by its whole URI", () => {
+  const findings = REPORT.findings.map((finding) => ({ ...finding, path: "D:/my configs/a.hcl" }));
+  const [result] = (JSON.parse(sarifReport({ ...REPORT, findings })) as Log).runs[0]?.results ?? [];
+  expect(result?.locations?.[0]?.physicalLocation?.artifactLocation).toEqual({
+    uri: "file:///D:/my%20configs/a.hcl",
+  });
+});

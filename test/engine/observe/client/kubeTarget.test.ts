@@ -22,6 +22,8 @@ it.each([
     text: "prod/app.kubernetes.io/name=loki",
     target: { namespace: "prod", labelSelector: "app.kubernetes.io/name=loki" },
   },
+  { text: "prod/app=consul tier!=db", target: { namespace: "prod", labelSelector: "app=consul,tier!=db" } },
+  { text: "prod/app in (a, b)", target: { namespace: "prod", labelSelector: "app in (a, b)" } },
   { text: "--kubeconfig=x", target: undefined },
   { text: "../secrets", target: undefined },
   { text: "", target: undefined },
