@@ -29,12 +29,19 @@ process.once("SIGINT", () => void end(0));
 process.once("SIGTERM", () => void end(0));
 
 try {
+  const isDesktop = onPath("code") && !flags.browser;
+  if (!isDesktop && process.platform !== "linux")
+    throw new Error(
+      "VS Code runs in a browser only on Linux. Put its `code` command on PATH, then run `npm start`.\n" +
+        "On macOS, VS Code does that with “Shell Command: Install 'code' command in PATH”.",
+    );
+
   install();
   must("node", ["esbuild.mjs", "--if-stale"], "build");
   const folder = flags.folder === undefined ? await demoFolder() : path.resolve(flags.folder);
   // The extension opens the demo in the window that has this folder.
   if (flags.folder === undefined) process.env.LANEKEEPER_DEMO = folder;
-  if (onPath("code") && !flags.browser) openDesktop(folder);
+  if (isDesktop) openDesktop(folder);
   else await openServer(folder);
 } catch (error) {
   console.error(error instanceof Error ? error.message : error);
@@ -62,8 +69,6 @@ function openDesktop(folder) {
 }
 
 async function openServer(folder) {
-  if (process.platform !== "linux")
-    throw new Error("Install VS Code so that `code` is on PATH, then run npm start again.");
   const { bootServer, installServer } = await import("./vscodeServer.mjs");
   const server = await installServer(say, flags.vscode);
   const booted = await bootServer(server, {
