@@ -66,7 +66,7 @@ async function startAgents(): Promise<void> {
 /** `script` gives it a terminal: in a pipe, only the final answer is printed. */
 async function checkPool(): Promise<Times> {
   const elapsed = stopwatch();
-  const line = `${process.execPath} dist/lanekeeper.cjs check-pool ${SEED} --cidr ${NET}.0/24`;
+  const line = `"${process.execPath}" dist/lanekeeper.cjs check-pool ${SEED} --cidr ${NET}.0/24`;
   const command = spawn("script", ["-qc", line, "/dev/null"], { env: {} });
   const [ms, besideMs] = await Promise.all([
     once(command.stdout, "data").then(elapsed),

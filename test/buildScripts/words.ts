@@ -1,5 +1,6 @@
 /** Finds the texts in a source file that can be translated, and those that were forgotten. */
 import { readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
 import { parse } from "svelte/compiler";
 import { isSentence } from "../../engine/base/message.ts";
 import { sentenceOf } from "../../engine/diagnose/verdict/fillIn.ts";
@@ -63,7 +64,9 @@ export interface FileWords {
 function wordsIn(folders: readonly string[]): readonly (FileWords & { readonly file: string })[] {
   return folders
     .flatMap((folder) =>
-      readdirSync(folder, { recursive: true, encoding: "utf8" }).map((file) => `${folder}/${file}`),
+      readdirSync(folder, { recursive: true, encoding: "utf8" }).map(
+        (file) => `${folder}/${file.replaceAll(path.sep, "/")}`,
+      ),
     )
     .filter((file) => /\.(ts|svelte)$/.test(file) && !file.endsWith(".d.ts"))
     .sort()

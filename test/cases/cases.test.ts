@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import { differences, readCases, wordsOf, type Answer, type Run } from "./case.ts";
 import { Commands } from "./commands.ts";
 import { quickFixes } from "./quickFixes.ts";
+import { withSlashes } from "../support/system.ts";
 
 const commands = new Commands();
 const copies = mkdtempSync(path.join(tmpdir(), "lk-cases-"));
@@ -21,7 +22,7 @@ async function answerTo({ run, finds, fixes }: Run, folder: string): Promise<Ans
   const before = filesIn(copy);
   const words = wordsOf(run);
   const [, place = "."] = words;
-  const textAt = (file: string): string => before.get(path.normalize(file))?.toString("utf8") ?? "";
+  const textAt = (file: string): string => before.get(path.posix.normalize(file))?.toString("utf8") ?? "";
   const printed = await commands.run(copy, [
     ...words,
     ...(finds === undefined ? [] : asJson(run)),
@@ -43,7 +44,7 @@ function asJson(run: string): string[] {
 function filesIn(folder: string): ReadonlyMap<string, Buffer> {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true, encoding: "utf8" });
   const paths = files.filter((file) => file.isFile()).map((file) => path.join(file.parentPath, file.name));
-  return new Map(paths.map((file) => [path.relative(folder, file), readFileSync(file)]));
+  return new Map(paths.map((file) => [withSlashes(path.relative(folder, file)), readFileSync(file)]));
 }
 
 for (const { name, folder, stands, runs } of readCases()) {

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { LOOPBACK } from "../support/agents/loopback.ts";
 import { Commands } from "./commands.ts";
 import { marked } from "./marked.ts";
+import { itOnUnix } from "../support/system.ts";
 
 const member = (name: string, ip: string, tags: object): object => ({
   Name: name,
@@ -61,7 +62,7 @@ it.each([
   expect(isIn(out), out).toBe(false);
 });
 
-it("a recording, what is replayed of it, and metrics", async () => {
+itOnUnix("a recording, what is replayed of it, and metrics", async () => {
   const file = path.join(folder, "pool.lkrec");
   const meter = `${LOOPBACK}.7.1:${(agent.address() as AddressInfo).port + 1}`;
   const words = ["--http", api, "--record", file, "--no-redact", "--metrics", meter, "--metrics-members"];

@@ -19,6 +19,7 @@ import type { Action } from "../../engine/remediate/runbook/step.ts";
 import { allPatterns } from "../buildScripts/words.ts";
 import { mergedRoster } from "./remediate/firewall/rosters.ts";
 import { Play } from "./remediate/runbook/model/play.ts";
+import { withSlashes } from "../support/system.ts";
 
 const FOREIGN = Object.fromEntries(allPatterns().map((key) => [key, key.replace(/[a-z]/gi, "ж")]));
 
@@ -35,7 +36,7 @@ function textsIn(folder: string): [name: string, text: string][] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => path.join(entry.parentPath, entry.name))
-    .map((file) => [path.relative(folder, file), readFileSync(file, "utf8")]);
+    .map((file) => [withSlashes(path.relative(folder, file)), readFileSync(file, "utf8")]);
 }
 
 const PASTES = [...textsIn("test/fixtures/outputs"), ...textsIn("test/fixtures/logs")];

@@ -6,6 +6,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -17,6 +18,7 @@ import { parse } from "yaml";
 import { CI_SNIPPETS } from "../../extension/ciSnippets.ts";
 import { expectCompleteManual } from "./manual.ts";
 import { packCli } from "../buildScripts/packCli.mjs";
+import { itOnUnix, withSlashes } from "../support/system.ts";
 
 const isBuilt = existsSync("dist/lanekeeper.mjs");
 if (!isBuilt) console.warn("skipped: there is no dist/; `npm run build` makes it");
@@ -36,7 +38,7 @@ function lanekeeper(...words: string[]): { status: number | null; out: string; e
 beforeAll(() => {
   if (!isBuilt) return;
   const tarball = packCli(path.join(folder, "made"));
-  expect(spawnSync("tar", ["-xzf", tarball, "-C", folder]).status).toBe(0);
+  expect(spawnSync("tar", ["-xzf", "-"], { cwd: folder, input: readFileSync(tarball) }).status).toBe(0);
   mkdirSync(path.join(repository, "tools"), { recursive: true });
   copyFileSync(tarball, path.join(repository, "tools/lanekeeper.tgz"));
 });
@@ -48,7 +50,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     const files = readdirSync(home, { recursive: true, encoding: "utf8" }).filter((file) =>
       statSync(path.join(home, file)).isFile(),
     );
-    expect(files).toEqual(
+    expect(files.map(withSlashes)).toEqual(
       expect.arrayContaining([
         "package.json",
         "README.md",
@@ -98,7 +100,7 @@ describe.skipIf(!isBuilt)("the npm package", () => {
     expect(readdirSync(home, { recursive: true })).toEqual(before);
   });
 
-  it.each(CI_SNIPPETS)("is all that the snippet for $label needs", ({ text }) => {
+  itOnUnix.each(CI_SNIPPETS)("is all that the snippet for $label needs", ({ text }) => {
     writeFileSync(path.join(repository, "agent.hcl"), 'datacenter = "dc1"\nretry_join = ["10.1.0.1:8302"]\n');
     const command = commandsOf(parse(text)).find((each) => each.includes("lanekeeper"));
     const run = spawnSync(command ?? "", { cwd: repository, encoding: "utf8", shell: true });

@@ -75,7 +75,7 @@ describe.skipIf(skip("platforms", findAgent("serf") !== undefined, "serf is not 
       it.skipIf(skip("platforms", existsSync(bindings), "python3-seccomp was not unpacked"))(
         "observes under its system call filter, which does refuse other calls",
         async () => {
-          const filtered = `PYTHONPATH=${bindings} /usr/bin/python3 ${path.resolve("test/platforms/underUnit.py")} ${write(unit)}`;
+          const filtered = `PYTHONPATH="${bindings}" /usr/bin/python3 "${path.resolve("test/platforms/underUnit.py")}" ${write(unit)}`;
           const command = (/^ExecStart=\S+\/(.+)$/m.exec(unit)?.[1] ?? "")
             .replace(/10\.\S+ 10\.\S+/, `${AGENT}:7946`)
             .replace("9461", `${OWN}:9461`);

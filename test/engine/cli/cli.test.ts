@@ -58,19 +58,24 @@ it("ends with 2 at wrong words, and says in one line what is wrong with which", 
 
 it("says in one sentence what the system refuses, and that Node is too old", () => {
   const refused: readonly (readonly [line: string, saying: string])[] = [
-    ["$lanekeeper schema >/dev/full", "cannot print: the disk is full"],
-    ["cd $(mktemp -d) && rmdir $PWD && $lanekeeper lint .", "the working folder: there is no such folder"],
-    ["$lanekeeper firewall --a dc1 --b dc2 --from $list -o /dev/null/x", "/dev/null/x/rules.sh: "],
+    ...(process.platform === "linux"
+      ? [["lanekeeper schema >/dev/full", "cannot print: the disk is full"] as const]
+      : []),
+    ["cd $(mktemp -d) && rmdir $PWD && lanekeeper lint .", "the working folder: there is no such folder"],
+    [`lanekeeper firewall --a dc1 --b dc2 --from "$list" -o /dev/null/x`, "/dev/null/x/rules.sh: "],
     [
-      `node --import "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'18.2.0'})" $program`,
+      `node --import "data:text/javascript,Object.defineProperty(process.versions,'node',{value:'18.2.0'})" "$program"`,
       "lanekeeper needs Node 20 or newer; this is Node 18.2.0.",
     ],
   ];
   const program = path.resolve("dist/lanekeeper.mjs");
   const list = path.resolve("test/fixtures/stored/v1/members.txt");
-  const env = { ...process.env, program, list, lanekeeper: `node ${program}` };
+  const env = { ...process.env, program, list };
   for (const [line, saying] of refused) {
-    const { status, stderr } = spawnSync("sh", ["-c", line], { encoding: "utf8", env });
+    const { status, stderr } = spawnSync("sh", ["-c", `lanekeeper() { node "$program" "$@"; }; ${line}`], {
+      encoding: "utf8",
+      env,
+    });
     expect(stderr).toContain(saying);
     expect([status, stderr.trim().split("\n").length], stderr).toEqual([2, 1]);
   }

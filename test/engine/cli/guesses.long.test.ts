@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { mergedMembers, ShellFolder } from "../../support/shell.ts";
 import { runBuilt, serveApi, serveConsul } from "../../support/standInApi.ts";
+import { itOnUnix } from "../../support/system.ts";
 
 it.each([
   ["members", /n2 +127.0.0.2:1 +failed/],
@@ -47,7 +48,7 @@ it("says that a token file is empty", async () => {
   expect(err).toContain(`${file} is empty`);
 });
 
-it.skipIf(process.platform === "win32")("doesn't wait for a pipe in a folder of logs", () => {
+itOnUnix("doesn't wait for a pipe in a folder of logs", () => {
   const folder = new ShellFolder({ "members.txt": mergedMembers(4) });
   expect(folder.run("mkfifo consul.log; lanekeeper diagnose .").code).toBe(1);
 });

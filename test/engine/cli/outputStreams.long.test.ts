@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { configWithErrors, mergedMembers, ShellFolder } from "../../support/shell.ts";
 import { serveConsul } from "../../support/standInApi.ts";
+import { itOnUnix } from "../../support/system.ts";
 
 const INPUTS = {
   "consul.hcl": configWithErrors(1_000),
@@ -39,7 +40,7 @@ describe.skipIf(process.platform === "win32")("standard output", () => {
   });
 });
 
-it.skipIf(process.platform === "win32").each([
+itOnUnix.each([
   [
     "waits for what never comes",
     "process.stdin[Symbol.asyncIterator] = () => ({ next: () => new Promise(() => {}) })",
@@ -53,7 +54,7 @@ it.skipIf(process.platform === "win32").each([
   });
 });
 
-it.skipIf(process.platform === "win32")("a recording that can't be written is a failure", async () => {
+itOnUnix("a recording that can't be written is a failure", async () => {
   const command = `ulimit -f 0; "$0" dist/lanekeeper.mjs observe "$1" --once --record "$2/pool.lkrec"`;
   const words = ["-c", command, process.execPath, await serveConsul("dc1"), new ShellFolder().path];
   await expect(promisify(execFile)("sh", words)).rejects.toMatchObject({

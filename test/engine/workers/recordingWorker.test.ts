@@ -10,6 +10,7 @@ import { eventually } from "../../support/agents/agents.ts";
 import { readWhole } from "../io/files/readWhole.ts";
 import { sampleRecording, START_MS } from "../observe/recording/sampleRecording.ts";
 import { worded } from "../../support/worded.ts";
+import { itOnUnix } from "../../support/system.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-thread-"));
 const isRoot = process.platform === "linux" && process.getuid?.() === 0;
@@ -71,7 +72,7 @@ describe("a recording that runs", () => {
     }
   });
 
-  it("says that its folder is gone: what is written to a removed file is lost", () => {
+  itOnUnix("says that its folder is gone: what is written to a removed file is lost", () => {
     const gone = path.join(folder, "gone");
     mkdirSync(gone);
     const file = path.join(gone, "a.lkrec");

@@ -5,6 +5,7 @@ import { afterAll, expect, it } from "vitest";
 import { whoChanged } from "../../../../engine/io/files/whoChanged.ts";
 import { git } from "../../../support/lint/repository.ts";
 import { commit } from "../../../support/vscode/git.ts";
+import { itOnUnix } from "../../../support/system.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-blame-"));
 const file = path.join(folder, "-agent.hcl");
@@ -30,7 +31,7 @@ it("names who changed a line, and blames nobody for what Git doesn't know", asyn
   expect(await whoChanged(file, 2, SECOND + SECOND)).toContain("a line with the same text was added");
 });
 
-it("runs no program that the repository configures", async () => {
+itOnUnix("runs no program that the repository configures", async () => {
   const top = mkdtempSync(path.join(folder, "trapped-"));
   const [agent, program, mark] = [
     path.join(top, "agent.hcl"),

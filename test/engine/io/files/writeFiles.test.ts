@@ -16,6 +16,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { writeFiles, type OutputFile } from "../../../../engine/io/files/writeFiles.ts";
+import { itOnUnix, PRIVATE_MODE } from "../../../support/system.ts";
 
 let folder = "";
 let file = "";
@@ -59,7 +60,7 @@ it.each([true, false])(
   },
 );
 
-it("writes through a symbolic link, and to all hard links", () => {
+itOnUnix("writes through a symbolic link, and to all hard links", () => {
   const [soft, hard] = [path.join(folder, "soft"), path.join(folder, "hard")];
   symlinkSync(file, soft);
   writeFiles([{ ...replacing(soft), content: "first" }]);
@@ -69,7 +70,7 @@ it("writes through a symbolic link, and to all hard links", () => {
   expect([read(file), read(hard), lstatSync(soft).isSymbolicLink()]).toEqual(["new", "new", true]);
 });
 
-it("creates nothing at the end of a dangling link", () => {
+itOnUnix("creates nothing at the end of a dangling link", () => {
   const link = path.join(folder, "link");
   symlinkSync("elsewhere", link);
   expect(writeFiles([replacing(link)]).ok).toBe(false);
@@ -80,7 +81,7 @@ it("creates a file with its mode, and its folder only on request", () => {
   const secret = { path: path.join(folder, "a/b/key"), content: "x", mode: 0o600 };
   expect(writeFiles([secret]).ok).toBe(false);
   expect(writeFiles([secret], { createFolders: true }).ok).toBe(true);
-  expect(statSync(secret.path)).toMatchObject({ mode: 0o100600, nlink: 1 });
+  expect(statSync(secret.path)).toMatchObject({ mode: 0o100000 | PRIVATE_MODE, nlink: 1 });
 });
 
 it("writes none of the files if one must be kept, and names that one", () => {
@@ -127,7 +128,7 @@ it("undoes the earlier files if another program changes a later one meanwhile", 
   expect(readdirSync(folder)).toEqual(["consul.hcl", "contested"]);
 });
 
-it.skipIf(process.platform === "win32")("writes to a device", () => {
+itOnUnix("writes to a device", () => {
   expect(writeFiles([{ path: "/dev/null", content: NEW }]).ok).toBe(true);
   expect(statSync("/dev/null").isCharacterDevice()).toBe(true);
 });

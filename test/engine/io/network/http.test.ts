@@ -15,6 +15,7 @@ import { greet, RpcConnection } from "../../../../engine/io/network/serfRpc.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { worded } from "../../../support/worded.ts";
 import { execFileSync } from "node:child_process";
+import { itOnUnix } from "../../../support/system.ts";
 
 const IP = `${LOOPBACK}.1.1`;
 const servers: Server[] = [];
@@ -121,7 +122,7 @@ it("nobody listens", async () => {
   expect(await get(1)).toBe("refused");
 });
 
-it("asks an agent that listens on a unix socket", async () => {
+itOnUnix("asks an agent that listens on a unix socket", async () => {
   const folder = mkdtempSync(path.join(tmpdir(), "lk socket-"));
   const file = path.join(folder, "api.sock");
   const server = createHttp(({ url }, response) => response.end(url));

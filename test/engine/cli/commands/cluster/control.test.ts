@@ -13,6 +13,8 @@ import { parseFault } from "../../../../../engine/cli/commands/cluster/faultFlag
 import type { ClusterCommand } from "../../../../../engine/view/cluster.ts";
 import { specOf } from "../../../simulate/testCluster/clusters.ts";
 import { LOOPBACK } from "../../../../support/agents/loopback.ts";
+import { PRIVATE_MODE } from "../../../../support/system.ts";
+import { wordsOf } from "../../../../cases/case.ts";
 
 const NAME = `test-${process.pid}`;
 let run: ClusterRun;
@@ -71,8 +73,9 @@ it("says what came of a join", async () => {
 });
 
 it("gives a guest the key in a file of this user only", () => {
-  const file = /^ --key-file (.+)$/.exec(run.guestOptions())?.[1] ?? "";
-  expect(statSync(file).mode & 0o777).toBe(0o600);
+  const [flag, file = ""] = wordsOf(run.guestOptions());
+  expect(flag).toBe("--key-file");
+  expect(statSync(file).mode & 0o777).toBe(PRIVATE_MODE);
 });
 
 it("names a real agent's command without the key, which stands in a file of this user only", async () => {
@@ -82,8 +85,8 @@ it("names a real agent's command without the key, which stands in a file of this
   );
   expect(serf).toMatch(/^serf agent .*-retry-join=127\.\d+\.129\.1:8301/);
   for (const command of [consul, serf]) {
-    const file = /-config-file=(\S+)/.exec(command)?.[1] ?? "";
-    expect(statSync(file).mode & 0o777).toBe(0o600);
+    const [file = ""] = wordsOf(command.split("-config-file=")[1] ?? "");
+    expect(statSync(file).mode & 0o777).toBe(PRIVATE_MODE);
     const [key = ""] = Object.values(JSON.parse(readFileSync(file, "utf8")) as Record<string, string>);
     expect(key).toHaveLength(44);
     expect(command).not.toContain(key);

@@ -8,6 +8,7 @@ import type { LintArguments } from "../../../../../engine/cli/commands/lint/prep
 import { runRules } from "../../../../../engine/cli/commands/rules.ts";
 import { VERSION } from "../../../../../engine/base/version.ts";
 import { configWithErrors, ShellFolder } from "../../../../support/shell.ts";
+import { itOnUnix } from "../../../../support/system.ts";
 
 const made: string[] = [];
 afterEach(() => {
@@ -286,7 +287,7 @@ it("--dry-run hides a secret in a line that changes", async () => {
   expect(out).not.toContain("ZqMadeUp7x");
 });
 
-it.skipIf(process.platform === "win32")("lint and rehearse read pipes, but don't pass an empty one", () => {
+itOnUnix("lint and rehearse read pipes, but don't pass an empty one", () => {
   const folder = new ShellFolder({ "consul.hcl": configWithErrors(1) });
   expect(folder.run("lanekeeper lint <(cat consul.hcl)")).toMatchObject({
     code: 1,

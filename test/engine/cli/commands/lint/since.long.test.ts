@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { commit, COPIED, git, STAGING, TERRAFORM } from "../../../../support/lint/repository.ts";
+import { itOnUnix } from "../../../../support/system.ts";
 
 const CLI = path.resolve("dist/lanekeeper.mjs");
 const RULE = "value-copied-from-other-environment";
@@ -54,7 +55,7 @@ it("takes a name with a dash for no option", () => {
   expect(existsSync(path.join(folder, "made"))).toBe(false);
 });
 
-it("runs no program that the repository configures", () => {
+itOnUnix("runs no program that the repository configures", () => {
   const { program, hasRun } = trap();
   const keys =
     "core.fsmonitor core.pager pager.cat-file pager.ls-tree diff.external diff.a.textconv filter.a.clean filter.a.smudge filter.a.process";
@@ -69,7 +70,7 @@ it("runs no program that the repository configures", () => {
   expect(hasRun()).toBe(true);
 });
 
-it("fetches nothing that a partial clone lacks", () => {
+itOnUnix("fetches nothing that a partial clone lacks", () => {
   const { program, hasRun } = trap();
   commit(folder, {});
   const partial = path.join(top, "partial");

@@ -17,6 +17,8 @@ import type { Journal } from "../../../../../engine/remediate/runbook/journal.ts
 import { unmixNext, unmixSay, unmixStatus } from "../../../../../engine/cli/commands/unmix/runbook.ts";
 import { parseJournal } from "../../../../../engine/io/files/runbookFolder.ts";
 import { toStoredJournal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { PRIVATE_MODE } from "../../../../support/system.ts";
+import { quoteIfNeeded } from "../../../../../engine/base/shell.ts";
 
 const NAMES = ["srv-1", "web-1", "srv-9", "edge-1"] as const;
 let root = "";
@@ -135,7 +137,7 @@ describe("unmix plan", () => {
     expect(readFileSync(path.join(folder, "runbook.md"), "utf8")).toContain(
       "**Merged pools, Raft separate**",
     );
-    expect(statSync(path.join(folder, "journal.json")).mode & 0o777).toBe(0o600);
+    expect(statSync(path.join(folder, "journal.json")).mode & 0o777).toBe(PRIVATE_MODE);
   });
 
   it("never overwrites a record", async () => {
@@ -259,7 +261,9 @@ describe("unmix next", () => {
     await plan();
     await sayDone();
     expect(stdout).toContain("# on srv-1, web-1, srv-9 and edge-1\n    consul members\n");
-    expect(stdout).toContain(`lanekeeper unmix next ${folder} --from ${folder}/lists\n`);
+    expect(stdout).toContain(
+      `lanekeeper unmix next ${quoteIfNeeded(folder)} --from ${quoteIfNeeded(path.join(folder, "lists"))}\n`,
+    );
     expect(stdout).toContain("--from 10.1.0.10:8301 --from 10.2.0.12:8301 --cidr 10.1.0.0/24,10.2.0.0/24");
   });
 
@@ -476,7 +480,7 @@ describe("unmix say", () => {
   it("has a form for the printed command, which names the step that it confirms", async () => {
     await plan();
     await unmixNext(folder, { ...READ, from: lists("alive") });
-    expect(stdout).toContain(`lanekeeper unmix next ${folder} --done 1\n`);
+    expect(stdout).toContain(`lanekeeper unmix next ${quoteIfNeeded(folder)} --done 1\n`);
   });
 
   it("needs the name of the member that is down, and checks it", async () => {
