@@ -137,7 +137,7 @@ const SHOWN_BY: Readonly<Record<string, readonly [line: string, shown: RegExp]>>
     /Basic YTpi/,
   ],
   LANEKEEPER_WEBHOOK: [
-    "LANEKEEPER_WEBHOOK=ftp://$silent lanekeeper observe $silent --once --webhook",
+    "LANEKEEPER_WEBHOOK=ftp://$silent lanekeeper observe $silent --webhook",
     /webhook.*https:/,
   ],
   SERF_RPC_AUTH: ["SERF_RPC_AUTH=jkl lanekeeper observe --rpc $silent --once", /AuthKey.jkl/],
