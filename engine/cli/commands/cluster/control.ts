@@ -2,7 +2,7 @@
  * Lets a second command line talk to a running cluster: one line of JSON each way over a local socket, in a folder that
  * only this user may enter. Nothing listens on a network.
  */
-import { chmodSync, existsSync, mkdirSync, rmSync } from "node:fs";
+import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import path from "node:path";
@@ -28,16 +28,18 @@ export async function listenForControl(
   execute: (command: ClusterCommand) => Promise<ClusterAnswer>,
 ): Promise<Result<Server, string>> {
   const socketPath = controlSocketPath(name);
-  if (process.platform !== "win32") {
+  const isFile = process.platform !== "win32";
+  if (isFile) {
     mkdirSync(path.dirname(socketPath), { recursive: true, mode: 0o700 });
     chmodSync(path.dirname(socketPath), 0o700);
-    if (existsSync(socketPath)) {
-      const running = await sendToCluster(name, { kind: "status" });
-      if (running.ok)
-        return fail(`a cluster named ${name} is already running; stop it, or give this one another --name`);
-      rmSync(socketPath, { force: true });
-    }
   }
+
+  const running = await sendToCluster(name, { kind: "status" });
+  if (running.ok)
+    return fail(`a cluster named ${name} is already running; stop it, or give this one another --name`);
+
+  // A socket outlives a cluster that was killed; a pipe doesn't.
+  if (isFile) rmSync(socketPath, { force: true });
   const server = createServer((socket) => serve(socket, execute));
   const bound = await listen(server, { path: socketPath });
   return bound.ok ? ok(server) : fail(`cannot listen at ${socketPath}: ${bound.error.message}`);
