@@ -36,7 +36,8 @@ export function makeCertificates(
   for (const name of ["server", "client", "expired"]) {
     openssl("req", ...key, "-subj", `/CN=${name}`, "-keyout", `${name}.key`, "-out", `${name}.csr`);
     const extensions = name === "client" ? [] : ["-extfile", "server.ext"];
-    const days = ["-days", name === "expired" ? "-1" : "2"];
+    // With 0 days, it expires within a second. Current OpenSSL refuses fewer.
+    const days = ["-days", name === "expired" ? "0" : "2"];
     const signing = ["-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", ...days, ...extensions];
     openssl("x509", "-req", "-in", `${name}.csr`, ...signing, "-out", `${name}.pem`);
   }

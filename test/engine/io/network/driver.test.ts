@@ -9,6 +9,7 @@ import { Driver } from "../../../../engine/io/network/driver.ts";
 import { freePort } from "../../../../engine/io/network/addresses.ts";
 import { eventually } from "../../../support/agents/agents.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
+import { itOnUnix } from "../../../support/system.ts";
 
 const ip = `${LOOPBACK}.90.1`;
 const drivers: Driver<string, string>[] = [];
@@ -56,7 +57,8 @@ it("hears packets and streams at one port, and a stream is closed only when all 
   });
 });
 
-it("leaves no stream open at its end, though the peer has not read what was written", async () => {
+// Under Wine, the system takes a whole write, so nothing is left to cut off.
+itOnUnix("leaves no stream open at its end, though the peer has not read what was written", async () => {
   const port = await listening(() => undefined, 64_000_000);
   const stream = createConnection({ host: ip, port }, () => stream.write("hello"));
   await new Promise((resolve) => stream.once("readable", resolve));
