@@ -82,6 +82,7 @@ export function attachCommands(
 
   const seed = formatAddress({ ip, port });
   const file = keyFile === undefined ? [] : [`-config-file=${quoteIfNeeded(keyFile)}`];
+
   const serf = [
     ...["serf agent", `-node=real-serf-${datacenter}`, `-bind=${ownIp}:${serfPort}`],
     `-rpc-addr=${ownIp}:${rpcPort}`,

@@ -46,8 +46,9 @@ export function selectMembers(whole: RunbookCase, whatIf: WhatIf): Result<Rehear
     ...whatIf.returners,
     ...whatIf.retryLoops.flatMap(({ from, to }) => [from, to]),
   ]);
-  const chosen = withAddressPerSide(whole).filter(
-    (member) => isInPool(member.state) && (isAmongFirst(member, whole.members) || named.has(member.id)),
+  const all = withAddressPerSide(whole);
+  const chosen = all.filter(
+    (member) => isInPool(member.state) && (isAmongFirst(member, all) || named.has(member.id)),
   );
 
   const ids = new Map(chosen.map(({ id }, index) => [id, index]));
