@@ -80,3 +80,8 @@ export function resolvePath(folder: string, path: string): string {
   }
   return parts.join("/");
 }
+
+/** The path as seen from the folder above the root: `prod/a.hcl` for `a.hcl`, and `qa/a.hcl` for `../qa/a.hcl`. */
+export function fromParent(path: string, rootName: string): string {
+  return path.startsWith("../") ? path.slice("../".length) : `${rootName}/${path}`;
+}

@@ -21,7 +21,7 @@ import { groupFiles, type AgentDraft } from "./model/draft.ts";
 import { NO_SETTINGS, type FileFacts, type FleetSettings } from "./model/facts.ts";
 import { buildFleet, type Fleet } from "./model/fleet.ts";
 import { ListIndex } from "./model/listIndex.ts";
-import { environmentWord, sitesByDepth, sitesOf } from "./model/site.ts";
+import { environmentWord, layoutOf, sitesOf } from "./model/site.ts";
 import { Source, type SourceOf } from "./model/source.ts";
 import type { Comment } from "./parse/tree.ts";
 import type { Rule } from "./rule.ts";
@@ -35,7 +35,7 @@ export interface SessionOptions {
    * recognize.
    */
   readonly named?: ReadonlySet<string>;
-  /** The name of the folder that paths are relative to. A unit file may refer to it, as in `/etc/consul.d`. */
+  /** The name of the folder that paths are relative to. It may have a meaning, as `consul.d` and `hosts` do. */
   readonly rootName?: string;
   /** Converts a path for display in messages. By default it is unchanged. */
   readonly shownPath?: (path: string) => string;
@@ -99,7 +99,9 @@ export class FleetSession {
   /** The sorted keys of `openFiles`, cached until a file is added or closed. */
   private sortedPaths: readonly string[] | undefined;
   readonly sourceOf: SourceOf = (path) => this.openFiles.get(path)?.source;
-  private readonly sitesByDepth = memoizeLast(sitesByDepth);
+  private readonly layoutOf = memoizeLast((agentPaths: readonly string[], paths: readonly string[]) =>
+    layoutOf(agentPaths, paths, this.options.rootName ?? ""),
+  );
   private readonly neighborhoodOf = memoizeLast((files: readonly OpenFile[]) => new Neighborhood(files));
   private readonly ansible = new AnsibleEvaluator();
   private readonly waryAnsible = new AnsibleEvaluator();
@@ -263,7 +265,7 @@ export class FleetSession {
 
   private agentsOf(facts: ListIndex<FileFacts>, ansible: AnsibleRun): LintResult["agents"] {
     const { drafts, sitePaths } = this.draftsOf(facts.items, ansible);
-    const sites = sitesOf(drafts, this.sitesByDepth(sitePaths, this.paths()));
+    const sites = sitesOf(drafts, this.layoutOf(sitePaths, this.paths()));
     const agents = new Map<string, { readonly draft: AgentDraft; readonly agent: Agent }>();
     drafts.forEach((draft, at) => {
       const site = sites[at] ?? "";

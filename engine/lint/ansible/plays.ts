@@ -120,7 +120,7 @@ class PlayRunner {
           earlierFacts: NO_LAYER,
         });
         walker.renderAlone(template, classify(template).role);
-        const environment = environmentOf(host, variables.inventory);
+        const environment = environmentOf(host, variables.inventory, folder);
         this.machineOf({ ...host, at: undefined }, variables, environment, all.length > 1).files.push(
           ...walker.files,
         );
@@ -171,7 +171,7 @@ class PlayRunner {
       ),
     ];
     const files = childrenOf(childOf(play, "vars_files"));
-    const ofHost = environmentOf(host, variables.inventory, given.environment);
+    const ofHost = environmentOf(host, variables.inventory, folder, given.environment);
     for (const choice of this.choicesOfFiles(play, hostScope.withLayers([...before, given.extra]))) {
       const ofPlay = choice.environment ?? environmentWord(play.source.path);
       const environmentsDiffer = ofHost !== undefined && ofPlay !== undefined && ofHost !== ofPlay;
@@ -295,11 +295,18 @@ function hostsOf(pattern: string | undefined, variables: HostVariables): Host[] 
  * The host's environment, from the first of these that names one: the inventory's path, the group that the play chose,
  * the host's groups (if they agree), the file that lists the host.
  */
-function environmentOf({ groups, at }: Host, { path }: Inventory, chosen?: string): string | undefined {
+function environmentOf(
+  { groups, at }: Host,
+  { path }: Inventory,
+  playFolder: string,
+  chosen?: string,
+): string | undefined {
   const [ofGroups, ...others] = new Set(groups.flatMap((group) => environmentWord(group) ?? []));
   const below = at?.path.slice(path.length).split("/") ?? [];
   const ofFile = below.map(environmentWord).find((word) => word !== undefined);
-  const ofInventory = environmentWord(path) ?? environmentWord(folderOf(path));
+  // A folder that holds the playbook too is named for the whole project.
+  const isOfProject = `${playFolder}/`.startsWith(`${folderOf(path)}/`);
+  const ofInventory = environmentWord(path) ?? (isOfProject ? undefined : environmentWord(folderOf(path)));
   return ofInventory ?? chosen ?? (others.length === 0 ? ofGroups : undefined) ?? ofFile;
 }
 

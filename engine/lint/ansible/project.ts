@@ -209,7 +209,7 @@ export class Project {
     const [, above, , name = ""] = VARIABLES.exec(path) ?? [];
     if (above === undefined)
       return (
-        /(?:^|\/)(?:defaults|templates|files)\//.test(path) ||
+        this.isDefaultOrPayload(path) ||
         OF_TESTS.test(path) ||
         (isInventoryPath(path) && Array.isArray(readInventoryFile(source)))
       );
@@ -217,6 +217,12 @@ export class Project {
       ({ folder, groups, hosts }) =>
         (name !== "all" || folder === above.slice(0, -1)) && (groups.has(name) || hosts.has(name)),
     );
+  }
+
+  /** Whether the file is in `defaults`, `templates` or `files`. Such a folder with an inventory in it is a whole project. */
+  private isDefaultOrPayload(path: string): boolean {
+    const folder = /^(?:.*\/)?(?:defaults|templates|files)\//.exec(path)?.[0];
+    return folder !== undefined && !this.inventories.some((inventory) => inventory.path.startsWith(folder));
   }
 
   /** Whether any task sets or registers the variable. */

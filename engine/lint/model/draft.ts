@@ -2,7 +2,7 @@
  * Groups files into agent drafts. A draft has the files of one agent and its settings in merge order, not yet
  * interpreted.
  */
-import { folderOf } from "../fileNames.ts";
+import { folderOf, fromParent } from "../fileNames.ts";
 import type { AgentAddress, AgentSource, GossipProduct } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
 import { addTo, areSame, flattened, groupBy, memoize } from "../../base/collections.ts";
@@ -10,7 +10,7 @@ import { copiedFiles, mountedFiles, indexByName, findConfigFiles, type ConfigInd
 import type { FileFacts, Fragment, Install, Launch } from "./facts.ts";
 import { installsByFile, withInstalls } from "./installs.ts";
 import { withoutReplacedBases } from "./overlay.ts";
-import { hostFolderOf } from "./relation.ts";
+import { holdsHosts, hostFolderOf } from "./relation.ts";
 import { environmentWord } from "./site.ts";
 
 export interface AgentDraft extends AgentSource {
@@ -117,6 +117,7 @@ export function groupFiles(files: readonly FileFacts[], rootName = ""): AgentDra
   drafts.push(...installedDefaults(all, drafts, installs));
   drafts.push(...chartDefaults(all, drafts));
   return withoutReplacedBases(drafts, files)
+    .map((draft) => withHostInRoot(draft, rootName))
     .map((draft) => withInstalls(draft, installs.get(draft.home.path)))
     .sort((a, b) => compare(a.home.path, b.home.path) || a.home.span.start - b.home.span.start);
 }
@@ -298,6 +299,12 @@ function isRead(file: string, path: string): boolean {
 /** Takes the host from the launch's own path, else from its first config file's. */
 function withHost(launch: Launch, files: readonly Fragment[]): Launch {
   return { ...launch, host: launch.host ?? hostFolderOf(files[0]?.path ?? "") };
+}
+
+/** Inside `hosts`, only the root's name shows that each folder is a machine. */
+function withHostInRoot(draft: AgentDraft, rootName: string): AgentDraft {
+  if (draft.host !== undefined || !holdsHosts(rootName)) return draft;
+  return { ...draft, host: hostFolderOf(fromParent(draft.home.path, rootName)) };
 }
 
 /**

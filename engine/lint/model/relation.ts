@@ -23,7 +23,7 @@ const MACHINE =
 /** The machine that a file belongs to, if its path shows that: `hosts/ams-1/etc/consul.d` is on ams-1. */
 export function hostFolderOf(path: string): string | undefined {
   const folders = path.split("/").slice(0, -1);
-  const parent = parentOfHosts(folders);
+  const parent = folders.findIndex(holdsHosts);
   return parent === -1 ? undefined : folders[parent + 1]?.toLowerCase();
 }
 
@@ -31,21 +31,21 @@ export function hostFolderOf(path: string): string | undefined {
  * The folder, Compose project or Helm release that holds the files of all machines in the agent's cluster.
  */
 export function configFolderOf(agent: Agent): string {
-  const { nameScope, home, nodeName } = agent;
+  const { nameScope, home, host, nodeName } = agent;
   if (nameScope !== "") return nameScope;
-  const folders = home.path.split("/").slice(0, -1);
-  const parent = parentOfHosts(folders);
-  if (parent !== -1) return folders.slice(0, parent + 1).join("/");
 
-  // A server that elects itself is a whole cluster, unless a number shows that it is one of several: `k1`, `k2`.
+  const folders = home.path.split("/").slice(0, -1);
+  const ofHost = folders.findIndex((folder) => folder.toLowerCase() === host);
+  if (ofHost !== -1) return folders.slice(0, ofHost).join("/");
+
+  // A server that elects itself is a whole cluster, so a folder of its name is not one machine among several.
   const name = folders.at(-1) ?? "";
-  const isWhole = expectedServers(agent) === 1 && !/\d$/.test(name);
-  const isMachine = MACHINE.test(name) || (name === known(nodeName) && !isWhole);
+  const isMachine = MACHINE.test(name) || (name === known(nodeName) && expectedServers(agent) !== 1);
   return isMachine ? folders.slice(0, -1).join("/") : folderOf(home.path);
 }
 
-function parentOfHosts(folders: readonly string[]): number {
-  return folders.findIndex((folder) => PARENTS.has(folder.toLowerCase()));
+export function holdsHosts(folder: string): boolean {
+  return PARENTS.has(folder.toLowerCase());
 }
 
 /**

@@ -3,7 +3,7 @@
  * are separate clusters, and may reuse addresses. Files outside such a folder are in the site `""`.
  */
 import { groupBy, memoize } from "../../base/collections.ts";
-import { folderOf } from "../fileNames.ts";
+import { folderOf, fromParent } from "../fileNames.ts";
 import type { AgentSource } from "./agent.ts";
 import type { Assignment } from "./assignments.ts";
 
@@ -50,34 +50,52 @@ export function siteOf(path: string, examples: ReadonlySet<string>): string {
 /** One site for each agent. */
 type Sites = readonly string[];
 
-/** The agents' sites, at the first depth that shows more than one. */
-export function sitesOf(drafts: readonly Draft[], byDepth: readonly Sites[]): Sites {
-  const refined = byDepth.map((sites) => refineByCopies(refineByNamespace(sites, drafts), drafts));
-  return refined.find((sites) => new Set(sites).size > 1) ?? refined[0] ?? [];
+/** What the paths say about the agents. A folder that holds them all can't tell them apart, whatever it is called. */
+interface Layout {
+  /** The sites that the paths name below that folder. */
+  readonly sites: Sites;
+  /** The environment that the folder names, for when nothing below it names one. */
+  readonly common: string;
+  /** Shortens a path to its part below the folder. */
+  readonly below: (path: string) => string;
 }
 
-/**
- * The sites that the agents' paths name: from the top, and then from inside each folder that puts them all in one
- * environment. Such a folder, like `consul-test`, may have environments of its own. `paths` are those of all files.
- */
-export function sitesByDepth(agentPaths: readonly string[], paths: readonly string[]): readonly Sites[] {
+export function sitesOf(drafts: readonly Draft[], { sites, common, below }: Layout): Sites {
+  const refined = refineByCopies(refineByNamespace(sites, drafts), drafts, below);
+  return refined.every(lacksEnvironment) ? refined.map((site) => site + common) : refined;
+}
+
+/** `paths` are those of all files. */
+export function layoutOf(agentPaths: readonly string[], paths: readonly string[], rootName: string): Layout {
+  const shared = sharedFolders(agentPaths.map((path) => fromParent(path, rootName)));
+  // `environments` says what the folders in it are, so it stays in their paths.
+  if (PARENTS.has(shared.at(-1)?.toLowerCase() ?? "")) shared.pop();
+  const top = shared.map((folder) => `${folder}/`).join("");
+  const isBelow = (path: string): boolean => fromParent(path, rootName).startsWith(top);
+  const below = (path: string): string =>
+    isBelow(path) ? fromParent(path, rootName).slice(top.length) : path;
+
+  const sites = namedSites(agentPaths.map(below), paths.filter(isBelow).map(below));
+  // A repository such as `home-lab` doesn't lend its name to messages and fixes.
+  const common = environmentOf(shared.slice(isRealEnvironment(rootName) ? 0 : 1));
+  return { sites, common, below };
+}
+
+function sharedFolders(paths: readonly string[]): string[] {
+  const [first = [], ...others] = [...new Set(paths.map(folderOf))].map((folder) => folder.split("/"));
+  const end = first.findIndex((name, depth) => others.some((other) => other[depth] !== name));
+  return end === -1 ? first : first.slice(0, end);
+}
+
+function namedSites(agentPaths: readonly string[], paths: readonly string[]): Sites {
   const examples = exampleFolders(paths);
   const byName = environmentsByName(agentPaths);
   const folders = new Map<string, string>();
-  const siteAt = (agentPath: string): string => {
-    const site = folders.get(folderOf(agentPath)) ?? siteOf(agentPath, examples);
-    folders.set(folderOf(agentPath), site);
-    return lacksEnvironment(site) ? site + (byName.get(agentPath) ?? "") : site;
-  };
-  const sites = agentPaths.map(siteAt);
-
-  const top = /^[^/]+\//.exec(agentPaths[0] ?? "")?.[0];
-  const isOneEnvironment = sites.every((site) => site === sites[0] && !lacksEnvironment(site));
-  if (top === undefined || !isOneEnvironment || !agentPaths.every((path) => path.startsWith(top)))
-    return [sites];
-  const inside = (all: readonly string[]): string[] =>
-    all.filter((path) => path.startsWith(top)).map((path) => path.slice(top.length));
-  return [sites, ...sitesByDepth(inside(agentPaths), inside(paths))];
+  return agentPaths.map((path) => {
+    const site = folders.get(folderOf(path)) ?? siteOf(path, examples);
+    folders.set(folderOf(path), site);
+    return lacksEnvironment(site) ? site + (byName.get(path) ?? "") : site;
+  });
 }
 
 /** Fills in missing environments from namespaces, if those name at least two, such as `logs-prod` and `logs-dev`. */
@@ -114,10 +132,12 @@ const BASE_OR_SAMPLE =
  * The first cluster seldom has an environment in its path. If `staging/consul.hcl` or `consul-staging.hcl` is a whole
  * config for the same role as `consul.hcl`, the files without an environment are one of their own.
  */
-function refineByCopies(sites: Sites, drafts: readonly Draft[]): Sites {
+function refineByCopies(sites: Sites, drafts: readonly Draft[], below: Layout["below"]): Sites {
   const placed = drafts.map((draft, at) => {
     const site = sites[at] ?? "";
-    const { role, word } = copyMarksOf(draft);
+    const marks = copyMarksOf(draft);
+    const { role, word } =
+      marks.mayBeSample && BASE_OR_SAMPLE.test(below(draft.home.path)) ? NO_MARKS : marks;
     return { draft, role, site, named: lacksEnvironment(site) ? site + word : site };
   });
 
@@ -137,15 +157,17 @@ function refineByCopies(sites: Sites, drafts: readonly Draft[]): Sites {
   });
 }
 
-/** The role of a whole config that is deployed, and the environment in its file's name. */
+const NO_MARKS = { role: undefined, word: "", mayBeSample: false };
+
+/** The role of a whole config, and the environment in its file's name. */
 const copyMarksOf = memoize(({ product, home, isClosed, isPart, assignments }: Draft) => {
-  if (!isClosed || product === "memberlist" || BASE_OR_SAMPLE.test(home.path))
-    return { role: undefined, word: "" };
+  if (!isClosed || product === "memberlist") return NO_MARKS;
   const isServer = assignments.some(
     ({ key, node }) => /^server(?:\.enabled)?$/.test(key) && "value" in node && String(node.value) === "true",
   );
   // `values-staging.yaml` and `compose.dev.yaml` add to the file beside them.
-  return { role: `${product}|${isServer}`, word: (isPart && environmentWord(home.path)) || "" };
+  const word = (isPart && environmentWord(home.path)) || "";
+  return { role: `${product}|${isServer}`, word, mayBeSample: BASE_OR_SAMPLE.test(home.path) };
 });
 
 /** Whether the sites are two environments of one fleet, which must stay separate. */
@@ -193,6 +215,11 @@ export function environmentWord(name: string): string | undefined {
     if (word !== undefined) return word;
   }
   return undefined;
+}
+
+/** Whether the name is that of production or a stage before it, and not of a place to try things. */
+export function isRealEnvironment(name: string): boolean {
+  return ["prod", "preprod", "staging"].includes(environmentWord(name) ?? "");
 }
 
 /** Environments from file names, in folders that have several, such as `prod.hcl` and `staging.hcl`. */

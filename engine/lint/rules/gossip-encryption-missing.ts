@@ -7,7 +7,7 @@ import { folderOf } from "../fileNames.ts";
 import type { Fix } from "../finding.ts";
 import { clusterLocation, clusterOf, keyLocation, type Agent } from "../model/agent.ts";
 import { federatedNames, type Fleet } from "../model/fleet.ts";
-import { environmentWord } from "../model/site.ts";
+import { isRealEnvironment } from "../model/site.ts";
 import { known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
 
@@ -73,8 +73,7 @@ function isInside({ nameScope, addresses }: Agent): boolean {
 function isInLab({ settings, site, home }: Agent, fleet: Fleet): boolean {
   const binds = ["bind_addr", "bind"].flatMap((key) => known(settings.scalar(key)) ?? []);
   if (binds.some((bind) => /^(?:127\.|localhost\b|\[?::1\b)/.test(String(bind)))) return true;
-  const isReal = ["prod", "preprod", "staging"].includes(environmentWord(site) ?? "");
-  return !isReal && fleet.vagrantFolders.some((folder) => home.path.startsWith(folder));
+  return !isRealEnvironment(site) && fleet.vagrantFolders.some((folder) => home.path.startsWith(folder));
 }
 
 function clusterKey(agent: Agent): string {

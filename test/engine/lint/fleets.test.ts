@@ -50,7 +50,7 @@ describe.each(FOLDERS)("%s", (folder) => {
       const foundBelow = (top: string): string[] =>
         lintFleet(
           own.map(([file, text]) => [top + file, text] as const),
-          { rules: RULES },
+          { rules: RULES, rootName: top === "" ? path.basename(inner) : "ws" },
         ).map(
           (found) => `${found.severity} ${found.rule} ${inner}/${found.path.slice(top.length)}:${found.line}`,
         );
