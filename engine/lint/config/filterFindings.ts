@@ -226,9 +226,12 @@ export function mergeDuplicates(
   }
   return new Map(
     [...groups.values()].map(([first, ...others]) => {
+      const named = new Set(first.related.map(lineOf));
       const related = [
         ...(lists.get(first) ?? []),
-        ...others.map((other) => ({ ...other, message: t`the same here` })),
+        ...others
+          .filter((other) => !named.has(lineOf(other)))
+          .map((other) => ({ ...other, message: t`the same here` })),
       ];
       return [related.length === 0 ? first : { ...first, related: [...first.related, ...related] }, first];
     }),

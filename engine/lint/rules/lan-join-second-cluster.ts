@@ -25,11 +25,16 @@ export const lanJoinSecondCluster: Rule = {
       const name = clusterOf(other);
       const count = theirs.length;
       const called = name === undefined ? t`another cluster` : t`another cluster called "${name}"`;
+      // No setting shows whether two servers that elect themselves were meant to be one cluster.
+      const advice =
+        agent.isServer === true
+          ? t`Remove this address. If they are meant to be one cluster, set \`bootstrap_expect\` to the number of servers instead, before their first start.`
+          : t`Remove this address.`;
       yield {
         at: join.at,
         severity: isSure ? "error" : "warning",
         message: isSure
-          ? t`\`${join.text}\` belongs to ${called}: ${namesOf(theirs)} ${count}{forms|form} a cluster without ${namesOf(own)}. Joining it merges the two. Remove this address.`
+          ? t`\`${join.text}\` belongs to ${called}: ${namesOf(theirs)} ${count}{forms|form} a cluster without ${namesOf(own)}. Joining it merges the two. ${advice}`
           : t`\`${join.text}\` seems to belong to ${called}: ${namesOf(theirs)} ${count}{forms|form} a cluster without ${namesOf(own)}. If these are two clusters, this address merges them, so remove it.`,
         related: theirs.map(({ home }) => ({
           at: home,

@@ -20,17 +20,26 @@ export const severalSelfBootstrappingServers: Rule = {
   summary: msg`Several servers of one datacenter elect themselves as leader`,
   severity: "error",
   scope: "fleet",
-  *check(fleet) {
-    for (const lane of fleet.lanes.filter(hasSeveralAlone))
-      for (const cluster of new Set(lane.servers.map((server) => fleet.clusters.of(server))))
-        yield* reportsOf(
-          lane,
-          lane.servers.filter((server) => fleet.clusters.of(server) === cluster),
-          fleet,
-        );
-    for (const server of fleet.index.filter(isSelfElecting)) yield* withUndescribedPeers(server, fleet);
-  },
+  check: reportsIn,
 };
+
+/** The servers that this rule warns about. Each is probably one of several leaders in its pool. */
+export function rivalLeaders(fleet: Fleet): Agent[] {
+  const reports = [...reportsIn(fleet)].filter(({ severity }) => severity !== "information");
+  const places = new Set<Location | undefined>(reports.map(({ at }) => at));
+  return fleet.agents.filter((agent) => places.has(bootstrapsAlone(agent)?.at));
+}
+
+function* reportsIn(fleet: Fleet): Iterable<Report> {
+  for (const lane of fleet.lanes.filter(hasSeveralAlone))
+    for (const cluster of new Set(lane.servers.map((server) => fleet.clusters.of(server))))
+      yield* reportsOf(
+        lane,
+        lane.servers.filter((server) => fleet.clusters.of(server) === cluster),
+        fleet,
+      );
+  for (const server of fleet.index.filter(isSelfElecting)) yield* withUndescribedPeers(server, fleet);
+}
 
 /** One file often serves all servers. Then only its join list shows how many there are. */
 function* withUndescribedPeers(server: Agent, fleet: Fleet): Iterable<Report> {
@@ -78,7 +87,7 @@ function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iter
       at: setting.at,
       restsOn: servers.slice(1).map((server) => fleet.clusters.relation(servers[0] ?? server, server)),
       ...(isSure ? {} : { severity: "warning" as const }),
-      message: t`${alone.length} servers of ${PRODUCTS[lane.product].clusterNoun} "${lane.name}" bootstrap themselves${areShared(alone) ? ` (${fleet.describe(setting.at)})` : ""}. Each starts a cluster of its own before they join. Set \`bootstrap_expect\` to the number of servers.`,
+      message: t`${alone.length} servers of ${PRODUCTS[lane.product].clusterNoun} "${lane.name}" bootstrap themselves${areShared(alone) ? ` (${fleet.describe(setting.at)})` : ""}. Each starts a cluster of its own before they join. Set \`bootstrap_expect\` to the number of servers before their first start.`,
       related: servers
         .filter((server) => bootstrapsAlone(server) !== setting)
         .map((server) => ({ at: locationOf(server, setting), message: t`bootstraps itself too` })),

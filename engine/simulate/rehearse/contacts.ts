@@ -18,6 +18,7 @@ import { isPlaceholderName } from "../../lint/model/placeholder.ts";
 import { areTwoEnvironments } from "../../lint/model/site.ts";
 import { snapshotPaths, snapshotsOf } from "../../lint/model/snapshot.ts";
 import { known } from "../../lint/model/source.ts";
+import { rivalLeaders } from "../../lint/rules/several-self-bootstrapping-servers.ts";
 import { capital } from "../../view/formatting.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
 import { writtenGossipSettings } from "./agentConfig.ts";
@@ -43,6 +44,7 @@ export function planRehearsal(fleet: Fleet): RehearsalPlan {
 class Planner {
   private readonly pools: PlannedPools;
   private readonly members: SimulatedMembers;
+  private readonly withRivalLeaders: ReadonlySet<PlannedPool>;
   private readonly unknownSeeds = new Map<string, NamedSeed[]>();
   private readonly contacts: PlannedContact[] = [];
   private readonly skipped: SkippedJoin[] = [];
@@ -51,6 +53,7 @@ class Planner {
   constructor(private readonly fleet: Fleet) {
     this.pools = new PlannedPools(fleet);
     this.members = new SimulatedMembers(fleet, this.pools);
+    this.withRivalLeaders = new Set(rivalLeaders(fleet).map((server) => this.pools.of(server)));
   }
 
   plan(): RehearsalPlan {
@@ -359,6 +362,12 @@ class Planner {
     );
     if (from.pool !== to.pool && !isCertain && from.pool.product === to.pool.product)
       return this.leaveOut(join, t`no file shows to which cluster one of the two agents belongs`);
+    if (from !== to && from.pool === to.pool && this.withRivalLeaders.has(from.pool))
+      return this.leaveOut(
+        join,
+        t`it may connect servers that each elect themselves and keep their own data. Run \`lanekeeper lint\``,
+      );
+
     this.contacts.push({ from, to, at: join.at, text: hideSecrets(join.text) });
   }
 
