@@ -135,9 +135,11 @@ function strayJoins(files: readonly FileFacts[]): Unread[] {
   });
 }
 
-/** Consul's servers find each other only by a join. Its chart adds one, and Nomad's servers can ask Consul. */
+/** Servers find each other by a join. Consul's chart adds one, and Nomad's servers without one can ask Consul. */
 function missingJoin(lane: ConfigLane, { contacts }: Fleet): Unread[] {
-  if (lane.product !== "consul") return [];
+  const reliesOnJoins =
+    lane.product === "consul" || lane.servers.every(({ joins }) => joins.some(({ list }) => list === "lan"));
+  if (!reliesOnJoins) return [];
 
   const waiting = lane.servers.filter(
     (server) => expectedServers(server) > 1 && !server.nameScope.startsWith("helm:"),
@@ -145,7 +147,7 @@ function missingJoin(lane: ConfigLane, { contacts }: Fleet): Unread[] {
   const mayConnect = (server: Agent, joiner: Agent): boolean =>
     contacts
       .of(joiner)
-      .filter((contact) => !isDeadEnd(contact, joiner, lane))
+      .filter((contact) => contact.join.list === "lan" && !isDeadEnd(contact, joiner, lane))
       .some(({ owners }) => joiner === server || owners.length === 0 || owners.includes(server));
   const alone = waiting.find((server) => !lane.agents.some((joiner) => mayConnect(server, joiner)));
 
@@ -153,24 +155,27 @@ function missingJoin(lane: ConfigLane, { contacts }: Fleet): Unread[] {
   return alone?.bootstrapExpect === undefined ? [] : [{ at: alone.bootstrapExpect.at, what }];
 }
 
-/** Whether the join leads back to the joiner, or names none of the servers although Compose starts them all. */
+/** Whether the join leads back to the joiner, or names no other server although Compose starts them all. */
 function isDeadEnd(
   { join: { target }, owners }: JoinContact,
   joiner: Agent,
   { agents, servers }: ConfigLane,
 ): boolean {
-  if (target.kind !== "host") return false;
-  if (isLoopbackHost(target.host)) return agents.length === 1;
-  if (!target.isName) return owners.length === 1 && owners[0] === joiner;
+  if (target.kind !== "host" || owners.some((owner) => owner !== joiner)) return false;
+
+  const isOwnPort = target.port === undefined || target.port === joiner.ports.lan;
+  if (isLoopbackHost(target.host)) return agents.length === 1 || isOwnPort;
+  if (!target.isName) return owners.length > 0;
 
   const startsAll = joiner.nameScope.startsWith("compose:") && servers.length === expectedServers(joiner);
-  return startsAll && isShortName(target.host) && owners.length === 0;
+  return startsAll && isShortName(target.host);
 }
 
 /** Joins that miss the port to which all servers have moved. They work only if something that no file shows forwards them. */
 function joinsBesidePort({ product, agents, servers }: ConfigLane): Unread[] {
   const [port, ...others] = new Set(servers.map(({ ports }) => ports.lan));
-  if (port === undefined || others.length > 0 || port === PRODUCTS[product].gossipPort) return [];
+  const usual = PRODUCTS[servers[0]?.system === "alertmanager" ? "alertmanager" : product].gossipPort;
+  if (port === undefined || others.length > 0 || port === usual) return [];
 
   return agents.flatMap(({ joins, ports }): Unread[] => {
     const lan = joins.filter(({ list }) => list === "lan");

@@ -300,13 +300,13 @@ export interface JoinContact {
 
 /** An agent's LAN joins, each with a seed key that is unique to its product and fleet. */
 const seedsOf = memoize((agent: Agent): readonly Omit<JoinContact, "owners">[] =>
-  agent.joins
-    .filter(({ list }) => list !== "wan")
-    .map((join) => {
-      const seed = seedOf(join, agent);
-      return { join, seed: seed && `${agent.product}|${exampleOfSite(agent.site)}|${seed}` };
-    }),
+  agent.joins.filter(({ list }) => list !== "wan").map((join) => ({ join, seed: seedKey(join, agent) })),
 );
+
+function seedKey(join: Join, agent: Agent): string | undefined {
+  const seed = seedOf(join, agent);
+  return seed && `${agent.product}|${exampleOfSite(agent.site)}|${seed}`;
+}
 
 export function seedKeys(agent: Agent): string[] {
   return seedsOf(agent).flatMap(({ seed }) => seed ?? []);
@@ -350,6 +350,21 @@ export class Contacts {
 
   usersOf(seed: string | undefined): readonly Agent[] {
     return seed === undefined ? [] : this.index.withKey(seedKeys, seed);
+  }
+
+  /**
+   * The agents at the address of a join that federates. If no file has that address, the servers whose LAN list names it
+   * stand in for them.
+   */
+  federatedBy(join: Join, agent: Agent): readonly Agent[] {
+    const owners = this.ownership.ownersOf(join, agent);
+    if (owners.length > 0 || join.target.kind !== "host") return owners;
+
+    const users = this.usersOf(seedKey(join, agent));
+    if (join.list === "wan" && users.includes(agent)) return [];
+    return users.filter(
+      (user) => user.isServer === true && user.site === agent.site && this.meansOneMachine(join, user, agent),
+    );
   }
 
   /** The first agent for which the contact's seed means the same machine. May be the agent itself. */

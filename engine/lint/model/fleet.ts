@@ -81,7 +81,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   const laneByAgent = new Map<Agent, ConfigLane>();
   for (const lane of lanes) for (const agent of lane.agents) laneByAgent.set(agent, lane);
   const laneOf = (agent: Agent): ConfigLane | undefined => laneByAgent.get(agent);
-  const federation = new Federation(lanes, laneOf, ownership, settings);
+  const federation = new Federation(lanes, laneOf, contacts, settings);
   const counts = new Map<string, Set<string>>();
   const countedWith = ({ product, site }: Pick<ConfigLane, "product" | "site">): string =>
     `${product}|${exampleOfSite(site)}`;

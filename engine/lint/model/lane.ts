@@ -4,7 +4,7 @@ import type { Agent, GossipProduct } from "./agent.ts";
 import type { Division } from "./clusters.ts";
 import { addTo, flattened, memoize, UnionFind } from "../../base/collections.ts";
 import { federationListOf, hasRaft } from "../../base/products.ts";
-import { seedOf, type Ownership } from "./contacts.ts";
+import { seedOf, type Contacts } from "./contacts.ts";
 import type { FleetSettings } from "./facts.ts";
 import type { Join } from "./join.ts";
 import { known } from "./source.ts";
@@ -61,13 +61,13 @@ export class Federation {
   constructor(
     lanes: readonly ConfigLane[],
     laneOf: (agent: Agent) => ConfigLane | undefined,
-    ownership: Ownership,
+    contacts: Contacts,
     settings: FleetSettings,
   ) {
     this.index = new Map(lanes.map((lane, index) => [lane, index]));
     this.links = new UnionFind(lanes.length);
     for (const lane of lanes) {
-      for (const owner of wanJoinsOf(lane).flatMap(({ join, agent }) => ownership.ownersOf(join, agent))) {
+      for (const owner of wanJoinsOf(lane).flatMap(({ join, agent }) => contacts.federatedBy(join, agent))) {
         const other = laneOf(owner);
         if (other !== undefined) this.join(lane, other);
       }

@@ -5,8 +5,9 @@ import { addTo } from "../../base/collections.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
-import { isSameLocation, type Known, type Located } from "../model/source.ts";
+import { isSameLocation, known, type Known, type Located } from "../model/source.ts";
 import type { Report, Rule } from "../rule.ts";
+import { switchSetting } from "../sources/settings.ts";
 
 export const duplicateNodeIdentity: Rule = {
   code: "GM303",
@@ -34,14 +35,16 @@ export const duplicateNodeIdentity: Rule = {
     }
 
     for (const server of fleet.index.filter(mayServeSeveralServers))
-      if (fleet.clusters.isOnlyServer(server)) yield* ifShared(server);
+      if (fleet.clusters.isOnlyServer(server) && (fleet.laneOf(server)?.servers.length ?? 1) === 1)
+        yield* ifShared(server);
   },
 };
 
-/** Whether it waits for other servers and joins them, and nothing but its node name ties it to one machine. */
+/** Whether it has peers and joins them, and nothing but its node name ties it to one machine. */
 function mayServeSeveralServers(agent: Agent): boolean {
   const { isServer, isDev, joins, addresses, nodeName } = agent;
-  const joinsPeers = expectedServers(agent) > 1 && joins.some(({ list }) => list === "lan");
+  const hasPeers = agent.product === "memberlist" ? joins.length > 1 : expectedServers(agent) > 1;
+  const joinsPeers = hasPeers && joins.some(({ list }) => list === "lan");
   const hasOwnAddress = addresses.some(
     ({ at }) => nodeName === undefined || !isSameLocation(at, nodeName.at),
   );
@@ -52,7 +55,7 @@ function ifShared(server: Agent): Report[] {
   return identitiesOf(server).map(([what, { at, value }]) => ({
     at,
     severity: "information",
-    message: t`This server waits for others. If they use this file too, all have the node ${what} "${value}" and can't form a cluster. Give each its own before their first start.`,
+    message: t`This agent joins others. If they use this file too, all have the node ${what} "${value}" and can't form a cluster. Give each its own before their first start.`,
   }));
 }
 
@@ -64,10 +67,11 @@ function areMates(one: Agent, other: Agent, { clusters }: Fleet): boolean {
 type Identity = readonly [what: "name" | "id", setting: Known<string>];
 
 /** Nomad clients aren't pool members, and one often has the name of the server on its machine. */
-function identitiesOf({ nodeName, nodeId, product, isServer }: Agent): Identity[] {
+function identitiesOf({ nodeName, nodeId, product, isServer, settings }: Agent): Identity[] {
   const ifKnown = (what: "name" | "id", setting: Located<string> | undefined): Identity[] =>
     setting?.known === true && setting.value !== "" ? [[what, setting] as const] : [];
-  if (product === "memberlist" || (PRODUCTS[product].onlyServersGossip && isServer !== true)) return [];
+  if (PRODUCTS[product].onlyServersGossip && isServer !== true) return [];
+  if (product === "memberlist" && known(switchSetting(settings, "randomize_node_name")) !== false) return [];
   return [...ifKnown("name", nodeName), ...ifKnown("id", nodeId)];
 }
 

@@ -48,7 +48,7 @@ export const encryptionKeyDiffersInFederation: Rule = {
 function wanPeers(server: Agent, servers: readonly Agent[], fleet: Fleet): Agent[] {
   if (whyNoWanPool(server) !== undefined) return [];
   const wan = federatingJoins(server);
-  const owners = wan.flatMap((join) => fleet.ownersOf(join, server));
+  const owners = wan.flatMap((join) => fleet.contacts.federatedBy(join, server));
   const selectors = new Set(
     wan.flatMap((join) => (join.target.kind === "autoJoin" ? (seedOf(join, server) ?? []) : [])),
   );

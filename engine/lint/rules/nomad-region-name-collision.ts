@@ -5,6 +5,7 @@ import { agentsAnywhereAt, meansOneMachine, type Fleet } from "../model/fleet.ts
 import { haveDifferentKeys } from "../model/gossip.ts";
 import { isAnsweredNearby } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
+import { configFolderOf } from "../model/relation.ts";
 import { isOriginalOf } from "../model/site.ts";
 import { isSameLocation, known } from "../model/source.ts";
 import type { Rule } from "../rule.ts";
@@ -80,7 +81,15 @@ function regionOf({ cluster }: Agent): string | undefined {
 
 function isSameCluster(one: Agent, other: Agent): boolean {
   if (one.site !== other.site) return false;
-  return !(haveDifferentKeys(one, other) && startsCluster(one) && startsCluster(other));
+  if (!haveDifferentKeys(one, other) || !startsCluster(one) || !startsCluster(other)) return true;
+
+  // Side by side and with one join list, it is the keys that are wrong.
+  const listOf = ({ joins }: Agent): string =>
+    joins
+      .map(({ text }) => text)
+      .sort()
+      .join();
+  return configFolderOf(one) === configFolderOf(other) && listOf(one) === listOf(other);
 }
 
 function startsCluster({ bootstrapExpect }: Agent): boolean {

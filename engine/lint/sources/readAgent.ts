@@ -317,22 +317,12 @@ function clusterTag(settings: Assignments): Located<string> | undefined {
 function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
   const settings = new Assignments(draft.assignments);
   const nodeName = textSetting(settings, "node_name");
-  const others = new Map<number, string>();
-  for (const [key, { service, usual }] of RING_PORTS) {
-    const setting = numberSetting(settings, key);
-    const port = setting === undefined && RING_SYSTEMS.includes(draft.system) ? usual : known(setting);
-    if (port !== undefined) others.set(port, service);
-  }
   return agentOf(draft, site, {
     cluster: clusterName(textSetting(settings, "cluster_label"), false, undefined),
     isServer: true,
     nodeName,
     joins: ["join_members", "rejoin_seed_nodes"].flatMap((key) => ringJoinsOf(settings, key)),
-    ports: {
-      lan: effective(numberSetting(settings, "bind_port"), PRODUCTS[draft.product].gossipPort),
-      wan: undefined,
-      others,
-    },
+    ports: draft.system === "alertmanager" ? alertmanagerPorts(settings) : ringPorts(draft, settings),
     addresses: [
       ...literalAddress(settings.scalar("advertise_addr"), "both"),
       ...settings.list("bind_addr").flatMap(({ value }) => literalAddress(value, "both")),
@@ -342,4 +332,26 @@ function readMemberlistAgent(draft: AgentDraft, site: string): Agent {
     ],
     settings,
   });
+}
+
+function ringPorts(draft: AgentDraft, settings: Assignments): AgentPorts {
+  const others = new Map<number, string>();
+  for (const [key, { service, usual }] of RING_PORTS) {
+    const setting = numberSetting(settings, key);
+    const port = setting === undefined && RING_SYSTEMS.includes(draft.system) ? usual : known(setting);
+    if (port !== undefined) others.set(port, service);
+  }
+
+  const lan = effective(numberSetting(settings, "bind_port"), PRODUCTS[draft.product].gossipPort);
+  return { lan, wan: undefined, others };
+}
+
+/** Its gossip port is part of `--cluster.listen-address`. If that has moved, the HTTP port may have too. */
+function alertmanagerPorts(settings: Assignments): AgentPorts {
+  const { gossipPort, httpPort } = PRODUCTS.alertmanager;
+  const address = effective(textSetting(settings, "bind_addr"), `:${gossipPort}`);
+  const lan = Number(/:(\d+)$/.exec(address ?? "")?.[1]) || undefined;
+
+  const isUsual = lan === gossipPort && httpPort !== undefined;
+  return { lan, wan: undefined, others: new Map(isUsual ? [[httpPort, "HTTP"]] : []) };
 }
