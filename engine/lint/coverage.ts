@@ -37,6 +37,7 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
   const joins = agents.flatMap((agent) => agent.joins);
   const computed = distinct(joins.filter(isComputed)).map(({ at }) => at);
   const unread = distinct([...files.flatMap((file) => file.unread), ...more]);
+
   const pathsWithGaps = new Set([...computed, ...unread.map(({ at }) => at)].map(({ path }) => path));
   const otherAgents = agents.filter((agent) => !agent.files.some((path) => pathsWithGaps.has(path)));
   const templates = new Set(files.filter(isTemplate).map(({ source }) => source.path));
@@ -44,6 +45,7 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
     .filter(mayJoinElsewhere)
     .filter((agent) => !belongsToNeighbor(agent, agents))
     .map(({ home }) => ({ at: home }));
+
   return {
     joinCount: distinct(joins).length,
     computed,

@@ -37,6 +37,7 @@ export function rosterOfLanes(
     (agent) =>
       agent.product === product && !agent.isDev && sites.has(agent.site) && agent.cluster.kind === "unknown",
   );
+
   const known = [
     ...lanes.flatMap((lane) => lane.agents.filter(isMember).flatMap((agent) => membersOf(agent, lane))),
     ...nameless
@@ -45,11 +46,13 @@ export function rosterOfLanes(
   ];
   const seeds = unownedSeeds(configs, lanes);
   const assigned = [...known, ...seeds.members];
+
   const side = (of: readonly ConfigLane[]): SideRule =>
     sideOfMembers(
       [...new Set(of.map(({ name }) => name))].join("+"),
       assigned.flatMap(({ lane }, id) => (lane !== undefined && of.includes(lane) ? [id] : [])),
     );
+
   const memberIps = new Set(assigned.map(({ member }) => member.ip));
   const others = configs.agents.filter(({ isDev }) => !isDev).flatMap(literalIps);
   return {
@@ -83,6 +86,7 @@ function isMember({ product, isServer }: Agent): boolean {
  */
 function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
   const ips = literalIps(agent);
+
   // An agent that may be a server counts as one: better to close too many of its ports than too few.
   const isServer = agent.isServer !== false && hasRaft(agent.product);
   const hasWan = hasWanPool(agent.product) && whyNoWanPool(agent) === undefined;
@@ -93,6 +97,7 @@ function membersOf(agent: Agent, lane?: ConfigLane): LaneMember[] {
     wanJoinPort: hasWan ? (agent.ports.wan ?? 0) : 0,
     rpcPort: isServer ? (rpc ?? 0) : 0,
   };
+
   return (ips.length === 0 ? [""] : ips).map((ip) => ({
     lane,
     member: {
@@ -122,6 +127,7 @@ function unownedSeeds(
   const joiners = new Map<string, { readonly port: number; readonly lanes: Set<string> }>();
   const names = new Set<string>();
   const selecting = new Set<string>();
+
   for (const lane of lanes)
     for (const agent of lane.agents)
       for (const join of agent.joins.filter(isLanJoin)) {
@@ -135,6 +141,7 @@ function unownedSeeds(
           joiners.set(target.host, { ...seen, lanes: seen.lanes.add(lane.name) });
         }
       }
+
   return {
     members: [...joiners].map(([ip, { port, lanes: by }]) => ({
       lane: undefined,

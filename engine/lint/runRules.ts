@@ -112,13 +112,16 @@ function collectReports<R extends Rule>(
 function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding | undefined {
   const source = sources(report.at.path);
   if (source === undefined) return undefined;
+
   const related = (report.related ?? []).flatMap(({ at, message }): RelatedLocation[] => {
     const location = sources(at.path)?.locate(at.span);
     return location === undefined ? [] : [{ message, ...location }];
   });
+
   const fixable = report.at.isIndirect === true ? undefined : report;
   const fix = resolveFix(fixable?.fix, sources);
   const choices = (fixable?.choices ?? []).flatMap((choice) => resolveFix(choice, sources) ?? []);
+
   return {
     rule: rule.id,
     code: rule.code,

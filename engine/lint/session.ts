@@ -145,6 +145,7 @@ export class FleetSession {
   update(): void {
     if (!this.isDue) return;
     this.isDue = false;
+
     const files = this.inOrder();
     const facts = new ListIndex(this.factsOf(files), this.facts);
     this.facts = facts;
@@ -154,10 +155,12 @@ export class FleetSession {
       [...agents.values()].map(({ agent }) => agent),
       facts.filter(addsToFleet),
     );
+
     // Most files of a repository concern no agent, and an edit of one leaves the fleet as it is.
     const isSame = PARTS.every((part) => areSame<unknown>(parts[part], this.last.fleet[part]));
     const fleet = isSame ? this.last.fleet : this.fleetOf(parts, this.last.fleet);
     const reported = isSame ? this.last.reported : this.runner.run(fleet, this.sourceOf);
+
     const paths = new Set([
       ...facts.filter(hasProblems).map(({ source }) => source.path),
       ...reported.keys(),
@@ -168,6 +171,7 @@ export class FleetSession {
       .flatMap((file) =>
         [...syntaxFindings(file, fleet), ...(reported.get(file.source.path) ?? [])].sort(byPosition),
       );
+
     this.last = { agents, ansible, fleet, reported, findings };
   }
 

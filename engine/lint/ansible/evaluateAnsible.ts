@@ -63,6 +63,7 @@ export class AnsibleEvaluator {
   evaluate(sources: readonly Source[], plain?: AnsibleRun): AnsibleRun {
     const relevant = plain?.agents.length === 0 ? [] : findRelevant(sources);
     if (relevant.length === 0) return NOTHING;
+
     const outline = [
       ...relevant,
       ...sources.flatMap((source) => [source.path, ...factsOf(source)]),
@@ -71,10 +72,12 @@ export class AnsibleEvaluator {
     const current = new Set(sources);
     const { last } = this;
     if (areSame(last.outline, outline) && last.used.every((source) => current.has(source))) return last;
+
     const project = new Project(sources, relevant, plain !== undefined);
     if (plain !== undefined) project.unfollowed = unfollowedLayers(project, new Set(plain.used));
     const machines = findMachines(project, (plain ?? NOTHING).leftovers);
     const evaluation = machines === undefined ? givenUp([...project.used]) : this.readMachines(machines);
+
     const doubts = [...project.doubts];
     for (const { at } of doubts) project.read(at.path);
     this.last = { ...evaluation, outline, used: [...project.used], doubts, leftovers: project.leftovers };
@@ -90,6 +93,7 @@ export class AnsibleEvaluator {
       this.factsCache.set(key, facts);
       return facts;
     });
+
     const replaced = new Replaced();
     const seen = new Set<string>();
     const ids = new Map<FileFacts, number>();
@@ -98,6 +102,7 @@ export class AnsibleEvaluator {
       const files = settle(machine.files, read).map((file) => ({ file, facts: read(file) }));
       const drafts = groupFiles(files.map(({ facts }) => facts));
       const paths = new Map(files.map(({ file, facts }) => [facts.source.path, file.from.path]));
+
       // A file that may configure an agent, but couldn't be read or rendered, may hold any setting.
       const isWhole = files.every(
         ({ file, facts }) => isOfAgent(facts) || !/^\{\{ \w+ \}\}\s*$/.test(file.content.string),
@@ -105,6 +110,7 @@ export class AnsibleEvaluator {
       hasUnknownFile ||= !isWhole;
       for (const { file, facts } of files)
         if (drafts.some((draft) => draft.files.includes(facts.source.path))) replaced.add(file, facts);
+
       // Of the stand-in hosts that get the same files, keep only the first.
       if (machine.host.at === undefined) {
         for (const { facts } of files) if (!ids.has(facts)) ids.set(facts, ids.size);
@@ -112,6 +118,7 @@ export class AnsibleEvaluator {
         if (seen.has(key)) return [];
         seen.add(key);
       }
+
       return drafts.map((draft) => ({
         machine: machine.id,
         sitePath: machine.sitePath,
@@ -125,6 +132,7 @@ export class AnsibleEvaluator {
         },
       }));
     });
+
     return { agents, hasUnknownFile, remainderOf: (facts) => replaced.remainderOf(facts) };
   }
 }
@@ -180,6 +188,7 @@ function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => File
     addTo(byDestination, file.destination, file);
   }
   const all = [...byDestination.values()].flatMap(distinctVersions);
+
   const configs = all.filter((file) => read(file).fragments.some(({ alone }) => alone !== "part"));
   const hasRival = (file: WrittenFile): boolean =>
     configs.some(
@@ -187,6 +196,7 @@ function settle(files: readonly WrittenFile[], read: (file: WrittenFile) => File
         other.condition !== file.condition &&
         read(other).fragments[0]?.system === read(file).fragments[0]?.system,
     );
+
   return all
     .map((file) =>
       file.condition !== "" && hasRival(file) ? { ...file, content: asConditional(file.content) } : file,
@@ -260,11 +270,13 @@ class Replaced {
   remainderOf(facts: FileFacts): FileFacts {
     const places = this.places.get(facts.source.path);
     if (places === undefined) return facts;
+
     const isKept = ({ span }: Location, products?: readonly string[]): boolean =>
       ![...places.values()].some(
         ({ at, product }) =>
           overlaps(at.span, span) && (product === undefined || (products?.includes(product) ?? true)),
       );
+
     const remainder = this.remainders.get(facts) ?? {
       ...facts,
       fragments: facts.fragments.filter(({ home, products }) =>

@@ -209,12 +209,15 @@ function operate(operator: string, left: Value, rightOf: () => Value, budget: Bu
     const right = rightOf();
     return right === decidingTruth ? right : undefined;
   }
+
   const right = rightOf();
   if (!budget.spend((sizeOf(left) + sizeOf(right)) / 100)) return undefined;
+
   if (operator === "==") return areEqual(left, right);
   if (operator === "!=") return negate(areEqual(left, right));
   if (operator === "in") return contains(right, left);
   if (operator === "not in") return negate(contains(right, left));
+
   if (operator === "~" || (operator === "+" && (left instanceof Text || right instanceof Text)))
     return joinTexts([toText(left), toText(right)]);
   if (operator === "+" && Array.isArray(left) && Array.isArray(right)) return [...left, ...right];

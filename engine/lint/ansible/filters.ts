@@ -61,16 +61,19 @@ export function applyTest(name: string, value: Value, [other = UNKNOWN]: Value[]
     return value.absence === "undefined" ? name === "undefined" : undefined;
   }
   if (value instanceof Unknown || value instanceof Lookup) return undefined;
+
   if (/^(?:eq|equalto|==)$/.test(name)) return areEqual(value, other);
   if (/^(?:ne|!=)$/.test(name)) return negate(areEqual(value, other));
   if (name === "in") return contains(other, value);
   if (name === "contains") return contains(value, other);
+
   if (name === "match" || name === "search") {
     const word = /^[\w-]+$/.exec(knownString(other) ?? "")?.[0];
     const index = word === undefined ? undefined : knownString(value)?.indexOf(word);
     if (index === undefined) return undefined;
     return name === "match" ? index === 0 : index >= 0;
   }
+
   if (name === "none") return value === null;
   if (name === "string") return value instanceof Text;
   if (name === "mapping") return value instanceof Map;

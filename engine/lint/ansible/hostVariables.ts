@@ -57,6 +57,7 @@ export class HostVariables {
   /** The value of a variable that no layer defines: one of Ansible's built-ins, or an unknown value. */
   provide(name: string, host: Host): Value {
     const isListed = host.at !== undefined;
+
     if (name === "hostvars") return new Lookup((key) => this.variablesOf(key));
     if (name === "groups")
       return new Lookup(
@@ -70,14 +71,17 @@ export class HostVariables {
             () => UNKNOWN,
             (key) => host.groups.includes(key) || undefined,
           );
+
     if (name === "inventory_hostname" || name === "inventory_hostname_short") {
       const text = name.endsWith("short") ? host.name.replace(/\..*/, "") : host.name;
       return isListed ? textOf(text, host.at) : UNKNOWN;
     }
     if (name === "ansible_host" && isListed) return textOf(host.name, host.at);
+
     // Templates print it only in a comment.
     if (name === "ansible_managed") return textOf("");
     if (PROVIDED.test(name)) return new Unknown(name, undefined, this.addressOf(host));
+
     const absence = this.project.isWary ? "optional" : "undefined";
     return new Unknown(name.replace(/\W/g, "_"), this.project.isSetByTask(name) ? undefined : absence);
   }
@@ -104,6 +108,7 @@ export class HostVariables {
     const folders = [...new Set([this.inventory.folder, this.playFolder])];
     const inFolders = (...names: string[]): Layer[] =>
       folders.flatMap((folder) => names.flatMap((name) => this.project.layersIn(folder, name)));
+
     // A host that no file lists may be in any other group too, so what those groups set is unknown.
     const ofOthers =
       host.at === undefined
@@ -116,6 +121,7 @@ export class HostVariables {
     const otherGroups = this.variableNames().filter(
       (name) => name.startsWith("group_vars/") && !host.groups.includes(nameOf(name)),
     );
+
     return [
       ...["all", ...host.groups].flatMap((group) => this.inventory.groupLayers.get(group) ?? []),
       ...inFolders("group_vars/all"),

@@ -92,6 +92,7 @@ function readIni(source: Source): InventoryEntry[] | undefined {
   const entries: InventoryEntry[] = [];
   let group = "ungrouped";
   let kind = "";
+
   for (const { 0: written, index } of source.text.matchAll(/^[ \t]*[^\s#;].*/gm)) {
     const section = SECTION.exec(written.trim());
     if (section !== null) {
@@ -103,6 +104,7 @@ function readIni(source: Source): InventoryEntry[] | undefined {
       const [first, ...pairs] = words.map((word) => [word[0], index + word.index] as const);
       if (first === undefined || !/^[\w[][\w.:[\]-]*$/.test(first[0])) return undefined;
       if (!pairs.every(([pair]) => /^\w+=/.test(pair))) return undefined;
+
       const name = first[0].replace(/^([^:]+):\d+$/, "$1");
       const host = { name, at: source.where(first[1], first[1] + name.length) };
       entries.push(
@@ -110,6 +112,7 @@ function readIni(source: Source): InventoryEntry[] | undefined {
       );
     }
   }
+
   return entries;
 }
 
@@ -169,6 +172,7 @@ export function buildInventory(
     groups.set(name, group);
     return group;
   };
+
   const hosts = new Map<string, Host & { groups: string[]; layers: Layer[] }>();
   for (const { group: name, host, child, layer } of entries) {
     const group = groupOf(name);
@@ -179,6 +183,7 @@ export function buildInventory(
     }
     if (layer !== undefined) (host === undefined ? group : hosts.get(host.name))?.layers.push(layer);
   }
+
   const members = new Map<string, Host[]>();
   for (const name of [...groups.keys()].filter((each) => each !== "all")) {
     // Breadth first, which is the order of hosts in Ansible's `groups`.
@@ -187,11 +192,13 @@ export function buildInventory(
       groupOf(each).depth = Math.max(groupOf(each).depth, depth);
       for (const child of groupOf(each).children) if (!below.has(child)) below.set(child, depth + 1);
     }
+
     const names = new Set([...below.keys()].flatMap((each) => [...groupOf(each).hosts]));
     const own = [...names].flatMap((each) => hosts.get(each) ?? []);
     for (const host of own) host.groups.push(name);
     members.set(name, own);
   }
+
   const priorityOf = (name: string): number => {
     const written = groupOf(name).layers.flatMap(
       ({ variables }) => variables.get("ansible_group_priority") ?? [],
@@ -203,6 +210,7 @@ export function buildInventory(
     host.groups.sort(
       (a, b) => groupOf(a).depth - groupOf(b).depth || priorityOf(a) - priorityOf(b) || (a < b ? -1 : 1),
     );
+
   members.set("all", [...hosts.values()]);
   const groupLayers = new Map([...groups].map(([name, { layers }]) => [name, layers]));
   return { ...where, isDynamic: where.isDynamic || hosts.size === 0, hosts, groups: members, groupLayers };
@@ -221,11 +229,13 @@ export function matchHosts(pattern: string, { hosts, groups }: Inventory): Host[
     const last = colon === undefined ? from : to;
     return all.slice(Number(from ?? 0), last === undefined ? undefined : Number(last) + 1);
   };
+
   const terms = pattern.match(/(?:\[[^[\]]*\]|[^\s,:])+/g) ?? [];
   const conditions = terms
     .filter((term) => /^[&!]/.test(term))
     .map((term) => ({ isWanted: term.startsWith("&"), matching: new Set(hostsOf(term.slice(1))) }));
   const added = terms.filter((term) => !/^[&!]/.test(term));
+
   return [...new Set((added.length > 0 ? added : ["all"]).flatMap(hostsOf))].filter((host) =>
     conditions.every(({ isWanted, matching }) => matching.has(host) === isWanted),
   );

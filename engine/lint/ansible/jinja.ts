@@ -73,9 +73,11 @@ export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
   const allUnknown: Statement[] = [{ kind: "print", span: { start: 0, end: text.length }, value: UNPARSED }];
   // Options such as `variable_start_string` change the delimiters.
   if (header.includes("_string")) return allUnknown;
+
   for (let at = header.length; at < text.length;) {
     const tag = nextTag(text, at);
     if (tag === "unclosed") return allUnknown;
+
     let literal = text.slice(at, tag?.span.start);
     if (tag?.stripsBefore === true) literal = literal.trimEnd();
     else if (strips && tag !== undefined && tag.opening !== "{{") {
@@ -86,6 +88,7 @@ export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
     tree.addText(literal, at);
     if (tag === undefined) break;
     at = tag.next;
+
     if (tag.opening === "{{") tree.add({ kind: "print", span: tag.span, value: parseExpression(tag.inside) });
     else if (tag.opening === "{%" && tag.inside === "raw") {
       const length = text.slice(at).search(/\{%[-+]?\s*endraw\b/);
@@ -94,6 +97,7 @@ export function parseTemplate(text: string, stripsBlocks = false): Statement[] {
       at += length;
     } else if (tag.opening === "{%" && !tree.addStatement(tag.inside, tag.span)) return allUnknown;
   }
+
   return tree.finish() ?? allUnknown;
 }
 
@@ -154,6 +158,7 @@ class TreeBuilder {
   /** False if the statement doesn't fit the open blocks. */
   addStatement(inside: string, span: Span): boolean {
     const [, word = "", rest = ""] = /^(\w*)\s*([^]*)$/.exec(inside) ?? [];
+
     const begin = (kind: Block["kind"], value: string, target = ""): boolean => {
       const parts = { value: parseExpression(value), target: parseExpression(target) };
       const block: Block = { kind, span, ...parts, body: [], otherwise: [] };
@@ -161,19 +166,23 @@ class TreeBuilder {
       this.open.push({ block, branch: block.body, isElif: word === "elif" });
       return this.open.length <= NESTING_MAX;
     };
+
     const current = this.open.at(-1);
     if (word === "else" || word === "elif") {
       if (current === undefined) return false;
       current.branch = current.block.otherwise;
       return word === "else" || begin("if", rest);
     }
+
     if (word === "endraw") return true;
     if (word.startsWith("end")) {
       while (this.open.at(-1)?.isElif === true) this.open.pop();
       return this.open.pop() !== undefined;
     }
+
     if (word === "if") return begin("if", rest);
     if (/^(?:macro|call|filter|block|with)$/.test(word)) return begin("other", "");
+
     const separator = word === "for" ? /\sin\b/.exec(rest) : /=/.exec(rest);
     const target = rest.slice(0, separator?.index);
     const value = separator === null ? "" : rest.slice(separator.index + separator[0].length);

@@ -79,9 +79,11 @@ class PlayRunner {
   runPlay(play: Written): void {
     const pattern = childOf(play, "hosts");
     if (pattern === undefined) return;
+
     const folder = folderOf(play.source.path);
     const own = childrenOf(childOf(play, "vars")).map(layerOf);
     const all = this.variablesFor(folder);
+
     for (const variables of all) {
       const { inventory } = variables;
       const done = new Set<string>();
@@ -103,12 +105,14 @@ class PlayRunner {
     for (const { path } of project.sources.filter((source) => classify(source).isTemplate)) {
       const template = project.relevant.has(path) ? project.read(path) : undefined;
       if (template === undefined) continue;
+
       const folder = path.replace(/(?:^|\/)(?:\w*roles|templates)\/.*/, "");
       const all = this.variablesFor(folder);
       const hosts = all.flatMap((variables) => {
         const { isDynamic, hosts: listed } = variables.inventory;
         return (isDynamic ? variables.standIns() : [...listed.values()]).map((host) => ({ host, variables }));
       });
+
       for (const { host, variables } of hosts.length > 1 ? hosts : []) {
         const hostScope = variables.scopeOf(host);
         const walker = new TaskWalker({
@@ -120,6 +124,7 @@ class PlayRunner {
           earlierFacts: NO_LAYER,
         });
         walker.renderAlone(template, classify(template).role);
+
         const environment = environmentOf(host, variables.inventory, folder);
         this.machineOf({ ...host, at: undefined }, variables, environment, all.length > 1).files.push(
           ...walker.files,
@@ -160,6 +165,7 @@ class PlayRunner {
   ): void {
     const { project } = this;
     if (!this.budget.spend(10)) return;
+
     const folder = folderOf(play.source.path);
     const hostScope = variables.scopeOf(host);
     const prompted = childrenOf(childOf(play, "vars_prompt")).map((each) => childOf(each, "name")?.node);
@@ -170,12 +176,14 @@ class PlayRunner {
         prompted.flatMap((name) => (name?.kind === "string" ? [[name.value, UNKNOWN] as const] : [])),
       ),
     ];
+
     const files = childrenOf(childOf(play, "vars_files"));
     const ofHost = environmentOf(host, variables.inventory, folder, given.environment);
     for (const choice of this.choicesOfFiles(play, hostScope.withLayers([...before, given.extra]))) {
       const ofPlay = choice.environment ?? environmentWord(play.source.path);
       const environmentsDiffer = ofHost !== undefined && ofPlay !== undefined && ofHost !== ofPlay;
       if (environmentsDiffer && (hasOtherInventories || choice !== NO_CHOICE)) continue;
+
       const extra = { variables: new Map([...given.extra.variables, ...choice.extra.variables]) };
       const layers = [...before];
       let ofFiles: string | undefined;
@@ -186,6 +194,7 @@ class PlayRunner {
         layers.push(source ? layerOf(rootOf(source)) : opaque(at, t`this file of variables wasn't found`));
         ofFiles ??= source && environmentWord(source.path);
       }
+
       const walker = new TaskWalker({
         project,
         folder,
@@ -236,9 +245,11 @@ class PlayRunner {
     const id = [inventory.path, environment, host.name, host.pattern].join(":");
     const known = this.machines.get(id);
     if (known !== undefined) return known;
+
     const scope = host.at && variables.scopeOf(host);
     const names = ["inventory_hostname", "ansible_host", "ansible_ssh_host"].map((name) => scope?.get(name));
     const addresses = [...names, variables.addressOf(host)].filter((each) => each instanceof Text);
+
     const machine = {
       id,
       inventory,

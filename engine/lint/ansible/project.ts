@@ -54,6 +54,7 @@ function isInventory(path: string, text: string): boolean {
 export const classify = memoize(({ path, text }: Source) => {
   const role = OF_TESTS.test(path) ? undefined : (ROLE.exec(path) ?? LOOSE_ROLE.exec(path))?.[1];
   const isYaml = /\.ya?ml$/.test(path) && !OF_TESTS.test(path);
+
   const isPlaybook =
     isYaml &&
     role === undefined &&
@@ -63,6 +64,7 @@ export const classify = memoize(({ path, text }: Source) => {
   const isTemplate =
     /(?:^|\/)templates\/.*\.j2$/.test(path) || (role !== undefined && path.includes("/templates/"));
   const hasTasks = isPlaybook || (isYaml && role !== undefined && /\/(?:tasks|meta)\//.test(path));
+
   return {
     role,
     isPlaybook,
@@ -141,6 +143,7 @@ export class Project {
   ) {
     this.relevant = new Set(relevant);
     this.byPath = new Map(sources.map((source) => [source.path, source]));
+
     for (const source of sources) {
       const { path } = source;
       const { role } = classify(source);
@@ -150,12 +153,14 @@ export class Project {
           addTo(this.roles, nameOf(role), role);
         addTo(this.byRolePart, path.replace(/(\/(?:defaults|vars)\/main)(?:\/.+|\.ya?ml)$/, "$1"), path);
       }
+
       const [, above, kind, name] = VARIABLES.exec(path) ?? [];
       if (above === undefined || OF_TESTS.test(path)) continue;
       const own = this.variableFiles.get(above.slice(0, -1)) ?? new Map<string, string[]>();
       this.variableFiles.set(above.slice(0, -1), own);
       addTo(own, `${kind}/${name}`, path);
     }
+
     this.inventories = this.findInventories();
   }
 
@@ -257,11 +262,13 @@ export class Project {
         ? []
         : [{ path: source.path, entries }];
     });
+
     const byRoot = new Map<string, InventoryFile[]>();
     for (const file of files) {
       const root = INVENTORIES.exec(file.path)?.[1] ?? files.find((other) => areSteps(other, file))?.path;
       addTo(byRoot, root ?? file.path, file);
     }
+
     const found = [...byRoot].flatMap(([root, own]) => this.inventoriesIn(root, own));
     const withoutHosts = [...this.variableFiles.keys()].filter(
       (folder) => INVENTORIES.test(`${folder}/`) && !files.some(({ path }) => path.startsWith(`${folder}/`)),

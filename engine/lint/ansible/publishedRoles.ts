@@ -12,6 +12,7 @@ export function configOfPublishedRole(
   const product = PRODUCT.exec(role)?.[1];
   if (product === undefined) return undefined;
   const destination = `/${product}/role.yaml`;
+
   if (product !== "consul" && product !== "nomad") {
     const memberlist = scope.get(`${product}_memberlist`);
     if (!(memberlist instanceof Map)) return undefined;
@@ -24,10 +25,12 @@ export function configOfPublishedRole(
     ]);
     return { destination, content };
   }
+
   const names = scope.layers.flatMap(({ variables }) => [...variables.keys()]);
   const settings: Dict = new Map(
     names.filter((name) => name.startsWith(`${product}_`)).map((name) => [name, scope.get(name)]),
   );
+
   // These roles add joins of their own, from the inventory's groups.
   const key = `${product}_retry_join`;
   const joins = settings.get(key);

@@ -134,12 +134,14 @@ class Renderer {
         ? true
         : this.inFrame(target, item, UNKNOWN, () => truthOf(evaluate(test, this.context))),
     );
+
     const runUnknown = (): void => {
       this.uncertainty += 1;
       this.inFrame(target, UNKNOWN, UNKNOWN, () => this.runUncertain(block));
       this.uncertainty -= 1;
     };
     if (all === undefined || passes === undefined || passes.includes(undefined)) return runUnknown();
+
     const items = all.filter((_, index) => passes[index]);
     if (items.length === 0) this.run(otherwise);
     for (const [index, item] of items.entries()) {
@@ -167,11 +169,13 @@ class Renderer {
   private runUncertain({ body, otherwise, span }: Block): void {
     const start = this.pieces.length;
     const printed = this.printed.length;
+
     // A tag at the start of a line gets a line of its own, so that YAML keeps its indentation.
     const emitTag = (tag: string): void => {
       const startsLine = this.pieces.at(-1)?.text.endsWith("\n") ?? true;
       this.emit([{ text: startsLine ? `${tag}\n` : tag, kind: "unknown" }], span);
     };
+
     this.uncertainty += 1;
     emitTag(UNKNOWN_IF);
     this.run(body);
@@ -179,6 +183,7 @@ class Renderer {
     this.run(otherwise);
     emitTag("{% endif %}");
     this.uncertainty -= 1;
+
     const isSilent =
       this.printed.length === printed &&
       this.pieces.slice(start).every(({ text, kind }) => kind === "unknown" || text.trim() === "") &&

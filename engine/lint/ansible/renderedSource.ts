@@ -11,14 +11,17 @@ export function renderedSource(path: string, { pieces, string }: Text, from: Loc
     starts.push(length);
     length += text.length;
   }
+
   const inTemplate = (index: number, offset: number, side: keyof Span): number => {
     const piece = pieces[index];
     const { span } = piece?.at ?? from;
     return isLiteral(piece) ? span.start + offset - (starts[index] ?? 0) : span[side];
   };
+
   const locate = ({ start, end }: Span): Location => {
     const first = indexAt(starts, start);
     const last = indexAt(starts, Math.max(start, end - 1));
+
     // Locate a single value at its variable's definition, but a list or a whole entry in the template.
     const isString = string[start - 1] === '"' && !/["\n]/.test(string.slice(start, end));
     const isValue =
@@ -28,12 +31,14 @@ export function renderedSource(path: string, { pieces, string }: Text, from: Loc
       !/[\s"=[]/.test(string.slice(start, end));
     const origin = isValue ? mainPiece(pieces.slice(first, last + 1))?.origin : undefined;
     if (origin !== undefined) return { ...origin, isIndirect: true };
+
     const templateStart = inTemplate(first, start, "start");
     const span = { start: templateStart, end: Math.max(templateStart, inTemplate(last, end, "end")) };
     return first === last && isLiteral(pieces[first])
       ? { path: from.path, span }
       : { path: from.path, span, isIndirect: true };
   };
+
   return new Source(path, string.replaceAll("\r", " "), locate);
 }
 

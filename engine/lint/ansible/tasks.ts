@@ -167,6 +167,7 @@ export class TaskWalker {
       return;
     }
     if (!project.relevant.has(role) || !this.play.hostScope.budget.spend(10)) return;
+
     const around = { ...outer, roles: [...outer.roles, role], folder: `${role}/tasks` };
     const readYaml = (path: string): Written | undefined => {
       const found = project.read(path, `${path}.yml`, `${path}.yaml`);
@@ -174,12 +175,14 @@ export class TaskWalker {
     };
     const meta = readYaml(`${role}/meta/main`);
     const tasks = readYaml(`${role}/tasks/${file}`);
+
     if (!outer.roles.includes(role))
       for (const entry of childrenOf(meta && childOf(meta, "dependencies"))) {
         const needed = project.findRole(this.roleName(entry, around), role);
         if (needed !== undefined) this.exposeRole(needed);
         this.walkRoleEntry(entry, around);
       }
+
     this.walkTasks(tasks, around);
   }
 
@@ -193,13 +196,16 @@ export class TaskWalker {
       if (task.node.kind !== "object") this.passOver(task);
       const keys =
         task.node.kind === "object" ? task.node.entries.map((entry) => entry.keys[0]?.text ?? "") : [];
+
       const registered = childOf(task, "register")?.node;
       if (registered?.kind === "string") this.facts.set(registered.value, { value: UNKNOWN });
+
       const [key = "", module = ""] =
         keys.map((each) => MODULE.exec(each)).find((match) => match !== null) ?? [];
       const body = childOf(task, key);
       const isElsewhere = keys.includes("delegate_to") && /^(?:template|copy)$/.test(module);
       if (body === undefined || isElsewhere) continue;
+
       for (const each of this.iterations(task, keys, outer)) {
         if (!this.play.hostScope.budget.spend(10)) return;
         const around = this.enter(task, each, /^include(?:_tasks|_role)?$/.test(module));
@@ -216,11 +222,13 @@ export class TaskWalker {
     const key = keys.find((each) => each === "loop" || each.startsWith("with_"));
     const loop = key === undefined ? undefined : childOf(task, key);
     if (loop === undefined) return [outer];
+
     const own = childrenOf(childOf(task, "vars")).map(layerOf);
     const scope = this.scopeIn({ ...outer, variables: [...outer.variables, ...own] });
     const list = /^(?:loop|with_items|with_list)$/.test(key ?? "")
       ? elementsOf(scope.valueOf(loop))
       : undefined;
+
     const control = childOf(task, "loop_control");
     const name = control && childOf(control, "loop_var")?.node;
     return ((key === "with_items" ? list?.flat() : list) ?? [UNKNOWN]).map((item) => ({
@@ -235,9 +243,11 @@ export class TaskWalker {
 
   private runModule(module: string, body: Written, around: Surroundings): void {
     if (module === "block") return this.walkTasks(body, around);
+
     const scope = this.scopeIn(around);
     const args = argumentsOf(scope.valueOf(body));
     const isCertain = around.condition === "";
+
     if (module === "set_fact") {
       for (const [name, value] of args) this.facts.set(name, { value: isCertain ? value : UNKNOWN });
     } else if (module === "include_vars") {
@@ -262,9 +272,11 @@ export class TaskWalker {
     const path = toText(args.get("dest") ?? UNKNOWN).string.replace(/\{\{ (\w+) \}\}/g, "$1");
     const file = this.findFile(args.get("src"), module === "copy" ? "files" : "templates", around);
     const destination = path.endsWith("/") ? path + nameOf(file?.path ?? "") : path;
+
     const given = args.get("content");
     const content = file === undefined ? toText(given ?? null) : textOf(file.text);
     if (![destination, content.string].some((text) => ABOUT_GOSSIP.test(text))) return;
+
     const { layers } = scope;
     const { condition } = around;
     if (file === undefined) {

@@ -213,6 +213,7 @@ function findingOf(
   const links: Link[] = [];
   for (let link = chain.next; link !== undefined; link = link.next) links.push(link);
   const last = links.at(-1);
+
   const describe = ({ path, line }: FindingLocation): string => `${shownPath(path)}:${line}`;
   const same = t`\`${writtenName(chain)}\` now says what ${describe(other)} says`;
   const setting = last?.source.locate(last.statement.span);
@@ -220,6 +221,7 @@ function findingOf(
     setting === undefined
       ? t`${same}. Before this change, they differed.`
       : t`${same}, and it leads to the ${chain.goal} at ${describe(setting)}.`;
+
   const related = links.map((link) => ({
     ...link.source.locate(link.statement.span),
     message: t`goes into \`${writtenName(link)}\``,

@@ -48,12 +48,14 @@ export function findChains(all: readonly Source[]): ReadonlyMap<Statement, Link>
   const sources = all.filter((source) => !isDocumentation(source));
   const chains = new Map<Statement, Link>();
   const seenNames = new Set([...NEVER_FOLLOWED].flatMap((name) => [name, `${name}[]`]));
+
   const settings = flattened(sources, settingsIn);
   // Of two chains of equal length, the one to a join wins.
   let links = [
     ...settings.filter(({ goal }) => goal === "join"),
     ...settings.filter(({ goal }) => goal !== "join"),
   ];
+
   for (let depth = 0; depth <= DEPTH_MAX && links.length > 0; depth += 1) {
     const mentionedBy = new Map<string, Link>();
     for (const link of links.filter(({ statement }) => !chains.has(statement))) {
@@ -65,6 +67,7 @@ export function findChains(all: readonly Source[]): ReadonlyMap<Statement, Link>
     }
     links = [...mentionedBy].flatMap(([name, next]) => linksDefining(name, next, sources));
   }
+
   return chains;
 }
 

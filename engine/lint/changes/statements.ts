@@ -115,11 +115,13 @@ class Reader {
     const [, opening, code] = CODE_TAG.exec(line) ?? [];
     if (CONDITION.test(line)) this.branch = line.replace(/(?:\)|\bthen\b|%\}).*/, "").trim();
     else if (CONDITION_END.test(line)) this.branch = "";
+
     // The loops of templates are rarely indented, and neither are the items of lists in YAML.
     const isInner = code === undefined && /^\s*(?:\{%|<%|\{\{-? *(?:range|if|end))/.test(line);
     const level = indent + Number(/^\s*- /.test(line));
     this.closeWhile((key) => key.depth === 0 && (key.hasValue || (!isInner && key.indent >= level)));
     this.readGiving(line, offset);
+
     const [heading = "", kind = "", labels = "", section] = HEADING.exec(line) ?? [];
     const span = { start: offset + indent, end: offset + heading.length };
     if (section !== undefined) {
@@ -129,9 +131,11 @@ class Reader {
     if (heading !== "")
       for (const name of [kind, ...(labels.match(/[\w-]+/g)?.slice(-1) ?? [])])
         this.openKey(name, span, indent);
+
     const start = opening?.length ?? Math.max(0, heading.length - 1);
     const isCode = code !== undefined || CODE.test(this.source.path);
     this.readTokens(code ?? line.slice(start), offset + start, line.search(/[^\s-]/), isCode);
+
     const key = this.open.at(-1);
     if (key !== undefined) addIndexed(key.statement, line);
     if (key !== undefined && /(?:[\\?]|[|>][+-]?)\s*$/.test(line)) key.hasValue = false;
@@ -153,10 +157,12 @@ class Reader {
   private readTokens(text: string, offset: number, indent: number, isCode: boolean): void {
     let isCompared = false;
     const masked = text.replace(TAG, (tag) => "$".repeat(tag.length));
+
     for (const { 0: match, index, groups = {} } of masked.matchAll(TOKEN)) {
       const token = text.slice(index, index + match.length);
       const { key = groups["flag"], quoted, bare, sign } = groups;
       const start = offset + index;
+
       if (key !== undefined) {
         this.closeWhile(({ depth, hasValue }) => depth === 0 && hasValue);
         this.openKey(key, { start, end: start + key.length }, indent);
@@ -177,6 +183,7 @@ class Reader {
         if (isCode || !isInRow || isOfFlag || isOfHost || match.includes("$"))
           this.addValue(token, start, isCode, isCode || /^\w+_\w+$/.test(token));
       }
+
       isCompared = /^[=!]=$/.test(token);
     }
   }

@@ -107,6 +107,7 @@ export function fingerprints(
 ): ReadonlyMap<LintFinding, string> {
   const seen = new Map<string, number>();
   const result = new Map<LintFinding, string>();
+
   for (const finding of findings) {
     const identity = [
       // One rule reports live pools at several severities. Accepting a mild finding must not hide a severe
@@ -115,10 +116,12 @@ export function fingerprints(
       finding.path,
       lineAt(textOf(finding.path) ?? "", finding.span.start),
     ].join("\n");
+
     const before = seen.get(identity) ?? 0;
     seen.set(identity, before + 1);
     result.set(finding, hash64(`${identity}\n${before}`));
   }
+
   return result;
 }
 

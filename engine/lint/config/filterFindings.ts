@@ -52,15 +52,18 @@ export function filterFindings(
   const textOf = (path: string): string => session.sourceOf(path)?.saved ?? "";
   const all = refineAll(session, more, refine).map((finding) => withoutSecrets(finding, session.sourceOf));
   const prints = fingerprints(all, textOf);
+
   const left = new Set(all.map(identityOf));
   const suppressed = [...session.findings(), ...more.filter(isErrorOrWarning)].filter(
     (finding) => !left.has(identityOf(finding)),
   ).length;
+
   const { fresh, stale } = applyBaseline(all, prints, baseline);
   const edited = fresh.filter((finding) => {
     const source = session.sourceOf(finding.path);
     return source !== undefined && changes?.mayHaveChanged(source, finding) === true;
   });
+
   const known = all.length - fresh.length;
   return { all, fingerprints: prints, suppressed, known, stale, fresh: blameEdits(fresh, edited) };
 }
@@ -210,13 +213,16 @@ export function mergeDuplicates(
   const counts = new Map<string, number>();
   const groups = new Map<string, [LintFinding, ...LintFinding[]]>();
   const lists = byJoinList(withoutOtherSides(findings), fleet);
+
   for (const [finding, rest] of lists) {
     const { rule, severity, message, path } = finding;
     const text = lineText(finding, fleet);
     const what = [rule, severity, message, text.trim(), ...rest.map((entry) => entry.message)].join("\n");
+
     // Two equal findings in one file are two mistakes.
     const count = (counts.get(`${path}\n${what}`) ?? 0) + 1;
     counts.set(`${path}\n${what}`, count);
+
     // A system lacks its label once, however many files and rendered copies describe it.
     const isOfSystem = rule === memberlistLabelMissing.id;
     const key = (isOfSystem ? [severity, message] : [what, clusterOf.get(path) ?? path, count]).join("\n");
@@ -224,6 +230,7 @@ export function mergeDuplicates(
     if (group === undefined) groups.set(key, [finding]);
     else group.push(finding);
   }
+
   return new Map(
     [...groups.values()].map(([first, ...others]) => {
       const named = new Set(first.related.map(lineOf));

@@ -133,6 +133,7 @@ class SuppressionComments {
           // reason.
           isSafe: false,
         };
+
         return {
           ...findingAt(this.source, UNUSED_SUPPRESSION, suppression.written.span, message),
           fix,
@@ -146,6 +147,7 @@ class SuppressionComments {
       this.enable(directive);
       return;
     }
+
     if (directive.rules.length === 0) {
       this.complain(
         directive.span,
@@ -160,6 +162,7 @@ class SuppressionComments {
       );
       return;
     }
+
     for (const written of directive.rules) this.disable(directive, written);
   }
 

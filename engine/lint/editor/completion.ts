@@ -47,9 +47,11 @@ export function completionsAt(fleet: Fleet, path: string, text: string, offset: 
   const span = wordAt(text, offset);
   const flags = flagsAt(fleet, path, text, offset);
   if (flags !== undefined) return flags;
+
   const language = languageOf(path, text);
   if (language === undefined || (language === "yaml" && !/memberlist/i.test(text)))
     return { span, items: [] };
+
   const placeOf = (marker: string): Place | undefined => {
     const { roots } = parseConfig(path, text.slice(0, span.start) + marker + text.slice(span.end), language);
     return roots.flatMap((root) => findMarker(root, []))[0];
@@ -57,14 +59,17 @@ export function completionsAt(fleet: Fleet, path: string, text: string, offset: 
   const hasValue = /^[ \t]*[=:{]/.test(text.slice(span.end));
   const asItem = placeOf(`"${MARKER}"`);
   const place = hasValue || asItem?.isInList === true ? asItem : placeOf(ENTRY[language](MARKER, "text"));
+
   const agent = fleet.agents.find(({ files }) => files.includes(path));
   const block = place && settingsBlock(place, language, agent?.product ?? productOfNewFile(path, place));
   if (place === undefined || block === undefined) return { span, items: [] };
   const settings = GOSSIP_SETTINGS[block.product];
+
   if (place.isInList) {
     const isSeeds = agent !== undefined && settings.get(block.key)?.[0] === "seeds";
     return { span, items: isSeeds ? ownServers(fleet, agent, place) : [] };
   }
+
   const prefix = block.key === "" ? "" : `${block.key}.`;
   const items = [...settings].flatMap(([key, [kind, meaning]]): Completion[] => {
     const label = key.slice(prefix.length);
@@ -166,6 +171,7 @@ function seedsOf({ product, servers, agents }: ConfigLane): readonly Agent[] {
 function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): Completion[] {
   const lane = intendedLane(fleet, agent);
   if (lane === undefined) return [];
+
   const noun = PRODUCTS[agent.product].clusterNoun;
   return seedsOf(lane)
     .flatMap((server): Completion[] => {
@@ -173,12 +179,14 @@ function ownServers(fleet: Fleet, agent: Agent, { keys, siblings }: Place): Comp
         ({ poolType, scope }) => poolType !== "wan" && (scope === "" || scope === agent.nameScope),
       );
       if (address === undefined) return [];
+
       // Omit the port if it is the default: the agent's own port, or the RPC port for a Nomad client.
       const port =
         keys[0] === "client" || server.ports.lan === agent.ports.lan ? undefined : server.ports.lan;
       const label = port === undefined ? address.host : formatAddress({ ip: address.host, port });
       if (siblings.includes(label) || siblings.includes(`${address.host}:${server.ports.lan ?? ""}`))
         return [];
+
       const description = t`${agentName(server)}, in ${noun} "${lane.name}"`;
       return [{ kind: "address", label, snippet: `"${label}"`, description }];
     })

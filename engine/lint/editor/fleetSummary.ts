@@ -28,9 +28,11 @@ export function fleetSummary(
       ({ agents }) => agents[0],
     );
   const conflicts = conflictsByLane(findings, lanesOf);
+
   const unnamed = new Set(index.filter(isUnnamed).flatMap(filesOf));
   const unnamedFiles = [...unnamed].filter((file) => lanesOf(file).length === 0).sort();
   const shown = fleet.lanes.map((lane) => ({ lane, ...shownOf(lane, sourceOf) }));
+
   return {
     lanes: shown.map(({ lane, summary }) => ({
       ...summary,
@@ -96,6 +98,7 @@ function conflictsByLane(
   lanesOf: (path: string) => readonly ConfigLane[],
 ): ReadonlyMap<ConfigLane, readonly LaneConflict[]> {
   const found = new Map<ConfigLane, LaneConflict[]>();
+
   for (const finding of findings) {
     if (!isErrorOrWarning(finding)) continue;
     const { rule, message, severity, related } = finding;
@@ -103,6 +106,7 @@ function conflictsByLane(
       const there = related.find(({ path }) => foreignLane(lane, lanesOf(path)) !== undefined);
       const other = there === undefined ? undefined : foreignLane(lane, lanesOf(there.path));
       if (there === undefined || other === undefined) continue;
+
       const conflict = {
         otherId: other.id,
         otherName: nameBeside(other, lane),
@@ -115,6 +119,7 @@ function conflictsByLane(
       addTo(found, lane, conflict);
     }
   }
+
   return found;
 }
 

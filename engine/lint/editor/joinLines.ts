@@ -33,6 +33,7 @@ export function joinLines(
   const datacenters = sides.map(
     (side) => new Set(side.members.map(({ datacenter }) => datacenter.toLowerCase())),
   );
+
   // Keyed by location, because many agents may read one file.
   const crossings = new Map<string, Crossing>();
   const unchecked = new Set<string>();
@@ -44,11 +45,13 @@ export function joinLines(
     );
     const sideByMember = only(matchingMembers(agent, members).map(({ side }) => side));
     const from = sideByMember ?? only(sidesByName);
+
     // A side may be a Serf cluster, whatever the pool's product is.
     const isOfKind =
       agent.product === (kind === "ring" ? "memberlist" : kind) ||
       (agent.product === "serf" && sideByMember !== undefined);
     if (from !== undefined && isOfKind) unseen.delete(from);
+
     for (const join of agent.joins) {
       const location = `${join.at.path}:${join.at.span.start}`;
       const reached = reachedBy(join, agent, members);
@@ -57,6 +60,7 @@ export function joinLines(
       else if (to !== undefined || (reached === undefined && isOfKind)) unchecked.add(location);
     }
   }
+
   return {
     lines: [...crossings.values()].slice(0, LINES_MAX).flatMap((each) => lineOf(each, fleet, sourceOf) ?? []),
     count: crossings.size,

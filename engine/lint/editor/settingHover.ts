@@ -24,14 +24,17 @@ export function settingHover(
 ): SettingHover | undefined {
   const found = settingAt(fleet, path, offset);
   if (found === undefined) return undefined;
+
   const { agent, assignment } = found;
   const join = agent.joins.find(
     ({ at }) => at.path === path && at.span.start <= offset && offset <= at.span.end,
   );
   const location = sourceOf(path)?.locate((join ?? assignment).at.span);
   if (location === undefined) return undefined;
+
   const meaning = GOSSIP_SETTINGS[agent.product].get(assignment.key)?.[1];
   if (meaning === undefined && assignment.node.kind === "object") return undefined;
+
   const lines: string[] = [];
   if (join !== undefined) lines.push(joinLine(fleet, agent, join));
   else if (meaning !== undefined) lines.push(textOf(meaning));
@@ -73,6 +76,7 @@ function length({ span }: Location): number {
 function valueLines(agent: Agent, { key, node }: Assignment): string[] {
   const history = agent.settings.history(key);
   const files = [...new Set(history.map(({ entry }) => entry.path))];
+
   if (node.kind === "list") {
     const count = agent.settings.list(key).length;
     return files.length < 2
@@ -81,9 +85,11 @@ function valueLines(agent: Agent, { key, node }: Assignment): string[] {
           t`${count} entries in total, from ${series(files, FILES_MAX)}. The agent combines the lists of all files.`,
         ];
   }
+
   const value = agent.settings.scalar(key);
   const winner = history.at(-1);
   if (value === undefined || winner === undefined || files.length < 2) return [];
+
   const isSecret = isSecretName(key) || /(?:^|[._])key$/i.test(key);
   let shown: string | undefined;
   if (!value.known) shown = value.text;

@@ -127,6 +127,7 @@ function accountForChanges(changes: readonly SettingChange[], removed: Setting[]
     for (const value of change.to.filter((each) => change.key !== undefined || !change.from.includes(each)))
       if (take(added, { key, value }) === undefined) return false;
   }
+
   for (const change of rest) {
     const key = removed[0]?.key;
     const own = removed.filter((setting) => setting.key === key);
@@ -135,12 +136,14 @@ function accountForChanges(changes: readonly SettingChange[], removed: Setting[]
       if (change.kind === "renamed" && take(added, { key: change.key, value }) === undefined) return false;
     }
   }
+
   return removed.length === 0 && added.length === 0;
 }
 
 function scalarsOf({ path, text }: Source): Part[] {
   const language = languageOf(path, text);
   if (language === undefined) return [];
+
   const found: Part[] = [];
   const visit = (node: ConfigNode, within: string, keys: readonly Span[]): void => {
     if (node.kind === "list") for (const item of node.items) visit(item, within, keys);
@@ -158,6 +161,7 @@ function scalarsOf({ path, text }: Source): Part[] {
       found.push({ text: value, span: node.span, keys, within, command: 0 });
     }
   };
+
   parseConfig(path, text, language).roots.forEach((root, index) => visit(root, String(index), []));
   return found;
 }
@@ -186,11 +190,13 @@ function keepsOtherParts(
     written.push({ start: span.start + shift, end: span.start + shift + text.length });
     shift += text.length - (span.end - span.start);
   }
+
   const offsetAfter = (offset: number): number =>
     sorted.reduce(
       (now, { span, text }) => (span.end <= offset ? now + text.length - (span.end - span.start) : now),
       offset,
     );
+
   const afterByStart = new Map(after.map((part) => [part.span.start, part]));
   const originals = new Map<Part, Part>();
   for (const part of before) {
@@ -200,10 +206,12 @@ function keepsOtherParts(
     else if (!sorted.some(({ span }) => [part.span, ...part.keys].some((own) => touches(own, span))))
       return false;
   }
+
   const isNew = (part: Part): boolean =>
     !originals.has(part) &&
     !written.some((span) => [part.span, ...part.keys].some((own) => touches(own, span)));
   if (after.some(isNew)) return false;
+
   // Neighbors must share a command exactly if they did before.
   const pairs = [...originals];
   return pairs.every(([now, part], index) => {
@@ -224,14 +232,17 @@ export function isSettingTaken(
 ): boolean {
   const keys = newKeys(edit);
   if (keys.length === 0) return false;
+
   const owners = fleet.agents.filter((agent) => isIn(edit, agent));
   if (owners.some(({ settings }) => keys.some((key) => settings.has(key)))) return true;
+
   const beside = filesIn(folderOf(edit.path));
   const own = keysOf(beside.find(({ source }) => source.path === edit.path));
   return beside.some((file) => {
     const { path } = file.source;
     const others = keysOf(file);
     if (path === edit.path || !keys.some((key) => others.has(key))) return false;
+
     // The files of one agent don't repeat settings, so a file that does belongs to another agent.
     const isOthers = fleet.agents.some(({ files, isClosed }) => isClosed && files.includes(path));
     return !isOthers && ![...own].some((key) => others.has(key));

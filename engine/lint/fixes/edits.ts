@@ -100,13 +100,16 @@ export function addBefore(
   const text = texts.text(path);
   const { start } = withQuotes(text, span);
   const before = text.slice(text.lastIndexOf("\n", start - 1) + 1, start);
+
   const changes: SettingChange[] = [{ kind: "values", from: [], to: [value], key }];
   const insert = (added: string): TextEdit => ({ path, span: { start, end: start }, text: added, changes });
+
   if (written.startsWith("-")) {
     const flag = `-${key}`;
     if (/^[ \t]*-[ \t]+$/.test(before)) return insert(`"${flag}=${value}"\n${before}`);
     return insert(`${flag}=${/^[\w.:/@+=-]+$/.test(value) ? value : `"${value}"`} `);
   }
+
   const isJson = /^"[^"]*"\s*:/.test(text.slice(span.start, span.end));
   const setting = isJson ? `"${key}": ${JSON.stringify(value)},` : `${key} = ${JSON.stringify(value)}`;
   const gap = isJson && before.trim() !== "" ? " " : `\n${/^\s*/.exec(before)?.[0] ?? ""}`;
@@ -126,6 +129,7 @@ export function addYamlSettings(
   const text = texts.text(path);
   const indent = text.slice(text.lastIndexOf("\n", span.start - 1) + 1, span.start);
   if (indent.trim() !== "" || settings.length === 0) return [];
+
   const line = (depth: number, entry: string): string => `${"  ".repeat(depth)}${entry}\n${indent}`;
   const lines = [
     ...newParents.map((key, depth) => line(depth, `${key}:`)),
@@ -133,6 +137,7 @@ export function addYamlSettings(
       line(newParents.length, `${key}: ${isPlain(value) ? value : JSON.stringify(value)}`),
     ),
   ];
+
   const at = { start: span.start, end: span.start };
   const changes = settings.map(([key, value]) => ({ kind: "values", from: [], to: [value], key }) as const);
   return [{ path, span: at, text: lines.join(""), changes }];
@@ -163,6 +168,7 @@ export function moveJoin(
   const address = port === undefined ? hostOf(join) : `${hostOf(join)}:${port}`;
   const moved = (key: string): SettingChange[] => [{ kind: "values", from: [join.text], to: [address], key }];
   const ported = address === join.text ? [] : [{ ...setPort(join, port), changes: [] }];
+
   switch (join.source) {
     case "command": {
       const { start } = join.entry.span;
@@ -176,6 +182,7 @@ export function moveJoin(
         if (isAllOfEntry(join, texts)) return [{ ...rename(join, to, texts), changes: moved(to) }, ...ported];
         return [addList(join, to, address, texts), removeJoin(join, texts)];
       }
+
       const start = beside.span.start + 1;
       const changes: SettingChange[] = [{ kind: "values", from: [], to: [address], key: to }];
       // If the other items are on separate lines, the new one gets its own line too.
@@ -321,6 +328,7 @@ export interface FixedTexts {
 export function applyFixes(fixes: readonly Fix[], textOf: (path: string) => string | undefined): FixedTexts {
   const accepted = new Map<string, TextEdit[]>();
   const applied: Fix[] = [];
+
   for (const fix of fixes) {
     const { edits } = fix;
     const fresh = edits.filter(
@@ -332,9 +340,11 @@ export function applyFixes(fixes: readonly Fix[], textOf: (path: string) => stri
       return !(accepted.get(edit.path) ?? []).some((other) => collides(edit, other));
     });
     if (!fits) continue;
+
     applied.push(fix);
     for (const edit of fresh) accepted.set(edit.path, [...(accepted.get(edit.path) ?? []), edit]);
   }
+
   const texts = new Map<string, string>();
   for (const [path, edits] of accepted) texts.set(path, applyEdits(textOf(path) ?? "", edits));
   return { texts, applied, postponed: fixes.length - applied.length };

@@ -96,10 +96,12 @@ export class FixVerifier {
   private passes(batch: readonly Fixable[]): boolean {
     const edits = editsOf(batch);
     if (batch.length > 1 && !this.areAsDeclared(edits)) return false;
+
     const texts = new Map(
       [...edits].map(([path, own]) => [path, applyEdits(this.sources.get(path)?.saved ?? "", own)]),
     );
     const after = this.session.tryOut(texts, () => countsOf(refineAll(this.session, [], this.refine), edits));
+
     const allowed = new Map(this.before);
     for (const finding of batch) {
       const key = keyOf(finding, finding.span.start);
@@ -107,6 +109,7 @@ export class FixVerifier {
       const isStep = finding.fix.reveals?.includes(finding.rule) === true;
       if (!isStep && (after.get(key) ?? 0) > (allowed.get(key) ?? 0)) return false;
     }
+
     const reveals = batch.map(({ fix }) => fix.reveals ?? []);
     return [...after].every(([key, count]) => {
       const rule = key.slice(0, key.indexOf("\n"));

@@ -62,6 +62,7 @@ function seedFact(
   nowMs: number,
 ): LiveFact | undefined {
   if (target.kind !== "host" || target.isName || list === "rpc") return undefined;
+
   const poolType = list === "wan" ? "wan" : "lan";
   const { host, port } = target;
   const hits = index
@@ -73,6 +74,7 @@ function seedFact(
     );
   const here = hits.find(({ pool }) => pool === own) ?? hits[0];
   if (here !== undefined) return hitFact(here, { at, text, list }, agent, lane, own, nowMs);
+
   // A loopback address means the agent's own machine, which the pool lists under another address.
   if (poolType !== "lan" || own === undefined || !own.isWhole || isLoopbackHost(host)) return undefined;
   return {
@@ -95,6 +97,7 @@ function hitFact(
   const noun = PRODUCTS[product].clusterNoun;
   const location = cluster || pool.name;
   const sighting = t`\`${escapeControlChars(text)}\` is ${escapeControlChars(name)}, ${state} in ${escapeControlChars(location)} (seen ${seenAgo(lastSeenMs, nowMs)} by ${askedText(pool)}).`;
+
   if (list === "lan" && GUARDED.has(product)) {
     const isOther = cluster === "" ? own !== undefined && pool !== own : !isOf(lane, member);
     if (isOther && state === "alive")
@@ -110,6 +113,7 @@ function hitFact(
         message: t`${sighting} This is the LAN join list of ${noun} "${lane.name}".`,
       };
   }
+
   return { at, severity: state === "alive" ? "hint" : "warning", message: sighting };
 }
 
@@ -121,6 +125,7 @@ function keyFacts(
 ): LiveFact[] {
   if (key?.kind !== "literal" || key.problem !== undefined) return [];
   const { at } = key.setting;
+
   const foreign = pools.find(
     (pool) => pool !== own && pool.poolType === "lan" && pool.keyFingerprints.includes(key.fingerprint),
   );
@@ -136,6 +141,7 @@ function keyFacts(
       },
     ];
   }
+
   if (own === undefined || own.keyFingerprints.length === 0) return [];
   if (own.keyFingerprints.includes(key.fingerprint))
     return [
@@ -202,12 +208,14 @@ function lanesPool(lane: ConfigLane, pools: readonly LivePool[]): LivePool | und
 export function liveLane(lane: ConfigLane, pools: readonly LivePool[], nowMs: number): LiveLane | undefined {
   const pool = lanesPool(lane, pools);
   if (pool === undefined) return undefined;
+
   const alive = pool.members.filter(({ state }) => isActive(state));
   const differences = [
     ...absentAgents(lane, pool),
     ...foreignMembers(lane, alive),
     ...keyDifferences(lane, pool),
   ];
+
   const match = pool.isWhole ? t`matches ${pool.name}` : t`matches the visible part of ${pool.name}`;
   const text = differences.length === 0 ? match : t`differs from ${pool.name}: ${differences.join("; ")}`;
   return {
@@ -276,6 +284,7 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
     const seen = liveLane(lane, pools, nowMs)?.text ?? t`no observed pool has its members`;
     return t`lane ${hideSecrets(lane.name)}: ${hideSecrets(seen)}`;
   });
+
   const facts = new Map<string, Text>();
   for (const { at, severity, message } of liveFacts(fleet, pools, nowMs)) {
     const text = `${hideSecrets(fleet.describe(at))}: ${hideSecrets(message)}`;
@@ -283,12 +292,14 @@ export function liveMarkdown(fleet: Fleet, pools: readonly LivePool[], nowMs: nu
     const isLoud = severity === "error" || severity === "warning";
     facts.set(`${severity} ${text}`, isLoud ? stressed(label, text) : joinMessages([label, text]));
   }
+
   const seen = pools.map((pool) =>
     joinMessages([
       msg`${hideSecrets(pool.name)} (${pool.poolType.toUpperCase()}): ${pool.members.length} members, reported by ${hideSecrets(askedText(pool))} ${seenAgo(pool.atMs, nowMs)}.`,
       pool.isWhole ? "" : msg`Members may be missing.`,
     ]),
   );
+
   return toMarkdown([
     pageTitle(t`Configuration and live pools`),
     paragraph(t`This page compares your files with the pools that you observe. It sends nothing itself.`),

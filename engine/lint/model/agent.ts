@@ -215,16 +215,19 @@ export function segmentsOf(agent: Agent): readonly Segment[] {
     const items = node.kind === "list" ? node.items : [node];
     return items.flatMap((item) => {
       if (item.kind !== "object") return [];
+
       const at = (key: string): Located<Scalar> | undefined => {
         const found = item.entries.filter(({ keys }) => keys.length === 1 && keys[0]?.text === key).at(-1);
         return found === undefined
           ? undefined
           : readScalar(found.value, document, entry, `segments › ${key}`);
       };
+
       const name = known(at("name"));
       const port = at("port");
       const number = Number(known(port));
       if (name === undefined || port === undefined || !Number.isInteger(number) || number < 1) return [];
+
       const bind = known(at("bind"));
       return [
         {

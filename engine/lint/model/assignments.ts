@@ -156,6 +156,7 @@ function collect(
   depth: number,
 ): void {
   if (depth > DEPTH_MAX) return;
+
   for (const { keys, value, span } of entries) {
     const written = keys.length === 1 ? (keys[0]?.text ?? "") : keys.map((key) => key.text).join(" ");
     const key = joined(prefix, keys);
@@ -168,6 +169,7 @@ function collect(
       written,
       from: "file",
     });
+
     if (depth === 0 && NOT_OF_AGENT.has(key)) continue;
     if (value.kind === "object") collect(document, value.entries, key, found, depth + 1);
     if (value.kind !== "list" || LISTS_OF_OBJECTS.has(key)) continue;

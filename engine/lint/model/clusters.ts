@@ -158,9 +158,11 @@ export class Clusters {
     );
     const links = linkEdges(members, inside);
     if (inside.length < edges.length) this.joinHalves(members, edges, links);
+
     const byAll = linkEdges(members, edges);
     const joinEdges = edges.filter(({ isByFolder }) => !isByFolder);
     const byLists = linkEdges(members, joinEdges);
+
     const components = new Map<Agent, string>();
     const joined = new Map<Agent, string>();
     const groups = new Map<number, Agent[]>();
@@ -173,6 +175,7 @@ export class Clusters {
       joined.set(agent, members[byLists.find(at)]?.id ?? "");
       addTo(groups, links.find(at), agent);
     });
+
     return { sets: [...groups.values()].flatMap((group) => this.splitGroup(group)), components, joined };
   }
 
@@ -181,11 +184,13 @@ export class Clusters {
     const first = new Map<string, Map<string, number>>();
     const firstJoiners = new Map<readonly Agent[], Agent>();
     const edges: Edge[] = [];
+
     const bind = (at: number, other: number, isByFolder: boolean): void => {
       const last = edges.at(-1);
       // Skip repeats: the seeds of one list usually connect an agent to the same other agent.
       if (last?.ends[0] !== at || last.ends[1] !== other) edges.push({ ends: [at, other], isByFolder });
     };
+
     // Connect agents with the same key to the first one of each environment, because edges between
     // environments may be dropped later.
     const connectByKey = (text: string, agent: Agent, at: number, isByFolder: boolean): void => {
@@ -195,6 +200,7 @@ export class Clusters {
         if (site === agent.site || !bySite.has(agent.site)) bind(at, other, isByFolder);
       if (!bySite.has(agent.site)) bySite.set(agent.site, at);
     };
+
     members.forEach((agent, at) => {
       for (const { owners, seed } of this.contacts.of(agent)) {
         // Skip the owners if an earlier agent already has edges to them: the shared seed links the two agents.
@@ -207,10 +213,12 @@ export class Clusters {
         }
         if (seed !== undefined) connectByKey(seed, agent, at, false);
       }
+
       const mdns = agent.product === "serf" ? known(agent.settings.scalar("discover")) : undefined;
       if (mdns !== undefined && mdns !== "") connectByKey(`mDNS ${String(mdns)}`, agent, at, false);
       connectByKey(folderKey(agent), agent, at, true);
     });
+
     return edges;
   }
 
@@ -334,6 +342,7 @@ export class Clusters {
    */
   private assignFollowers(followers: ReadonlySet<Agent>): void {
     if (followers.size === 0) return;
+
     const near = new Map<Agent, Agent[]>();
     for (const agent of this.index.items)
       for (const contact of this.contacts.of(agent)) {
@@ -344,6 +353,7 @@ export class Clusters {
           addTo(near, other, agent);
         }
       }
+
     const spread = (assigned: Agent[]): void => {
       for (const agent of assigned) {
         const cluster = this.byAgent.get(agent);
@@ -355,6 +365,7 @@ export class Clusters {
         }
       }
     };
+
     spread([...this.byAgent.keys()]);
     for (const follower of followers) {
       if (this.byAgent.has(follower)) continue;

@@ -50,11 +50,13 @@ const DISTINCTIVE_NAME = /^(?:.*\.d|consul|nomad|serf)$/;
 export function findConfigFiles(path: string, from: string, index: ConfigIndex): Fragment[][] {
   const wanted = segments(path);
   if (wanted.length === 0 || /[${}%<]/.test(path)) return [];
+
   const isFile = /\.(?:hcl|json|ya?ml)$/.test(path);
   const home = segments(from).slice(0, -1);
   const alike = (index.byName.get(wanted.at(-1) ?? "") ?? []).filter(
     (candidate) => candidate.isFile === isFile,
   );
+
   let best = 0;
   let matches: ConfigPathEntry[] = [];
   for (const candidate of alike) {
@@ -63,6 +65,7 @@ export function findConfigFiles(path: string, from: string, index: ConfigIndex):
     best = Math.max(best, score);
     if (score > 0 && score === best) matches.push(candidate);
   }
+
   return matches.map(({ path: found }) =>
     isFile ? [index.byPath.get(found)].flatMap((file) => file ?? []) : filesIn(found, index),
   );
@@ -103,23 +106,27 @@ export function mountedFiles(dir: string, mounts: readonly Mount[], index: Confi
   const inside = dir.replace(/\/+$/, "");
   const found: Fragment[] = [];
   let isWhole = true;
+
   // Narrows the mount of a parent folder down to `dir`, if the workspace has the corresponding path.
   const narrowed = (mount: Mount): Mount => {
     const from = mount.from + inside.slice(mount.to.length);
     const isBelow = inside.startsWith(`${mount.to}/`) && (index.byPath.has(from) || index.folders.has(from));
     return isBelow ? { ...mount, from, to: inside } : mount;
   };
+
   for (const mount of mounts.map(narrowed)) {
     const { to, isVolume } = mount;
     const isFileInside = to.slice(0, to.lastIndexOf("/")) === inside && /\.(?:hcl|json)$/.test(to);
     const isOverIt = to === inside || to === inside.replace(/\/[^/]*$/, "");
     if (!isFileInside && !isOverIt) continue;
+
     const from = behindVariable(mount.from, index) ?? mount.from;
     const file = index.byPath.get(from);
     if (file !== undefined) found.push(file);
     else if (to === inside && index.folders.has(from)) found.push(...filesIn(from, index));
     else if (isVolume || to === inside || (isFileInside && !index.paths.has(from))) isWhole = false;
   }
+
   return { files: found.sort((a, b) => (a.path < b.path ? -1 : 1)), isWhole };
 }
 

@@ -77,6 +77,7 @@ export class Ownership {
     if (join.target.kind !== "host") return NO_MACHINES;
     const { host, isName, port } = join.target;
     if (!isName && this.index.withKey(hostsOf, host).length === 0) return NO_MACHINES;
+
     // Thousands of agents may join one address. They share one answer, unless their networks may differ.
     const isShared =
       joiner.nameScope === "" &&
@@ -85,6 +86,7 @@ export class Ownership {
     const key = isShared ? `${joiner.site}|${joiner.product}|${join.list}|${host}|${port}` : join;
     const before = this.machines.get(key);
     if (before !== undefined) return before;
+
     const round = this.roundRobinNames.get(host)?.map((ip) => this.claimsAt(ip));
     const found = (round ?? [])
       .map((all) => this.nearest(all, host, joiner))
@@ -161,6 +163,7 @@ export class Ownership {
   /** Marks an IP as copied if it is in another site's subnet, while this site's other IPs have subnets of their own. */
   private noteCopies(hosts: ReadonlySet<string>): void {
     if (hosts.size === 0) return;
+
     const networks = new Map<string, Map<string, Set<string>>>();
     for (const { site, addresses } of this.index.items)
       for (const { host } of addresses.filter((each) => !each.isName && !isLoopbackHost(each.host))) {
@@ -169,11 +172,13 @@ export class Ownership {
         bySubnet.set(subnet, (bySubnet.get(subnet) ?? new Set()).add(host));
         networks.set(site, bySubnet);
       }
+
     for (const host of [...hosts].filter((each) => ipOfHost(each) !== undefined)) {
       const sites = [...new Set(this.index.withKey(hostsOf, host).map(({ site }) => site))];
       const countIn = (site: string): number => networks.get(site)?.get(subnetOf(host))?.size ?? 0;
       const owner = sites.find((site) => countIn(site) > 1);
       if (owner === undefined) continue;
+
       for (const site of sites.filter((each) => countIn(each) === 1)) {
         const others = [...(networks.get(site) ?? [])].filter(([network]) => network !== subnetOf(host));
         const areOwn = others.every(([network]) => networks.get(owner)?.has(network) !== true);
@@ -195,11 +200,13 @@ export class Ownership {
         .some(({ addresses }) => addresses.some((each) => each.host === host && isFullName(each))),
     );
     if (names.length === 0) return;
+
     const withOwn = new Set(
       this.index.items
         .filter(({ addresses }) => addresses.some((each) => isFullName(each) && !hosts.has(each.host)))
         .map(({ site }) => site),
     );
+
     for (const host of names) {
       const sites = [...new Set(this.index.withKey(hostsOf, host).map(({ site }) => site))];
       const owner = sites.find((site) => environmentWord(site) === (environmentWord(host) ?? "prod"));

@@ -23,6 +23,7 @@ export function copiedSeeds(fleet: Fleet): Crossing[] {
       if (!bySite.has(agent.site)) bySite.set(agent.site, { agent, join, host: join.target.host });
       bySeed.set(seed, bySite);
     }
+
   return [...bySeed.values()].flatMap((bySite) => {
     const uses = [...bySite.values()].sort((one, other) => claimOf(other) - claimOf(one));
     return uses.flatMap(({ agent, join }, index) => {

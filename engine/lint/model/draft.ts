@@ -28,6 +28,7 @@ export function launchedDraft(launch: Launch, files: readonly Fragment[], foundA
   const agent = launch.lines.find(({ kind }) => kind === "agent");
   const hidesFlags = launch.lines.some((each) => each.hidesFlags) || launch.hasUnknownConfig;
   const isTemplate = files.some((file) => file.isTemplate);
+
   return {
     // Compose services may share a command line by an anchor, and machines may share their first file.
     id: `${product}:${launch.path}@${launch.lines.length > 0 ? launch.home.span.start : 0}:${files.map(({ id }) => id).join()}:${launch.names[0]?.host ?? ""}`,
@@ -63,6 +64,7 @@ export function fileDraft(
 ): AgentDraft | undefined {
   const [first] = files;
   if (first === undefined) return undefined;
+
   const assignments = files.length === 1 ? first.assignments : files.flatMap((file) => file.assignments);
   const isTemplate = files.some((file) => file.isTemplate);
   return {
@@ -103,6 +105,7 @@ function unique<T>(items: readonly T[]): T[] {
 export function groupFiles(files: readonly FileFacts[], rootName = ""): AgentDraft[] {
   const all = flattened(files, (file) => file.fragments);
   const fragments = all.filter(({ isChartDefault }) => isChartDefault !== true);
+
   let index: ConfigIndex | undefined;
   const used = new Set<string>();
   const launches = separateVariants(flattened(files, (file) => file.launches));
@@ -110,12 +113,15 @@ export function groupFiles(files: readonly FileFacts[], rootName = ""): AgentDra
   const started = launches
     .filter(isAgent)
     .flatMap((launch) => draftsOf(launch, (index ??= indexOf(files, fragments, rootName)), embedded, used));
+
   const single = groupFolders(fragments.filter(({ id }) => !used.has(id)));
   const drafts = [...started, ...single];
   for (const launch of launches.filter((each) => !isAgent(each))) attachJoinScript(launch, drafts);
+
   const installs = installsByFile(files);
   drafts.push(...installedDefaults(all, drafts, installs));
   drafts.push(...chartDefaults(all, drafts));
+
   return withoutReplacedBases(drafts, files)
     .map((draft) => withHostInRoot(draft, rootName))
     .map((draft) => withInstalls(draft, installs.get(draft.home.path)))
@@ -162,6 +168,7 @@ function installedDefaults(
 function chartDefaults(fragments: readonly Fragment[], drafts: readonly AgentDraft[]): AgentDraft[] {
   const defaults = fragments.filter(({ isChartDefault }) => isChartDefault === true);
   if (defaults.length === 0) return [];
+
   const hasLabel = ({ assignments }: AgentDraft | Fragment): boolean =>
     assignments.some(({ key }) => key === "cluster_label");
   const described = new Set(
@@ -170,11 +177,13 @@ function chartDefaults(fragments: readonly Fragment[], drafts: readonly AgentDra
       .map(({ system }) => system),
   );
   if (drafts.some((draft) => draft.system === "memberlist" && hasLabel(draft))) return [];
+
   // The label belongs in the values file, so that ranks before a script that names the chart.
   const rank = (fragment: Fragment): number => {
     if (hasLabel(fragment)) return 0;
     return /(?<!Chart)\.ya?ml$/.test(fragment.path) ? 1 : 2;
   };
+
   return defaults
     .sort((a, b) => rank(a) - rank(b))
     .flatMap((fragment) => {
@@ -195,16 +204,19 @@ function indexOf(files: readonly FileFacts[], fragments: readonly Fragment[], ro
     const folder = folderOf(fragment.path);
     addTo(byFolder, folder, fragment);
   }
+
   const configs = files.filter(({ source }) => /\.(?:hcl|json)(?:\.\w+)?$/.test(source.path));
   const paths = new Set(configs.map(({ source }) => source.path));
   const folders = new Set(
     [...configs.map(({ source }) => source.path), ...whole.map(({ path }) => path)].map(folderOf),
   );
+
   const ofRings = fragments.filter(({ id, path }) => id === `${path}#memberlist`);
   const byPath = new Map([...whole, ...ofRings].map((fragment) => [fragment.path, fragment]));
   const images = new Map(
     files.flatMap(({ source, copies = [] }) => (copies.length > 0 ? [[source.path, copies]] : [])),
   );
+
   // A repository may be called `consul` without being the folder of that name on the machine.
   const byName = indexByName(folders, byPath.keys(), byFolder.has("") ? rootName : "");
   return { byPath, byFolder, paths, folders, images, byName };
@@ -227,12 +239,15 @@ function draftsOf(
         writtenTo !== undefined && path === launch.path && paths.some((read) => isRead(writtenTo, read)),
     ),
   ];
+
   const inImage = [...launch.configDirs, ...paths].map((dir) => mountedFiles(dir, launch.mounts, index));
   const mounted = unique(inImage.flatMap(({ files }) => files));
+
   const isSupplied = mounted.length > 0 || mapped.length > 0;
   const choicesByPath = isSupplied ? [] : paths.map((path) => choicesFor(path, launch, index));
   const foundAll =
     inImage.every(({ isWhole }) => isWhole) && choicesByPath.every((choices) => choices.length > 0);
+
   // The first path with several choices gives one agent for each. All other paths take their first choice.
   const alternatives = choicesByPath.find((choices) => choices.length > 1) ?? [[]];
   return alternatives.map((alternative) => {
@@ -314,6 +329,7 @@ function withHostInRoot(draft: AgentDraft, rootName: string): AgentDraft {
 function attachJoinScript(launch: Launch, drafts: AgentDraft[]): void {
   const draft = launchedDraft(launch, [], false);
   const folder = folderOf(launch.path);
+
   // Other join-only scripts aren't agents.
   const beside = drafts.filter(
     ({ product, home, assignments }) =>
@@ -321,9 +337,11 @@ function attachJoinScript(launch: Launch, drafts: AgentDraft[]): void {
       folderOf(home.path) === folder &&
       assignments.some(({ from }) => from !== "command"),
   );
+
   const sentTo = launch.lines[0]?.sentTo ?? [];
   const named = beside.filter(({ names }) => names.some(({ host }) => sentTo.includes(host)));
   const [only, ...others] = named.length > 0 ? named : beside;
+
   if (others.length > 0 || only === undefined) drafts.push(draft);
   else {
     drafts[drafts.indexOf(only)] = {

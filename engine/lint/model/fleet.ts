@@ -77,11 +77,13 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
   const ownership = new Ownership(index, records, settings.resolved);
   const contacts = new Contacts(index, ownership, settings, before?.contacts);
   const clusters = new Clusters(index, contacts, ownership, before?.clusters);
+
   const lanes = index.sorted(clusters.divisions.flatMap(lanesOf), (lane) => lane.agents[0]);
   const laneByAgent = new Map<Agent, ConfigLane>();
   for (const lane of lanes) for (const agent of lane.agents) laneByAgent.set(agent, lane);
   const laneOf = (agent: Agent): ConfigLane | undefined => laneByAgent.get(agent);
   const federation = new Federation(lanes, laneOf, contacts, settings);
+
   const counts = new Map<string, Set<string>>();
   const countedWith = ({ product, site }: Pick<ConfigLane, "product" | "site">): string =>
     `${product}|${exampleOfSite(site)}`;
@@ -89,6 +91,7 @@ export function buildFleet(parts: FleetParts, before?: Fleet): Fleet {
     const key = countedWith(lane);
     counts.set(key, (counts.get(key) ?? new Set()).add(`${lane.name}|${lane.site}`));
   }
+
   const lineOf = ({ path, span }: Location): number => source(path)?.position(span.start).line ?? 1;
   return {
     agents,

@@ -114,11 +114,13 @@ function problemOf(text: string): JoinTarget | undefined {
       reason: t`is an address of this host, so the agent joins itself`,
     };
   }
+
   if (text.includes("?")) return malformed(t`has a query; it must be HOST or HOST:PORT`);
   const bare = text.replace(/^[a-z][a-z0-9+.-]*:\/\//i, "").replace(/\/+$/, "");
   if (bare !== text && !bare.includes("/"))
     return malformed(t`has a URL scheme or a slash; it must be HOST or HOST:PORT`, [bare]);
   if (text.includes("/")) return malformed(t`has a path; it must be HOST or HOST:PORT`);
+
   if (/^provider=/i.test(text))
     return malformed(t`isn't a valid auto-join string. Write \`provider=\` in lower case`);
   if (/[\s,;]/.test(text))
@@ -149,6 +151,7 @@ function colonProblem(text: string): JoinTarget | undefined {
     const repair = port === undefined ? `[${host}]` : `[${host}]:${port}`;
     return malformed(t`has one bracket only`, ipOfHost(host) !== undefined ? [repair] : undefined);
   }
+
   const groups = text.split(":").length;
   if (groups > 2 && !text.startsWith("[")) {
     const { host, port } = KNOWN_PORTS.exec(text)?.groups ?? {};
@@ -161,6 +164,7 @@ function colonProblem(text: string): JoinTarget | undefined {
       ? undefined
       : malformed(t`has several colons but isn't an IPv6 address`);
   }
+
   return portProblem(text) ?? ipv4Problem(text);
 }
 

@@ -29,13 +29,16 @@ export function foreignNamespaceOf(
   { agents }: Fleet,
 ): ForeignNamespace | undefined {
   if (join.target.kind !== "host" || !join.target.isName) return undefined;
+
   const beforeSvc = namespaceIn(join);
   const namespace = beforeSvc ?? /^[^.]+\.([\w-]+)$/.exec(join.target.host)?.[1];
   if (namespace === undefined || namespace === agent.namespace) return undefined;
+
   const ownEnvironment = environmentOf(agent);
   const joinedEnvironment = environmentWord(namespace);
   if (ownEnvironment === undefined || joinedEnvironment === undefined || ownEnvironment === joinedEnvironment)
     return undefined;
+
   const isThere = (other: Agent): boolean =>
     other.namespace === undefined
       ? environmentOf(other) === joinedEnvironment &&
@@ -44,6 +47,7 @@ export function foreignNamespaceOf(
   const other = agents.find(
     (each) => each.system === agent.system && areOneFleet(each.site, agent.site) && isThere(each),
   );
+
   // A folder called `test`, or a domain that ends in `.dev`, isn't enough.
   const isEvident = beforeSvc !== undefined && environmentWord(agent.namespace ?? "") !== undefined;
   return other !== undefined || isEvident ? { namespace, other } : undefined;

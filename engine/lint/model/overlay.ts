@@ -34,6 +34,7 @@ export function withoutReplacedBases<T extends Draft>(drafts: T[], files: readon
   const rings = drafts.filter(({ product }) => product === "memberlist");
   const overlays = rings.length < 2 ? [] : overlaysOf(files);
   if (overlays.length === 0) return drafts;
+
   const withJoinList = rings.filter(({ assignments }) =>
     assignments.some(({ key }) => key === "join_members"),
   );
@@ -46,6 +47,7 @@ export function withoutReplacedBases<T extends Draft>(drafts: T[], files: readon
         isIn(patch, overlay) &&
         !isBelowAny(patch.home.path, overlay.resources),
     );
+
   const replaced = new Set(
     rings.filter((base) => {
       const builtOnBase = overlays.filter(({ resources }) => isBelowAny(base.home.path, resources));

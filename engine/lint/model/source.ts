@@ -73,10 +73,12 @@ export class Source {
       length += text.length;
       return start;
     });
+
     const offsetIn = (index: number, offset: number, side: keyof Span): number => {
       const { text, span } = parts[index] ?? { text: "", span: { start: 0, end: 0 } };
       return text.length === span.end - span.start ? span.start + offset - (starts[index] ?? 0) : span[side];
     };
+
     return new Source(this.path, parts.map(({ text }) => text).join(""), ({ start, end }) => {
       const first = indexAt(starts, start);
       const last = indexAt(starts, Math.max(start, end - 1));
@@ -101,6 +103,7 @@ export class Source {
     let at = start;
     const keepUpTo = (to: number): number =>
       parts.push({ text: this.text.slice(at, to), span: { start: at, end: to } });
+
     for (const match of this.text.slice(start, end).matchAll(pattern)) {
       const value = valueOf(match);
       if (value === undefined) continue;
@@ -109,6 +112,7 @@ export class Source {
       at = span.end;
       parts.push(typeof value === "string" ? { text: value, span } : { text: value.text, span, value });
     }
+
     keepUpTo(end);
     return parts;
   }

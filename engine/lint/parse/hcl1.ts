@@ -91,6 +91,7 @@ class Hcl1Parser {
     const first = keys[0];
     const { lexer } = this;
     if (lexer.kind === "{") return entry(keys, this.object());
+
     if (lexer.kind !== "=" && !this.startsWith(":")) {
       this.problems.add(
         t`\`${first.text}\` needs = and a value, or a block in { }.`,
@@ -100,6 +101,7 @@ class Hcl1Parser {
       return this.skipToEntry();
     }
     if (lexer.kind !== "=") this.problem(t`HCL has = between a name and its value, not :.`);
+
     const last = this.assigned(keys);
     const assign = lexer.start;
     lexer.advance();

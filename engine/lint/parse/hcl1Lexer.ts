@@ -232,11 +232,13 @@ export class Hcl1Lexer {
       );
       return this.bare(end);
     }
+
     const [line, dash = "", word = ""] = opening;
     const closing = new RegExp(`^[ \\t\\f\\v\\r]${dash === "" ? "*" : "+"}${word}\\r*(?=\\n)`, "gm");
     closing.lastIndex = HEREDOC.lastIndex;
     const match = closing.exec(text);
     if (match !== null) return this.take("heredoc", match.index + match[0].trimEnd().length);
+
     const wanted = dash === "" ? t`the line ${word}` : t`the indented line ${word}`;
     const message = t`This heredoc never ends. Close it with ${wanted}, followed by a line break.`;
     this.problems.add(message, this.start, this.start + line.trimEnd().length);

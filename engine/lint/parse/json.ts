@@ -83,11 +83,13 @@ class JsonParser {
       this.problem(t`The file starts with a byte order mark; the agent refuses it.`);
       this.advance();
     }
+
     if (this.token === END) {
       // For Consul, an empty file has no settings.
       if (this.text !== "") this.problems.add(t`The object is missing.`, 0, this.text.length);
       return empty;
     }
+
     const start = this.start;
     const value = this.value();
     if (value.kind !== "object" && value.kind !== "null" && value.kind !== "unknown") {

@@ -71,6 +71,7 @@ function parseReplaced(
     (rest, { start, end }) => rest.slice(0, start) + FILLERS[language].repeat(end - start) + rest.slice(end),
     text,
   );
+
   const isTemplate = isTemplateName(path) || hasStatements(text);
   const parsed = isTemplate
     ? parseTemplate(masked, language, reader)

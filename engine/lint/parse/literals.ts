@@ -57,22 +57,26 @@ export function parseLiterals(text: string): Parsed {
 function tokensOf(text: string): Token[] {
   const tokens: Token[] = [];
   TOKENS.lastIndex = 0;
+
   for (let match = TOKENS.exec(text); match !== null; match = TOKENS.exec(text)) {
     const { groups = {}, index } = match;
     const end = index + match[0].length;
     if (groups["blank"] !== undefined || groups["comment"] !== undefined) continue;
+
     if (groups["terminator"] !== undefined) {
       const heredoc = heredocAt(text, index, groups["terminator"]);
       tokens.push(heredoc);
       TOKENS.lastIndex = Math.max(end, heredoc.end);
       continue;
     }
+
     const string = groups["nix"] ?? groups["double"] ?? groups["single"];
     const word = groups["path"]?.replace(/\[[ ]?["':]?([^\]"']*)["']?[ ]?\]/g, ".$1") ?? groups["word"];
     if (string !== undefined) tokens.push({ kind: "text", text: string, start: index, end });
     else if (word !== undefined) tokens.push({ kind: "word", text: word, start: index, end });
     else tokens.push({ kind: "mark", text: groups["sign"] ?? "", start: index, end });
   }
+
   return tokens;
 }
 
@@ -101,6 +105,7 @@ class LiteralReader {
   entries(close: string, depth: number): ConfigEntry[] {
     const found: ConfigEntry[] = [];
     let names: Token[] = [];
+
     for (let token = this.tokens[this.at]; token !== undefined; token = this.tokens[this.at]) {
       this.at += 1;
       if (token.kind !== "mark") {
@@ -120,6 +125,7 @@ class LiteralReader {
         names = [];
       } else names = [];
     }
+
     return found;
   }
 
@@ -162,6 +168,7 @@ class LiteralReader {
       if (token.text !== close) this.at += 1;
       return { kind: "unknown", span: token, text: token.text };
     }
+
     this.at += 1;
     if (token.kind === "mark") {
       const value = this.inside(token, depth);
@@ -169,6 +176,7 @@ class LiteralReader {
         ? (onlyObject(value) ?? { kind: "unknown", span: value.span, text: token.text })
         : value;
     }
+
     const next = this.tokens[this.at];
     if (next?.kind === "mark" && ASSIGNS.has(next.text) && close !== "]") {
       // `class { 'consul': config_hash => …` has no braces around what follows the name.
@@ -180,9 +188,11 @@ class LiteralReader {
         entries,
       };
     }
+
     if (token.kind === "word" && next?.kind === "mark" && (next.text === "(" || next.text === "{")) {
       return this.value(close, depth + 1);
     }
+
     const isOperand = next?.kind === "mark" && /^[+%?*]$/.test(next.text);
     return isOperand
       ? { kind: "unknown", span: token, text: this.text.slice(token.start, token.end) }
@@ -233,6 +243,7 @@ function plain(entry: ConfigEntry): ConfigEntry {
 export function nested(entries: readonly ConfigEntry[]): ConfigEntry[] {
   const done: ConfigEntry[] = [];
   const groups = new Map<string, { key: Key; span: Span; inner: ConfigEntry[] }>();
+
   for (const entry of entries) {
     const [key, ...more] = entry.keys;
     const [, first, rest] = /^((?:[^.\\[]|\\.)+)(?:\.(?=.)|(?=\[\d+\]))(.+)$/.exec(key?.text ?? "") ?? [];
@@ -240,11 +251,13 @@ export function nested(entries: readonly ConfigEntry[]): ConfigEntry[] {
       done.push(plain(entry));
       continue;
     }
+
     const name = first.replaceAll("\\", "");
     const group = groups.get(name) ?? { key: { text: name, span: key.span }, span: entry.span, inner: [] };
     if (!groups.has(name)) groups.set(name, group);
     group.inner.push({ ...entry, keys: [{ text: rest, span: key.span }] });
   }
+
   for (const { key, span, inner } of groups.values()) {
     const items = inner.filter(({ keys }) => /^\[\d+\]$/.test(keys[0]?.text ?? ""));
     const value: ConfigNode =
@@ -253,5 +266,6 @@ export function nested(entries: readonly ConfigEntry[]): ConfigEntry[] {
         : { kind: "object", span, entries: nested(inner) };
     done.push({ keys: [key], value, span });
   }
+
   return done;
 }

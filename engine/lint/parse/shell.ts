@@ -100,6 +100,7 @@ class ShellParser {
     this.at = pattern?.lastIndex ?? this.text.length;
     const span = { start, end: this.at };
     const text = this.text.slice(start, span.end);
+
     if (kind === "plain" || kind === "tag") this.addToWord(span, [{ text, span, expands: "bare" }]);
     else if (kind === "double")
       this.addToWord(span, unescape(text.replace(/^"|"$/g, ""), start + 1, /\\["\\$`]|\\\n(?!\n)/g));
@@ -108,6 +109,7 @@ class ShellParser {
     else if (kind === "end") this.endCommand(text);
     else if (kind === "newline" && !this.isFolded(start)) this.endLine();
     else this.endWord();
+
     if (kind === "comment") this.comments.push(span);
     if (kind === "redirect") this.redirect = text;
     if (kind === "heredoc" && this.dialect.ignoresHeredocs !== true)

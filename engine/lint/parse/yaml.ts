@@ -38,6 +38,7 @@ export function parseYaml(text: string): Parsed {
   const problems = new Problems();
   const comments: Comment[] = [];
   let roots: ObjectNode[] = [];
+
   // The library creates an Error for each problem, and their stack traces would take most of the time.
   const errors = Error as ErrorConstructor & { stackTraceLimit?: number };
   const { stackTraceLimit = 10 } = errors;
@@ -51,6 +52,7 @@ export function parseYaml(text: string): Parsed {
   } finally {
     errors.stackTraceLimit = stackTraceLimit;
   }
+
   const empty: ObjectNode = { kind: "object", span: { start: 0, end: text.length }, entries: [] };
   const root = roots[0] ?? empty;
   return {
@@ -87,6 +89,7 @@ function documentsOf(text: string, comments: Comment[]): Document.Parsed[] {
     strict: false,
     logLevel: "silent",
   });
+
   const documents: Document.Parsed[] = [];
   let offset = 0;
   let previous = "";
@@ -100,6 +103,7 @@ function documentsOf(text: string, comments: Comment[]): Document.Parsed[] {
     previous = lexeme;
     for (const token of parser.next(lexeme)) documents.push(...composer.next(token));
   }
+
   for (const token of parser.end()) documents.push(...composer.next(token));
   documents.push(...composer.end(false, text.length));
   return documents;

@@ -40,11 +40,13 @@ function fileBlock(
   const positionWidth = Math.max(...findings.map(({ line, column }) => `${line}:${column}`.length));
   const wordWidth = Math.max(...findings.map(({ severity }) => severity.length));
   const indent = " ".repeat(positionWidth + wordWidth + 6);
+
   const lines = findings.flatMap((finding) => {
     const { line, column, severity, message, rule, related } = finding;
     const location = `${line}:${column}`.padStart(positionWidth);
     const word = paint(severity.padEnd(wordWidth), COLOUR[severity]);
     const text = wrapped(indent, `${message}  ${rule}`, terminal).slice(indent.length, -rule.length);
+
     const others = related
       .filter((other) => !message.includes(`${other.path}:${other.line}`))
       .map((other) => `${other.path}:${other.line}  ${other.message}`);
@@ -62,6 +64,7 @@ function fileBlock(
       ...others.map((other) => paint(indent + other, DIM)),
     ];
   });
+
   return [paint(path, UNDERLINE), ...lines].join("\n");
 }
 
@@ -72,6 +75,7 @@ function summary(report: LintReport): string[] {
     return [notChecked.length === 0 ? "No agent config was found there." : "Nothing could be read."];
   const isEmpty = agents + notChecked.length + minor + findings.length === 0 && verdict.reasons.length === 1;
   if (isEmpty) return [`${read} read: no agent config among them.`];
+
   const [worst] = SEVERITIES.flatMap((severity) => findings.filter((each) => each.severity === severity));
   const headline = [
     worst === undefined
@@ -83,6 +87,7 @@ function summary(report: LintReport): string[] {
   else if (notChecked.length > 0 && listsPlaces !== true)
     headline.push("--show information says what wasn't checked, and why.");
   if (worst !== undefined) headline.push(`Details: lanekeeper rules ${worst.rule}`);
+
   const places = notChecked.map(({ path, line, reason }) => `not checked ${path}:${line}: ${reason}`);
   return [
     ...(listsPlaces === true ? places : []),

@@ -106,6 +106,7 @@ function excludedMembers(
       return ip !== undefined && !allows(list, ip.value);
     });
   excludedByList.set(key, outside);
+
   return outside.flatMap((mate) => {
     const ip = reachableIp(mate);
     const what = mate === agent ? t`its own address` : t`an agent of the same datacenter`;

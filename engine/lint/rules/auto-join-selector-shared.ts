@@ -20,15 +20,18 @@ export const autoJoinSelectorShared: Rule = {
     const federationWide = wanSelectors(fleet);
     const uses = usesOf(fleet);
     const bySelector = firstOfEachCluster(uses);
+
     for (const use of uses) {
       // `auto-join-wan-selector-in-lan` reports these.
       if (hasWanPool(use.agent.product) && federationWide.has(use.autoJoin.selector)) continue;
+
       const rivals = [...(bySelector.get(use.autoJoin.selector)?.values() ?? [])];
       const other = rivals.find((candidate) => clash(use, candidate));
       if (other === undefined) {
         yield* acrossEnvironments(use, rivals, fleet);
         continue;
       }
+
       const noun = PRODUCTS[use.agent.product].clusterNoun;
       yield {
         at: use.join.at,
@@ -52,6 +55,7 @@ function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): It
   const isNamed = (site: string): boolean =>
     selectingValues(autoJoin).some(([, value]) => namesSite(value, site));
   if (isNamed(agent.site)) return;
+
   const others = rivals.filter(
     (rival) =>
       rival.agent.product === agent.product &&
@@ -61,6 +65,7 @@ function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): It
   const owner = others.find((rival) => isNamed(rival.agent.site) && environmentIn(agent.site) !== undefined);
   const other = owner ?? (autoJoin.provider === "k8s" ? undefined : others[0]);
   if (other === undefined) return;
+
   const isOneRegion = autoJoin.values.has("region");
   const isOneAccount = ACCOUNT_KEYS.some((key) => autoJoin.values.has(key));
   yield {

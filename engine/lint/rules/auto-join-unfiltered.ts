@@ -24,6 +24,7 @@ function* reportsOf(join: Join, autoJoin: AutoJoin, product: GossipProduct, text
   const { provider, repeated, values } = autoJoin;
   // A placeholder in a value hides only that value, but a bare placeholder may expand to the whole filter.
   if ([...values.keys()].some((key) => !/^[a-z0-9_]+$/i.test(key)) || hasPlaceholder(provider)) return;
+
   if (repeated.includes("provider")) {
     yield {
       at: join.at,
@@ -51,6 +52,7 @@ function* missing(join: Join, autoJoin: AutoJoin, texts: Texts): Iterable<Report
     };
     return;
   }
+
   const keys = missingSelectors(autoJoin);
   if (keys.length === 0) {
     const [empty] = [...autoJoin.values].flatMap(([key, value]) => (value === "" ? [key] : []));
@@ -58,6 +60,7 @@ function* missing(join: Join, autoJoin: AutoJoin, texts: Texts): Iterable<Report
       yield { at: join.at, message: t`\`${empty}\` is empty in this auto-join string. Give it a value.` };
     return;
   }
+
   const filters = keys.map((key) => `${key}=${key.toUpperCase()}`);
   const kept = join.text.split(" ").filter((word) => !keys.includes(word.replace(/=(?:"")?$/, "")));
   const names = listed(keys.map((key) => `\`${key}\``));

@@ -24,8 +24,10 @@ export const autoJoinWithoutDatacenter: Rule = {
     const datacenters = datacentersBy(({ provider }) => provider, agents);
     const federationWide = wanSelectors(fleet);
     const sharedSelectors = lanSelectorsOfSeveral(agents);
+
     for (const agent of agents) {
       yield* zoneReports(agent, fleet);
+
       if (agent.product !== "consul" || agent.isDev || agent.cluster.kind !== "named") continue;
       const { name } = agent.cluster;
       for (const join of agent.joins) {
@@ -34,6 +36,7 @@ export const autoJoinWithoutDatacenter: Rule = {
         // Other rules report selectors that are shared.
         if (!isAmbiguous(autoJoin, name) || federationWide.has(autoJoin.selector)) continue;
         if (sharedSelectors.has(autoJoin.selector)) continue;
+
         const isShared = (datacenters.get(autoJoin.provider)?.size ?? 0) > 1;
         yield {
           at: join.at,

@@ -17,9 +17,11 @@ export const bootstrapExpectMismatch: Rule = {
   *check(lane, fleet) {
     const settings = expectations(lane);
     const majority = majorityOf(settings.map(({ value }) => value));
+
     for (const setting of settings.filter(({ value }) => value !== majority)) {
       const other = settings.find(({ value }) => value !== setting.value && value === (majority ?? value));
       if (other === undefined) continue;
+
       yield {
         at: setting.at,
         // Files that name no machine may be alternatives, such as one for a single server and one for three.

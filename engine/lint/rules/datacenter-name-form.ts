@@ -26,6 +26,7 @@ export const datacenterNameForm: Rule = {
 function check(setting: Known<string>, texts: Texts): Report | undefined {
   const { value: name, at } = setting;
   if (name === "" || isPlaceholderName(name)) return undefined;
+
   const lower = name.toLowerCase();
   if (!/^[a-z0-9_-]+$/.test(lower)) {
     const legal = lower.replace(/[^a-z0-9_-]+/g, "-");
@@ -35,6 +36,7 @@ function check(setting: Known<string>, texts: Texts): Report | undefined {
       fix: { title: t`Rename it to "${legal}"`, edits: [setValue(setting, legal, texts)], isSafe: false },
     };
   }
+
   if (lower === name) return undefined;
   return {
     at,

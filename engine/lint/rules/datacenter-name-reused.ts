@@ -22,6 +22,7 @@ export const datacenterNameReused: Rule = {
       const others = clusters.filter((other) => areAlike(cluster, other));
       const [first] = others;
       if (first === undefined) continue;
+
       const { product, name, server } = cluster;
       const at = clusterLocation(server);
       const isLocked = others.every((other) => haveDifferentKeys(server, other.server));

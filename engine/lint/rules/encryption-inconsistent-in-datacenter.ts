@@ -17,12 +17,14 @@ export const encryptionInconsistentInDatacenter: Rule = {
   *check(lane, fleet) {
     const uses = usesOf(lane);
     if (new Set(uses.map(({ identity }) => identity)).size < 2) return;
+
     const majority = majorityOf(uses.map(({ identity }) => identity));
     for (const use of uses.filter(({ identity }) => identity !== majority)) {
       const other = uses.find(
         ({ identity }) => identity !== use.identity && identity === (majority ?? identity),
       );
       if (other === undefined) continue;
+
       const location = fleet.describe(other.at);
       const noun = PRODUCTS[lane.product].clusterNoun;
       let differs = t`Gossip key differs from ${location} in the same ${noun}.`;
@@ -30,6 +32,7 @@ export const encryptionInconsistentInDatacenter: Rule = {
         differs = t`Gossip key is missing here, but ${location} has one in the same ${noun}.`;
       else if (other.setting === undefined)
         differs = t`Gossip key is set here, but ${location} has none in the same ${noun}.`;
+
       yield {
         at: use.at,
         message: t`${differs} Agents with different keys can't gossip. Use one key.`,

@@ -19,6 +19,7 @@ export const encryptionKeyDiffersInFederation: Rule = {
     for (const server of servers) {
       const other = wanPeers(server, servers, fleet).find((peer) => keysDiffer(server, peer));
       if (other === undefined) continue;
+
       const at = server.key?.setting.at ?? clusterLocation(server);
       const there = other.key?.setting.at ?? clusterLocation(other);
       const name = clusterOf(other) ?? "?";

@@ -64,14 +64,17 @@ function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
   for (const agent of agents)
     for (const { host, scope } of agent.addresses.filter(isContainerIp))
       byContainerIp.set(`${scope}|${host}`, agent);
+
   for (const agent of agents) {
     const own = agent.addresses.find(isContainerIp);
     if (own === undefined || agent.isDev) continue;
+
     for (const { host, isName, scope, at } of agent.addresses) {
       const other = isName || scope !== "" ? undefined : byContainerIp.get(`${own.scope}|${host}`);
       const endpoint = other?.addresses.find((address) => address.host === host && address.scope !== "")?.at;
       const isOwn = agent.addresses.some((address) => address.host === host && address.scope !== "");
       if (isOwn || endpoint === undefined) continue;
+
       yield {
         at,
         message: t`${host} is the address of another agent's container (${fleet.describe(endpoint)}); this one has ${own.host}, so other members contact the wrong agent.`,

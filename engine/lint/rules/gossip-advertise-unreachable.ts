@@ -62,6 +62,7 @@ function* reportsOf(
 ): Iterable<Report> {
   const ip = ipOfSetting(asText(address));
   if (address === undefined || ip === undefined) return;
+
   if (isAdvertised && isUnspecified(ip)) {
     yield report(
       agent,
@@ -70,6 +71,7 @@ function* reportsOf(
       texts,
     );
   }
+
   if (!isLoopbackHost(ip)) return;
   const elsewhere = agent.joins.find((join) => poolTypes.includes(join.list) && leavesTheHost(join, agent));
   if (elsewhere === undefined) return;

@@ -23,11 +23,13 @@ export const gossipEncryptionMissing: Rule = {
       // If another agent of the cluster has a key, `encryption-inconsistent-in-datacenter` reports this one.
       if (seen.has(clusterKey(agent)) || fleet.laneOf(agent)?.agents.some(hasKey) === true) continue;
       seen.add(clusterKey(agent));
+
       const isAmongOthers = agent.product === "serf" || (fleet.clusterCount(agent) > 1 && !isInside(agent));
       const isExposed = isAmongOthers && !isInLab(agent, fleet);
       const name = clusterOf(agent);
       const cluster =
         name === undefined ? t`this cluster` : `${PRODUCTS[agent.product].clusterNoun} "${name}"`;
+
       const [intended] = agent.settings.history(INTENDED_KEY);
       if (intended !== undefined) {
         yield {
@@ -37,6 +39,7 @@ export const gossipEncryptionMissing: Rule = {
         };
         continue;
       }
+
       const names = federatedNames(fleet.laneOf(agent), fleet);
       const advice =
         names.length > 1 ? t`Set one key for the whole federation of ${series(names)}.` : t`Set a key.`;

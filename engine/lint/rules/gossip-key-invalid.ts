@@ -24,6 +24,7 @@ export const gossipKeyInvalid: Rule = {
           : t`Gossip key ${key.problem}.`,
       };
     }
+
     const wrong = WRONG_NAMES[agent.product];
     const right = agentProductOf(agent.product).settings.gossipKey;
     for (const assignment of wrong === undefined ? [] : agent.settings.history(wrong)) {

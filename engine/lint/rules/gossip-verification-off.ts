@@ -19,14 +19,17 @@ export const gossipVerificationOff: Rule = {
 
 function* reportsOf(agent: Agent, fleet: Fleet): Iterable<Report> {
   if (!mayHaveKey(agent)) return;
+
   for (const [key, effect] of EFFECTS) {
     const setting = agent.settings.scalar(key);
     if (setting === undefined || String(known(setting)).toLowerCase() !== "false") continue;
+
     const fix = {
       title: t`Remove ${key} (the default is true)`,
       edits: [removeEntry(setting, fleet)],
       isSafe: false,
     };
+
     const strict = key === "encrypt_verify_outgoing" ? refuserOf(agent, fleet) : undefined;
     yield strict === undefined
       ? {

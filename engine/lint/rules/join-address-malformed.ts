@@ -20,6 +20,7 @@ export const joinAddressMalformed: Rule = {
       const { target } = join;
       // Consul drops empty entries. Source: agent/config/builder.go, expandOptionalAddrs.
       if (agent.product === "consul" && join.text.trim() === "") continue;
+
       if (agent.product !== "nomad" && join.text.startsWith("exec=")) {
         yield {
           at: join.at,
@@ -27,6 +28,7 @@ export const joinAddressMalformed: Rule = {
         };
         continue;
       }
+
       if (target.kind === "malformed") {
         const repair = target.repair?.map((address) => withoutHttpPort(address, join));
         const fix = repair === undefined ? undefined : fixOf(join, repair, texts);

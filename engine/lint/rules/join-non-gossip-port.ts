@@ -16,11 +16,13 @@ export const joinNonGossipPort: Rule = {
     for (const join of agent.joins) {
       const port = portOf(join);
       if (port === undefined) continue;
+
       const owners = fleet.ownersOf(join, agent).filter(({ product }) => product === agent.product);
       // The members of a ring usually share one config.
       const targets = owners.length === 0 && agent.product === "memberlist" ? [agent] : owners;
       const service = serviceOf(port, join, agent.product, targets);
       if (service === undefined) continue;
+
       const right = rightPort(join, agent.product, targets);
       // Agents of one pool usually share a port. If this agent's port isn't the default, the target's is
       // unknown.

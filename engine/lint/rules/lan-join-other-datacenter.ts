@@ -20,10 +20,12 @@ export const lanJoinOtherDatacenter: Rule = {
   *check(agent, fleet) {
     const own = clusterOf(agent);
     if (own === undefined) return;
+
     for (const { join, owners } of fleet.contacts.of(agent)) {
       const target = foreignOwner(owners, own);
       const other = target === undefined ? datacenterInName(join, agent, own) : clusterOf(target);
       if (other === undefined) continue;
+
       const noun = PRODUCTS[agent.product].clusterNoun;
       const where = target === undefined ? t`by its name` : fleet.describe(clusterLocation(target));
       yield {

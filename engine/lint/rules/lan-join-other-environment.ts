@@ -23,6 +23,7 @@ export const lanJoinOtherEnvironment: Rule = {
     const reached = fleet.clusters.crossings.filter(
       ({ isDescribed, join }) => isDescribed || join.target.kind !== "host",
     );
+
     for (const crossing of [
       ...reached,
       ...copiedSeeds(fleet),
@@ -36,6 +37,7 @@ export const lanJoinOtherEnvironment: Rule = {
         : undefined;
       if (reported.has(pair) || consequence === undefined) continue;
       reported.add(pair);
+
       const isSure = crossing.isDescribed || mayMerge(crossing) || isLikelyCopy(crossing);
       const { what, at } = locationBehind(crossing, fleet);
       yield {
@@ -60,6 +62,7 @@ function consequenceOf(crossing: Crossing, fleet: Fleet): (Message | string)[] |
   const { agent, join, other } = crossing;
   const isDescribed = fleet.ownersOf(join, agent).length > 0;
   if (agent.isDev || other.isDev) return undefined;
+
   if (join.list === "rpc")
     return [msg`If ${agent.site} can reach it, this client runs the jobs of ${other.site}.`];
   if (mayMerge(crossing))
@@ -69,6 +72,7 @@ function consequenceOf(crossing: Crossing, fleet: Fleet): (Message | string)[] |
         ? msg`If ${agent.site} can reach it, the two merge into one pool.`
         : msg`If ${agent.site} can reach it, the two merge into one cluster.`,
     ];
+
   if (isDescribed || join.target.kind !== "host" || !["consul", "serf"].includes(agent.product))
     return undefined;
   return [

@@ -19,9 +19,11 @@ export const lanJoinSecondCluster: Rule = {
     for (const crossing of fleet.clusters.crossings) {
       const { agent, join, other } = crossing;
       if (!isInScope(crossing)) continue;
+
       const own = serversInClusterOf(agent, fleet);
       const theirs = serversInClusterOf(other, fleet);
       const isSure = isCertain(crossing);
+
       const name = clusterOf(other);
       const count = theirs.length;
       const called = name === undefined ? t`another cluster` : t`another cluster called "${name}"`;
@@ -30,6 +32,7 @@ export const lanJoinSecondCluster: Rule = {
         agent.isServer === true
           ? t`Remove this address. If they are meant to be one cluster, set \`bootstrap_expect\` to the number of servers instead, before their first start.`
           : t`Remove this address.`;
+
       yield {
         at: join.at,
         severity: isSure ? "error" : "warning",

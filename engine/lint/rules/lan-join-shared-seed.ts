@@ -20,6 +20,7 @@ export const lanJoinSharedSeed: Rule = {
   scope: "fleet",
   *check(fleet) {
     yield* acrossInventories(fleet);
+
     for (const uses of seedUses(fleet).values()) {
       if (uses.every(({ cluster }) => cluster === uses[0]?.cluster)) continue;
       for (const { join, agent, cluster } of uses) {
@@ -28,6 +29,7 @@ export const lanJoinSharedSeed: Rule = {
         const others = elsewhere.length > 0 ? elsewhere : uses.filter((use) => use.cluster !== cluster);
         const other = others.find((use) => !isSpellingVariant(use.cluster, cluster));
         if (other === undefined) continue;
+
         const noun = PRODUCTS[agent.product].clusterNoun;
         yield {
           at: join.at,
@@ -53,14 +55,17 @@ export const lanJoinSharedSeed: Rule = {
  */
 function* acrossInventories(fleet: Fleet): Iterable<Report> {
   if (fleet.records.length === 0) return;
+
   const records = new Map<string, NameRecord[]>();
   for (const record of fleet.records) for (const key of [record.name, record.ip]) addTo(records, key, record);
   const siteOfRecord = ({ at }: NameRecord): string => siteOf(at.path, new Set());
   const sitesWithInventory = new Set(fleet.records.map(siteOfRecord));
+
   for (const agent of fleet.agents) {
     const own = clusterOf(agent);
     const hasInventory = agent.site !== "" && sitesWithInventory.has(agent.site);
     if (!hasInventory || own === undefined || agent.product === "memberlist") continue;
+
     for (const join of agent.joins) {
       if (join.target.kind !== "host" || !isComparable(join, agent, fleet)) continue;
       const { host, isName } = join.target;
@@ -68,13 +73,16 @@ function* acrossInventories(fleet: Fleet): Iterable<Report> {
       if (record === undefined || more.some(({ ip }) => ip !== record.ip)) continue;
       // A name that only another inventory has may mean something else here.
       if (isName && [record, ...more].every((each) => siteOfRecord(each) !== "")) continue;
+
       const sitesOfIp = records.get(record.ip)?.map(siteOfRecord);
       const [site, ...others] = new Set(sitesOfIp?.filter((each) => each !== ""));
       if (site === undefined || site === agent.site || others.length > 0) continue;
+
       const clustersThere = fleet.lanes
         .filter((lane) => lane.site === site && lane.product === agent.product)
         .map(({ name }) => name);
       if (clustersThere.length === 0 || clustersThere.includes(own)) continue;
+
       const noun = PRODUCTS[agent.product].clusterNoun;
       yield {
         at: join.at,

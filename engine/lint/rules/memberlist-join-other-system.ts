@@ -74,6 +74,7 @@ function* reportsOf(
     };
     return;
   }
+
   const named = systemInName(host);
   // A host named after this agent's system belongs here; if another system names it too, that list is wrong.
   if (named === agent.system) return;
@@ -84,6 +85,7 @@ function* reportsOf(
     };
     return;
   }
+
   const otherTeam = otherTeamAt(host, agent, agents);
   if (otherTeam !== undefined) {
     yield {
@@ -93,6 +95,7 @@ function* reportsOf(
     };
     return;
   }
+
   // A member of the agent's own system is in the right list, even if another system names it too.
   if (fleet.ownersOf(join, agent).some((owner) => !areTwoSystems(agent, owner))) return;
   const twin =
@@ -102,6 +105,7 @@ function* reportsOf(
   if (twin === undefined) return;
   // Either each Kubernetes cluster resolves the name to its own pods, or the mistake is in the other join list.
   if (twin.agent.system === agent.system && staysInEnvironment(join, agent)) return;
+
   yield {
     at: join.at,
     message: t`\`${join.text}\` is also in the join list of ${systemName(twin.agent)} (${fleet.describe(twin.join.at)}). This merges the two pools. Remove it from the list where it doesn't belong.`,

@@ -59,6 +59,7 @@ function hasTwin(agent: Agent, fleet: Fleet): boolean {
 function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterable<Report> {
   const list = agent.settings.history("join_members").at(-1);
   if (list === undefined) return;
+
   const misplaced = agent.settings.history(MISPLACED_LABEL).at(-1);
   if (misplaced !== undefined) {
     yield {
@@ -67,6 +68,7 @@ function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterabl
     };
     return;
   }
+
   const fix = () => (list.written === "chart" ? fixInValues(agent, fleet) : fixOf(agent, list.entry, fleet));
   yield {
     at: agent.joins[0]?.at ?? list.at,
@@ -119,6 +121,7 @@ function fixOf(
   const wanted: readonly (readonly [name: string, value: string])[] = isPrepared
     ? [["cluster_label", label]]
     : [...(rejoins ? [] : [["rejoin_interval", "20s"] as const]), [VERIFICATION, "true"]];
+
   const written = wanted.flatMap(([name, value]) => {
     const setting = agent.settings.scalar(name);
     return setting?.known === true ? [setValue(setting, value, fleet)] : [];
@@ -126,6 +129,7 @@ function fixOf(
   const missing = wanted.filter(([name]) => agent.settings.scalar(name) === undefined);
   const added = addYamlSettings({ path, span }, missing, fleet, newParents);
   if (missing.length > 0 && added.length === 0) return {};
+
   const title = isPrepared
     ? t`Set cluster_label "${label}" (round 2 of 3)`
     : t`Prepare the pool for a cluster_label (round 1 of 3)`;

@@ -17,11 +17,13 @@ export const nodeNameWithDot: Rule = {
     );
     // Renaming a node is only worth it where several datacenters may share a WAN pool.
     const usual = datacenters.size > 1 ? "warning" : "information";
+
     for (const { nodeName } of fleet.index.filter(hasDot)) {
       if (nodeName?.known !== true) continue;
       const name = nodeName.value;
       const last = name.slice(name.lastIndexOf(".") + 1).toLowerCase();
       const isDatacenter = datacenters.has(last);
+
       yield {
         at: nodeName.at,
         severity: isDatacenter ? "error" : usual,

@@ -13,8 +13,10 @@ export const nomadClientOtherRegion: Rule = {
   *check(agent, fleet) {
     const { cluster } = agent;
     if (cluster.kind === "unknown") return;
+
     for (const join of agent.joins) {
       if (join.list !== "rpc") continue;
+
       const servers = fleet
         .ownersOf(join, agent)
         .filter(({ product, isServer }) => product === "nomad" && isServer === true);
@@ -23,6 +25,7 @@ export const nomadClientOtherRegion: Rule = {
         ({ cluster: other }) => other.kind !== "unknown" && other.name !== cluster.name,
       );
       if (server === undefined || server.cluster.kind === "unknown" || !isForeign) continue;
+
       const at = server.cluster.kind === "named" ? server.cluster.setting.at : server.home;
       yield {
         at: join.at,

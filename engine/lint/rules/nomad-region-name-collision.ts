@@ -22,14 +22,17 @@ export const nomadRegionNameCollision: Rule = {
   *check(fleet) {
     const servers = fleet.index.filter(isNomadServer);
     if (servers.length < 2) return;
+
     for (const agent of servers) {
       for (const join of agent.joins) {
         const other = foreignServerBehind(agent, join, servers, fleet);
         if (other === undefined) continue;
+
         // The original needs its join list, so only the copy is told to change.
         const isCopied = (each: Join): boolean =>
           each.text === join.text && foreignServerBehind(other, each, servers, fleet) !== undefined;
         if (isOriginalOf(agent.site, other.site) && other.joins.some(isCopied)) continue;
+
         const at = other.cluster.kind === "named" ? other.cluster.setting.at : other.home;
         yield {
           at: join.at,

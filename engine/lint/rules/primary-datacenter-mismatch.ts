@@ -19,9 +19,11 @@ export const primaryDatacenterMismatch: Rule = {
   *check(fleet) {
     for (const federation of federationsOf(fleet)) {
       if (!federation.some(namesPrimary)) continue;
+
       const opinions = federation.flatMap(opinionsOf);
       const explicit = opinions.filter(({ isExplicit }) => isExplicit);
       if (new Set(opinions.map(({ primary }) => primary)).size < 2) continue;
+
       const majority = majorityOf(explicit.map(({ primary }) => primary));
       for (const opinion of opinions) {
         const other = opinions.find(
@@ -29,6 +31,7 @@ export const primaryDatacenterMismatch: Rule = {
         );
         if (other === undefined || (majority === undefined && !joinsDissenter(opinion, opinions, fleet)))
           continue;
+
         yield {
           at: opinion.at,
           ...(hasAlternatives(opinions) ? { severity: "warning" as const } : {}),
@@ -38,6 +41,7 @@ export const primaryDatacenterMismatch: Rule = {
         };
       }
     }
+
     yield* unknownPrimaries(fleet);
   },
 };

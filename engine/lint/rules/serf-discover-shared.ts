@@ -21,6 +21,7 @@ export const serfDiscoverShared: Rule = {
       const rival = uses.find((candidate) => clash(use, candidate));
       const joined = joinedElsewhere(use, fleet);
       const { value: name, at } = use.discover;
+
       if (rival !== undefined) {
         yield {
           at,

@@ -43,6 +43,7 @@ function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
   if (join.target.kind !== "host") return;
   const { host, port } = join.target;
   const joinedPort = port ?? (join.list === "wan" ? CONSUL.wanPort : PRODUCTS[agent.product].gossipPort);
+
   // The agent at this port is of the same product, whatever the number suggests.
   const owners = fleet.ownersOf(join, agent);
   if (
@@ -51,9 +52,11 @@ function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
     )
   )
     return;
+
   const foreign = ownerAt(fleet.index.withKey(hostsOf, host), agent, host, joinedPort);
   const product = foreign?.product ?? (port === undefined ? undefined : productOfPort(port));
   if (product === undefined || product === agent.product) return;
+
   yield {
     at: join.at,
     message: t`\`${join.text}\` is a ${PRODUCTS[product].name} gossip port. This ${PRODUCTS[agent.product].name} agent becomes a member of that pool. Use the address of a ${PRODUCTS[agent.product].name} agent.`,

@@ -16,10 +16,12 @@ export const serfPortsConflict: Rule = {
   *check(agent, texts) {
     const { lan, wan } = agent.ports;
     if (lan === undefined || wan === undefined) return;
+
     const isConflict = (lan === wan && lan > 0) || lan === CONSUL.wanPort || wan === CONSUL.gossipPort;
     const written = portSettings(agent);
     const at = written.wan?.at ?? written.lan?.at;
     if (!isConflict || at === undefined) return;
+
     yield {
       at,
       message: t`\`ports.serf_lan\` (${lan}) and \`ports.serf_wan\` (${wan}) can lead members into the wrong pool. Use two different ports, and not the other pool's default.`,

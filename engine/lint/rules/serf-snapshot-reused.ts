@@ -15,6 +15,7 @@ export const serfSnapshotReused: Rule = {
   *check(fleet) {
     for (const { agent, setting, twins } of snapshotPaths(fleet)) {
       const path = String(setting.value);
+
       // A machine may later get the other's disk, image or role. Then only a gossip key keeps the clusters
       // apart.
       const riskyTwin = twins.find(
@@ -22,6 +23,7 @@ export const serfSnapshotReused: Rule = {
           machineRelation(agent, other.agent).certainty !== "unknown" || haveOneKey(agent, other.agent),
       );
       const twin = riskyTwin ?? twins[0];
+
       if (twin !== undefined) {
         yield {
           at: setting.at,

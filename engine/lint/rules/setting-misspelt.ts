@@ -19,6 +19,7 @@ export const settingMisspelt: Rule = {
     for (const key of settings.keys()) {
       const meant = meantBy(key);
       if (meant === undefined) continue;
+
       for (const setting of settings.history(key)) {
         if (setting.from !== "file") continue;
         yield {

@@ -81,6 +81,7 @@ function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iter
   if (alone.length < 2) return;
   // Nomad's servers look for others in Consul only while they have no leader.
   if (lane.product === "nomad" && all.every(({ joins }) => joins.length === 0)) return;
+
   const isSure = areApart(servers);
   for (const setting of alone) {
     yield {

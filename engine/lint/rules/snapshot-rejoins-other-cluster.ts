@@ -26,6 +26,7 @@ function* reportsOf({ rejoins, foreignMembers }: Snapshot, fleet: Fleet): Iterab
       related: [{ at: agent.home, message: t`the agent at ${rejoin.host}` }],
     };
   }
+
   const unnamed = rejoins.filter(({ host }) => fleet.index.withKey(addressesOf, host).length === 0);
   const inOtherNetworks = unnamed.filter(
     ({ host }) => fleet.index.withKey(networksOf, subnetOf(host)).length === 0,
@@ -33,6 +34,7 @@ function* reportsOf({ rejoins, foreignMembers }: Snapshot, fleet: Fleet): Iterab
   const reported = inOtherNetworks.length > 0 ? inOtherNetworks : unnamed;
   const [first] = reported;
   if (first === undefined) return;
+
   const names = series(
     reported.map(({ name, host }) => `${name} (${host})`),
     5,

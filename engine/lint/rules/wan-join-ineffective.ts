@@ -17,6 +17,7 @@ export const wanJoinIneffective: Rule = {
   *check(agent, texts) {
     const reason = whyNoWanPool(agent);
     if (reason === undefined) return;
+
     const seen = new Set<string>();
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
       const key = `${join.written} ${join.at.path}`;
@@ -25,6 +26,7 @@ export const wanJoinIneffective: Rule = {
         join.target.kind === "unknown" && join.source === "setting" && join.inList === undefined;
       if (seen.has(key) || isComputed) continue;
       seen.add(key);
+
       const fix = fixOf(join, agent, texts);
       const mayBeShared =
         agent.isServer === false &&

@@ -18,14 +18,17 @@ export const wanJoinLanPort: Rule = {
   *check(agent, fleet) {
     // Without a WAN pool the list has no effect, and `wan-join-ineffective` reports that.
     if (whyNoWanPool(agent) !== undefined) return;
+
     for (const join of agent.joins.filter(({ list }) => list === "wan")) {
       const port = portOf(join);
       const owners = fleet.ownersOf(join, agent).filter(({ product }) => hasWanPool(product));
       if (port === undefined || !isLanPort(port, owners)) continue;
+
       const wan = owners[0]?.ports.wan ?? CONSUL.wanPort;
       const right = wan > 0 ? wan : CONSUL.wanPort;
       const wanted = right === CONSUL.wanPort ? t`${right} (or no port)` : right;
       const fix = { title: t`Use the WAN port ${right}`, edits: [setPort(join, right)], isSafe: true };
+
       const isOther = areInDatacenterOf(agent, owners) === false;
       yield {
         at: join.at,

@@ -61,13 +61,16 @@ export function readCommandLine(
     const read = readVerb(product, words.slice(at + 1), words);
     if (read !== undefined) return read;
   }
+
   const ring = readRing(words, image);
   if (ring !== undefined) return ring;
+
   const verb = words.findIndex(({ text }) => text === "agent");
   if (image === undefined) {
     const mayBeAgent = verb === 0 ? mayBeCustomImage : /[/$]/.test(words[verb - 1]?.text ?? "");
     return mayBeAgent ? readUnnamed(words.slice(verb), words) : readImageFlags(words);
   }
+
   if (image.product === "memberlist") return undefined;
   // In the images of Consul and Nomad, a command may be just `agent …`, or flags alone.
   if (verb === -1 && /^--?[a-z]{2}/.test(words[0]?.text ?? ""))
@@ -164,6 +167,7 @@ export function readAgentFlags(
 ): CommandLine {
   const line = { lists: [] as Assignment[], scalars: [] as Assignment[], configPaths: [] as ConfigPath[] };
   let hidesFlags = false;
+
   for (let i = 0; i < words.length; i += 1) {
     const word = words[i];
     if (word === undefined) break;
@@ -175,6 +179,7 @@ export function readAgentFlags(
     if (given.usedNext) i += 1;
     addToLine(given, product, line);
   }
+
   // Consul takes the settings of `-hcl` after those of all other flags. Source: agent/config/builder.go,
   // newBuilder.
   const scalars = [...line.scalars.filter((each) => !isInline(each)), ...line.scalars.filter(isInline)];
@@ -269,6 +274,7 @@ function readJoin(
 ): CommandLine | undefined {
   // Skip prose, such as "consul join list empty, not trying".
   if (words.filter(({ text }) => /^[a-z]+[,.:!]?$/i.test(text)).length > 2) return undefined;
+
   const isWan = words.some(({ text }) => /^--?wan(?:=true)?$/.test(text));
   const poolKey = isWan ? "start_join_wan" : "start_join";
   const key = product === "nomad" ? "server.server_join.start_join" : poolKey;
@@ -276,11 +282,13 @@ function readJoin(
   const lists = words
     .filter(({ text }, at) => !text.startsWith("-") && !TAKES_VALUE.test(words[at - 1]?.text ?? ""))
     .map(({ text, at, innerAt }) => wordAssignment(key, text, innerAt, at, written, "command"));
+
   const sentTo = command.slice(0, command.length - words.length - 2).map(({ text }) => text);
   const isSent =
     sentTo.includes("ssh") ||
     sentTo.indexOf("exec") > 0 ||
     words.some(({ text }) => /^--?(?:http-addr|rpc-addr|address)\b/.test(text));
+
   const line = { lists, scalars: [], configPaths: [], hidesFlags: false, at: span(command) };
   return { product, system: product, kind: "join", ...line, ...(isSent ? { sentTo } : {}) };
 }

@@ -60,10 +60,12 @@ function readService(
     home: name.at,
   });
   if (started === undefined) return [];
+
   const { line, embedded } = started;
   const mounts = mountsOf(source, document, service);
   const isBridged = !["network_mode", "networks"].some((key) => entryOf(service, key) !== undefined);
   const ports = isBridged ? itemsOf(entryOf(service, "ports")?.value) : [];
+
   return [
     {
       ...launchOf(source.path, [line], line.at),
@@ -106,6 +108,7 @@ function namesOf(
     const text = stringOf(node);
     if (text !== undefined && node !== undefined) found.push({ text, at: document.locate(node.span) });
   };
+
   add(entryOf(service, "hostname")?.value);
   add(entryOf(service, "container_name")?.value);
   for (const { value } of objectOf(entryOf(service, "networks")?.value)?.entries ?? []) {
@@ -113,6 +116,7 @@ function namesOf(
     add(entryOf(value, "ipv6_address")?.value);
     itemsOf(entryOf(value, "aliases")?.value).forEach(add);
   }
+
   const networks = networksOf(document, service);
   return found.map(({ text, at }) => ({ ...canonicalHost(text), poolType: "both", scope, networks, at }));
 }

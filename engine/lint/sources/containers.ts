@@ -32,6 +32,7 @@ export function startedBy(container: {
   // A name without a slash is one of Docker's own images.
   const mayBeCustomImage = image === "" || /[/$]|consul|nomad/.test(image);
   const embedded = variables.flatMap(settingsOf);
+
   const line = commands
     .flatMap((words) => readCommandLine(words, program, mayBeCustomImage) ?? [])
     .find(({ kind }) => kind === "agent");
@@ -41,9 +42,11 @@ export function startedBy(container: {
     line?.product === "consul" &&
     ![...line.scalars, ...embedded].some(({ key }) => key === "datacenter");
   if (line !== undefined) return { line: mayHideSettings ? { ...line, hidesFlags: true } : line, embedded };
+
   // Images that are configured by variables start an agent by default.
   const isSetUpByVariables = commands.length === 0 && embedded.some(({ from }) => from === "flag");
   if (program === undefined || !isSetUpByVariables) return undefined;
+
   // Bitnami's image starts a server by default, so an agent with WAN joins must not be taken for a client.
   if (embedded.some(({ key, from }) => key === "retry_join_wan" && from === "flag"))
     embedded.unshift(wordAssignment("server", "${CONSUL_AGENT_MODE}", home, home, "server", "flag"));
@@ -145,6 +148,7 @@ export function variablesOf(source: Source, document: Document, node: ConfigNode
       variable(source, keys[0]?.text ?? "", value, document.locate(span)),
     );
   }
+
   return itemsOf(node).flatMap((item) => {
     const at = document.locate(item.span);
     if (item.kind === "object")
@@ -154,6 +158,7 @@ export function variablesOf(source: Source, document: Document, node: ConfigNode
         entryOf(item, "value")?.value,
         at,
       );
+
     const whole = item.kind === "string" ? embeddedSource(source, item) : undefined;
     const equals = whole?.text.indexOf("=") ?? -1;
     if (whole === undefined || equals === -1) return [];

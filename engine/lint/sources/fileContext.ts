@@ -154,6 +154,7 @@ export class Neighborhood {
 
   private replacementsIn(path: string, text: string): FileContext {
     if (this.values.size === 0 && this.scripts.length === 0) return ALONE;
+
     const folder = folderOf(path);
     const name = path.slice(folder.length).replace(/^\//, "");
     const isDotted = name.includes(".") && name.replace(WORD, "") === "";
@@ -162,12 +163,14 @@ export class Neighborhood {
         script.folder === folder ||
         (isDotted ? dottedWords(script.source) : script.source.text).includes(name),
     );
+
     const usedInText = (of: (influence: Influence) => readonly string[]): string[] =>
       [...new Set(near.flatMap(({ influence }) => of(influence)))].filter((word) => text.includes(word));
     const words = usedInText((influence) => influence.words);
     const settings = usedInText((influence) => influence.settings);
     const values = text.includes("$") ? this.values.get(folder) : undefined;
     if (words.length + settings.length === 0 && values === undefined) return ALONE;
+
     const key = JSON.stringify([
       words,
       settings,

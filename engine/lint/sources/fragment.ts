@@ -27,6 +27,7 @@ export function readFragment(
   const products = productsOf(document.root, isJson);
   const isPart = products.length === 0;
   if (isPart && !mayBePart(document.root)) return undefined;
+
   return {
     path: source.path,
     id: source.path,
@@ -46,15 +47,18 @@ export function productsOf(root: ObjectNode, isJson: boolean): readonly GossipPr
   if (isNomad(root, keys)) return ["nomad"];
   if ([...keys].some((key) => FOREIGN.has(key))) return [];
   if (isMostlyForeign(root, keys) || namesServer(root)) return [];
+
   const serverKeys = Number(hasServerSwitch(root));
   const onlyConsul = count(keys, CONSUL, SERF) + serverKeys;
   const onlySerf = count(keys, SERF, CONSUL);
+
   const isConsul =
     hasAnySetting(root, CONSUL_ALONE) ||
     (count(keys, CONSUL) + serverKeys >= 2 && count(keys, CONSUL_IDENTIFYING) > 0);
   // The first member of a pool joins no other, and may have little more than a name and an address.
   const isSeed = keys.has("node_name") && keys.has("bind") && count(keys, SERF) === keys.size;
   const isSerf = isJson && (isSeed || hasAnySetting(root, SERF_ALONE)) && onlyConsul <= onlySerf;
+
   if (isConsul && isSerf) {
     if (onlyConsul === 0 && onlySerf > 0) return ["serf"];
     const isLikelySerf = onlySerf > onlyConsul || (keys.has("start_join") && !keys.has("retry_join"));

@@ -19,13 +19,16 @@ import { embeddedAssignments, embeddedSource } from "./embedded.ts";
 export function readHelmValues(source: Source, document: Document, within = source.path): Fragment[] {
   const old = readOldChart(source, document);
   if (old !== undefined) return [old];
+
   const values = [document.root, objectOf(nodeAt(document.root, "consul"))].find(isConsulChart);
   if (values === undefined) return [];
+
   const shared = sharedSettings(document, values);
   const isNamed = nodeAt(values, "global", "datacenter") !== undefined;
   return (["server", "client"] as const).flatMap((role) => {
     const entry = entryOf(values, role);
     if (!runs(values, role) || (entry === undefined && role === "client")) return [];
+
     const assignments = [...shared, ...roleSettings(source, document, role, entry, values)];
     const home =
       entry === undefined ? source.firstLine() : document.locate(entry.keys[0]?.span ?? entry.span);
@@ -120,6 +123,7 @@ function roleSettings(
     value: { kind: "boolean", span, value: role === "server" },
     span,
   };
+
   const block = entry?.value;
   const extra = entryOf(block, "extraConfig")?.value;
   return [
@@ -147,6 +151,7 @@ function readOldChart(source: Source, document: Document): Fragment | undefined 
   const { root } = document;
   const keys = ["DatacenterName", "joinPeers", "joinWan"].filter((key) => entryOf(root, key) !== undefined);
   if (keys.length === 0 || (keys.length === 1 && entryOf(root, "Gossip") === undefined)) return undefined;
+
   const gossip = entryOf(root, "Gossip");
   const encrypt = nodeAt(gossip?.value, "Encrypt");
   const isOn = gossip !== undefined && !(encrypt?.kind === "boolean" && !encrypt.value);
@@ -155,6 +160,7 @@ function readOldChart(source: Source, document: Document): Fragment | undefined 
     span: gossip?.span ?? root.span,
     text: "a secret of Kubernetes",
   };
+
   return {
     path: source.path,
     id: `${source.path}#server`,

@@ -82,6 +82,7 @@ export function readWorkload(source: Source, document: Document): Launch[] {
       home: document.locate(container.span),
     });
     if (started === undefined) return [];
+
     const { line, embedded } = started;
     const nameScope = scopeOf(source);
     const own = {
@@ -135,12 +136,15 @@ export function readConfigMap(source: Source, document: Document): Fragment[] {
   const { root } = document;
   const name = stringOf(nodeAt(root, "metadata", "name")) ?? "";
   const entries = objectOf(entryOf(root, "data")?.value)?.entries ?? [];
+
   return entries.flatMap(({ keys, value }) => {
     const key = keys[0]?.text ?? "";
     if (value.kind !== "string" || !/\.(?:json|hcl|config)$/.test(key)) return [];
+
     const { document: inside, isJson, isTemplate } = embeddedDocument(embeddedSource(source, value));
     const fragment = readFragment(source, inside, isJson, isTemplate);
     if (fragment === undefined) return [];
+
     const isAgent = fragment.assignments.some(({ key: setting }) =>
       /^data_dir$|^(?:retry|start)_join/.test(setting),
     );
@@ -187,11 +191,13 @@ export function readHeadlessService(document: Document): HeadlessService[] {
   const isHeadless = stringOf(nodeAt(root, "spec", "clusterIP")) === "None";
   if (stringOf(nodeAt(root, "kind")) !== "Service" || !isHeadless) return [];
   if (name === undefined || selector === undefined || labels === undefined) return [];
+
   const ports = itemsOf(nodeAt(root, "spec", "ports")).map((port) => entryOf(port, "port")?.value);
   const isGossip = ports.some(
     (port) => port?.kind === "number" && port.value === PRODUCTS.memberlist.gossipPort,
   );
   if (!isGossip && !/gossip|memberlist/.test(name)) return [];
+
   return [
     {
       name,

@@ -47,18 +47,22 @@ export function readMemberlist(source: Source, document: Document, context: Ring
   const withJoinList = blocks.filter(
     ({ block, instead }) => instead === undefined && entryOf(block, "join_members"),
   );
+
   // A chart takes some settings, such as the label, under a separate key.
   const isFirstOfChart = (own: Block): boolean =>
     !withJoinList.some(({ system }) => system === own.system) &&
     own === blocks.find(({ system }) => system === own.system);
   const rings = blocks.filter((own) => withJoinList.includes(own) || isFirstOfChart(own));
+
   return rings.map((own) => {
     const { block, entry, path, system, values } = own;
     const beside = blocks.filter((each) => each.system === system && !rings.includes(each));
+
     const text = document.text.slice(entry.span.start, entry.span.end);
     // These template tags only insert other blocks of the same values, which are already in `beside`.
     const insertsOwnValues = path.includes("config") && /\.Values\.(?:loki\.)?\w*[mM]emberlist/.test(text);
     const isTemplate = isOpen || (!insertsOwnValues && LONE_TAG.test(text));
+
     const home = document.locate(block.span);
     const settings = [...beside, own].flatMap((each) => settingsOf(each, document));
     const usesChartList = !withJoinList.includes(own) && settings.some(({ key }) => key === MISPLACED_LABEL);

@@ -65,6 +65,7 @@ function readConsul(draft: AgentDraft, site: string): Agent {
   const isDev = known(switchSetting(settings, "dev")) === true;
   const serverSetting = switchSetting(settings, "server");
   const nodeName = textSetting(settings, "node_name");
+
   return agentOf(draft, site, {
     isClosed,
     isDev,
@@ -195,6 +196,7 @@ function readNomad(draft: AgentDraft, site: string): Agent {
   const isDev = known(switchSetting(settings, "dev")) === true;
   const serverSetting = switchSetting(settings, "server.enabled");
   const name = textSetting(settings, "name");
+
   return agentOf(draft, site, {
     isDev,
     cluster: clusterName(textSetting(settings, "region"), isWhole(draft, settings), DEFAULT_REGION),
@@ -275,6 +277,7 @@ function withoutReplaced(assignments: readonly Assignment[]): Assignment[] {
 function readSerf(draft: AgentDraft, site: string): Agent {
   const settings = new Assignments(draft.assignments);
   const nodeName = textSetting(settings, "node_name");
+
   return agentOf(draft, site, {
     cluster: clusterName(clusterTag(settings), draft.isClosed, undefined),
     // Serf's members are all alike.

@@ -271,6 +271,7 @@ function readScriptFile(source: Source): ReadFile {
 function readForeign(source: Source, context: FileContext): ReadFile {
   const { root, problems } = parseLiterals(source.text);
   const document = fileDocument(source, root);
+
   const pieces = readPieces(source, document);
   const releases = readReleases(source, document, context.withoutRing);
   const fragments = [
@@ -279,6 +280,7 @@ function readForeign(source: Source, context: FileContext): ReadFile {
     ...(releases.length > 0 ? releases : readMemberlist(source, document)),
   ];
   const launches = withCarried(source, pieces.launches);
+
   const code = source.path.endsWith("sonnet")
     ? unreadCode(source)
     : joinsOfRemoteModules(document, fragments);
@@ -287,6 +289,7 @@ function readForeign(source: Source, context: FileContext): ReadFile {
     what: message,
   }));
   const unread = [...cut, ...(code.length > 0 ? code : unreadIn(source, fragments, launches))];
+
   return readAs(source, { fragments, launches, unread }, hashComments(source.text));
 }
 
@@ -303,16 +306,19 @@ function readConfig(
 ): ReadFile {
   const document = fileDocument(source, parsed.root);
   if (isJson && isManifest(parsed.root)) return readJsonManifest(source, parsed, isNamed);
+
   const isFilledIn = parsed.problems.length > 0 && isFilledInByScript(source.text);
   const realProblems = parsed.problems.filter(({ span }) => {
     const word = source.slice(span);
     return !isPlaceholderAddress(word) && !(isFilledIn && /^[A-Za-z_]\w*$/.test(word));
   });
   const isTemplate = parsed.isTemplate || realProblems.length < parsed.problems.length;
+
   const fragment = readFragment(source, document, isJson, isTemplate);
   const problems = isJson
     ? refusedBy(fragment?.products[0], realProblems, source, parsed.root)
     : realProblems;
+
   // Report syntax problems only in files that are certainly an agent's.
   const isKnown =
     isNamed || (fragment !== undefined && (fragment.alone === "agent" || AGENT_PATH.test(source.path)));
@@ -320,6 +326,7 @@ function readConfig(
   const shown = isKnown
     ? onePerLine(problems, source).slice(0, PROBLEMS_MAX)
     : problems.slice(0, problems.length > 0 && namesSettings(source.text, isJson) ? 1 : 0);
+
   let found: Partial<FileFacts> = {};
   if (fragment !== undefined && shown.length === 0)
     found = { fragments: [fragment], problems: problems.slice(0, 1), mayBeForeign: true };
@@ -426,6 +433,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
   const source = isCompose ? withValues(written, context) : written;
   const isOverlay = KUSTOMIZATION.test(source.path);
   if (!isOverlay && !isNamed && !YAML_HINT.test(source.text)) return readAs(source, {});
+
   const parsed = parse(source, "yaml", context);
   const { commands } = carriedScriptOf(source);
   const fragments = readWrittenFiles(source, commands);
@@ -433,6 +441,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
   const headlessServices = [];
   const labelledPods = [];
   const records = [];
+
   for (const root of parsed.roots) {
     const document = fileDocument(source, root);
     if (isManifest(root)) {
@@ -459,6 +468,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
       records.push(...readYamlInventory(document));
     }
   }
+
   const isAboutAgent =
     isNamed ||
     fragments.length + launches.length + headlessServices.length + labelledPods.length > 0 ||
@@ -470,6 +480,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
         .slice(0, 1)
         .filter(({ span }) => source.slice(span).startsWith("```") || !hasPlaceholder(source.slice(span)))
     : [];
+
   const facts = {
     problems,
     fragments,

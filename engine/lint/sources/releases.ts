@@ -77,14 +77,17 @@ function readRelease(
   const ring = RING_CHARTS.get(name);
   // A chart of any other name may have these as sub-charts.
   if (!source.find(/consul|loki|tempo|mimir|cortex|pyroscope|memberlist/)) return [];
+
   const given = givenValues(source, release, withoutRing);
   const root: ObjectNode = { kind: "object", span: release.span, entries: merged(given.objects) };
   const within = `${source.path}#${chart.span.start}`;
   const inside: Document = { ...document, root };
+
   const rings = readMemberlist(source, inside, { isOpen: given.hasOthers, within, chart: ring });
   const isOfConsul = name.includes("consul") || entryOf(root, "consul") !== undefined;
   const found = [...(isOfConsul ? readHelmValues(source, inside, within) : []), ...rings];
   if (ring === undefined) return found;
+
   // Without its own join list, the ring uses the chart's.
   const at = document.locate(chart.span);
   const join = ofChart("join_members", `${name}'s own members`, at);
@@ -94,8 +97,10 @@ function readRelease(
       nodeAt(release, "targetRevision"),
   );
   const label = setsLabel(name, version) ? [ofChart("cluster_label", "the release's name", at)] : [];
+
   const hasJoinList = rings.some(({ assignments }) => assignments.some(({ key }) => key === join.key));
   if (hasJoinList) return found;
+
   const [own] = rings;
   const defaults: Fragment = {
     path: source.path,
@@ -167,14 +172,17 @@ export function readChartValues(source: Source, document: Document): Fragment[] 
       ? []
       : [chartDefault(source, system, document.locate(key.span))];
   });
+
   const byName = itemsOf(nodeAt(root, "dependencies")).flatMap((dependency) => {
     const name = nodeAt(dependency, "name");
     if (name?.kind !== "string" || entryOf(dependency, "repository") === undefined) return [];
     return ringsOf(name.value).map((system) => chartDefault(source, system, document.locate(name.span)));
   });
+
   // A comment above the values often shows the install command.
   const noted = source.find(/^#.{0,200}\bhelm (?:install|upgrade)\b.{0,200}\bgrafana[\w-]*\/([a-z-]+)/m);
   const byNote = ringsOf(noted?.[1] ?? "").map((system) => chartDefault(source, system, source.firstLine()));
+
   return [...byValues, ...byName, ...byNote];
 }
 
@@ -191,6 +199,7 @@ function givenValues(source: Source, release: ObjectNode, withoutRing: ReadonlyS
   );
   const objects = nodes.flatMap((node) => valuesIn(source, node));
   const sets = [...setsIn(release, "set"), ...setsIn(objectOf(helm), "parameters")];
+
   const mayHaveRing = (node: ConfigNode): boolean => !withoutRing.has(fileIn(source.slice(node.span)));
   const fileKeys = ["valueFiles", "valuesFrom", "valuesFiles", "valuesFile", "additionalValuesFiles"];
   const namesOtherFiles = fileKeys.some((key) =>
@@ -204,6 +213,7 @@ function givenValues(source: Source, release: ObjectNode, withoutRing: ReadonlyS
   const hasFilesAsValues = nodes.some((node) =>
     [node, ...itemsOf(node)].some((each) => isFile(each) && mayHaveRing(each)),
   );
+
   return {
     objects: [...objects, ...(sets.length > 0 ? [objectWith(nested(sets), release.span)] : [])],
     hasOthers: namesOtherFiles || hasFilesAsValues,

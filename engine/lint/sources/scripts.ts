@@ -26,6 +26,7 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
     const line = readCommandLine(command.words);
     return line === undefined ? [] : [{ ...command, line }];
   });
+
   const started = groupLines(lines, source).map((group) => {
     const words = group[0]?.words ?? [];
     const embedded = [...givenSettings(words), ...publishedIn(words)];
@@ -38,6 +39,7 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
       embedded,
     };
   });
+
   // Several edits of one file add up, unless they are in different branches.
   const edits = groupBy(
     commands.flatMap((command) => readEdit(source, command).map((edit) => ({ edit, command }))),
@@ -46,6 +48,7 @@ export function readLaunches(source: Source, commands: readonly Command[]): Laun
   const edited = [...edits.values()].flatMap((own) =>
     own.slice(0, 1).map(({ edit }) => ({ ...edit, embedded: own.flatMap((each) => each.edit.embedded) })),
   );
+
   return [...started, ...edited];
 }
 
@@ -61,12 +64,14 @@ export function readLooseFlags(source: Source, commands: readonly Command[]): La
       ({ length }) => length === 1,
     ) ?? [];
   if (product === undefined) return [];
+
   return commands.flatMap((command) => {
     const words = command.words.map((word) =>
       /^(?:\w+=|\[)-\S*$/.test(word.text) ? word.part(word.text.indexOf("-")) : word,
     );
     const flags = words.slice(words.findIndex(({ text }) => /^--?[a-z]/.test(text)));
     const line = readAgentFlags(product, flags, flags);
+
     // Prose names the flag without an address, and a selector without quotes would be cut short.
     const joins = flags.some(({ text }, at) =>
       /^--?retry-join(?:-wan)?(?:=| \S*[\d$={])/.test(
@@ -142,10 +147,12 @@ function groupLines<T extends Command & { line: CommandLine }>(
   source: Source,
 ): T[][] {
   const groups: T[][] = [];
+
   for (const command of commands) {
     const { line } = command;
     const last = groups.at(-1) ?? [];
     const [first] = last;
+
     const isNew = line.kind === "agent" && last.some((each) => each.line.kind === "agent");
     const between = { start: last.at(-1)?.line.at.span.end ?? 0, end: line.at.span.start };
     const isElsewhere =
@@ -153,9 +160,11 @@ function groupLines<T extends Command & { line: CommandLine }>(
       (line.sentTo ?? first.line.sentTo) !== undefined ||
       (first.rivals !== undefined && overlaps(first.rivals.span, line.at.span)) ||
       NEXT_MACHINE.test(source.slice(between));
+
     if (isNew || isElsewhere) groups.push([command]);
     else last.push(command);
   }
+
   return groups;
 }
 
@@ -194,6 +203,7 @@ export function readDockerfile(source: Source): Launch[] {
   const offset = lastStageOf(source);
   const stage = source.text.slice(offset);
   const lines = [...stage.matchAll(/^[ \t]*(FROM|ENTRYPOINT|CMD)\b([^\n\\]*(?:\\[^][^\n\\]*)*)/gim)];
+
   const commands = lines.flatMap(({ 0: whole, 1: name = "", 2: rest = "", index }) => {
     if (name.toUpperCase() === "FROM") return [];
     const end = offset + index + whole.length;
@@ -202,10 +212,12 @@ export function readDockerfile(source: Source): Launch[] {
     const list = parseLiterals(script.text).root;
     return wordsOfNode(script, fileDocument(script, list), list.entries[0]?.value ?? list).slice(0, 1);
   });
+
   const image = /^\s*(?:--\S+\s+)*(\S+)/.exec(lines[0]?.[2] ?? "")?.[1] ?? "";
   const home = source.where(offset, offset + stage.indexOf("\n"));
   const started = startedBy({ image, commands: [commands.flat()], variables: [], home });
   if (started === undefined) return [];
+
   // Serf reads only what its flags name, and `docker run` can add flags only to an entry point.
   const isWhole =
     started.line.product === "serf" &&

@@ -64,18 +64,22 @@ export function readShell(written: Source, dialect = dialectOf(written), depth =
     comments: parsed.comments.map((span) => source.at(span)),
     tooDeep: [],
   };
+
   const expander = new Expander(source, dialect.starts === undefined ? parsed.commands : []);
   const commands = parsed.commands.map((command) => expander.expand(command));
+
   for (const [index, { words, echoed, heredoc, output, rivals }] of commands.entries()) {
     const pipe = parsed.commands[index + 1]?.after === "|" ? commands[index + 1] : undefined;
     const content = echoed ?? heredoc;
     const target = output ?? pipe?.output;
     const name = words[0]?.text ?? ":";
+
     const isForPeople = target === undefined ? pipe === undefined : /\.(?:md|log)$|motd/.test(target);
     if (isForPeople && heredoc !== undefined && /^(?::|true)$/.test(name))
       script.comments.push(heredoc.where(0, heredoc.text.length));
     if (isForPeople && (echoed !== undefined || /^(?::|true|cat|logger|log)$/.test(name))) continue;
     script.commands.push({ words, target, content, rivals });
+
     const inside = [
       ...words.flatMap(scriptIn),
       ...(content && !/\.(?:hcl|json)$/.test(target ?? "") ? [content] : []),
@@ -90,6 +94,7 @@ export function readShell(written: Source, dialect = dialectOf(written), depth =
       script.tooDeep.push(...found.tooDeep.slice(0, 1));
     }
   }
+
   return script;
 }
 

@@ -84,10 +84,12 @@ export class Expander {
               this.valueOf(name, part, branch),
             ),
       );
+
     const texts = command.words.map(wordText);
     // `echo` may follow `sudo` or `RUN`, but it may also be the name of a container.
     const programAt = texts.findIndex((text) => /^@?(?:echo|printf|docker|kubectl|helm|agent)$/.test(text));
     const echo = /echo|printf/.test(texts[programAt] ?? "") ? programAt : -1;
+
     const words = command.words
       .slice(0, echo === -1 ? undefined : echo + 1)
       .flatMap(({ parts, span }, index) => {
@@ -98,6 +100,7 @@ export class Expander {
           word.part(field.index, field.index + field[0].length),
         );
       });
+
     const echoed = command.words
       .slice(echo === -1 ? Infinity : echo + 1)
       .filter((word) => !/^-[a-zA-Z]*$/.test(wordText(word)))
@@ -105,6 +108,7 @@ export class Expander {
         { text: index === 0 ? "" : " ", span: { start, end: start } },
         ...fill(parts),
       ]);
+
     this.assign(command, words);
     return {
       words,

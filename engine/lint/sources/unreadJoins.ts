@@ -36,6 +36,7 @@ export function unreadJoins(
 ): Unread[] {
   if (tooDeep[0] !== undefined && mayHoldJoin(source))
     return [{ at: tooDeep[0], what: t`this script is nested too deeply` }];
+
   const settings = [
     ...fragments.flatMap(({ assignments }) => assignments),
     ...launches.flatMap(({ lines, embedded }) => [
@@ -43,6 +44,7 @@ export function unreadJoins(
       ...lines.flatMap(({ lists, scalars }) => [...lists, ...scalars]),
     ]),
   ].filter(({ key }) => key.includes("join"));
+
   // Sorted backwards, so that `pop` drops the spans that the search has passed.
   const accounted: Span[] = [
     ...[...comments, ...settings.flatMap(({ at, entry }) => [at, entry])].map(({ span }) => span),
@@ -51,6 +53,7 @@ export function unreadJoins(
       end: index + text.length,
     })),
   ].sort((a, b) => b.start - a.start);
+
   for (const { 0: text, index } of withoutCommentLines(source.text).matchAll(JOIN_LIST)) {
     const at = source.where(index, index + text.length);
     while ((accounted.at(-1)?.end ?? Infinity) < at.span.start) accounted.pop();
@@ -58,6 +61,7 @@ export function unreadJoins(
     if ((accounted.at(-1)?.start ?? Infinity) > at.span.end)
       return [{ at, what: t`this join list has a form that Lanekeeper can't read`, join: "computed" }];
   }
+
   return [];
 }
 
@@ -93,10 +97,12 @@ export function joinsOfRemoteModules(document: Document, fragments: readonly Fra
       /^\.|vault/.test(stringOf(nodeAt(value, "source")) ?? "")
     )
       return [];
+
     const list = value.entries.find((entry) =>
       /(?:retry|start|auto)_join|join_members/.test(entry.keys[0]?.text ?? ""),
     );
     if (list === undefined || fragments.some(({ home }) => overlaps(home.span, list.span))) return [];
+
     return [
       {
         at: document.locate(list.span),
