@@ -35,11 +35,27 @@ function* withoutJoins(agent: Agent, agents: readonly Agent[]): Iterable<Report>
   // Another file may start this config with a flag, or join this member.
   const mayBeSame = ({ system }: Agent): boolean =>
     [system, agent.system].includes("memberlist") || system === agent.system;
-  if (agents.some((other) => other.joins.length > 0 && mayBeSame(other))) return;
+  if (agents.some((other) => mayJoinOthers(other) && mayBeSame(other))) return;
+
+  const [own] = agent.joins;
   yield {
-    at: replicas.at,
-    message: t`${systemName(agent)} needs ${count} members in its ring, but has no \`join_members\`. Each instance stays alone, unless a flag sets the list. Add \`memberlist.join_members\`.`,
+    at: own?.at ?? replicas.at,
+    message:
+      own !== undefined
+        ? t`${systemName(agent)} needs ${count} members in its ring, but \`${own.text}\` is this instance itself. Each stays alone, unless a flag changes the list or the port. List the other members.`
+        : t`${systemName(agent)} needs ${count} members in its ring, but has no \`join_members\`. Each instance stays alone, unless a flag sets the list. Add \`memberlist.join_members\`.`,
   };
+}
+
+/** A loopback address with the agent's own port leads back to it, unless it binds another one. */
+function mayJoinOthers({ joins, ports, addresses }: Agent): boolean {
+  return joins.some(
+    ({ target }) =>
+      target.kind !== "host" ||
+      !isLoopbackHost(target.host) ||
+      (target.port ?? ports.lan) !== ports.lan ||
+      addresses.some(({ host }) => isLoopbackHost(host) && host !== target.host),
+  );
 }
 
 /** Whether the join names a single host: an IP or a StatefulSet pod. Other names may resolve to all members. */

@@ -362,7 +362,7 @@ class Planner {
     );
     if (from.pool !== to.pool && !isCertain && from.pool.product === to.pool.product)
       return this.leaveOut(join, t`no file shows to which cluster one of the two agents belongs`);
-    if (from !== to && from.pool === to.pool && this.withRivalLeaders.has(from.pool))
+    if (from.pool === to.pool && this.withRivalLeaders.has(from.pool))
       return this.leaveOut(
         join,
         t`it may connect servers that each elect themselves and keep their own data. Run \`lanekeeper lint\``,

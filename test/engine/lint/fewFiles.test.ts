@@ -117,6 +117,15 @@ it("a Nomad server that joins only itself gets no all-clear", () => {
   expect(gapsOf(open({ "nomad.hcl": nomad(KEY_A, "127.0.0.1") }).coverage())).toHaveLength(1);
 });
 
+it.each([
+  ["localhost:7946", ["memberlist-cannot-form"]],
+  ["localhost:7947", []],
+])("a ring of three that joins only %s gets %j", (seed, rules) => {
+  const ring = "common:\n  replication_factor: 3\n  ring: { kvstore: { store: memberlist } }\n";
+  const text = `${ring}memberlist:\n  cluster_label: logs\n  join_members: ["${seed}"]\n`;
+  expect(problemsOf({ "loki.yaml": text })).toEqual(rules);
+});
+
 it("a WAN join to another datacenter's LAN seed federates the two", () => {
   const withKey = (encrypt: string): Files => ({
     "east.json": consul(),
