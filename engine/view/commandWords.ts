@@ -9,6 +9,7 @@ export const CLI = {
   checkPool: term("`lanekeeper check-pool`"),
   diagnose: term("`lanekeeper diagnose`"),
   runbook: term("`lanekeeper unmix plan`"),
+  checkNetwork: term("give `lanekeeper check-pool` a gossip address and --cidr"),
   addCidr: term("add --cidr {0}"),
   lane: term("--lane"),
   oneLane: term("--lane '*'"),
@@ -49,6 +50,7 @@ export function editorWords(): Bundle {
   return {
     ...Object.fromEntries(Object.values(CLI).map(({ pattern }) => [pattern, ""])),
     [CLI.checkPool.pattern]: t`“Check Pool Health”`,
+    [CLI.checkNetwork.pattern]: t`observe a gossip address, and run “Check Pool Health”`,
     [CLI.addCidr.pattern]: t`add ${"{0}"} to the pool's IP ranges`,
     [CLI.lane.pattern]: namePools,
     [CLI.oneLane.pattern]: t`${namePools}, and enter ${"*"}`,

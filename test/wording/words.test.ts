@@ -35,7 +35,6 @@ const FOR_TERMINAL = [
   "engine/observe/client/problems.ts --via",
   "engine/remediate/runbook/practiceCommands.ts --name",
   "engine/remediate/runbook/stepText.ts --why",
-  "engine/view/report/facts.ts --cidr",
 ];
 
 it("names Lanekeeper's flags only through `CLI`, which the editor rewords, or in texts for the terminal", () => {

@@ -2,6 +2,7 @@
 import { worstMark, type Mark } from "../../base/document.ts";
 import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
 import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { CLI } from "../commandWords.ts";
 import { areFewClientsDown, namesIn, type Seen } from "../seen.ts";
 import { isLeaderRead, type Leadership } from "../servers.ts";
 import type { Check } from "./parts.ts";
@@ -21,7 +22,7 @@ export const FACTS: Readonly<Record<Check, (seen: Seen, how: HowToCheck) => Fact
   wan,
   rings,
   merges,
-  network: ({ pinged }, { network = msg`give \`lanekeeper check-pool\` a gossip address and --cidr` }) =>
+  network: ({ pinged }, { network = CLI.checkNetwork }) =>
     pinged === undefined ? notChecked(network) : { status: "ok", facts: pinged },
 };
 
