@@ -73,7 +73,7 @@ export const RUN = {
   allNames: msg`read the members with a token that has node_prefix "" { policy = "read" }, or compare their number with \`consul info\` (serf_lan: members)`,
   oneList: (program: ProductId) =>
     msg`run \`${askMembers(program).command}\` once, and paste the output with its command line, because rows of several agents may have run together here`,
-  lanes: msg`name each pool by a datacenter, an IP range, or names, ${CLI.laneExample}`,
+  lanes: msg`name each pool by a datacenter, an IP range, or names, such as ${CLI.laneExample}`,
 } as const;
 
 /** A key of `RUN`, or a sentence that was written for one finding. */
