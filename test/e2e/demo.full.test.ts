@@ -13,7 +13,7 @@ import { UNWANTED, walkDemo } from "./demoWalk.ts";
 
 const isSkipped = skip("vscode", canBoot(), "chromium is not installed");
 const TEN_MINUTES = 600_000;
-const ANIMATED = /start|suspected|failed|merged|rules|isolated|apart/;
+const ANIMATED = /suspected|failed|merged|rules|isolated|apart/;
 const FRAME_MS = 3_500;
 
 describe.skipIf(isSkipped)("the demo", { timeout: TEN_MINUTES }, () => {

@@ -10,7 +10,11 @@
   let { picture }: { picture: Picture } = $props();
 
   const { cards, suspicions } = $derived(picture);
-  const states = $derived(MEMBER_STATES.filter((state) => cards.some(({ counts }) => counts[state] > 0)));
+  const states = $derived(
+    MEMBER_STATES.filter((state) =>
+      cards.some(({ counts, dots }) => counts[state] > 0 || dots.some((dot) => dot.state === state)),
+    ),
+  );
   const leaders = $derived(new Set(cards.flatMap(({ dots }) => dots.flatMap(({ leader }) => leader ?? []))));
 </script>
 
