@@ -1,5 +1,5 @@
 /** Holds the answers of the built command line against `test/fixtures/cases`. */
-import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
@@ -20,6 +20,10 @@ async function answerTo({ run, finds, fixes }: Run, folder: string): Promise<Ans
   const copy = mkdtempSync(path.join(copies, "run-"));
   cpSync(folder, copy, { recursive: true, filter: (file) => path.basename(file) !== "case.yaml" });
   const before = filesIn(copy);
+  // A list is as old as its file, and on Windows a copy keeps the original's time.
+  const now = new Date();
+  for (const file of before.keys()) utimesSync(path.join(copy, file), now, now);
+
   const words = wordsOf(run);
   const [, place = "."] = words;
   const textAt = (file: string): string => before.get(path.posix.normalize(file))?.toString("utf8") ?? "";

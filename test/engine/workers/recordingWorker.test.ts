@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { openLines, startRecording } from "../../../engine/io/files/recordings.ts";
 import { PlayedRecording } from "../../../engine/io/files/playedRecording.ts";
 import type { RecordingReply } from "../../../engine/observe/recording/recordingProtocol.ts";
@@ -102,6 +102,7 @@ describe("a recording that runs", () => {
 function opened(file: string): { shown: PlayedRecording; replies: RecordingReply[] } {
   const lines = openLines(file);
   if (!lines.ok) throw new Error(lines.error);
+  onTestFinished(() => lines.value.close());
   const replies: RecordingReply[] = [];
   return { shown: new PlayedRecording(lines.value, file, 20, (reply) => replies.push(reply)), replies };
 }
