@@ -12,7 +12,7 @@ const SMOKE = ["test/interop/consul.test.ts", "test/netns/serfIptables.test.ts",
 /** What a test file mentions if it needs more than this system has: all of 127.0.0.0/8, or a Unix shell. */
 const MISSING: Partial<Record<NodeJS.Platform, RegExp>> = {
   darwin: /\/loopback\.ts"/,
-  win32: /\/(?:shell|user)\.ts"|"(?:sh|bash|mkfifo|npm)"/,
+  win32: /\/(?:support\/shell|user)\.ts"|"(?:sh|bash|mkfifo|npm)"/,
 };
 
 function filesThatMention(mention: RegExp | undefined): string[] {
