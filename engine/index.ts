@@ -39,7 +39,7 @@ export type {
 } from "./observe/recording/recordingProtocol.ts";
 export { MEMBER_NAME, refusalOfPool } from "./observe/client/admission.ts";
 export { coveringRanges, missingRanges } from "./observe/client/ranges.ts";
-export { memoryOf } from "./observe/client/poolMemory.ts";
+export { memoryOf, memoryOfApi } from "./observe/client/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";
@@ -75,7 +75,7 @@ export type { KeyringAnswer } from "./view/keyring.ts";
 export type * from "./view/cluster.ts";
 export { canPractice } from "./remediate/runbook/practiceCommands.ts";
 export { faultText, USUAL_TURNS } from "./view/cluster.ts";
-export type { SharedRaft } from "./view/sameCluster.ts";
+export { isApiOf, showSamePool, type SharedRaft } from "./view/sameCluster.ts";
 export {
   meantIn,
   rangesLeftOut,

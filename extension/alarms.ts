@@ -35,14 +35,53 @@ export function urgentMerges({ verdict }: Pick<JudgedPool, "verdict">): readonly
   return findingsOf(verdict, "merge").filter(({ certainty }) => certainty !== "possible");
 }
 
-/** Whether another pool's view has all members of the finding, so that both show the same merge. */
-export function isSameMerge(view: PoolView, { members }: FindingRow, other: PoolView): boolean {
-  const there = new Set<string>();
-  for (let id = 0; id < other.count; id += 1) there.add(identity(other, id));
-  return members.length > 0 && members.every((id) => there.has(identity(view, id)));
+export interface Merge {
+  readonly view: PoolView;
+  readonly finding: FindingRow;
 }
 
+/** One alarm for a merge, however many pools, clusters and findings show it. */
+export class Merges {
+  private readonly findings = new Set<string>();
+  /** The agents of the pools whose merge was announced. A finding that names one of them is about that merge. */
+  private readonly agents = new Set<string>();
+
+  /** Whether `takeNew` has a finding to look at. */
+  hasUnseen(clusters: readonly WholeCluster[]): boolean {
+    const merges = clusters.flatMap(mergesIn);
+    if (merges.length === 0) this.agents.clear();
+    return merges.some((merge) => !this.findings.has(keyOf(merge)));
+  }
+
+  takeNew(clusters: readonly WholeCluster[]): Merge[] {
+    const news: Merge[] = [];
+    for (const merge of clusters.flatMap(mergesIn)) {
+      const { view, finding } = merge;
+      const isKnown =
+        this.findings.has(keyOf(merge)) || finding.members.some((id) => this.agents.has(identity(view, id)));
+      this.findings.add(keyOf(merge));
+      if (isKnown) continue;
+
+      news.push(merge);
+      for (let id = 0; id < view.count; id += 1) this.agents.add(identity(view, id));
+    }
+    return news;
+  }
+}
+
+function mergesIn(whole: WholeCluster): Merge[] {
+  const urgent = urgentMerges(whole);
+  return whole.view.findings
+    .map((shown) => whole.sourceOf(shown))
+    .filter(({ finding }) => urgent.includes(finding));
+}
+
+export function keyOf({ view, finding }: Merge): string {
+  return `${view.info.id}\n${finding.id}`;
+}
+
+/** A server has another name and port in the WAN pool, but the same node id. */
 function identity(view: PoolView, id: MemberId): string {
-  const { name, address } = memberRow(view, id);
-  return `${name} ${address}`;
+  const { name, address, tags } = memberRow(view, id);
+  return tags["id"] ?? `${name} ${address}`;
 }

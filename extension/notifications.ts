@@ -12,13 +12,13 @@ import {
   type FindingRow,
   type Outage,
   type PoolView,
+  type WholeCluster,
 } from "../engine/index.ts";
-import type { JudgedPool } from "../engine/view/clusterVerdict.ts";
 import { titleOf } from "../engine/view/findingKinds.ts";
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, STATUS_CLICK, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { isSameMerge, Outages, urgentMerges } from "./alarms.ts";
+import { keyOf, Merges, Outages } from "./alarms.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 import { showWarning, withoutLinks } from "./showMessage.ts";
@@ -28,62 +28,41 @@ const SETTLE_MS = 2_000;
 /** Workspace state entry: ids of the pools with "Don't Show for This Pool". */
 const QUIET_POOLS = "lanekeeper.quietPools";
 
-const keyOf = (view: PoolView, finding: FindingRow): string => `${view.info.id}\n${finding.id}`;
-
 export function registerNotices(services: Services, dashboards: Dashboards): vscode.Disposable {
   const { statuses, workspaceState: memento } = services;
-  const notified = new Set<string>();
+  const warned = new Set<string>();
+  const merges = new Merges();
   const outages = new Outages();
+  let settling: NodeJS.Timeout | undefined;
+
   const isWanted = (view: PoolView): boolean =>
     !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
-  const pools = (): JudgedPool[] => statuses.clusters.flatMap(({ whole }) => whole?.pools ?? []);
+  const clusters = (): WholeCluster[] =>
+    statuses.clusters.flatMap(({ whole }) => (whole && isWanted(whole.own) ? whole : []));
 
   const announceReusedAddresses = (view: PoolView): void => {
     for (const finding of view.findings) {
       const isWarning = finding.kind === "reusedAddress" && finding.certainty !== "possible";
-      if (!isWarning || notified.has(keyOf(view, finding))) continue;
-      notified.add(keyOf(view, finding));
+      if (!isWarning || warned.has(keyOf({ view, finding }))) continue;
+      warned.add(keyOf({ view, finding }));
       void warnBeforeMerge(view, finding, dashboards);
     }
   };
 
-  const announceMerges = (pool: JudgedPool): void => {
-    const { view } = pool;
-    for (const merge of urgentMerges(pool)) {
-      const key = keyOf(view, merge);
-      if (notified.has(key)) continue;
-
-      const announcedMembers = new Set(
-        urgentMerges(pool).flatMap((each) => (notified.has(keyOf(view, each)) ? each.members : [])),
-      );
-      notified.add(key);
-      if (merge.members.some((id) => announcedMembers.has(id))) continue;
-
-      const isAnnouncedIn = (other: JudgedPool): boolean =>
-        urgentMerges(other).some((each) => notified.has(keyOf(other.view, each))) &&
-        isSameMerge(view, merge, other.view);
-      if (pools().some((other) => other !== pool && isAnnouncedIn(other))) continue;
-
-      setTimeout(() => {
-        const now = pools().find((each) => each.view.info.id === view.info.id);
-        const settled = now && urgentMerges(now).find(({ id }) => id === merge.id);
-        if (now !== undefined && settled !== undefined) void notify(now.view, settled, services, dashboards);
-        else notified.delete(key);
-      }, SETTLE_MS);
-    }
+  const announceMerges = (): void => {
+    settling = undefined;
+    for (const { view, finding } of merges.takeNew(clusters()))
+      if (isWanted(view)) void notify(view, finding, services, dashboards);
   };
 
   return statuses.onChange(() => {
     if (readSettings().mergeNotices !== "notify") return;
-    for (const pool of pools()) {
-      if (!isWanted(pool.view)) continue;
-      announceReusedAddresses(pool.view);
-      announceMerges(pool);
-    }
+    if (merges.hasUnseen(clusters())) settling ??= setTimeout(announceMerges, SETTLE_MS);
 
-    for (const { whole } of statuses.clusters)
-      if (whole !== undefined && isWanted(whole.own))
-        for (const outage of outages.newIn(whole, Date.now())) announceOutage(whole.own, outage);
+    for (const whole of clusters()) {
+      for (const { view } of whole.pools) if (isWanted(view)) announceReusedAddresses(view);
+      for (const outage of outages.newIn(whole, Date.now())) announceOutage(whole.own, outage);
+    }
   });
 }
 
@@ -105,7 +84,7 @@ async function warnBeforeMerge({ info }: PoolView, { sentence }: FindingRow, das
 async function notify(
   view: PoolView,
   merge: FindingRow,
-  { remediations: { causes }, workspaceState: memento }: Services,
+  { statuses, remediations: { causes }, workspaceState: memento }: Services,
   dashboards: Dashboards,
 ): Promise<void> {
   const show = t`Show`;
@@ -121,7 +100,8 @@ async function notify(
   const text = [message, copyNotice(view), cause].filter((part) => part !== "").join(" ");
   const chosen = await showWarning(text, show, act, never);
 
-  if (chosen === show) await dashboards.open(view.info.id, { page: "overview" });
+  if (chosen === show)
+    await dashboards.open(statuses.get(view.info.id)?.partOf ?? view.info.id, { page: "overview" });
   else if (chosen === act) {
     const poolId = view.info.id;
     const edge = edgeOfFinding(view, merge)?.id;

@@ -16,6 +16,7 @@ const VERSIONS = "lanekeeper.versions";
 /** What users call the values, by their entry. */
 const TITLES: Readonly<Record<string, string>> = {
   "lanekeeper.knownPools": t`remembered pools`,
+  "lanekeeper.clusters": t`remembered clusters`,
   "lanekeeper.attachedPools": t`the pools of the last session`,
   "lanekeeper.attachedRanges": t`the IP ranges of the last session`,
   "lanekeeper.poolMemories": t`remembered members`,

@@ -136,6 +136,8 @@ export type RulesSubject = Pick<Params<"previewRules">, "edge" | "members" | "ch
 const POOL_COMMANDS = [
   "observe",
   "connectVia",
+  "addGossip",
+  "addApi",
   "detach",
   "setKey",
   "saveReport",
@@ -241,7 +243,10 @@ function rulesSchemas(shortText: v.GenericSchema<string>, memberIds: v.GenericSc
 
   return {
     /** Asks the user for two sides, unless they are evident, and then shows their firewall rules. */
-    chooseRuleSides: v.strictObject({}),
+    chooseRuleSides: v.strictObject({
+      pool: v.exactOptional(shortText),
+      datacenters: v.exactOptional(v.strictTuple([shortText, shortText])),
+    }),
     previewRules: v.strictObject(rules),
     /** Opens the previewed rules as a document, or saves all their files in a new folder of the workspace. */
     writeRules: v.strictObject({ ...rules, to: v.picklist(["document", "workspace"]) }),

@@ -1,6 +1,7 @@
 /** The result of a check as the dashboard shows it: the document of the command line, in plain texts. */
 import {
   markedOf,
+  MARKS,
   SIGNS,
   unbroken,
   type Block,
@@ -8,7 +9,7 @@ import {
   type Document,
   type LineKind,
 } from "../base/document.ts";
-import { joinMessages, textOf } from "../base/message.ts";
+import { joinMessages, listed, t, textOf } from "../base/message.ts";
 import type { Effect } from "./report/parts.ts";
 
 export interface CheckResult {
@@ -23,6 +24,33 @@ export interface CheckResult {
     readonly pinged: string;
   };
   readonly blocks: readonly PageBlock[];
+}
+
+export interface PoolResult extends CheckResult {
+  readonly name: string;
+}
+
+/** One result for the pools of a cluster, the worst first. With `skipped` pools, the pings prove nothing about it. */
+export function joinResults(results: readonly PoolResult[], skipped: readonly string[]): CheckResult {
+  const rank = ({ health }: PoolResult): number => MARKS.indexOf(health?.trouble?.status ?? "ok");
+  const sorted = [...results].sort((a, b) => rank(a) - rank(b));
+  const worst = sorted[0]?.health;
+
+  const isProved = skipped.length === 0 && results.every(({ health }) => health?.pinged);
+  const pinged = isProved
+    ? results.map(({ name, health }) => `${name}: ${health?.pinged ?? ""}`).join("; ")
+    : "";
+
+  const blocks = sorted.flatMap(({ name, blocks }): PageBlock[] => [
+    { kind: "title", texts: [name] },
+    ...blocks,
+  ]);
+  if (skipped.length > 0) blocks.unshift({ kind: "paragraph", texts: [t`Not checked: ${listed(skipped)}.`] });
+  return {
+    atMs: Math.max(...results.map(({ atMs }) => atMs)),
+    ...(worst && { health: { ...worst, pinged } }),
+    blocks,
+  };
 }
 
 /** In all texts, backticks mark code. */

@@ -85,9 +85,11 @@ export interface KubeAccess {
   readonly socket?: string | undefined;
 }
 
-/** What a guest knew of a pool when it last observed it. */
+/** What was known of a pool when it was last observed. */
 export interface PoolMemory {
   readonly members: readonly (Address & { readonly name: string; readonly nodeId: string })[];
+  /** Of an API: Raft's peers, which are asked who leads if its agent is down. */
+  readonly peerIps?: readonly string[];
   /** During a merge: where each member came from, by name and address. Expires at `untilMs`, ms since 1970. */
   readonly sides?: { readonly untilMs: number; readonly origins: readonly (readonly [string, Origin])[] };
 }
@@ -178,6 +180,8 @@ export type WorkerCommand =
       readonly request: AttachRequest;
       readonly isOnePool?: boolean;
       readonly lastSeen: ReadonlyMap<string, Address>;
+      /** The pool as it is watched, with what its APIs say about Raft. */
+      readonly watched?: PoolView | undefined;
     }
   | { readonly kind: "attach"; readonly request: AttachRequest }
   /** Reads the pool as a guest, without joining; answered by `joinPlan` or `problem`. */
@@ -206,7 +210,7 @@ export interface PoolQuestions {
 export type WorkerReply =
   /** The thread is ready for commands. */
   | { readonly kind: "ready" }
-  | { readonly kind: "preflight"; readonly report: PreflightReport }
+  | { readonly kind: "preflight"; readonly report: PreflightReport; readonly view: PoolView }
   | { readonly kind: "checked"; readonly result: CheckResult }
   | { readonly kind: "joinPlan"; readonly plan: JoinPlan }
   | { readonly kind: "snapshot"; readonly view: PoolView }

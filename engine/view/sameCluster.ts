@@ -3,6 +3,7 @@
  * be dc1, and be built with the same names and addresses.
  */
 import { formatAddress } from "../base/address.ts";
+import { memoize } from "../base/collections.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { serversOf } from "./federation.ts";
 import { isActive } from "./memberStates.ts";
@@ -64,6 +65,23 @@ export function isApiOf(view: PoolView, api: PoolView): boolean {
     return false;
   return isActive(agent.state) || (api.reporters[0]?.answeredAtMs ?? 0) <= agent.stateSinceMs;
 }
+
+/**
+ * Whether two ways that are said to lead into one pool do so. Unlike `isApiOf`, it holds while the API's agent restarts,
+ * and for members without node ids.
+ */
+export function showSamePool(a: PoolView, b: PoolView): boolean {
+  if (isApiOf(a, b) || isApiOf(b, a)) return true;
+
+  const running = runningIn(a);
+  return [...runningIn(b)].some((member) => running.has(member));
+}
+
+const runningIn = memoize((view: PoolView) => {
+  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
+  const running = rows.filter(({ state }) => isActive(state));
+  return new Set(running.map(({ name, address, tags }) => `${name} ${address} ${tags["id"] ?? ""}`));
+});
 
 /** The latest answers of the APIs whose agents run in this pool, and of the servers that are asked in their place. */
 export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {

@@ -18,6 +18,8 @@ import {
 import { checkPool } from "../io/network/checkPool.ts";
 import { checkResult } from "../observe/check/reportText.ts";
 import { NO_KEYRING } from "../view/keyring.ts";
+import { isFromRpcPort } from "../view/servers.ts";
+import { WholeCluster } from "../view/wholeCluster.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 
 const port = openParentPort();
@@ -100,7 +102,9 @@ async function preflight(request: AttachRequest): Promise<void> {
   const confirmedCidrs = members.map(({ ip }) => `${ip}/${ip.includes(":") ? 128 : 32}`);
   const attached = await attachPool({ ...request, confirmedCidrs, asksServers: false });
   if (!attached.ok) return reply({ kind: "problem", problem: attached.error });
-  reply({ kind: "preflight", report: preflightReport(attached.value.snapshot()) });
+
+  const view = attached.value.snapshot();
+  reply({ kind: "preflight", report: preflightReport(view), view });
   await attached.value.detach();
 }
 
@@ -108,8 +112,12 @@ async function check({
   request,
   lastSeen,
   isOnePool,
+  watched,
 }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
-  const report = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool });
+  const raft = watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer)) ?? [];
+  const readBeside = () => watched && { whole: new WholeCluster({ view: watched }), raft, gaps: [] };
+
+  const report = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool, readBeside });
   if (!report.ok) return reply({ kind: "problem", problem: report.error });
   reply({ kind: "checked", result: checkResult(report.value, Date.now()) });
 }

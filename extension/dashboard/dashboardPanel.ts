@@ -124,6 +124,10 @@ export class DashboardPanel {
     if (this.state === "ready") this.aim();
   }
 
+  close(): void {
+    this.panel.dispose();
+  }
+
   /** Answers the first request of a page that has loaded. */
   sendFirstSnapshot(): void {
     const playback = this.recording?.playback;

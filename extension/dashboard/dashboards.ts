@@ -59,6 +59,10 @@ export class Dashboards implements vscode.Disposable {
     (this.of(poolId)[0] ?? this.add(DashboardPanel, poolId, create())).reveal(target);
   }
 
+  close(poolId: string): void {
+    for (const panel of this.of(poolId)) panel.close();
+  }
+
   /** Shows a pool or a recording in a panel that VS Code made. */
   async fill(id: string, panel: vscode.WebviewPanel): Promise<void> {
     panel.webview.options = webviewOptions(this.services);

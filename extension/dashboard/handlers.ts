@@ -11,6 +11,7 @@ import {
   REMEDY_COMMANDS,
   UNMIX_COMMANDS,
 } from "../contributions.ts";
+import type { ObserveArgument } from "../pools/observeCommands.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { commandOfButton } from "../testClusters/buttons.ts";
@@ -39,12 +40,19 @@ export interface PanelPort {
 const POOL_COMMAND_IDS: Readonly<Record<PoolCommand, string>> = {
   observe: COMMANDS.observePool,
   connectVia: COMMANDS.observePool,
+  addGossip: COMMANDS.observePool,
+  addApi: COMMANDS.observePool,
   detach: COMMANDS.detachPool,
   setKey: COMMANDS.setKey,
   checkHealth: COMMANDS.checkHealth,
   includeMembers: INCLUDE_MEMBERS,
   saveReport: RECORDING_COMMANDS.report,
   compare: COMMANDS.lintAgainstPool,
+};
+const OBSERVE_ARGUMENTS: Readonly<Partial<Record<PoolCommand, Partial<ObserveArgument>>>> = {
+  connectVia: { asksVia: true },
+  addGossip: { adds: "gossip" },
+  addApi: { adds: "api" },
 };
 const MEMBER_COMMAND_IDS: Readonly<Record<MemberCommand, string>> = {
   ping: COMMANDS.pingMember,
@@ -62,7 +70,8 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     snapshot: () => Promise.resolve(panel.sendFirstSnapshot()),
     includeRanges: ({ ranges }) => run(INCLUDE_MEMBERS, { poolId, ranges }),
     openPool: ({ pool, ...target }) => run(COMMANDS.openDashboard, { poolId: pool, ...target }),
-    chooseRuleSides: () => run(REMEDY_COMMANDS.generateFirewall, { poolId }),
+    chooseRuleSides: ({ pool = poolId, datacenters }) =>
+      run(REMEDY_COMMANDS.generateFirewall, { poolId: pool, datacenters }),
     forceLeaveCommands: ({ pool = poolId, members }) =>
       run(REMEDY_COMMANDS.generateForceLeave, { poolId: pool, members }),
     openRecovery: ({ pool, datacenter }) => openRecovery(services, pool, datacenter),
@@ -76,7 +85,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     keyring: async () => panel.apiSession?.keyring() ?? NOT_OBSERVED,
     wireMessages: async (request) => panel.session?.wireMessages(request) ?? NOT_OBSERVED,
     poolCommand: ({ command, pool = poolId }) =>
-      run(POOL_COMMAND_IDS[command], { poolId: pool, asksVia: command === "connectVia" }),
+      run(POOL_COMMAND_IDS[command], { poolId: pool, ...OBSERVE_ARGUMENTS[command] }),
     memberCommand: ({ command, pool = poolId, member }) =>
       run(MEMBER_COMMAND_IDS[command], { poolId: pool, member }),
   };

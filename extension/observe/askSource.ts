@@ -1,17 +1,32 @@
 /** The first step of *Observe Pool…*: the user picks a cluster that this machine knows of, or types one address. */
 import { resolve } from "node:path";
 import * as vscode from "vscode";
-import { formatVia, type AttachRequest } from "../../engine/index.ts";
+import {
+  compareNames,
+  escapeControlChars,
+  formatAddress,
+  formatVia,
+  isServer,
+  rosterOfView,
+  type AttachRequest,
+} from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
-import { environmentApis, type NamedApi } from "../pools/environment.ts";
+import { environmentApis, hasToken, type NamedApi } from "../pools/environment.ts";
 import { seedText, type KnownPool, type KnownTls } from "../pools/pool.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { typedPickStep } from "../quickInput.ts";
 import { loadTools } from "../tools.ts";
 import { joinChoices } from "./joinFlow.ts";
 import { KUBERNETES_ITEM } from "./kubeFlow.ts";
-import { resumeDraft, setSource, startDraft, type ObserveDraft, type ObserveStep } from "./observeDraft.ts";
+import {
+  resumeDraft,
+  setSource,
+  startDraft,
+  type Addition,
+  type ObserveDraft,
+  type ObserveStep,
+} from "./observeDraft.ts";
 import {
   seedChoice,
   seedKind,
@@ -34,7 +49,7 @@ export const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) 
   const offered = [
     ...(await usualRows()),
     ...seeds.flatMap(seedRows),
-    ...sessions.detachedPools().map((pool) => rememberedRow(pool, sessions)),
+    ...sessions.detachedClusters().map((pool) => rememberedRow(pool, sessions)),
     KUBERNETES_ROW,
     ...joinChoices(sessions),
   ];
@@ -56,6 +71,51 @@ export const askSource: ObserveStep = async (frame, draft, { sessions, seeds }) 
   result.value.take(draft);
   return result;
 };
+
+/** In place of `askSource`, for another way into an observed cluster. It is reached as that cluster is. */
+export function askAddedSource(addition: Addition): ObserveStep {
+  const { way, pool } = addition;
+  const isGossip = way === "gossip";
+
+  return async (frame, draft) => {
+    const offered = isGossip ? memberRows(addition) : pool.via === undefined ? await usualRows() : [];
+    const placeholder = isGossip
+      ? t`Choose a member of ${pool.name}, or enter its gossip address`
+      : t`Enter the URL of an agent of ${pool.name}, such as https://10.1.0.4:8501`;
+    const result = await typedPickStep(frame, {
+      placeholder,
+      value: draft.address,
+      whyNone: placeholder,
+      items: (text) => (text.trim() === "" ? offered : addedRows(text, addition)),
+    });
+    if (result.kind !== "next") return result;
+
+    result.value.take(draft);
+    draft.via = pool.via;
+    return result;
+  };
+}
+
+function addedRows(text: string, { way, view }: Addition): SourceRow[] {
+  return sourceChoices(text)
+    .filter(({ kind }) => (kind === "gossip") === (way === "gossip"))
+    .sort((a, b) => Number(b.pool?.kind === view.info.kind) - Number(a.pool?.kind === view.info.kind))
+    .map((choice) => typedRow(text, choice));
+}
+
+const MEMBERS_OFFERED_MAX = 5;
+
+/** Members that run, the servers first. */
+function memberRows(addition: Addition): SourceRow[] {
+  return rosterOfView(addition.view)
+    .members.filter(({ state }) => state === "alive")
+    .sort((a, b) => Number(isServer(b)) - Number(isServer(a)) || compareNames(a.name, b.name))
+    .slice(0, MEMBERS_OFFERED_MAX)
+    .flatMap((member) => {
+      const [row] = addedRows(formatAddress(member), addition);
+      return row === undefined ? [] : { ...row, label: `$(broadcast) ${escapeControlChars(member.name)}` };
+    });
+}
 
 /** What the environment names, and the agents on this machine. */
 async function usualRows(): Promise<SourceRow[]> {
@@ -93,7 +153,7 @@ function environmentRow({ variable, address, request }: NamedApi): SourceRow {
         "",
         api?.kind === "serfRpc" ? { kind: "serfRpc", ...seed } : { kind: "consulHttp", url, ...seed },
       );
-      Object.assign(draft, { isKindOpen: true, tls: tlsOf(api) });
+      Object.assign(draft, { isKindOpen: true, isTokenInherited: hasToken(api), tls: tlsOf(api) });
     },
   };
 }

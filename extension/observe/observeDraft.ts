@@ -1,5 +1,5 @@
 /** The answers that the user has given to the steps of *Observe Pool…* so far. */
-import { parseCidr, splitList, type PreflightReport, type Via } from "../../engine/index.ts";
+import { parseCidr, splitList, type PoolView, type PreflightReport, type Via } from "../../engine/index.ts";
 import {
   poolId,
   seedText,
@@ -21,7 +21,16 @@ import {
   type SourceKind,
 } from "./sources.ts";
 
+/** An observed cluster, and the way in that it lacks. */
+export interface Addition {
+  readonly way: "gossip" | "api";
+  readonly pool: KnownPool;
+  readonly view: PoolView;
+}
+
 export interface ObserveDraft {
+  /** Set if the address must lead into a cluster that is already observed. */
+  addition?: Addition;
   /** As typed. */
   address: string;
   sourceKind: SourceKind;
@@ -39,6 +48,8 @@ export interface ObserveDraft {
   key: string | undefined;
   /** The ACL token or RPC auth key that was typed; undefined keeps the stored one, and "" is none. */
   token: string | undefined;
+  /** The user has picked the environment's token, so a stored one isn't sent. */
+  isTokenInherited: boolean;
   /** memberlist label, "" for none; asked for only if the pool's answer suggests that it has one. */
   label: string;
   /** TLS files of an HTTPS address. */
@@ -86,6 +97,7 @@ export function startDraft(known: KnownPool | undefined): ObserveDraft {
     isAtOnce: false,
     key: undefined,
     token: undefined,
+    isTokenInherited: false,
     label: known?.label ?? "",
     tls: known?.api?.kind === "consulHttp" ? tlsOf(known.api) : {},
     cidrs: known?.confirmedCidrs.join(", ") ?? "",
@@ -143,6 +155,7 @@ export function setSource(draft: ObserveDraft, address: string, source: PoolAddr
       report: undefined,
       key: undefined,
       token: undefined,
+      isTokenInherited: false,
     });
   Object.assign(draft, { address, source, sourceKind: source.kind });
 }
@@ -159,7 +172,7 @@ export function poolOf(draft: ObserveDraft): KnownPool {
 
   const location = { poolType: choice.poolType, host, port, label, ...way };
   const id = poolId(location);
-  const known = draft.known?.id === id ? draft.known : undefined;
+  const known = draft.addition?.pool ?? (draft.known?.id === id ? draft.known : undefined);
 
   return {
     ...location,
@@ -172,10 +185,11 @@ export function poolOf(draft: ObserveDraft): KnownPool {
 }
 
 /** The secrets that were typed, for the preflight request. */
-export function typedSecrets({ key, token }: ObserveDraft): Partial<AttachSecrets> {
+export function typedSecrets({ key, token, isTokenInherited }: ObserveDraft): Partial<AttachSecrets> {
   const read = parseGossipKey(key ?? "");
   return {
     ...(read.ok ? { keys: [read.value] } : {}),
+    ...(isTokenInherited && { token: undefined }),
     ...(token === undefined ? {} : { token: token === "" ? undefined : new TextEncoder().encode(token) }),
   };
 }

@@ -7,12 +7,13 @@ import type { PoolSecrets } from "../pools/secrets.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { runSteps, type StepFrame } from "../quickInput.ts";
 import { showWarning } from "../showMessage.ts";
-import { askSource } from "./askSource.ts";
+import { askAddedSource, askSource } from "./askSource.ts";
 import { observeInKubernetes } from "./kubeFlow.ts";
 import {
   poolOf,
   resumeDraft,
   startDraft,
+  type Addition,
   type ObserveDraft,
   type ObserveStep,
   type StepServices,
@@ -43,6 +44,15 @@ export function observePool(
   });
 }
 
+/** Asks for a gossip address or an API, and stores it with the cluster once it has proved to lead there. */
+export function addWay(
+  { sessions, secrets }: Pick<StepServices, "sessions" | "secrets">,
+  addition: Addition,
+): Promise<string | undefined> {
+  const draft = { ...startDraft(undefined), addition };
+  return sessions.logins.keptDuring(() => askAndAttach({ sessions, secrets, seeds: [] }, draft, 0));
+}
+
 /** Asks for a bastion, and observes the pool through it with the pool's stored key. */
 export async function observeThroughBastion(
   { sessions, secrets }: Pick<StepServices, "sessions" | "secrets">,
@@ -57,7 +67,7 @@ export async function observeThroughBastion(
   draft.asksVia = true;
   draft.isAtOnce = pool.api === undefined;
   const id = await sessions.logins.keptDuring(() => askAndAttach({ sessions, secrets, seeds: [] }, draft, 1));
-  if (id !== undefined && id !== pool.id) await sessions.detach(pool.id);
+  if (id !== undefined && id !== pool.id) await sessions.setAside(pool.id);
   return id;
 }
 
@@ -65,23 +75,42 @@ export async function observeThroughBastion(
 async function askAndAttach(services: StepServices, draft: ObserveDraft, first: number) {
   const { sessions, secrets } = services;
   const steps = () => stepsOf(draft).map((step) => (frame: StepFrame) => step(frame, draft, services));
-  if (!draft.isKubernetes && !(await runSteps(t`Observe Pool`, steps, first))) return undefined;
+  if (!draft.isKubernetes && !(await runSteps(titleOf(draft), steps, first))) return undefined;
   if (draft.isKubernetes) return observeInKubernetes(sessions, secrets, draft.known);
+
   const pool = poolOf(draft);
   if (draft.key !== undefined || !(await secrets.isSettled(pool.id)))
     await secrets.store(pool.id, draft.key ?? "");
+  if (draft.isTokenInherited) await secrets.preferEnvironment(pool.id);
   if (draft.token !== undefined) await secrets.storeToken(pool.id, draft.token);
+
+  // A running session would keep the token that it began with.
+  if (draft.isTokenInherited || draft.token !== undefined) await sessions.detach(pool.id);
+  if (draft.addition !== undefined) await sessions.stored.add(draft.addition.pool.id, pool.id);
   await sessions.attach(pool);
+
   // Step by step, the last question has shown the warnings. Those of an API stand on its page.
   for (const { message, advice } of draft.isAtOnce ? (draft.report?.warnings ?? []) : [])
     void showWarning(t`${message} ${advice}`);
   return pool.id;
 }
 
-function stepsOf({ sourceKind, asksVia, isAtOnce, isKubernetes }: ObserveDraft): readonly ObserveStep[] {
+function titleOf({ addition }: ObserveDraft): string {
+  if (addition === undefined) return t`Observe Pool`;
+  return addition.way === "gossip" ? t`Add Gossip Address` : t`Add Agent URL`;
+}
+
+function stepsOf({
+  addition,
+  sourceKind,
+  asksVia,
+  isAtOnce,
+  isKubernetes,
+}: ObserveDraft): readonly ObserveStep[] {
   if (isKubernetes) return [askSource];
 
-  const first = asksVia ? [askSource, askVia] : [askSource];
+  const source = addition === undefined ? askSource : askAddedSource(addition);
+  const first = asksVia ? [source, askVia] : [source];
   if (sourceKind !== "gossip") return [...first, tryApi];
   return isAtOnce ? [...first, askAtOnce] : [...first, askPoolKind, askKey, confirmBudget];
 }

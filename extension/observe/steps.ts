@@ -4,9 +4,11 @@ import {
   formatVia,
   keyFingerprint,
   parseVia,
+  showSamePool,
   type PoolProblem,
   type PreflightReport,
 } from "../../engine/index.ts";
+import { areLinked } from "../../engine/view/federation.ts";
 import { joinMessages, t, textOf, type Message } from "../../webview/l10n.ts";
 import { countText } from "../../webview/words.ts";
 import { seedText } from "../pools/pool.ts";
@@ -167,9 +169,17 @@ export async function preflight(
   draft: ObserveDraft,
 ): Promise<PreflightAnswer | undefined> {
   const pool = poolOf(draft);
-  return cancellable(t`Asking ${seedText(pool)} for its member list`, (cancel) =>
+  const answer = await cancellable(t`Asking ${seedText(pool)} for its member list`, (cancel) =>
     sessions.preflight(pool, typedSecrets(draft), cancel),
   );
+
+  const { addition } = draft;
+  if (addition === undefined || answer?.ok !== true) return answer;
+  if (showSamePool(addition.view, answer.view) || areLinked(addition.view, answer.view)) return answer;
+
+  const message = t`${seedText(pool)} answers for another pool than ${addition.pool.name}.`;
+  const advice = t`They share no running member. To see both, run Observe Pool.`;
+  return { ok: false, problem: { kind: "refused", message, advice } };
 }
 
 export function retryAfter(question: ObserveStep, again: ObserveStep): ObserveStep {

@@ -1,56 +1,94 @@
-/** *Check Pool Health…*: `lanekeeper check-pool` for a pool of this window, after the user has agreed. */
-import { hasReason, memberRow, type MemberRow, type WholeCluster } from "../../engine/index.ts";
+/** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
+import {
+  hasReason,
+  memberRow,
+  missingRanges,
+  type MemberRow,
+  type WholeCluster,
+} from "../../engine/index.ts";
+import { joinResults, type PoolResult } from "../../engine/view/checkResult.ts";
 import { listed } from "../../engine/view/formatting.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { showResult } from "../documents.ts";
-import { onCommand } from "../log.ts";
+import { NeedsFirst, onCommand } from "../log.ts";
 import { askInDialog, cancellable } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import { seedText, type KnownPool } from "./pool.ts";
-import { choosePool, type PoolArgument } from "./poolPick.ts";
+import { chooseCluster, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
 
-export function registerCheckHealth({ sessions, statuses }: Services): void {
+export function registerCheckHealth(services: Services): void {
+  const { sessions, statuses } = services;
   onCommand(COMMANDS.checkHealth, async (about?: PoolArgument) => {
-    const pools = [...sessions.list().map(({ pool }) => pool), ...sessions.detachedPools()];
-    const chosen = await choosePool(pools, about, sessions.inFront);
+    const known = [...sessions.list().map(({ pool }) => pool), ...sessions.detachedPools()];
+    const chosen = await chooseCluster(services, known, about);
     if (chosen === undefined) return;
 
-    const session = sessions.get(chosen.id);
-    const members = membersOf(session);
-    const pool = gossipAccess(chosen, session, members);
-    if (!(await askToCheck(pool))) return;
+    const cluster = statuses.clusterOf(chosen.id);
+    const all =
+      cluster === undefined
+        ? sessions.waysOf(chosen.id)
+        : [cluster.main, ...cluster.parts].map(({ pool }) => pool);
+    const gossip = all.filter(({ api }) => api === undefined);
+    const isPart = cluster !== undefined && gossip.slice(1).includes(chosen);
+    const wanted = isPart
+      ? [chosen]
+      : gossip.filter((pool, at) => at === 0 || isInRange(sessions.get(pool.id)));
+    if (wanted.length === 0) throw needsGossip(chosen);
 
-    const lastSeen = new Map(members.map(({ name, ip, port }) => [name, { ip, port }]));
-    const cluster = statuses.clusterOf(pool.id);
-    const clusterSessions = cluster === undefined ? [] : [cluster.main, ...cluster.parts];
-    const isOnePool = isMeantAsOnePool(pool, cluster?.whole);
-    const result = await cancellable(t`Checking ${pool.name}`, (cancel) =>
-      sessions.logins.keptDuring(() => sessions.check(pool, lastSeen, isOnePool, cancel)),
-    );
-    if (result === undefined) return;
+    const pools = wanted.map((pool) => gossipAccess(pool, sessions.get(pool.id)));
+    if (!(await askToCheck(pools))) return;
 
-    await showResult(cluster?.main.pool.id ?? pool.id, {
-      ...result,
-      blocks: [{ kind: "title", texts: [scopeText(pool, clusterSessions)] }, ...result.blocks],
-    });
+    const results = await sessions.logins.keptDuring(() => checkInTurn(services, pools));
+    const skipped = gossip.filter((pool) => !wanted.includes(pool)).map(({ name }) => name);
+    if (results !== undefined)
+      await showResult(cluster?.main.pool.id ?? chosen.id, joinResults(results, skipped));
   });
+}
+
+/** One pool after the other, so that the limit on requests holds for the cluster. Undefined if the user canceled. */
+async function checkInTurn(
+  { sessions, statuses }: Services,
+  pools: readonly KnownPool[],
+): Promise<PoolResult[] | undefined> {
+  const results: PoolResult[] = [];
+  for (const pool of pools) {
+    const session = sessions.get(pool.id);
+    const known = {
+      lastSeen: new Map(membersOf(session).map(({ name, ip, port }) => [name, { ip, port }])),
+      isOnePool: isMeantAsOnePool(pool, statuses.clusterOf(pool.id)?.whole),
+      watched: session?.view,
+    };
+
+    const result = await cancellable(t`Checking ${pool.name}`, (cancel) =>
+      sessions.check(pool, known, cancel),
+    );
+    if (result === undefined) return undefined;
+    results.push({ ...result, name: pool.name });
+  }
+  return results;
+}
+
+/** Whether the pool answers, and all its members may be pinged. */
+function isInRange(session: PoolSession | undefined): boolean {
+  if (session?.view === undefined || session.isStuck) return false;
+  const ips = membersOf(session).map(({ ip }) => ip);
+  return session.role === "followed" || missingRanges(ips, session.pool.confirmedCidrs).length === 0;
+}
+
+function needsGossip({ id, name }: KnownPool): NeedsFirst {
+  const message = t`${name} is read through an API, but the check needs gossip.`;
+  return new NeedsFirst(message, t`Add Gossip Address…`, COMMANDS.observePool, [
+    { poolId: id, adds: "gossip" },
+  ]);
 }
 
 /** Whether the user has said that the pool's groups belong together, and no merge or question remains. */
 function isMeantAsOnePool({ id }: KnownPool, cluster: WholeCluster | undefined): boolean {
   const pool = cluster?.pools.find(({ view }) => view.info.id === id);
   return pool !== undefined && pool.meant.length > 0 && !hasReason(pool.verdict, "merge", "question");
-}
-
-function scopeText(pool: KnownPool, clusterSessions: readonly PoolSession[]): string {
-  const unchecked = new Set(clusterSessions.map((session) => session.pool.name));
-  unchecked.delete(pool.name);
-  return unchecked.size === 0
-    ? t`Checked ${pool.name}.`
-    : t`Checked only ${pool.name}, not ${listed([...unchecked])}. To check another pool, right-click it in the sidebar.`;
 }
 
 /** The members whose addresses are known, including failed ones that gossip has forgotten. */
@@ -61,14 +99,8 @@ function membersOf(session: PoolSession | undefined): MemberRow[] {
 }
 
 /** How to reach the pool's gossip ports. Throws if this window can't. */
-function gossipAccess(
-  pool: KnownPool,
-  session: PoolSession | undefined,
-  members: readonly MemberRow[],
-): KnownPool {
-  if (pool.api !== undefined)
-    throw new Error(t`${pool.name} is read through an API, but the check needs gossip. Observe it at the
-      gossip address of a member, and check that.`);
+function gossipAccess(pool: KnownPool, session: PoolSession | undefined): KnownPool {
+  const members = membersOf(session);
 
   if (session?.role !== "followed") {
     // The address that was typed may be down, while other members answer.
@@ -91,14 +123,21 @@ function gossipAccess(
   return { ...pool, host, port, confirmedCidrs: [...ranges] };
 }
 
-async function askToCheck(pool: KnownPool): Promise<boolean> {
+async function askToCheck(pools: readonly KnownPool[]): Promise<boolean> {
   const { describeCheck, refusalToCheck } = await loadTools();
-  const refusal = refusalToCheck({ ...pool, seeds: [pool], keys: [] });
+  const [refusal] = pools.flatMap((pool) => refusalToCheck({ ...pool, seeds: [pool], keys: [] }) ?? []);
   if (refusal !== undefined) throw new Error(t`${refusal.message} ${refusal.advice}`);
+
+  const seeds = pools.map(seedText).join(", ");
+  const ranges = [...new Set(pools.flatMap(({ confirmedCidrs }) => confirmedCidrs))];
   const contacted =
-    pool.confirmedCidrs.length === 0
-      ? t`Only ${seedText(pool)} is contacted. To check the other members too, edit the pool's IP ranges.`
-      : t`Only ${seedText(pool)} and members in ${pool.confirmedCidrs.join(", ")} are contacted.`;
-  const detail = [...describeCheck(pool.kind).map((sentence) => textOf(sentence)), contacted];
-  return askInDialog(t`Check the health of ${pool.name}?`, detail.join("\n\n"), t`Send Pings`);
+    ranges.length === 0
+      ? t`Only ${seeds} is contacted. To check the other members too, edit the pool's IP ranges.`
+      : t`Only ${seeds} and members in ${ranges.join(", ")} are contacted.`;
+  const method = new Set(
+    pools.flatMap(({ kind }) => describeCheck(kind).map((sentence) => textOf(sentence))),
+  );
+
+  const question = t`Check the health of ${listed(pools.map(({ name }) => name))}?`;
+  return askInDialog(question, [...method, contacted].join("\n\n"), t`Send Pings`);
 }

@@ -39,7 +39,8 @@ export function registerLastSession({ sessions, workspaceState, log }: Services)
   const resume = async (pools: readonly KnownPool[], asks: boolean): Promise<void> => {
     if (pools.length === 0) return;
     for (const pool of pools) waiting.add(pool);
-    const question = t`Observed when this window was last closed: ${pools.map(({ name }) => name).join(", ")}`;
+    const names = new Set(pools.map(({ name }) => name));
+    const question = t`Observed when this window was last closed: ${[...names].join(", ")}`;
     if (!asks || (await askInNotification(question, t`Observe Again`)))
       for (const pool of pools)
         await attach(pool).catch((cause: unknown) => log.error(`${pool.name}: ${messageOf(cause)}`));

@@ -13,21 +13,14 @@ import type { Services } from "../services.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
 import { type KnownPool } from "./pool.ts";
-import { choosePool } from "./poolPick.ts";
+import { chooseCluster, choosePool, secretItem } from "./poolPick.ts";
 import { keyProblem, parseGossipKey, type PoolSecrets } from "./secrets.ts";
 import { detachPool, type Sessions } from "./sessions.ts";
 
 export function registerMemberCommands(services: Services, dashboards: Dashboards, tree: PoolsView): void {
   const { sessions, statuses, secrets, log } = services;
 
-  onCommand(COMMANDS.detachPool, async (row?: TreeRow) => {
-    const pool = await choosePool(attachedPools(sessions), row, sessions.inFront);
-    if (pool === undefined) return;
-    const { main, parts = [] } = statuses.clusterOf(pool.id) ?? {};
-    if (main?.pool.id === pool.id)
-      for (const part of parts) if (isNamed(part.pool)) await sessions.detach(part.pool.id);
-    await detachPool(sessions, pool.id);
-  });
+  onCommand(COMMANDS.detachPool, (row?: TreeRow) => detach(services, row));
 
   onCommand(COMMANDS.openDashboard, async (row?: TreeRow & DashboardTarget) => {
     const pools = attachedPools(sessions).filter(({ id }) => statuses.get(id)?.partOf === undefined);
@@ -37,7 +30,7 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
   });
 
   onCommand(COMMANDS.openDashboardToSide, async (row?: TreeRow) => {
-    const pool = await choosePool(attachedPools(sessions), row, sessions.inFront);
+    const pool = await chooseCluster(services, attachedPools(sessions), row);
     if (pool !== undefined) await dashboards.open(pool.id, row ?? {}, true);
   });
 
@@ -51,8 +44,8 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
   onCommand(COMMANDS.setKey, (row?: TreeRow) => setKey(services, row));
 
   onCommand(COMMANDS.forgetSecrets, async (row?: TreeRow) => {
-    const pool = await choosePool(sessions.ownPools(), row, sessions.inFront);
-    if (pool !== undefined) await secrets.forget(pool.id);
+    const pool = await chooseCluster(services, sessions.ownPools(), row);
+    for (const { id } of pool === undefined ? [] : sessions.waysOf(pool.id)) await secrets.forget(id);
   });
 
   onCommand(COMMANDS.copyAddress, (row?: TreeRow, rows?: readonly TreeRow[]) =>
@@ -63,6 +56,22 @@ export function registerMemberCommands(services: Services, dashboards: Dashboard
   );
 
   onCommand(COMMANDS.showLog, () => log.show());
+}
+
+/** Detaches the whole cluster. On the row of one of its parts, takes only that part out. */
+async function detach(services: Services, row: TreeRow | undefined): Promise<void> {
+  const { sessions, statuses } = services;
+  const pool = await chooseCluster(services, attachedPools(sessions), row);
+  const cluster = pool && statuses.clusterOf(pool.id);
+  if (pool === undefined || cluster === undefined) return;
+
+  const { main, parts } = cluster;
+  const isPart = pool.id !== main.pool.id && (row?.contextValue !== undefined || main.role === "followed");
+  for (const { id } of isPart ? [pool] : [...parts, main].map((each) => each.pool).filter(isNamed))
+    await detachPool(sessions, id);
+
+  // A way that is still observed has another row, so it is no longer stored with this one.
+  await sessions.storeCluster(sessions.stored.waysOf(pool.id).filter((id) => sessions.get(id) === undefined));
 }
 
 /** Alt+1 and so on pass the page; from the palette, the user picks one. */
@@ -90,9 +99,18 @@ function attachedPools(sessions: Sessions): readonly KnownPool[] {
  * Sets the gossip key, or the token if the pool is observed through an API. An observed pool is attached
  * again.
  */
-async function setKey({ sessions, secrets }: Services, row: TreeRow | undefined): Promise<void> {
-  const pool = await choosePool(sessions.ownPools(), row, sessions.inFront);
+async function setKey(services: Services, row: TreeRow | undefined): Promise<void> {
+  const { sessions, secrets } = services;
+  const chosen = await chooseCluster(services, sessions.ownPools(), row);
+  if (chosen === undefined) return;
+
+  const pool = await chooseOne(
+    row === undefined ? sessions.waysOf(chosen.id) : [chosen],
+    t`Which secret?`,
+    secretItem,
+  );
   if (pool === undefined) return;
+
   const stored = pool.api === undefined ? await typeKey(pool, secrets) : await typeToken(pool, secrets);
   if (stored === undefined) return;
   if (sessions.get(pool.id)?.role === "guest") {

@@ -6,7 +6,8 @@ import { ALL_POOLS } from "../../webview/protocol.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
-import { observePool, observeThroughBastion } from "../observe/observeFlow.ts";
+import type { Addition } from "../observe/observeDraft.ts";
+import { addWay, observePool, observeThroughBastion } from "../observe/observeFlow.ts";
 import { workspaceSeeds } from "../observe/sources.ts";
 import type { Services } from "../services.ts";
 import type { PoolsView } from "../trees/views.ts";
@@ -14,6 +15,11 @@ import { confirmRanges } from "../unmix/grantAccess.ts";
 import { type KnownPool } from "./pool.ts";
 import { noPool, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
+
+export interface ObserveArgument extends PoolArgument {
+  readonly asksVia?: boolean;
+  readonly adds?: Addition["way"];
+}
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {
   const { sessions, statuses, secrets, linting, clusters } = services;
@@ -43,7 +49,13 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     { mayCoverFile = false } = {},
   ): Promise<string | undefined> => {
     if (observed === undefined) return undefined;
+    for (const { id } of sessions.waysOf(observed))
+      if (sessions.get(id) === undefined) await observeAgain(id);
+
     const poolId = await mainPoolOf(services, observed);
+    await shareRanges(services, poolId);
+    for (const { id } of sessions.waysOf(poolId)) if (id !== poolId) dashboards.close(id);
+
     // Revealing a row of a hidden view would open the side bar.
     if (tree.view.visible) void tree.reveal(poolId, { select: false });
     const isFileInFront =
@@ -52,7 +64,13 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
     return observed;
   };
 
-  onCommand(COMMANDS.observePool, async (about?: PoolArgument & { readonly asksVia?: boolean }) => {
+  onCommand(COMMANDS.observePool, async (about?: ObserveArgument) => {
+    if (about?.adds !== undefined) {
+      const { pool, view } = statuses.clusterOf(about.poolId)?.main ?? {};
+      if (pool === undefined || view === undefined) throw new Error(t`This pool has not answered yet.`);
+      return show(await addWay(services, { way: about.adds, pool, view }), { mayCoverFile: true });
+    }
+
     const unreached = about?.asksVia === true ? sessions.get(namedId(about.poolId)) : undefined;
     if (unreached !== undefined)
       return show(await observeThroughBastion(services, unreached), { mayCoverFile: true });
@@ -78,9 +96,16 @@ export function registerObserve(services: Services, dashboards: Dashboards, tree
 async function mainPoolOf({ sessions, statuses }: Services, poolId: string): Promise<string> {
   const session = sessions.get(poolId);
   if (session?.role !== "guest" || sessions.list().length === 1) return poolId;
-  await session.settled();
+  for (const { id } of sessions.waysOf(poolId)) await sessions.get(id)?.settled();
   statuses.renew();
   return statuses.get(poolId)?.partOf ?? poolId;
+}
+
+/** The ranges that the user has allowed for one way hold for the cluster. With them, an API's watch outlives its agent. */
+function shareRanges({ sessions }: Services, poolId: string): Promise<void> | undefined {
+  const ways = sessions.waysOf(poolId).filter(({ id }) => sessions.get(id) !== undefined);
+  const ranges = ways.flatMap(({ confirmedCidrs }) => confirmedCidrs);
+  return ways.length > 1 ? sessions.allow(poolId, ranges) : undefined;
 }
 
 /** Asks how to observe a stuck pool. Skips the address if only a secret is missing, or if that step would drop the bastion. */
@@ -90,6 +115,6 @@ async function observeInstead(
 ): Promise<string | undefined> {
   const isAddressRight = ["keyNeeded", "wrongKey", "forbidden"].includes(problem?.kind ?? "");
   const poolId = await observePool(sessions, secrets, [], stuck, isAddressRight || stuck.via !== undefined);
-  if (poolId !== undefined && poolId !== stuck.id) await sessions.detach(stuck.id);
+  if (poolId !== undefined && poolId !== stuck.id) await sessions.setAside(stuck.id);
   return poolId;
 }

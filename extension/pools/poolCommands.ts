@@ -13,26 +13,35 @@ import type { TreeRow } from "../trees/treeRow.ts";
 import type { PoolsView } from "../trees/views.ts";
 import { ENVIRONMENTS } from "./declaredPools.ts";
 import type { KnownPool } from "./pool.ts";
-import { choosePool, noPool } from "./poolPick.ts";
+import { chooseCluster, noPool, secretItem } from "./poolPick.ts";
 import type { PoolSecrets } from "./secrets.ts";
 import { POOLS_SETTING, type Sessions } from "./sessions.ts";
 
-export function registerPoolCommands({ sessions, secrets }: Services, tree: PoolsView): void {
+export function registerPoolCommands(services: Services, tree: PoolsView): void {
+  const { sessions, secrets } = services;
   onCommand(COMMANDS.editPool, async (row?: TreeRow) => {
-    const pool = await choosePool(sessions.ownPools(), row, sessions.inFront);
+    const pool = await chooseCluster(services, sessions.ownPools(), row);
     if (pool !== undefined) await editPool(sessions, pool);
   });
   onCommand(COMMANDS.removePool, async (row?: TreeRow) => {
-    const pool = await choosePool(sessions.ownPools(), row ?? tree.selection[0]);
+    const pool = await chooseCluster(services, sessions.ownPools(), row ?? tree.selection[0]);
     if (pool !== undefined) await removePool(sessions, secrets, pool);
   });
 }
 
 type Field = "name" | "environment" | "ranges";
 
+/** Either a field that all ways into the cluster share, or a command about one of them. */
+interface EditItem extends vscode.QuickPickItem {
+  readonly field?: Field;
+  readonly command?: string;
+  readonly way?: KnownPool;
+}
+
 async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
   const environment = pool.environment ?? t`not set`;
-  const fields: readonly (vscode.QuickPickItem & { readonly field?: Field; readonly command?: string })[] = [
+  const ways = sessions.waysOf(pool.id);
+  const fields: readonly EditItem[] = [
     { label: t`Name`, description: pool.name, field: "name" },
     {
       label: t`Environment`,
@@ -46,23 +55,23 @@ async function editPool(sessions: Sessions, pool: KnownPool): Promise<void> {
       detail: t`members outside of them are never pinged`,
       field: "ranges",
     },
-    { label: pool.api === undefined ? t`Gossip key` : t`Token`, command: COMMANDS.setKey },
+    ...ways.map((way) => ({ ...secretItem(way), command: COMMANDS.setKey, way })),
     { label: t`Forget its key and token`, command: COMMANDS.forgetSecrets },
   ];
 
   const placeHolder = t`What do you want to change in ${pool.name}? For another address, observe another pool.`;
   const chosen = await pickOne(fields, { placeHolder });
   if (chosen?.command !== undefined)
-    await vscode.commands.executeCommand(chosen.command, { poolId: pool.id });
+    await vscode.commands.executeCommand(chosen.command, { poolId: (chosen.way ?? pool).id });
   if (chosen?.field === undefined) return;
 
   const origin = sessions.originOf(pool.id);
   if (origin !== undefined) return openOrigin(pool, origin);
   const edited = await editField(pool, chosen.field);
-  if (edited !== undefined) await sessions.update(edited);
+  if (edited !== undefined) for (const way of ways) await sessions.update({ ...way, ...edited });
 }
 
-async function editField(pool: KnownPool, field: Field): Promise<KnownPool | undefined> {
+async function editField(pool: KnownPool, field: Field): Promise<Partial<KnownPool> | undefined> {
   switch (field) {
     case "name": {
       const name = await askText({
@@ -70,12 +79,12 @@ async function editField(pool: KnownPool, field: Field): Promise<KnownPool | und
         value: pool.name,
         validateInput: (value) => (value.trim() === "" ? t`Enter a name.` : undefined),
       });
-      return name === undefined ? undefined : { ...pool, name: name.trim() };
+      return name === undefined ? undefined : { name: name.trim() };
     }
     case "environment": {
       const items = ENVIRONMENTS.map((environment) => ({ label: environment, environment }));
       const chosen = await pickOne(items, { placeHolder: pool.name });
-      return chosen === undefined ? undefined : { ...pool, environment: chosen.environment };
+      return chosen === undefined ? undefined : { environment: chosen.environment };
     }
     case "ranges": {
       const text = await askText({
@@ -83,14 +92,14 @@ async function editField(pool: KnownPool, field: Field): Promise<KnownPool | und
         value: pool.confirmedCidrs.join(", "),
         validateInput: cidrsProblem,
       });
-      return text === undefined ? undefined : { ...pool, confirmedCidrs: splitCidrs(text) };
+      return text === undefined ? undefined : { confirmedCidrs: splitCidrs(text) };
     }
     default:
       return unreachable(field);
   }
 }
 
-/** Forgets the pool with its key and token. */
+/** Forgets all ways into the cluster, with their keys and tokens. */
 async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownPool): Promise<void> {
   if (sessions.get(pool.id) !== undefined)
     throw new Error(t`${pool.name} is being observed. Detach from it first.`);
@@ -101,8 +110,12 @@ async function removePool(sessions: Sessions, secrets: PoolSecrets, pool: KnownP
   const items = [{ label, detail }, { label: t`Keep Pool` }];
   const chosen = await pickOne(items, { placeHolder: pool.id });
   if (chosen !== items[0]) return;
-  await secrets.forget(pool.id);
-  await sessions.forget(pool.id);
+
+  for (const { id } of sessions.waysOf(pool.id)) {
+    if (sessions.get(id) !== undefined || sessions.originOf(id) !== undefined) continue;
+    await secrets.forget(id);
+    await sessions.forget(id);
+  }
 }
 
 /** A pool from the settings or another extension can only be changed there. */

@@ -1,6 +1,6 @@
-/** Stores what guests remember of their pools, so that a watch outlasts a reload. No VS Code here. */
+/** Stores what watches remember of their pools, so that a watch outlasts a reload. No VS Code here. */
 import type { Memento } from "vscode";
-import { memoryOf, namedId, type PoolMemory } from "../../engine/index.ts";
+import { memoryOf, memoryOfApi, namedId, type PoolMemory } from "../../engine/index.ts";
 import type { PoolSession } from "./poolSession.ts";
 
 /** Workspace state entry: pairs of pool id and memory, the latest first. */
@@ -15,9 +15,11 @@ export class PoolMemories {
   }
 
   update({ pool, view }: PoolSession): void {
-    if (view?.info.attach !== "shadow") return;
-    const memory = memoryOf(view, pool.host, pool.confirmedCidrs);
-    if (JSON.stringify(memory) === JSON.stringify(this.get(pool.id))) return;
+    if (view?.info.attach !== "shadow" && view?.info.attach !== "api") return;
+    const memory =
+      pool.api === undefined ? memoryOf(view, pool.host, pool.confirmedCidrs) : memoryOfApi(view);
+    if (memory === undefined || JSON.stringify(memory) === JSON.stringify(this.get(pool.id))) return;
+
     const others = this.all().filter(([id]) => id !== pool.id);
     void this.memento.update(MEMORIES, [[pool.id, memory], ...others].slice(0, POOLS_MAX));
   }

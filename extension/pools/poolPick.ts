@@ -5,6 +5,7 @@ import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { NeedsFirst } from "../log.ts";
 import { chooseOne } from "../quickInput.ts";
+import type { Services } from "../services.ts";
 import { seedText, type KnownPool } from "./pool.ts";
 
 /** A command's argument that names a pool: a tree's row, or a request of the dashboard. */
@@ -31,8 +32,33 @@ export async function choosePool(
   return chooseOne(pools, t`Which pool?`, poolItem);
 }
 
+/** Like `choosePool`, but a cluster is offered once, under the name of its row. Returns its main pool, or the clicked one. */
+export async function chooseCluster(
+  { sessions, statuses }: Pick<Services, "sessions" | "statuses">,
+  pools: readonly KnownPool[],
+  about: PoolArgument | undefined,
+): Promise<KnownPool | undefined> {
+  const isInFront = pools.some(({ id }) => id === namedId(sessions.inFront ?? ""));
+  if (about !== undefined || isInFront) return choosePool(pools, about, sessions.inFront);
+
+  // A test cluster may hold pools that have nothing to do with each other.
+  const isOfTest = (id: string): boolean => sessions.get(id)?.role === "followed";
+  const rows = [...statuses.clusters.map(({ main }) => main.pool), ...sessions.detachedClusters()];
+  const offered = pools.filter(({ id }) => isOfTest(id) || rows.some((row) => row.id === id));
+  if (offered.length === 0) throw noPool();
+
+  return chooseOne(offered, t`Which pool?`, (pool) => {
+    const { name } = (isOfTest(pool.id) ? undefined : statuses.get(pool.id)) ?? pool;
+    return poolItem({ ...pool, name });
+  });
+}
+
 export function poolItem(pool: KnownPool): vscode.QuickPickItem {
   return { label: pool.name, description: seedText(pool) };
+}
+
+export function secretItem(way: KnownPool): vscode.QuickPickItem {
+  return { label: way.api === undefined ? t`Gossip key` : t`Token`, description: seedText(way) };
 }
 
 export function noPool(message = t`No pool is observed yet.`): NeedsFirst {

@@ -7,6 +7,8 @@ import {
   byUrgency,
   ClusterWatch,
   dependenceOf,
+  isApiOf,
+  isNamed,
   meantIn,
   poolStatus,
   rangesLeftOut,
@@ -16,6 +18,7 @@ import {
   type SessionHost,
 } from "../../engine/index.ts";
 import { federationName } from "../../engine/view/clusterDatacenters.ts";
+import { t } from "../../webview/l10n.ts";
 import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
@@ -74,6 +77,7 @@ export class PoolStatuses implements vscode.Disposable {
     if (!this.sessions.isClosing) void this.watch.renew();
     const sessions = this.sessions.list();
     this.clusters = this.watch.clusters();
+    for (const cluster of this.clusters) this.storeWays(cluster);
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
       .sort(byUrgency);
@@ -82,6 +86,13 @@ export class PoolStatuses implements vscode.Disposable {
       this.timer = undefined;
     } else this.timer ??= setInterval(() => this.renew(), LOOK_MS);
     this.changes.fire();
+  }
+
+  /** Stores the APIs that were observed by themselves, and have proved to be ways into this cluster. */
+  private storeWays({ main, parts }: ObservedCluster): void {
+    for (const { pool, view } of parts)
+      if (isNamed(pool) && view && main.view && isApiOf(main.view, view))
+        void this.sessions.stored.add(main.pool.id, pool.id);
   }
 
   private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
@@ -106,7 +117,12 @@ export class PoolStatuses implements vscode.Disposable {
       environment: pool.environment ?? ("unknown" as const),
       partOf: isMain ? undefined : main.pool.id,
       leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
-      unread: [...this.watch.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
+      unread: [
+        ...[...this.watch.unreadOf(session), dependence].flatMap((note) => note?.sentence ?? []),
+        ...(isMain ? parts : []).flatMap(({ problem }) =>
+          problem ? t`${problem.message} ${problem.advice}` : [],
+        ),
+      ],
     };
     return poolStatus(title, whole);
   }
@@ -116,6 +132,7 @@ function hostOf(sessions: Sessions, raftReaders: () => readonly PoolSession[]): 
   return {
     list: () => sessions.list(),
     raftReaders,
+    areStoredAsOne: sessions.stored.areOne,
     wantsFederation: () => true,
     observeUnlisted: (pool, namedId) => sessions.observeUnlisted(pool, namedId),
     memoryOf: (poolId) => sessions.memories.get(poolId),

@@ -42,10 +42,21 @@ export class PoolSecrets {
 
   async storeToken(poolId: string, token: string): Promise<void> {
     await this.write("token", poolId, token.trim());
+    await this.storage.delete(choiceEntryOf(poolId));
+  }
+
+  /** Puts the environment's token first, until another is stored. The stored one stays for windows without variables. */
+  async preferEnvironment(poolId: string): Promise<void> {
+    await this.storage.store(choiceEntryOf(poolId), "environment");
+  }
+
+  async prefersEnvironment(poolId: string): Promise<boolean> {
+    return (await this.storage.get(choiceEntryOf(poolId))) !== undefined;
   }
 
   /** Deletes secrets of any version, because the user wants them gone. */
   async forget(poolId: string): Promise<void> {
+    await this.storage.delete(choiceEntryOf(poolId));
     for (const kind of KINDS) {
       await this.storage.delete(entryOf(kind, poolId));
       await this.storage.delete(versionEntryOf(kind, poolId));
@@ -75,6 +86,10 @@ const TITLES: Readonly<Record<Kind, string>> = {
 
 function entryOf(kind: Kind, poolId: string): string {
   return `lanekeeper.${kind}.${poolId}`;
+}
+
+function choiceEntryOf(poolId: string): string {
+  return `lanekeeper.tokenChoice.${poolId}`;
 }
 
 function versionEntryOf(kind: Kind, poolId: string): string {

@@ -35,6 +35,7 @@ import {
   type SessionUpdate,
 } from "./poolSession.ts";
 import type { PoolSecrets } from "./secrets.ts";
+import { StoredClusters } from "./storedClusters.ts";
 
 /** Workspace state entry with the remembered pools. */
 const KNOWN_POOLS = "lanekeeper.knownPools";
@@ -46,7 +47,7 @@ export const POOLS_SETTING = "lanekeeper.pools";
 
 /** The result of a preflight: a report, or why the pool cannot be observed. */
 export type PreflightAnswer =
-  | { readonly ok: true; readonly report: PreflightReport }
+  | { readonly ok: true; readonly report: PreflightReport; readonly view: PoolView }
   | { readonly ok: false; readonly problem: PoolProblem };
 
 export interface SessionsUpdate {
@@ -66,6 +67,7 @@ export class Sessions implements vscode.Disposable {
   readonly logins = new Logins(() => this.list().map(({ pool }) => pool));
 
   readonly memories: PoolMemories;
+  readonly stored: StoredClusters;
 
   /** Pools from other extensions, by the id of their provider. */
   private readonly provided = new Map<string, readonly KnownPool[]>();
@@ -87,6 +89,7 @@ export class Sessions implements vscode.Disposable {
     private readonly log: Log,
   ) {
     this.memories = new PoolMemories(memento);
+    this.stored = new StoredClusters(memento);
     this.declared = this.readDeclared();
     this.listening = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(POOLS_SETTING)) this.declared = this.readDeclared();
@@ -106,6 +109,17 @@ export class Sessions implements vscode.Disposable {
   /** Pools of the settings and remembered ones that are not attached now. */
   detachedPools(): readonly KnownPool[] {
     return this.knownPools().filter((pool) => !this.attached.has(pool.id));
+  }
+
+  /** One of `detachedPools` for each cluster. */
+  detachedClusters(): readonly KnownPool[] {
+    const pools = this.detachedPools();
+    return pools.filter((pool) => pools.find(({ id }) => this.stored.areOne(id, pool.id)) === pool);
+  }
+
+  /** All ways into this pool's cluster, attached or not. */
+  waysOf(poolId: string): readonly KnownPool[] {
+    return this.ownPools().filter(({ id }) => this.stored.areOne(namedId(poolId), id));
   }
 
   /** The pools that can be checked, edited and reattached, attached ones first. Excludes test clusters. */
@@ -149,7 +163,7 @@ export class Sessions implements vscode.Disposable {
       const worker = startPoolWorker(
         this.workerPath,
         (reply) => {
-          if (reply.kind === "preflight") resolve({ ok: true, report: reply.report });
+          if (reply.kind === "preflight") resolve({ ok: true, report: reply.report, view: reply.view });
           else if (reply.kind === "problem") resolve({ ok: false, problem: reply.problem });
           else return;
           void worker.end();
@@ -166,8 +180,7 @@ export class Sessions implements vscode.Disposable {
   /** Runs an active check of the pool's health in a separate thread. */
   async check(
     pool: KnownPool,
-    lastSeen: Extract<WorkerCommand, { kind: "check" }>["lastSeen"],
-    isOnePool: boolean,
+    known: Omit<Extract<WorkerCommand, { kind: "check" }>, "kind" | "request">,
     cancel: vscode.CancellationToken,
   ): Promise<CheckResult> {
     requireNetwork();
@@ -187,7 +200,7 @@ export class Sessions implements vscode.Disposable {
       );
 
       cancel.onCancellationRequested(() => void worker.kill());
-      worker.send({ kind: "check", request, lastSeen, isOnePool });
+      worker.send({ kind: "check", request, ...known });
     });
   }
 
@@ -203,7 +216,8 @@ export class Sessions implements vscode.Disposable {
     // Checked after the `await`, so that two calls at the same time get the same session.
     const existing = this.attached.get(pool.id);
     if (existing !== undefined && !existing.hasEnded) return existing;
-    const session = this.startSession(pool, { ...this.requestFor(pool, secrets), watch: "alone" }, continued);
+    const watch = this.waysOf(pool.id).some(({ api }) => api === undefined) ? "besideGossip" : "alone";
+    const session = this.startSession(pool, { ...this.requestFor(pool, secrets), watch }, continued);
     this.adopt(session);
     if (this.originOf(pool.id) === undefined) await this.remember(pool);
     this.log.info(`Attached to ${pool.name} through ${seedText(pool)} (${secretsText(secrets)})`);
@@ -282,6 +296,7 @@ export class Sessions implements vscode.Disposable {
   }
 
   async forget(id: string): Promise<void> {
+    await this.stored.set([id]);
     await this.memories.forget(id);
     await this.memento.update(MEANT, { ...this.meant(), [id]: undefined });
     await this.memento.update(
@@ -306,12 +321,15 @@ export class Sessions implements vscode.Disposable {
     });
   }
 
-  /** Observes the pool again with more IP ranges; resolves when it has answered, or failed to. */
-  async allow(id: string, ranges: readonly string[]): Promise<void> {
-    const pool = this.attached.get(namedId(id))?.pool;
-    if (pool === undefined) return;
-    await this.update({ ...pool, confirmedCidrs: [...new Set([...pool.confirmedCidrs, ...ranges])] });
-    await this.attached.get(pool.id)?.settled();
+  /** Allows more IP ranges on all observed ways into the cluster; resolves when they have answered, or failed to. */
+  async allow(poolId: string, ranges: readonly string[]): Promise<void> {
+    const ways = this.waysOf(poolId).filter(({ id }) => this.attached.has(id));
+    for (const way of ways) {
+      const added = [...new Set(ranges)].filter((range) => !way.confirmedCidrs.includes(range));
+      if (added.length > 0) await this.update({ ...way, confirmedCidrs: [...way.confirmedCidrs, ...added] });
+    }
+
+    for (const { id } of ways) await this.attached.get(id)?.settled();
   }
 
   async detach(id: string): Promise<void> {
@@ -323,6 +341,17 @@ export class Sessions implements vscode.Disposable {
     this.listEmitter.fire();
     // When the window closes, the log is gone by now.
     if (!this.isClosing) this.log.info(`Detached from ${session.pool.name}`);
+  }
+
+  /** Detaches one way, and takes it out of its cluster. It stays remembered by itself. */
+  async setAside(id: string): Promise<void> {
+    await this.detach(id);
+    await this.storeCluster([id]);
+  }
+
+  async storeCluster(ways: readonly string[]): Promise<void> {
+    await this.stored.set(ways);
+    this.listEmitter.fire();
   }
 
   /** Detaches all pools when the window closes, so that members can still leave. */
@@ -362,12 +391,16 @@ export class Sessions implements vscode.Disposable {
   private async secretsOf(pool: KnownPool): Promise<AttachSecrets> {
     const problem = await this.logins.open(pool);
     if (problem !== undefined) throw new Error(textOf(problem.message));
+
+    const id = namedId(pool.id);
+    const inherited = await environmentAccess(pool);
+    const isTokenInherited = hasToken(inherited) && (await this.secrets.prefersEnvironment(id));
     return {
       socket: this.logins.socketOf(pool),
-      keys: await this.secrets.keys(namedId(pool.id)),
-      token: await this.secrets.token(namedId(pool.id)),
+      keys: await this.secrets.keys(id),
+      token: isTokenInherited ? undefined : await this.secrets.token(id),
       tls: await readTlsFiles(pool.api),
-      inherited: await environmentAccess(pool),
+      inherited,
     };
   }
 

@@ -7,7 +7,7 @@ import { t } from "../../webview/l10n.ts";
 import { RECORDING_COMMANDS, RECORDING_EDITOR } from "../contributions.ts";
 import { writeInFolder } from "../documents.ts";
 import { onCommand, type Log } from "../log.ts";
-import { choosePool, noPool, type PoolArgument } from "../pools/poolPick.ts";
+import { chooseCluster, choosePool, noPool, type PoolArgument } from "../pools/poolPick.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { askInNotification, pickOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
@@ -169,10 +169,11 @@ function fileName(pool: string, now: Date): string {
  * The command *Save Incident Report…*: a folder with a summary, a picture and a recording, made from the
  * pool's history.
  */
-export function registerIncidentReport({ sessions, histories, remediations }: Services): void {
+export function registerIncidentReport(services: Services): void {
+  const { sessions, histories, remediations } = services;
   onCommand(RECORDING_COMMANDS.report, async (about?: PoolArgument) => {
     const pools = sessions.list().map(({ pool }) => pool);
-    const poolId = about?.poolId ?? (await choosePool(pools, undefined, sessions.inFront))?.id;
+    const poolId = about?.poolId ?? (await chooseCluster(services, pools, undefined))?.id;
     if (poolId === undefined) return;
     const session = sessions.get(poolId);
     if (session === undefined) throw noPool();

@@ -39,7 +39,7 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
     ...byName(poolRows()).sort(outagesFirst),
     ...clusterRows(),
     ...remedyRows(),
-    ...byName(sessions.detachedPools().map(detachedRow)),
+    ...byName(sessions.detachedClusters().map(detachedRow)),
     ...recordings.open.list().map(recordingRow),
   ];
 

@@ -26,6 +26,7 @@ export interface Clicked {
   readonly edge?: string;
   readonly member?: MemberId;
   readonly members?: readonly MemberId[];
+  readonly datacenters?: readonly [a: string, b: string] | undefined;
   readonly lanes?: readonly [a: string, b: string];
   readonly ruleSetId?: string;
   readonly file?: string;
@@ -37,17 +38,30 @@ export type Click =
   | { readonly kind: "pool"; readonly poolId: string }
   | { readonly kind: "edge" | "finding" | "dc"; readonly poolId: string; readonly name: string }
   | { readonly kind: "members"; readonly poolId: string; readonly members: readonly MemberId[] }
+  | { readonly kind: "link"; readonly poolId: string; readonly datacenters: readonly [a: string, b: string] }
   | { readonly kind: "lanes"; readonly lanes: readonly [a: string, b: string] }
   | { readonly kind: "ruleSet"; readonly id: string; readonly file: string | undefined }
   | { readonly kind: "runbook"; readonly id: string };
 
 /** `rows`: all selected rows; those of another pool are left out. */
 export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = [clicked]): Click {
-  const { poolId, id = "", edge, member, members = [], lanes, ruleSetId, file, runbookId } = clicked;
+  const {
+    poolId,
+    id = "",
+    edge,
+    member,
+    members = [],
+    datacenters,
+    lanes,
+    ruleSetId,
+    file,
+    runbookId,
+  } = clicked;
   if (ruleSetId !== undefined) return { kind: "ruleSet", id: ruleSetId, file };
   if (runbookId !== undefined) return { kind: "runbook", id: runbookId };
   if (lanes !== undefined) return { kind: "lanes", lanes };
   if (poolId === undefined) return { kind: "palette" };
+  if (datacenters !== undefined) return { kind: "link", poolId, datacenters };
   if (edge !== undefined) return { kind: "edge", poolId, name: edge };
   const chosen =
     member === undefined ? members : rows.flatMap((row) => (row.poolId === poolId ? (row.member ?? []) : []));
@@ -59,6 +73,8 @@ export function parseClick(clicked: Clicked = {}, rows: readonly Clicked[] = [cl
 
 /** Undefined if the click doesn't give each side a member, so that the user has to choose. */
 export function sidesOfClick(view: PoolView, click: Click): SidesRule | undefined {
+  if (click.kind === "link")
+    return ifBothHaveMembers(view, clusterSides([click.datacenters[0]], [click.datacenters[1]]));
   if (click.kind === "dc") return ifBothHaveMembers(view, datacenterAgainstOthers(view, click.name));
   if (click.kind === "members") return ifBothHaveMembers(view, sidesOfMembers(view, click.members));
   if (click.kind !== "edge" && click.kind !== "finding") return undefined;

@@ -51,7 +51,7 @@ export function registerFirewall(services: Services): void {
 }
 
 async function openPreview({ sessions, statuses }: Services, click: Click): Promise<void> {
-  const chosen = await chooseSides(sessions, click, statuses);
+  const chosen = await chooseSides({ sessions, statuses }, click);
   const session = chosen && sessions.get(chosen.view.info.id);
   if (chosen === undefined || session === undefined) return;
   const before = chosenSides.get(session) ?? [];
@@ -183,7 +183,7 @@ async function subjectOf({ sessions, statuses, linting }: Services, click: Click
       throw new Error(t`One of the two pools is no longer in the configs. Lint the workspace again.`);
     return { poolId: "", ...lanes };
   }
-  const chosen = await chooseSides(sessions, click, statuses);
+  const chosen = await chooseSides({ sessions, statuses }, click);
   return chosen && { poolId: chosen.view.info.id, roster: rosterOfView(chosen.view), sides: chosen.sides };
 }
 

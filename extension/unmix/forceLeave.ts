@@ -14,7 +14,6 @@ import {
 } from "../../engine/index.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { REMEDY_COMMANDS, UNMIX_COMMANDS } from "../contributions.ts";
-import { relatedPools } from "../dashboard/federationFeed.ts";
 import { openDocument } from "../documents.ts";
 import { NeedsFirst } from "../log.ts";
 import { pickOne, showStatusMessage } from "../quickInput.ts";
@@ -30,7 +29,7 @@ export function registerForceLeave(services: Services): void {
 }
 
 async function generateForceLeave(services: Services, click: Click): Promise<void> {
-  const view = await chooseView(services.sessions, click);
+  const view = await chooseView(services, click);
   if (view === undefined) return;
   if (rosterOfView(view).kind === "ring") throw new Error(textOf((await loadTools()).RING_WAY));
   const place = await chooseMember(services, view, click);
@@ -51,15 +50,10 @@ async function chooseMember(
   }
   if ((click.kind !== "pool" && click.kind !== "palette") || onlyMerge(view) !== undefined) return "sides";
 
-  // The dashboard shows the failed members of its other LAN pools too.
-  const others = relatedPools(services, view.info.id).flatMap((each) =>
-    each.view?.info.poolType === "lan" ? [each.view] : [],
-  );
-  const candidates = [
-    placesOf(view, "failed"),
-    others.flatMap((each) => placesOf(each, "failed")),
-    placesOf(view, "suspect"),
-  ];
+  const whole = services.statuses.clusterOf(view.info.id)?.whole;
+  const isWhole = whole?.own.info.id === view.info.id;
+  const inCluster = isWhole ? placesOf(whole.view, "failed").map(({ id }) => whole.placeOf(id)) : [];
+  const candidates = [inCluster, placesOf(view, "failed"), placesOf(view, "suspect")];
   const failed = candidates.find((places) => places.length > 0) ?? [];
   if (failed.length <= 1) return failed[0] ?? "sides";
 
@@ -81,8 +75,8 @@ function needsRunbook(text: string, { info }: PoolView): NeedsFirst {
   return new NeedsFirst(text, t`Separate Pools…`, UNMIX_COMMANDS.start, [{ poolId: info.id }]);
 }
 
-async function openScripts({ sessions }: Services, click: Click): Promise<void> {
-  const chosen = await chooseSides(sessions, click);
+async function openScripts(services: Services, click: Click): Promise<void> {
+  const chosen = await chooseSides(services, click);
   if (chosen === undefined) return;
 
   const { view } = chosen;

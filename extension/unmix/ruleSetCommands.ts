@@ -14,14 +14,14 @@ import { loadTools } from "../tools.ts";
 import type { Click } from "./click.ts";
 import { confirmRanges } from "./grantAccess.ts";
 import type { RuleSetRecord, RuleSets } from "./ruleSets.ts";
-import { chooseSides, chooseView, onClick, withAllAssigned } from "./sides.ts";
+import { chooseSides, chooseView, onClick, withAllAssigned, type Observed } from "./sides.ts";
 import { verifyIsolation } from "./verifyIsolation.ts";
 
-export function registerRuleSetCommands({ sessions, ruleSets }: Services): void {
+export function registerRuleSetCommands({ sessions, statuses, ruleSets }: Services): void {
   onClick(REMEDY_COMMANDS.verifyIsolation, (click) =>
     click.kind === "ruleSet"
       ? verifySet(sessions, ruleSets, find(ruleSets, click.id))
-      : verifySides(sessions, click),
+      : verifySides({ sessions, statuses }, click),
   );
 
   onClick(REMEDY_COMMANDS.openSetFile, async (click) => {
@@ -48,12 +48,13 @@ export function registerRuleSetCommands({ sessions, ruleSets }: Services): void 
 }
 
 /** Verifies the sides that were clicked or chosen. The result isn't stored. */
-async function verifySides(sessions: Sessions, click: Click): Promise<void> {
-  const poolId = (await chooseView(sessions, click))?.info.id;
+async function verifySides(observed: Observed, click: Click): Promise<void> {
+  const { sessions } = observed;
+  const poolId = (await chooseView(observed, click))?.info.id;
   if (poolId === undefined) return;
   // Observing the pool again changes member ids, so clicked members would be lost.
   if (click.kind !== "members") await confirmRanges(sessions, poolId);
-  const subject = await chooseSides(sessions, "poolId" in click ? click : { kind: "pool", poolId });
+  const subject = await chooseSides(observed, "poolId" in click ? click : { kind: "pool", poolId });
   const session = subject === undefined ? undefined : sessions.get(subject.view.info.id);
   const sides = subject && (await withAllAssigned(rosterOfView(subject.view), subject.sides));
   if (subject === undefined || session === undefined || sides === undefined) return;

@@ -6,6 +6,7 @@ import type * as vscode from "vscode";
 import {
   assign,
   clusterName,
+  hasReason,
   rosterOfView,
   splitMembers,
   type MemberId,
@@ -18,10 +19,11 @@ import {
 } from "../../engine/index.ts";
 import { t } from "../../webview/l10n.ts";
 import { onCommand } from "../log.ts";
-import { choosePool } from "../pools/poolPick.ts";
-import type { ObservedCluster, PoolStatuses } from "../pools/poolStatuses.ts";
+import { chooseCluster } from "../pools/poolPick.ts";
+import type { ObservedCluster } from "../pools/poolStatuses.ts";
 import type { Sessions } from "../pools/sessions.ts";
 import { pickOne, pickStep, typedPickStep, type StepFrame, type StepResult } from "../quickInput.ts";
+import type { Services } from "../services.ts";
 import { loadTools } from "../tools.ts";
 import { onlyMerge, parseClick, sidesOfClick, type Click, type Clicked } from "./click.ts";
 import { namesText, sideOptions, typedOptions } from "./sideOptions.ts";
@@ -31,13 +33,23 @@ export function onClick(id: string, run: (click: Click) => unknown): void {
   onCommand(id, (clicked?: Clicked, rows?: readonly Clicked[]) => run(parseClick(clicked, rows)));
 }
 
-/** The pool that was clicked, the one in front, the only one, or the one that the user picks. */
-export async function chooseView(sessions: Sessions, click: Click): Promise<PoolView | undefined> {
+export type Observed = Pick<Services, "sessions" | "statuses">;
+
+/** The pool of what was clicked. For a cluster as a whole, that is the pool with its merge, or else its main pool. */
+export async function chooseView(observed: Observed, click: Click): Promise<PoolView | undefined> {
+  const { sessions, statuses } = observed;
   const answering = sessions.list().flatMap(({ pool, view }) => (view === undefined ? [] : [pool]));
-  const poolId =
-    "poolId" in click ? click.poolId : (await choosePool(answering, undefined, sessions.inFront))?.id;
+  const poolId = "poolId" in click ? click.poolId : (await chooseCluster(observed, answering, undefined))?.id;
   if (poolId === undefined) return undefined;
-  const view = sessions.get(poolId)?.view;
+
+  const { main, whole } = statuses.clusterOf(poolId) ?? {};
+  const isWhole =
+    main?.pool.id === poolId && main.selection.length < 2 && ["pool", "palette"].includes(click.kind);
+  const merged = isWhole
+    ? whole?.pools.find(({ verdict }) => hasReason(verdict, "merge", "pastMerge"))
+    : undefined;
+
+  const view = sessions.get(merged?.view.info.id ?? poolId)?.view;
   if (view === undefined) throw new Error(t`This pool has not answered yet.`);
   return view;
 }
@@ -48,19 +60,16 @@ interface ChosenSides {
   readonly sides: SidesRule;
 }
 
-/** Undefined if the user cancelled. With `statuses`, the datacenters of the pool's cluster are offered too. */
-export async function chooseSides(
-  sessions: Sessions,
-  click: Click,
-  statuses?: PoolStatuses,
-): Promise<ChosenSides | undefined> {
-  const view = await chooseView(sessions, click);
+/** Undefined if the user cancelled. The datacenters of the pool's cluster are offered too. */
+export async function chooseSides(observed: Observed, click: Click): Promise<ChosenSides | undefined> {
+  const { sessions, statuses } = observed;
+  const view = await chooseView(observed, click);
   if (view === undefined) return undefined;
   const selection = selectionIn(sessions, view);
   const sides = sidesOfClick(view, click) ?? evidentSides(view, selection);
   if (sides !== undefined) return { view, sides };
 
-  const wan = view.info.poolType === "lan" ? wanOf(statuses?.clusterOf(view.info.id)) : undefined;
+  const wan = view.info.poolType === "lan" ? wanOf(statuses.clusterOf(view.info.id)) : undefined;
   const result = await askForSides(
     { title: t`Choose Two Sides`, step: 1, totalSteps: 1 },
     view,

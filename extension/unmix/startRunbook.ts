@@ -46,10 +46,10 @@ type Step = (frame: StepFrame, draft: Draft) => Promise<StepResult<unknown>>;
 
 /** Undefined if the user cancelled. */
 export async function askForCase(
-  { sessions, globalState }: Pick<Services, "sessions" | "globalState">,
+  { sessions, statuses, globalState }: Pick<Services, "sessions" | "statuses" | "globalState">,
   click: Click,
 ): Promise<{ readonly poolId: string; readonly runbookCase: RunbookCase } | undefined> {
-  const view = await chooseView(sessions, click);
+  const view = await chooseView({ sessions, statuses }, click);
   if (view === undefined) return undefined;
 
   const [{ openCase, isShortCure }, firewallFormat] = await Promise.all([

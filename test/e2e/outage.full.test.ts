@@ -1,4 +1,5 @@
-/** A real Consul federation at its default timings, through an outage and a reload: each screen tells one story. */
+/** A secured Consul federation and a token that only reads, through an outage and a reload: each screen tells one story. */
+import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -6,7 +7,8 @@ import type { Frame } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { eventually, findAgent, skip, startConsul, type RunningAgent } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";
-import { enterAddress, OBSERVE } from "../support/vscode/observing.ts";
+import { Security, startSecured } from "../support/agents/secured.ts";
+import { OBSERVE } from "../support/vscode/observing.ts";
 import { canBoot, PATIENCE_MS, Workbench } from "../support/vscode/workbench.ts";
 
 const isSkipped = skip(
@@ -17,10 +19,12 @@ const isSkipped = skip(
 const NAMES = [
   ["fra-server-1", "fra-server-2", "fra-server-3", "fra-web-1", "fra-web-2"],
   ["ams-server-1", "ams-web-1", "ams-web-2"],
-  ["lon-server-1", "lon-web-1"],
 ];
 const folder = mkdtempSync(path.join(tmpdir(), "lk-outage-"));
 const data = mkdtempSync(path.join(tmpdir(), "lk-outage-data-"));
+const security = new Security({ product: "consul", folder: data, datacenters: ["fra", "ams"] });
+const TYPED = `${LOOPBACK}.1.1`;
+const SURVIVOR = { ip: `${LOOPBACK}.1.3` };
 const agents = new Map<string, RunningAgent>();
 let workbench: Workbench;
 let page: Frame;
@@ -33,17 +37,20 @@ async function start(name: string): Promise<void> {
   const agent = await startConsul({
     name,
     server,
+    security,
     datacenter: name.slice(0, 3),
     ip: `${subnet}.${names.indexOf(name) + 1}`,
     bootstrapExpect: names.filter((each) => each.includes("server")).length,
-    join: `${subnet}.2`,
-    ...(server && { joinWan: `${LOOPBACK}.1.2` }),
+    join: name.startsWith("fra") ? SURVIVOR.ip : `${subnet}.1`,
+    ...(server && { joinWan: SURVIVOR.ip }),
     extra: { data_dir: path.join(data, name), performance: {} },
   });
   agents.set(name, agent);
 }
 
 const headline = (text: string | RegExp) => page.locator(".headline h2", { hasText: text }).waitFor();
+const clusterRows = () =>
+  workbench.page.locator('.sidebar .monaco-list-row[aria-level="1"]', { hasText: "fra" });
 const statusBar = () => workbench.page.locator('.statusbar-item[id$="lanekeeper.status"]');
 
 /** The different counts of fra's servers, anywhere in the window. */
@@ -59,33 +66,56 @@ async function counts(): Promise<string[]> {
   ];
 }
 
+const THEMES = { light: "Default Light Modern", dark: "Default Dark Modern" };
+
 async function look(name: string, count: string): Promise<void> {
   await expect.poll(counts, { timeout: PATIENCE_MS }).toEqual([count]);
-  for (const [kind, theme, width] of [
-    ["light", "Default Light Modern", 820],
-    ["dark", "Default Dark Modern", 1_440],
-  ] as const) {
-    await workbench.page.setViewportSize({ width, height: 900 });
+  for (const [kind, theme] of Object.entries(THEMES)) {
     workbench.setForMachine({ "workbench.colorTheme": theme });
     await page.locator(`body.vscode-${kind}`).waitFor();
-    await workbench.screenshot(`outage-${name}-${kind}`);
+    for (const width of [820, 1_440]) {
+      await workbench.page.setViewportSize({ width, height: 900 });
+      await page.waitForFunction((isWide) => innerWidth > 820 === isWide, width > 820);
+      await workbench.screenshot(`outage-${name}-${kind}-${width}`);
+    }
   }
+}
+
+/** One red cluster, whose step names the server that Raft still counts, and not the one that it has removed. */
+async function expectOutage(): Promise<void> {
+  await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
+  await page.getByRole("button", { name: "Leader: failed" }).waitFor();
+  await statusBar()
+    .and(workbench.page.locator(".error-kind", { hasText: "in fra" }))
+    .waitFor();
+  await page.locator(".next-step", { hasText: /start fra-server-2(?! and)/i }).waitFor();
+  expect(await clusterRows().count()).toBe(1);
+}
+
+async function canWrite(): Promise<boolean> {
+  return (await security.ask(SURVIVOR, "/v1/kv/probe", { body: {} })).body.trim() === "true";
 }
 
 async function reload(): Promise<void> {
   await workbench.reload();
-  await workbench.row(/^\w+, \w+ and \w+/).click();
+  await workbench.row(/^\w+ and \w+/).click();
   page = await workbench.webview(".drawing");
 }
 
 beforeAll(async () => {
   if (isSkipped) return;
-  for (const name of NAMES.flat()) await start(name);
+  const servers = NAMES.flat().filter((name) => name.includes("server"));
+  const clients = NAMES.flat().filter((name) => !servers.includes(name));
+  await startSecured(security, { servers, clients, start, api: SURVIVOR });
   await eventually(
     "the federation",
-    async () => (await agents.get("fra-server-1")?.members(true))?.length === 5,
+    async () => (await agents.get("fra-server-1")?.members(true))?.length === 4,
   );
-  workbench = await Workbench.open({ folder, extension: path.resolve(".") });
+
+  workbench = await Workbench.open({ folder, extension: path.resolve("."), env: security.variables(TYPED) });
+  // In a browser, VS Code keeps secrets beyond a reload only if its host gives it this half of their key.
+  const body = randomBytes(32);
+  await workbench.page.route("**/mint-key", (route) => route.fulfill({ body }));
 }, 300_000);
 
 afterAll(async () => {
@@ -95,42 +125,88 @@ afterAll(async () => {
   for (const each of [folder, data]) rmSync(each, { recursive: true });
 });
 
-describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_000 }, () => {
-  it("has only the servers of other datacenters, until their ranges are included", async () => {
+describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
+  it("is connected in one click", async () => {
     await workbench.showViews();
     await workbench.run(OBSERVE);
-    await enterAddress(workbench, `${LOOPBACK}.1.1:8301`);
+    await workbench.choice("CONSUL_HTTP_ADDR").click();
     page = await workbench.webview(".drawing");
-    await page.getByRole("button", { name: "WAN: not checked" }).waitFor();
-    await workbench.screenshot("outage-0-servers");
-    await workbench.row("Include").click();
-    await page.locator(".foot", { hasText: "10 alive" }).waitFor();
-    await headline("ams, fra and lon are healthy");
-    await look("1-well", "3 of 3 servers");
+    await headline("fra is healthy");
+    await page.getByRole("button", { name: "WAN: passed" }).waitFor();
+    await look("0-connected", "3 of 3 servers");
   });
 
-  it("shows a frozen client of another datacenter, quietly", async () => {
+  it("stays one row and one page when gossip is added", async () => {
+    await page.getByRole("button", { name: "Add Gossip Address…" }).click();
+    await workbench.choice("fra-server-1").waitFor();
+    await workbench.screenshot("outage-1-members");
+    await workbench.choice("fra-server-1").click();
+    await workbench.quickInput.locator('input[type="password"]').fill(security.gossipKey);
+    await workbench.answer();
+
+    page = await workbench.webview(".check-strip:has-text('Check Pool Health')");
+    await page.getByRole("button", { name: `Include ${LOOPBACK}.2.0/24` }).click();
+    await page.locator(".foot", { hasText: "8 alive" }).waitFor();
+    await page.getByRole("button", { name: "Leader: passed" }).waitFor();
+    await look("1-gossip", "3 of 3 servers");
+    expect([
+      await clusterRows().count(),
+      await workbench.page.locator(".tab", { hasText: "fra" }).count(),
+    ]).toEqual([1, 1]);
+  });
+
+  it("checks the health of all its pools", async () => {
+    await workbench.run("Lanekeeper: Check Pool Health…");
+    await workbench.page.getByRole("button", { name: "Send Pings" }).click();
+    const result = page.locator(".result");
+    await result.scrollIntoViewIfNeeded();
+    await workbench.screenshot("outage-1-checked");
+    for (const pool of ["fra LAN", "fra WAN", "ams LAN"]) expect(await result.innerText()).toContain(pool);
+    console.log(await result.innerText());
+    await page.getByRole("button", { name: "Network: passed" }).waitFor();
+    await result.getByRole("button", { name: "Close" }).click();
+    await page.locator(".headline").scrollIntoViewIfNeeded();
+  });
+
+  it("gives firewall rules from the link between its datacenters", async () => {
+    await page.locator("button.link-label").click();
+    const preview = await workbench.webview(".rules pre");
+    await workbench.screenshot("outage-1-rules");
+    expect(await preview.locator(".rules").innerText()).toMatch(/federation.*8302/s);
+    await workbench.run("View: Close Editor");
+    page = await workbench.webview(".drawing");
+  });
+
+  it("shows a frozen client of another datacenter quietly, and its force-leave command in one click", async () => {
     agents.get("ams-web-2")?.signal("SIGSTOP");
     await headline("ams-web-2 of ams has failed");
-    await workbench.row(/^ams1 of 1 server · 2 clients, 1 failed/).waitFor();
+    await workbench.row(/^ams1 of 1 server.*2 clients, 1 failed/).waitFor();
     await look("2-client", "3 of 3 servers");
     expect(await workbench.notice("").count()).toBe(0);
+
+    await page.getByRole("button", { name: "Show Force-Leave Commands" }).click();
+    const notice = workbench
+      .notice("run this on ams-server-1")
+      .filter({ hasText: "consul force-leave ams-web-2" });
+    await notice.getByRole("button", { name: "Copy Command" }).click();
   });
 
-  it("puts a dead server before that client", async () => {
-    await agents.get("fra-server-3")?.stop();
-    await headline(/fra-server-3.* is down/);
+  it("puts the typed server before that client when it dies, and still knows the leader", async () => {
+    await agents.get("fra-server-1")?.stop();
+    await eventually("Autopilot to remove it", async () => {
+      const { body } = await security.ask(SURVIVOR, "/v1/status/peers");
+      return body.includes(SURVIVOR.ip) && !body.includes(`${TYPED}:`);
+    });
+    await headline(/fra-server-1.* is down/);
+    await page.getByRole("button", { name: /^fra-server-[23]: leader/ }).waitFor();
     await look("3-server", "2 of 3 servers");
-    expect(await workbench.notice("").count()).toBe(0);
+    expect([await canWrite(), await workbench.notice("").count()]).toEqual([true, 0]);
   });
 
   it("is red, with one notification, once the quorum is lost", async () => {
-    await agents.get("fra-server-1")?.stop();
-    await page.locator(".headline.kind-broken", { hasText: /fra has.* lost its quorum/ }).waitFor();
-    await page.locator(".next-step", { hasText: /Start fra-server.*Don't force-leave a server/is }).waitFor();
-    await statusBar()
-      .and(workbench.page.locator(".error-kind", { hasText: "in fra" }))
-      .waitFor();
+    await agents.get("fra-server-2")?.stop();
+    await expectOutage();
+    await page.locator(".next-step", { hasText: "Don't force-leave a server" }).waitFor();
     await expect.poll(() => workbench.notice("Outage in fra").count(), { timeout: PATIENCE_MS }).toBe(1);
     await look("4-quorum", "1 of 3 servers");
   });
@@ -142,35 +218,61 @@ describe.skipIf(isSkipped)("a federation of three datacenters", { timeout: 300_0
     await workbench.screenshot("outage-4-recovery");
     const text = await recovery.locator("body").innerText();
     expect(text).toMatch(/off for good.*must never return/s);
-    expect(text.match(/"address": ".*"/g)).toEqual([`"address": "${LOOPBACK}.1.2:8300"`]);
+    expect(text.match(/"address": ".*"/g)).toEqual([`"address": "${SURVIVOR.ip}:8300"`]);
     await workbench.run("View: Close Editor");
   });
 
   it("shows the same after a reload, although the typed server is down", async () => {
     await reload();
-    await page.locator(".headline.kind-broken", { hasText: "quorum" }).waitFor();
-    await page.locator(".foot", { hasText: "7 alive" }).waitFor();
-    await workbench.row(/^ams1 of 1 server · 2 clients, 1 failed/).waitFor();
+    await expectOutage();
+    await page.locator(".foot", { hasText: "5 alive" }).waitFor();
+    await workbench.row(/^ams1 of 1 server.*2 clients, 1 failed/).waitFor();
     await look("5-reloaded", "1 of 3 servers");
-    expect(await page.locator(".group-title").allInnerTexts()).toEqual(["fra", "ams", "lon"]);
+    expect(await page.locator(".group-title").allInnerTexts()).toEqual(["fra", "ams"]);
   });
 
-  it("calms down when they are back", async () => {
+  it("stays red when the server that Raft has removed is started", async () => {
+    const red = statusBar().and(workbench.page.locator(".error-kind"));
+    const calmed = red.waitFor({ state: "detached" }).then(
+      () => "calm",
+      () => "red",
+    );
+    await start("fra-server-1");
+    await page.locator(".foot", { hasText: "6 alive" }).waitFor();
+    expect(await canWrite()).toBe(false);
+
+    await expectOutage();
+    await look("6-wrong-server", "2 of 3 servers");
+    expect(await Promise.race([calmed, Promise.resolve("red")])).toBe("red");
+  });
+
+  it("calms down when the right one is back", async () => {
     agents.get("ams-web-2")?.signal("SIGCONT");
-    for (const name of ["fra-server-1", "fra-server-3"]) await start(name);
+    await start("fra-server-2");
+    await eventually("a write", canWrite);
     await headline("came back");
-    await statusBar().getByText("10 alive").waitFor();
-    await look("6-back", "3 of 3 servers");
+    await statusBar().getByText("8 alive").waitFor();
+    await look("7-back", "3 of 3 servers");
   });
 
-  it("shows from the other datacenters that all of the typed one is down, also after a reload", async () => {
+  it("is detached as one row, and observed again with both ways in one click", async () => {
+    await workbench.run("Lanekeeper: Detach from Pool");
+    await expect
+      .poll(() => clusterRows().allInnerTexts(), { timeout: PATIENCE_MS })
+      .toEqual([expect.stringContaining("not observed")]);
+    await clusterRows().click();
+    await workbench.row("8 alive · guest + api").waitFor();
+    page = await workbench.webview(".drawing");
+  });
+
+  it("shows from the other datacenter that all of the typed one is down, also after a reload", async () => {
     for (const name of NAMES[0] ?? []) await agents.get(name)?.stop();
     await headline(/^fra-server.* are down, or out of reach over the WAN/);
     await page.locator(".foot", { hasText: "3 failed" }).waitFor();
-    await look("7-datacenter", "0 of 3 servers");
+    await look("8-datacenter", "0 of 3 servers");
     await reload();
     await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
-    await look("8-reloaded", "0 of 3 servers");
+    await look("9-reloaded", "0 of 3 servers");
   });
 
   it("finds it again by itself", async () => {

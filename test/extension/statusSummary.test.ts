@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { stateCode, type FindingRow, type MemberState, type PoolView } from "../../engine/view/view.ts";
-import { isSameMerge, Outages, urgentMerges } from "../../extension/alarms.ts";
+import { Merges, Outages, urgentMerges } from "../../extension/alarms.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolOf, withFinding as found } from "../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../webview/samplePool.ts";
@@ -109,9 +109,14 @@ it("is calm only about pools that have answered, and adds up no members of sever
   expect(bar({ a: withStates(), b: undefined }).text).toBe("asking b …");
 });
 
-it("recognizes a mix that another pool shows too", () => {
-  const [finding] = view.findings;
-  if (finding === undefined) throw new Error("the sample has a finding");
-  expect(isSameMerge(view, finding, samplePool(500))).toBe(true);
-  expect(isSameMerge(view, finding, { ...view, count: 1 })).toBe(false);
+it("announces a merge once, whichever pools show it, and another merge again", () => {
+  const members = { east: "a-s1 b-s1" };
+  const [lan, wan] = [poolOf("lan", members), found(poolOf("wan", members), "pools", /b-/)];
+  const merged = wholeOf(found(lan, "raft", /b-/), wan);
+  const otherSide = found({ ...lan, info: { ...lan.info, id: "other" } }, "raft", /a-/);
+  const another = found(poolOf("lan", { west: "c-s1 d-s1" }), "raft", /d-/);
+
+  const merges = new Merges();
+  const rounds = [[wholeOf(lan, wan)], [merged], [merged, wholeOf(otherSide)], [merged, wholeOf(another)]];
+  expect(rounds.map((clusters) => merges.takeNew(clusters).length)).toEqual([1, 0, 0, 1]);
 });

@@ -45,6 +45,16 @@ it("shows the pools, runbooks and rule sets of before", async () => {
   expect(editor.said).toEqual([]);
 });
 
+it("shows a cluster with two ways in as one row, and removes both with their secrets", async () => {
+  const cluster = JSON.parse(readFileSync(path.join(STORED, "vscode-cluster.json"), "utf8")) as typeof sample;
+  const token = "lanekeeper.token.api/lan/http://127.93.1.1:8500";
+  const editor = open(demo, { workspace: cluster, secrets: { [token]: "a-token" } });
+  expect(await editor.rows("lanekeeper.pools")).toEqual(["dc1 LAN: not observed · 127.93.1.1:8301"]);
+
+  await editor.run("lanekeeper.pool.remove");
+  expect([await editor.rows("lanekeeper.pools"), await editor.secrets.get(token)]).toEqual([[], undefined]);
+});
+
 it("remembers which pools were observed last", async () => {
   // The pool is a port of our own, should anything be asked after all.
   const ear = createServer((socket) => socket.destroy());

@@ -6,7 +6,7 @@
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
-  import { ALL_POOLS, type Params } from "../protocol.ts";
+  import type { Params } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import ConnectVia from "../frame/ConnectVia.svelte";
   import Findings from "./Findings.svelte";
@@ -18,8 +18,8 @@
   const STATUS_WORDS = { error: t`failed`, warning: t`warning`, unchecked: t`not checked`, ok: t`passed` };
   const actions: Record<CheckAction, readonly [label: string, Params<"poolCommand">]> = $derived({
     checkHealth: [t`Check Pool Health…`, { command: "checkHealth" }],
-    addGossip: [t`Add Gossip Address…`, { command: "observe", pool: ALL_POOLS }],
-    addApi: [t`Add Agent URL…`, { command: "observe", pool: ALL_POOLS }],
+    addGossip: [t`Add Gossip Address…`, { command: "addGossip" }],
+    addApi: [t`Add Agent URL…`, { command: "addApi" }],
     setKey: [t`Set Token…`, { command: "setKey", pool: (dashboard.api ?? whole.own).info.id }],
   });
 

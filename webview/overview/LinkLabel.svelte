@@ -1,11 +1,19 @@
 <script lang="ts">
-  /** The label of a link. A merge's label is a button, unless the page shows the past. */
+  /** The label of a link. That of a merge or a federation is a button, unless the page shows the past. */
   import { offersRules } from "../../engine/view/remediation.ts";
   import { t } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { KIND_SIGNS, type Link } from "./links.ts";
+  import { isFederation, KIND_SIGNS, type Link } from "./links.ts";
 
   let { link, onrules }: { link: Link; onrules: (link: Link) => void } = $props();
+
+  function showRules(): void {
+    const { from, to } = link;
+    dashboard.send("chooseRuleSides", {
+      pool: to.view.info.id,
+      datacenters: [from.datacenter, to.datacenter],
+    });
+  }
 </script>
 
 {#snippet words()}
@@ -19,6 +27,16 @@
     <span class="link">
       {offersRules(link.to.view, link.finding) ? t`Firewall Rules` : t`How to Separate`} ›
     </span>
+  </button>
+{:else if dashboard.pool.isLive && dashboard.whole !== undefined && isFederation(link, dashboard.whole)}
+  <button
+    type="button"
+    class="link-label kind-{link.kind}"
+    data-anchor={link.key}
+    title={t`Show the firewall rules that would end this federation`}
+    onclick={showRules}
+  >
+    {@render words()}
   </button>
 {:else}
   <p class="link-label kind-{link.kind}" data-anchor={link.key}>{@render words()}</p>

@@ -7,7 +7,7 @@
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
-  import { runbookStepFor } from "./findingActions.ts";
+  import { failedByPool, runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
   import type { PageReport } from "./report.ts";
 
@@ -19,6 +19,10 @@
   function openRecovery(finding: FindingRow): void {
     const pool = whole.sourceOf(finding).view.info.id;
     dashboard.send("openRecovery", { pool, datacenter: finding.brief?.place ?? "" });
+  }
+
+  function showForceLeave(): void {
+    for (const failed of failedByPool(whole)) dashboard.send("forceLeaveCommands", failed);
   }
 </script>
 
@@ -54,6 +58,12 @@
         {/each}
       {/if}
     {/each}
+  {/if}
+  {#if dashboard.pool.isLive && step.some(({ offersForceLeave }) => offersForceLeave)}
+    <p>
+      {t`For clients that are gone for good:`}
+      <Button label={t`Show Force-Leave Commands`} look="tool" needsPool onclick={showForceLeave} />
+    </p>
   {/if}
   {#if lead !== undefined && isMerge(lead)}<FindingButtons finding={lead} {whole} />{/if}
 </section>

@@ -7,7 +7,7 @@ import { hasTwoSides } from "../../engine/view/findingKinds.ts";
 import { mergeLabel } from "../../engine/view/poolStatus.ts";
 import { isOver } from "../../engine/view/poolVerdict.ts";
 import { mergesOf } from "../../engine/view/verdict.ts";
-import { edgeOfFinding, mergeStart } from "../../engine/view/remediation.ts";
+import { edgeOfFinding, mergeStart, offersRules } from "../../engine/view/remediation.ts";
 import type { FindingRow } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
@@ -74,6 +74,13 @@ export function linksOf(
     key: keyOf(link),
     ...(isStale && link.kind === "well" ? unknown : {}),
   }));
+}
+
+/** Whether it links two datacenters over the WAN, and no finding of the cluster rules out firewall rules. */
+export function isFederation({ from, to }: Link, whole: WholeCluster): boolean {
+  return (
+    to.view.info.poolType === "wan" && from.datacenter !== to.datacenter && offersRules(whole.view, undefined)
+  );
 }
 
 /** The two sides of a merge, for firewall rules. */

@@ -1,6 +1,6 @@
 /** The engine's report for a page: with the picture's names and colours, and with buttons instead of flags. Pure. */
 import type { CheckResult } from "../../engine/view/checkResult.ts";
-import type { ClusterReason } from "../../engine/view/clusterVerdict.ts";
+import { hasOutage, type ClusterReason } from "../../engine/view/clusterVerdict.ts";
 import { isOutage } from "../../engine/view/findingKinds.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { distinctProblems } from "../../engine/view/poolStatus.ts";
@@ -48,7 +48,7 @@ export function pageReport(picture: Picture, result?: CheckResult): PageReport {
   const actions = report.rows.map((row) => actionOf(row, whole));
   const rows = report.rows.map((row, at) => ({
     ...row,
-    tone: toneOf(row),
+    tone: toneOf(row, whole),
     findings: findingsOf(row.reasons),
     // Checks that need the same action share one button.
     action: actions.includes(actions[at], at + 1) ? undefined : actions[at],
@@ -64,14 +64,14 @@ export function pageReport(picture: Picture, result?: CheckResult): PageReport {
 }
 
 /** As in the side bar and the picture, red is kept for an outage or a split, and a merge has its own colour. */
-function toneOf({ check, status, reasons }: CheckRow): LinkKind {
+function toneOf({ check, status, reasons }: CheckRow, { verdict }: WholeCluster): LinkKind {
   if (status !== "error") return TONES[status];
   if (reasons.some(({ kind }) => kind === "merge")) return "merge";
 
   const isBroken = reasons.some(
     ({ kind, finding }) => kind === "split" || (finding !== undefined && isOutage(finding)),
   );
-  return isBroken || check === "leader" ? "broken" : TONES.error;
+  return isBroken || (check === "leader" && hasOutage(verdict)) ? "broken" : TONES.error;
 }
 
 /** A recorded finding has only its members' ids, and a member with a random name goes by that of its pod. */
@@ -97,8 +97,7 @@ function withResult(verdict: Verdict, result: CheckResult | undefined): Verdict 
     return { ...verdict, reasons: [...reasons, { kind: "doubt", sentence: dated(summary), effect, step }] };
   }
 
-  const isCovered = pinged !== "" && seen.clusters.length <= 1;
-  return isCovered ? { ...verdict, seen: { ...seen, pinged: dated(pinged) } } : verdict;
+  return pinged !== "" ? { ...verdict, seen: { ...seen, pinged: dated(pinged) } } : verdict;
 }
 
 function hintsOf({ own }: WholeCluster, [problem]: readonly PoolProblem[]): Hints {
@@ -107,7 +106,7 @@ function hintsOf({ own }: WholeCluster, [problem]: readonly PoolProblem[]): Hint
   return {
     leader: t`this needs an answer from a server, on its RPC port or through an agent's API`,
     wan: t`this needs a server's WAN port, or its API`,
-    network: t`a health check pings the members of one pool, to find blocked ports and links`,
+    network: t`a health check pings the members, to find blocked ports and links`,
     toSettle: [{ text: toSettle }],
     toWait: [{ text: t`If it lasts, read the logs of those agents.` }],
     without: isTest(own) ? ["servers", "leader", "wan"] : [],

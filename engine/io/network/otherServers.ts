@@ -19,7 +19,7 @@ const SERVERS_MAX = 16;
 
 export class OtherServers {
   /** The IP addresses of Raft's peers, as the last answer had them. */
-  private peerIps: readonly string[] = [];
+  private peerIps: readonly string[];
   private members: readonly ListedMember[] = [];
   private readonly open = new Set<ConsulHttp>();
   /** The name that has verified a server's certificate. Each wrong try leaves a line in that server's log. */
@@ -27,8 +27,10 @@ export class OtherServers {
 
   constructor(
     private readonly named: ConsulHttp,
-    private readonly request: Pick<AttachRequest, "seed" | "confirmedCidrs" | "asksServers">,
-  ) {}
+    private readonly request: Pick<AttachRequest, "seed" | "confirmedCidrs" | "asksServers" | "memory">,
+  ) {
+    this.peerIps = request.memory?.peerIps ?? [];
+  }
 
   learn(members: readonly ListedMember[], status: RaftStatus | undefined): void {
     if (members.length > 0) this.members = members;

@@ -1,4 +1,5 @@
-/** What a guest keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
+/** What a watch keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
+import { ipOf } from "../../diagnose/evidence/raft.ts";
 import { ORIGINS } from "../../view/columns.ts";
 import type { PoolMemory } from "../../view/poolProtocol.ts";
 import { isForeign, roleOf } from "../../view/role.ts";
@@ -43,6 +44,13 @@ export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly s
   // Rounded down to the hour, so that the memory rarely changes and needs saving.
   const untilMs = view.atMs - (view.atMs % HOUR_MS) + SIDES_KEPT_MS;
   return { members, sides: { untilMs, origins: [...Array(view.count).keys()].map(entryOf) } };
+}
+
+/** Undefined while no server of the agent's own datacenter names its peers. */
+export function memoryOfApi({ raftAnswers = [] }: PoolView): PoolMemory | undefined {
+  const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
+  const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();
+  return peerIps.length === 0 ? undefined : { members: [], peerIps };
 }
 
 export function originKey(name: string, address: string): string {

@@ -2,7 +2,7 @@
 import { areOnePool } from "../../diagnose/detectors/onePool.ts";
 import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked } from "../../view/federation.ts";
-import { isApiOf, isStrangerTo } from "../../view/sameCluster.ts";
+import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
 import { isTest } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/ranges.ts";
@@ -24,6 +24,8 @@ export class ClusterFinder {
    * have merged, and showing them in one row would hide that.
    */
   private readonly strangers = new WeakMap<Session["observation"], Set<string>>();
+
+  constructor(private readonly areStoredAsOne: (a: string, b: string) => boolean = () => false) {}
 
   /** Each session is the main pool or a part of exactly one cluster. */
   find<Own extends Session>(all: readonly Own[], nowMs: number): ObservedCluster<Own>[] {
@@ -47,12 +49,19 @@ export class ClusterFinder {
     const [main] = pools;
     if (main === undefined || testClusterOf(main) !== testClusterOf(session)) return false;
     if (session.role === "followed") return true;
-    if (main.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
+    if (pools.some((other) => this.isStoredWith(session, other))) return true;
+    if (session.view === undefined || !mayBeOne(main.pool, session.pool)) return false;
     if (pools.some(({ pool }) => namedId(pool.id) === namedId(session.pool.id))) return true;
     if (pools.some((other) => this.addsTo(session, other) || isWanOf(session, other))) return true;
     // A second pool of one datacenter may be another cluster that has merged with it.
     const isSecond = pools.some((other) => datacenterOf(other) === datacenterOf(session));
     return !isSecond && all.some((wan) => isWanOf(wan, session) && (wan === main || isWanOf(wan, main)));
+  }
+
+  /** Stored ways stay together while one has no answer, and part if their answers are of different pools. */
+  private isStoredWith(a: Session, b: Session): boolean {
+    if (!this.areStoredAsOne(a.pool.id, b.pool.id)) return false;
+    return a.view === undefined || b.view === undefined || showSamePool(a.view, b.view);
   }
 
   /** Whether `api` reads an agent of the pool. Also notes in `strangers` a pool that doesn't list that agent. */
@@ -67,8 +76,10 @@ export class ClusterFinder {
 
 /**
  * Sort key for choosing a cluster's main pool: user-named pools first, then LAN before WAN, then guests before APIs.
+ * A way without an answer comes last, so that it hides nothing that another has read.
  */
-function precedence({ pool }: Session): number {
+function precedence({ pool, view, role }: Session): number {
+  if (view === undefined && role !== "followed") return 6;
   if (!isNamed(pool)) return pool.poolType === "wan" ? 4 : 5;
   return (pool.poolType === "wan" ? 2 : 0) + (pool.api === undefined ? 0 : 1);
 }

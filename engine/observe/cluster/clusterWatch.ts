@@ -11,7 +11,7 @@ import { isNamed, isReachedAlike, type Session, type SessionHost } from "./sessi
 const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 
 export class ClusterWatch<Own extends Session> {
-  private readonly finder = new ClusterFinder();
+  private readonly finder: ClusterFinder;
   private readonly federatedPools: FederatedPools<Own>;
   /** What each guest was last told of Raft, as JSON. */
   private readonly shared = new WeakMap<Own, string>();
@@ -20,6 +20,7 @@ export class ClusterWatch<Own extends Session> {
     private readonly host: SessionHost<Own>,
     private readonly clock: () => number,
   ) {
+    this.finder = new ClusterFinder(host.areStoredAsOne);
     this.federatedPools = new FederatedPools(host, clock);
   }
 

@@ -60,6 +60,8 @@ export interface SessionHost<Own extends Session> {
   observeUnlisted(pool: Own["pool"], namedId: string): Promise<Own>;
   adopt(session: Own): void;
   memoryOf(poolId: string): PoolMemory | undefined;
+  /** Whether both are stored as ways into one cluster. */
+  readonly areStoredAsOne?: (a: string, b: string) => boolean;
 }
 
 /** The WAN pool that is observed along with a LAN pool. It is never stored, and has no secrets or IP ranges of its own. */

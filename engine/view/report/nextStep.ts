@@ -107,6 +107,7 @@ function aboutFailed(seen: Seen, isCleanUp: boolean, { leaveAll }: Commands): St
     return [
       {
         text: msg`Check whether ${listed(names)} still ${count}{runs|run}, and read ${count}{its log|their logs}.`,
+        offersForceLeave: isCleanUp && forceLeave !== undefined && !down.some(({ isServer }) => isServer),
       },
     ];
 
@@ -117,6 +118,7 @@ function aboutFailed(seen: Seen, isCleanUp: boolean, { leaveAll }: Commands): St
     {
       text: msg`${start} ${count}{If it|For each that} is gone for good, run this in ${placeOf(seen)}:`,
       commands: names.slice(0, COMMANDS_MAX).map((name) => `${forceLeave} ${name}`),
+      offersForceLeave: count > COMMANDS_MAX,
     },
   ];
 }

@@ -126,3 +126,19 @@ it("covers groups that aren't drawn", () => {
   expect(picture.hidden).toBe(1);
   expect(headline(pageReport(picture))).toMatch(/^degraded: .*zone-s1.* has failed/);
 });
+
+it("offers to force-leave the clients of any datacenter, but no server, and never during a merge", () => {
+  const west = poolOf("lan", { west: "west-s1 west-c1:failed" });
+  const isOffered = (...pools: Parameters<typeof read>): boolean =>
+    read(...pools).step.some(({ offersForceLeave }) => offersForceLeave);
+
+  expect(isOffered(EAST, west)).toBe(true);
+  expect(isOffered(EAST, poolOf("lan", { west: "west-s1 west-s2:failed" }))).toBe(false);
+  expect(isOffered(withFinding(EAST, "pools", /c2/, { certainty: "possible" }), west)).toBe(false);
+});
+
+it("keeps red for an outage, as the status bar does", () => {
+  const electing = { ...EAST, servers: servers.map((each) => ({ ...each, leader: "" })) };
+  expect(strip(read(electing))).toContain("leader degraded");
+  expect(strip(read(withFinding(electing, "quorumLost", /s1/)))).toContain("leader broken");
+});

@@ -79,7 +79,11 @@ export function pageHandlers({ pool, words, sendSnapshot }: PageHandlersOptions)
 function rulesHandlers(pool: PoolSource, from: () => string) {
   let [format] = FIREWALL_FORMATS;
   return {
-    chooseRuleSides: () => referToTerminal(`firewall ${sideOptions(pool.snapshot(), {})} ${from()}`),
+    chooseRuleSides: ({ datacenters }) => {
+      const [a, b] = datacenters?.map((name) => quoteIfNeeded(name)) ?? [];
+      const sides = a && b ? `--a ${a} --b ${b}` : sideOptions(pool.snapshot(), {});
+      return referToTerminal(`firewall ${sides} ${from()}`);
+    },
     previewRules: (asked) => {
       const view = pool.snapshot();
       format = firewallFormatOf(asked.format ?? "") ?? format;

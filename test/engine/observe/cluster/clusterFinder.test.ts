@@ -56,3 +56,14 @@ it("an API of another cluster keeps its row when the two merge", () => {
   sessions[0]?.handle({ kind: "snapshot", view: EAST });
   expect([rows(sessions, finder).length, rows(sessions).length]).toEqual([2, 1]);
 });
+
+it("ways that are stored as one cluster are one row while one has no answer, or its agent restarts", () => {
+  const finder = new ClusterFinder(() => true);
+  const waiting = idleSession({ ...KNOWN_POOL, id: "waiting" });
+  expect(rows([waiting, observing(API)], finder)).toEqual(["api/east-s2 + waiting"]);
+  expect(rows([observing(poolOf("lan", { east: "east-s1" })), observing(API)], finder)).toHaveLength(1);
+});
+
+it("a stored way that now leads into another cluster has its own row", () => {
+  expect(rows([observing(EAST), observing(namesakeOf(API))], new ClusterFinder(() => true))).toHaveLength(2);
+});
