@@ -8,10 +8,17 @@ import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
 import type { EventLog } from "./event.ts";
-import { CERTAINTIES, countsServers, isAboutHealth, isMerge } from "./findingKinds.ts";
+import {
+  CERTAINTIES,
+  countsServers,
+  forbidsCut,
+  hasTwoSides,
+  isAboutHealth,
+  isMerge,
+} from "./findingKinds.ts";
 import { isActive } from "./memberStates.ts";
 import { withoutMeant } from "./poolStatus.ts";
-import { poolVerdict, type Circumstances } from "./poolVerdict.ts";
+import { isOver, poolVerdict, type Circumstances } from "./poolVerdict.ts";
 import { isForeign } from "./role.ts";
 import { hasReason } from "./verdict.ts";
 import {
@@ -212,8 +219,10 @@ export class WholeCluster {
         const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);
         const shown =
           view === this.own ? finding : { ...finding, id: `${view.info.id} ${finding.id}`, members };
-        if (!this.isOverruled({ view, finding }) && !known.some((each) => this.repeats(shown, each)))
-          this.sources.set(shown, { view, finding });
+        const isRepeated = known.some(
+          (each) => this.repeats(shown, each) || this.followsFrom({ view, finding }, this.sourceOf(each)),
+        );
+        if (!this.isOverruled({ view, finding }) && !isRepeated) this.sources.set(shown, { view, finding });
       }
     }
     return [...this.sources.keys()];
@@ -237,6 +246,22 @@ export class WholeCluster {
       kind === "wanUnreachable" && certainty !== "possible" ? members : [],
     );
     return finding.members.every((id) => isKnownBetter(id) || (countsServers(finding) && lost.includes(id)));
+  }
+
+  /**
+   * Servers that meet in a LAN pool join each other over the WAN too, which is the same merge. The WAN pool's finding
+   * stays if it is the only alarm, or the more careful one.
+   */
+  private followsFrom(wan: Source, lan: Source): boolean {
+    const { view, finding } = wan;
+    if (view.info.poolType !== "wan" || lan.view.info.poolType !== "lan") return false;
+    if (!hasTwoSides(lan.finding) || !(hasTwoSides(finding) || finding.kind === "federation")) return false;
+
+    const isAlarm = lan.finding.certainty !== "possible" && !isOver(lan.view, lan.finding);
+    const isAsCareful = forbidsCut(lan.finding) || !forbidsCut(finding);
+    const isInLan = (id: MemberId): boolean =>
+      this.otherPlaces({ view, id }).some((place) => place.view === lan.view);
+    return isAlarm && isAsCareful && finding.members.length > 0 && finding.members.every(isInLan);
   }
 
   /** Whether `finding` adds nothing to `known`. The two pools of a merge each name the other's members. */

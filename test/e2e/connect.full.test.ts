@@ -59,6 +59,17 @@ describe.skipIf(isSkipped)("connecting to a secured Consul", () => {
     await detach();
   });
 
+  it("sends the environment's token when its row is picked, although another is stored", async () => {
+    await workbench.run("Lanekeeper: Edit Pool…");
+    await workbench.choice(security.url(NAMED)).click();
+    await enterSecret("ACL token or RPC auth key", randomUUID());
+
+    await workbench.run(OBSERVE);
+    await workbench.choice("CONSUL_HTTP_ADDR").click();
+    await untilObserved();
+    await detach();
+  });
+
   it("asks at another address for what each try lacked, and again for a wrong answer only", async () => {
     await workbench.run(OBSERVE);
     await enterAddress(workbench, `${TYPED}:8501`);

@@ -160,3 +160,19 @@ it("asks no longer whether groups are one pool, once another pool shows their me
   );
   expect(kinds).toEqual([["question"], ["merge"]]);
 });
+
+it.each([
+  ["raft", "likely", "pools", 1],
+  ["raft", "likely", "raft", 1],
+  ["raft", "possible", "raft", 2],
+  ["pools", "certain", "raft", 2],
+] as const)(
+  "joins a LAN pool's merge (%s, %s) and the WAN pool's (%s) to %i",
+  (kind, certainty, ofWan, count) => {
+    const lan = withFinding(EAST, kind, /s2/, { certainty });
+    const wan = withFinding(poolOf("wan", { east: "east-s1 east-s2" }), ofWan, /s2/, {
+      certainty: "certain",
+    });
+    expect(wholeOf(lan, wan).view.findings).toHaveLength(count);
+  },
+);
