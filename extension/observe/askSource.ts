@@ -28,6 +28,7 @@ import {
   type ObserveStep,
 } from "./observeDraft.ts";
 import {
+  ownRanges,
   seedChoice,
   seedKind,
   sourceChoices,
@@ -113,7 +114,10 @@ function memberRows(addition: Addition): SourceRow[] {
     .slice(0, MEMBERS_OFFERED_MAX)
     .flatMap((member) => {
       const [row] = addedRows(formatAddress(member), addition);
-      return row === undefined ? [] : { ...row, label: `$(broadcast) ${escapeControlChars(member.name)}` };
+      const detail = t`Observes now, as a guest, within ${ownRanges(member.ip).join()}.`;
+      return row === undefined
+        ? []
+        : { ...row, detail, label: `$(broadcast) ${escapeControlChars(member.name)}` };
     });
 }
 

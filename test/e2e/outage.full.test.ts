@@ -162,7 +162,7 @@ describe.skipIf(isSkipped)("a secured federation", { timeout: 300_000 }, () => {
     await result.scrollIntoViewIfNeeded();
     await workbench.screenshot("outage-1-checked");
     for (const pool of ["fra LAN", "fra WAN", "ams LAN"]) expect(await result.innerText()).toContain(pool);
-    console.log(await result.innerText());
+    expect(await result.innerText()).not.toMatch(/not checked|wasn't checked/i);
     await page.getByRole("button", { name: "Network: passed" }).waitFor();
     await result.getByRole("button", { name: "Close" }).click();
     await page.locator(".headline").scrollIntoViewIfNeeded();

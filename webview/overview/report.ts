@@ -134,7 +134,9 @@ function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): Ch
   if (check === "network") return "addGossip";
 
   const apis = pools.filter(({ view }) => view.info.attach === "api");
-  if (apis.length === 0) return ["servers", "leader", "wan"].includes(check) ? "addApi" : undefined;
   const problems = apis.flatMap(({ view }) => view.problems);
-  return problems.some(({ kind }) => kind === "forbidden" || kind === "votersRefused") ? "setKey" : undefined;
+  if (problems.some(({ kind }) => kind === "forbidden" || kind === "votersRefused")) return "setKey";
+
+  const lacksApi = canPing(own) ? apis.every(({ isStale }) => isStale) : apis.length === 0;
+  return lacksApi && ["servers", "leader", "wan"].includes(check) ? "addApi" : undefined;
 }

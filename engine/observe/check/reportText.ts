@@ -17,7 +17,7 @@ import { toPage, type CheckResult } from "../../view/checkResult.ts";
 import { capital } from "../../view/formatting.ts";
 import type { CheckReport, PingCount } from "./report.ts";
 import type { CheckedPair } from "./results.ts";
-import { reportDocument, reportOf, type Hints } from "../../view/report/report.ts";
+import { reportDocument, reportOf, type Hints, type Report } from "../../view/report/report.ts";
 
 const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
   reached: "+",
@@ -31,7 +31,7 @@ export function checkReportText(
   report: CheckReport,
   { terminal = PIPE, isVerbose = false, hints = {} }: TextOptions = {},
 ): string {
-  return toTerminal(documentOf(report, hints, isVerbose), terminal);
+  return toTerminal(documentOf(report, summaryOf(report, hints), isVerbose), terminal);
 }
 
 interface TextOptions {
@@ -41,12 +41,22 @@ interface TextOptions {
 }
 
 export function checkResult(report: CheckReport, atMs: number): CheckResult {
+  const summary = summaryOf(report, { network: t`no member was pinged` });
   const {
     headline,
     reasons: [first],
     rows: checks,
-  } = reportOf(report.judged, { sides: report.sides });
+  } = summary;
   const network = checks.find(({ check, status }) => check === "network" && status === "ok");
+
+  // The page has the whole cluster's report, so this adds only what the pings have shown.
+  const shown =
+    first === undefined && network !== undefined
+      ? { ...summary, status: network.status, headline: network.facts, rows: [] }
+      : {
+          ...summary,
+          rows: checks.filter(({ check, reasons }) => check === "network" || reasons.length > 0),
+        };
   return {
     atMs,
     health: {
@@ -54,19 +64,23 @@ export function checkResult(report: CheckReport, atMs: number): CheckResult {
       trouble: first && { check: first.check, status: first.status },
       pinged: textOf(network?.facts ?? ""),
     },
-    blocks: toPage(documentOf(report, { network: t`no member was pinged` }, true), hideSecrets),
+    blocks: toPage(documentOf(report, shown, true), hideSecrets),
   };
 }
 
 /** A larger matrix would push the headline off the screen. */
 const MATRIX_ROWS_MAX = 5;
 
-function documentOf(report: CheckReport, hints: Hints, isVerbose: boolean): Document {
-  const { judged, sides, members, pairs } = report;
+function summaryOf({ judged, sides, members }: CheckReport, hints: Hints): Report {
   const afterPings = members.length > 0 && {
     network: t`some pings were lost; check again after the step below`,
   };
-  const summary = reportDocument(reportOf(judged, { sides, ...hints, ...afterPings }));
+  return reportOf(judged, { sides, ...hints, ...afterPings });
+}
+
+function documentOf(report: CheckReport, shown: Report, isVerbose: boolean): Document {
+  const { members, pairs } = report;
+  const summary = reportDocument(shown);
   const matrix = [...memberTable(report), paragraph(...legend(report))];
 
   if (!isVerbose) {
