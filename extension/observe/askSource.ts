@@ -79,7 +79,9 @@ export function askAddedSource(addition: Addition): ObserveStep {
   const isGossip = way === "gossip";
 
   return async (frame, draft) => {
-    const offered = isGossip ? memberRows(addition) : pool.via === undefined ? await usualRows() : [];
+    // Behind a tunnel, the addresses of this machine's environment mean other machines.
+    const apis = isGossip || pool.via !== undefined ? [] : await usualRows();
+    const offered = isGossip ? memberRows(addition) : apis;
     const placeholder = isGossip
       ? t`Choose a member of ${pool.name}, or enter its gossip address`
       : t`Enter the URL of an agent of ${pool.name}, such as https://10.1.0.4:8501`;

@@ -85,7 +85,8 @@ async function askAndAttach(services: StepServices, draft: ObserveDraft, first: 
   if (draft.token !== undefined) await secrets.storeToken(pool.id, draft.token);
 
   // A running session would keep the token that it began with.
-  if (draft.isTokenInherited || draft.token !== undefined) await sessions.detach(pool.id);
+  const dropsStoredToken = draft.isTokenInherited && (await secrets.token(pool.id)) !== undefined;
+  if (dropsStoredToken || draft.token !== undefined) await sessions.detach(pool.id);
   if (draft.addition !== undefined) await sessions.stored.add(draft.addition.pool.id, pool.id);
   await sessions.attach(pool);
 

@@ -49,13 +49,13 @@ export function checkResult(report: CheckReport, atMs: number): CheckResult {
   } = summary;
   const network = checks.find(({ check, status }) => check === "network" && status === "ok");
 
-  // The page has the whole cluster's report, so this adds only what the pings have shown.
+  // The page has the whole cluster's report, so this leaves out what the check couldn't see.
   const shown =
     first === undefined && network !== undefined
       ? { ...summary, status: network.status, headline: network.facts, rows: [] }
       : {
           ...summary,
-          rows: checks.filter(({ check, reasons }) => check === "network" || reasons.length > 0),
+          rows: checks.filter(({ status, reasons }) => status !== "unchecked" || reasons.length > 0),
         };
   return {
     atMs,
