@@ -261,13 +261,17 @@ function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFact
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
   const name = view === undefined || agent === undefined ? pool.name : t`API of ${memberName(view, agent)}`;
-  const icon = troubles.length > 0 ? "problem" : iconOf(reasons);
+  // The cluster's verdict has a merge only once, however many of its pools are merged.
+  const merges = whole.pools
+    .find((each) => each.view === view)
+    ?.verdict.reasons.filter(({ kind }) => kind === "merge");
+  const icon = troubles.length > 0 ? "problem" : iconOf([...reasons, ...(merges ?? [])]);
   return {
     ...plainRow(
       pool.id,
       "part",
       isSilent ? "silent" : icon,
-      isWan ? t`WAN` : name,
+      isWan && whole.own.info.poolType === "lan" ? t`WAN` : name,
       isSilent ? t`no answer` : troubles.join(", "),
     ),
     contextValue: menuOf(part),
