@@ -82,5 +82,8 @@ export function wanTrouble(
     const row = whole.rowOf({ view: wan, id }) ?? -1;
     return named.includes(id) || whole.offWan.includes(row) || isDown(stateOf(whole.view.columns.state[row]));
   };
-  return ids.some(isTroubled) ? "degraded" : undefined;
+  const isShort = whole.verdict.seen.servers.some(
+    ({ cluster, size = 0, running = 0 }) => cluster === name && running < size,
+  );
+  return isShort || ids.some(isTroubled) ? "degraded" : undefined;
 }

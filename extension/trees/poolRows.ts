@@ -260,7 +260,8 @@ function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFact
   });
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
-  const name = view === undefined || agent === undefined ? pool.name : t`API of ${memberName(view, agent)}`;
+  const unnamed = pool.api === undefined ? pool.name : t`API at ${pool.host}`;
+  const name = view === undefined || agent === undefined ? unnamed : t`API of ${memberName(view, agent)}`;
   // The cluster's verdict has a merge only once, however many of its pools are merged.
   const merges = whole.pools
     .find((each) => each.view === view)

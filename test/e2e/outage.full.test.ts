@@ -100,6 +100,7 @@ async function reload(): Promise<void> {
   await workbench.reload();
   await workbench.row(/^\w+ and \w+/).click();
   page = await workbench.webview(".drawing");
+  await workbench.run("View: Close Other Editors in Group");
 }
 
 beforeAll(async () => {

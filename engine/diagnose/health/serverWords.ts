@@ -2,9 +2,9 @@
 import { either, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { isPeer, peerName } from "../evidence/raft.ts";
+import { peerName } from "../evidence/raft.ts";
 import { serverOf } from "./raftCluster.ts";
-import { knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
+import { isStillVoter, knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
 import { sortedNames, type Tally } from "./tally.ts";
 
 export function placeOf({ cluster }: Servers): Message {
@@ -16,7 +16,7 @@ export function whomToStart(tally: Tally, servers: Servers): { who: Message; who
   const { down, raft, tolerance } = servers;
 
   // Autopilot removed kv-1, and then kv-2 failed. Only kv-2 can end the outage.
-  const peers = down.filter((server) => raft !== undefined && isPeer(server, raft));
+  const peers = down.filter((server) => peersOf(servers) !== undefined && isStillVoter(server, raft));
   const needed = tolerance < 0 && peers.length >= -tolerance ? peers : down;
 
   const left = needed.filter(({ state }) => state === "left");

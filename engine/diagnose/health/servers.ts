@@ -177,7 +177,7 @@ function countServers(
 }
 
 /** Whether a server that is gone still counts for the quorum. Autopilot marks those that it removes as left. */
-function isStillVoter(server: HealthMember, raft: RaftCluster | undefined): boolean {
+export function isStillVoter(server: HealthMember, raft: RaftCluster | undefined): boolean {
   const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
   const mayBeUnlisted = server.ip === "" && raft?.areVotersRead === false && raft.unlisted.length > 0;
   if (voters.length === 0 || mayBeUnlisted) return server.state === "failed";

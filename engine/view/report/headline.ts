@@ -18,14 +18,17 @@ interface Subject {
   readonly who: Message;
   readonly count: number;
   readonly isCertain: boolean;
+  /** Its servers say that they have no leader. */
+  readonly isLeaderless: boolean;
 }
 
 /** Other kinds get their title, with place and names. */
 const FINDINGS: Readonly<Partial<Record<string, (subject: Subject) => Message>>> = {
-  quorumLost: ({ place, who, count, isCertain }) => {
+  quorumLost: ({ place, who, count, isCertain, isLeaderless }) => {
     const why = count === 0 ? msg`too few servers run` : msg`${who} ${count}{is|are} down`;
-    return isCertain
-      ? msg`${place} has lost its quorum and leader: ${why}`
+    if (isCertain) return msg`${place} has lost its quorum and leader: ${why}`;
+    return isLeaderless
+      ? msg`${place} has no leader, so writes fail: ${why}`
       : msg`${place} has probably lost its quorum: ${why}`;
   },
   noLeader: ({ place, isCertain }) =>
@@ -138,7 +141,11 @@ function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Messa
     if (certainty === "possible") return msg`${title}?`;
     if (check === "wan" && count > 0 && (kind === "wanUnreachable" || kind === "serversDown"))
       return msg`${who} ${count}{is|are} down, or out of reach over the WAN`;
-    return FINDINGS[kind]?.({ place, who, count, isCertain }) ?? title;
+
+    const isLeaderless = seen.servers.some(
+      ({ cluster, leader, mayHaveLeader }) => cluster === place && leader === "" && mayHaveLeader !== true,
+    );
+    return FINDINGS[kind]?.({ place, who, count, isCertain, isLeaderless }) ?? title;
   }
 
   if ((kind === "failed" || kind === "suspect") && count > 0) {

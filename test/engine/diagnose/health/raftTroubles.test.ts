@@ -13,11 +13,12 @@ import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.
 import { runInProcess } from "../../../support/inProcess.ts";
 import { evidence, raftOf, server } from "../verdict/lists.ts";
 
-/** One letter for each server: alive, failed, n for failed and known only by name, or - for unlisted. */
+/** One letter for each server: alive, failed, n for failed and known only by name, r for left and so, or - for unlisted. */
 function membersOf(script: string): Member[] {
   return Array.from(script).flatMap((letter, at): Member[] => {
     const name = `s${at + 1}`;
     if (letter === "-") return [];
+    if (letter === "r") return [{ ...memberByName(name), state: "left" }];
     if (letter === "n") return [{ ...memberByName(name), state: "failed" }];
     const tags = { raft_vsn: "3", port: "8300", id: `00000000-0000-4000-8000-00000000000${at + 1}` };
     return [server(name, `10.1.0.${at + 1}`, "dc1", { tags, state: letter === "a" ? "alive" : "failed" })];
@@ -115,6 +116,7 @@ describe("the answers on the RPC port", () => {
 
   it("don't send anyone to start a server that Raft removed before the outage", () => {
     expect(textOf(ask("lfa", "3::23").findings[0]?.firstStep ?? "")).toMatch(/^Start s2 with its data/);
+    expect(textOf(ask("rna", "3::23").findings[0]?.firstStep ?? "")).toMatch(/^Start s2 with its data/);
   });
 
   it("name the peer to start, although a removed server has never listed it", () => {
