@@ -31,6 +31,7 @@ import {
 import type { ClusterReason } from "../../engine/view/clusterVerdict.ts";
 import { datacenterTexts, headCount, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
 import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
+import { isRaftOnly } from "../../engine/view/poolVerdict.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
@@ -260,6 +261,8 @@ function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFact
   });
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
+  // Without a leader, an agent that runs may refuse its list.
+  const silence = view !== undefined && isRaftOnly(view) ? t`no member list` : t`no answer`;
   const unnamed = pool.api === undefined ? pool.name : t`API at ${pool.host}`;
   const name = view === undefined || agent === undefined ? unnamed : t`API of ${memberName(view, agent)}`;
   // The cluster's verdict has a merge only once, however many of its pools are merged.
@@ -273,7 +276,7 @@ function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFact
       "part",
       isSilent ? "silent" : icon,
       isWan && whole.own.info.poolType === "lan" ? t`WAN` : name,
-      isSilent ? t`no answer` : troubles.join(", "),
+      isSilent ? silence : troubles.join(", "),
     ),
     contextValue: menuOf(part),
     click: openDashboard(pool.id),

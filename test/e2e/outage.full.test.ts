@@ -83,7 +83,9 @@ async function look(name: string, count: string): Promise<void> {
 
 /** One red cluster, whose step names the server that Raft still counts, and not the one that it has removed. */
 async function expectOutage(): Promise<void> {
-  await page.locator(".headline.kind-broken", { hasText: "fra" }).waitFor();
+  await page
+    .locator(".headline.kind-broken", { hasText: /fra has (no|lost its quorum and) leader/ })
+    .waitFor();
   await page.getByRole("button", { name: "Leader: failed" }).waitFor();
   await statusBar()
     .and(workbench.page.locator(".error-kind", { hasText: "in fra" }))
