@@ -200,7 +200,7 @@ function nameOf(
   known: KnownPool | undefined,
   location: Parameters<typeof poolName>[2],
 ): string {
-  const isNamed = known !== undefined && !known.name.includes(seedText(location));
+  const isNamed = known?.poolType === choice.poolType && !known.name.includes(seedText(known));
   return isNamed ? known.name : poolName(choice, report, location);
 }
 
