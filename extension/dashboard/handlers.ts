@@ -11,7 +11,7 @@ import {
   REMEDY_COMMANDS,
   UNMIX_COMMANDS,
 } from "../contributions.ts";
-import type { ObserveArgument } from "../pools/observeCommands.ts";
+import type { ObserveArgument } from "../pools/poolPick.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { Services } from "../services.ts";
 import { commandOfButton } from "../testClusters/buttons.ts";

@@ -6,20 +6,14 @@ import { ALL_POOLS } from "../../webview/protocol.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
-import type { Addition } from "../observe/observeDraft.ts";
 import { addWay, observePool, observeThroughBastion } from "../observe/observeFlow.ts";
 import { workspaceSeeds } from "../observe/sources.ts";
 import type { Services } from "../services.ts";
 import type { PoolsView } from "../trees/views.ts";
 import { confirmRanges } from "../unmix/grantAccess.ts";
 import { type KnownPool } from "./pool.ts";
-import { noPool, type PoolArgument } from "./poolPick.ts";
+import { noPool, type ObserveArgument, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
-
-export interface ObserveArgument extends PoolArgument {
-  readonly asksVia?: boolean;
-  readonly adds?: Addition["way"];
-}
 
 export function registerObserve(services: Services, dashboards: Dashboards, tree: PoolsView): void {
   const { sessions, statuses, secrets, linting, clusters } = services;

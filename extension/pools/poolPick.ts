@@ -4,6 +4,7 @@ import type * as vscode from "vscode";
 import { t } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { NeedsFirst } from "../log.ts";
+import type { Addition } from "../observe/observeDraft.ts";
 import { chooseOne } from "../quickInput.ts";
 import type { Services } from "../services.ts";
 import { seedText, type KnownPool } from "./pool.ts";
@@ -11,6 +12,12 @@ import { seedText, type KnownPool } from "./pool.ts";
 /** A command's argument that names a pool: a tree's row, or a request of the dashboard. */
 export interface PoolArgument {
   readonly poolId: string;
+}
+
+/** For *Observe Pool…*: reaches the pool through a bastion, or adds a way into its cluster. */
+export interface ObserveArgument extends PoolArgument {
+  readonly asksVia?: boolean;
+  readonly adds?: Addition["way"];
 }
 
 /**
