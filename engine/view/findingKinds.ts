@@ -62,6 +62,29 @@ const SPLIT = {
   kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"],
   atLeast: "likely",
 } as const;
+
+// An unhealthy member shows more than one symptom, and accuses healthy ones. Each group includes the one above it.
+const UNSTEADY = ["flapping", "clientsDown"] as const;
+const ON_PATHS = ["linkCut", "tcpBlocked", "largePacketsDropped", ...UNSTEADY] as const;
+const UNRELIABLE = [
+  "highLatency",
+  "slowMember",
+  "packetLoss",
+  "udpBlocked",
+  "thisMachine",
+  ...ON_PATHS,
+] as const;
+const DOWN = ["networkDown", "serversDown", "notFollowing", "vanished", ...UNRELIABLE] as const;
+const APART = ["split", "cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN] as const;
+
+/** Nothing else explains why a member is missed, so its address may be wrong. */
+const GUESSED_ADDRESS = { ...ofItsMembers("unreachableAddress"), atMost: "possible" } as const;
+const GUESSED_WAN = { ...ofItsMembers("wanUnreachable"), atMost: "possible" } as const;
+
+function ofItsMembers<const Kinds extends readonly string[]>(...kinds: Kinds) {
+  return { kinds, onlyItsMembers: true } as const;
+}
+
 /** Restarting a server with its old data is safe only while it is still a Raft peer. */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
@@ -271,7 +294,12 @@ export const KINDS = {
   quorumLost: {
     ...HEALTH,
     title: msg`Quorum lost`,
-    supersedes: [EFFECTS, { kinds: ["noLeader", "raftStranger", "mixedPeerIds"] }],
+    supersedes: [
+      EFFECTS,
+      { kinds: ["noLeader", "raftStranger", "mixedPeerIds"] },
+      ofItsMembers(...DOWN),
+      GUESSED_WAN,
+    ],
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
@@ -282,6 +310,8 @@ export const KINDS = {
       EFFECTS,
       { kinds: ["noLeader"], onlyEffects: true },
       { kinds: ["raftStranger", "mixedPeerIds"] },
+      ofItsMembers(...DOWN),
+      GUESSED_WAN,
     ],
     when: [
       { cause: "neverElected", step: "holdFirstElection" },
@@ -292,18 +322,44 @@ export const KINDS = {
     ],
     step: "readPeers",
   },
-  notFollowing: { ...HEALTH, title: msg`Server doesn't follow`, step: "reachFollower" },
+  notFollowing: {
+    ...HEALTH,
+    title: msg`Server doesn't follow`,
+    supersedes: [EFFECTS, ofItsMembers(...UNRELIABLE)],
+    step: "reachFollower",
+  },
   serversDown: {
     ...HEALTH,
     title: msg`Server down`,
+    supersedes: [EFFECTS, ofItsMembers(...UNRELIABLE)],
     when: [{ scope: "datacenter", step: "compareWithLan" }, ...MISSING_SERVERS],
     step: "startUnlessRecovered",
   },
-  networkDown: { ...HEALTH, title: msg`Network down`, step: "checkZone" },
+  networkDown: {
+    ...HEALTH,
+    title: msg`Network down`,
+    supersedes: [EFFECTS, ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
+    step: "checkZone",
+  },
   clientsDown: { ...HEALTH, title: msg`Clients down`, step: "checkClients" },
-  cutOff: { ...HEALTH, title: msg`Cut off`, supersedes: [EFFECTS, SPLIT], step: "reconnectMember" },
-  crashLoop: { ...HEALTH, title: msg`Crash loop`, step: "readLastLog" },
-  vanished: { ...HEALTH, title: msg`Member gone`, step: "startAgain" },
+  cutOff: {
+    ...HEALTH,
+    title: msg`Cut off`,
+    supersedes: [EFFECTS, SPLIT, ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
+    step: "reconnectMember",
+  },
+  crashLoop: {
+    ...HEALTH,
+    title: msg`Crash loop`,
+    supersedes: [EFFECTS, ofItsMembers("unreachableAddress", ...APART)],
+    step: "readLastLog",
+  },
+  vanished: {
+    ...HEALTH,
+    title: msg`Member gone`,
+    supersedes: [EFFECTS, ofItsMembers(...UNRELIABLE)],
+    step: "startAgain",
+  },
   missingKey: {
     ...HEALTH,
     title: msg`Gossip key missing`,
@@ -312,22 +368,44 @@ export const KINDS = {
       EFFECTS,
       ITS_LINES,
       { kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" },
+      ofItsMembers("crashLoop", "unreachableAddress", ...APART),
     ],
     step: "giveKey",
   },
   unreachableAddress: {
     ...HEALTH,
     title: msg`Unreachable address`,
+    supersedes: [
+      EFFECTS,
+      { ...ofItsMembers(...APART), atLeast: "likely" },
+      { ...GUESSED_ADDRESS, atLeast: "likely" },
+      ofItsMembers("wanUnreachable", "networkDown", "serversDown", "clientsDown", "thisMachine"),
+    ],
     when: [{ scope: "host", step: "advertiseHost" }],
     step: "correctAddress",
   },
   wanUnreachable: {
     ...HEALTH,
     title: msg`Unreachable over the WAN`,
+    supersedes: [
+      EFFECTS,
+      { ...ofItsMembers("notJoined", "viewsDiffer", "networkDown"), atLeast: "likely" },
+      { ...GUESSED_WAN, atLeast: "likely" },
+      ofItsMembers("serversDown", "notFollowing", ...UNRELIABLE),
+    ],
     when: [{ scope: "datacenter", step: "checkRoute" }, ...MISSING_SERVERS],
     step: "openWanPort",
   },
-  split: { ...HEALTH, title: msg`Split pool`, supersedes: [EFFECTS, SPLIT], step: "reconnectSides" },
+  split: {
+    ...HEALTH,
+    title: msg`Split pool`,
+    supersedes: [
+      EFFECTS,
+      SPLIT,
+      ofItsMembers("cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN),
+    ],
+    step: "reconnectSides",
+  },
   notJoined: {
     ...HEALTH,
     title: msg`Pools not joined`,
@@ -335,27 +413,63 @@ export const KINDS = {
     step: "joinSides",
   },
   viewsDiffer: { ...HEALTH, title: msg`Views differ`, step: "compareViews" },
-  slowMember: { ...HEALTH, title: msg`Slow member`, step: "checkLoad" },
-  highLatency: { ...HEALTH, title: msg`High latency`, step: "checkLatency" },
+  slowMember: {
+    ...HEALTH,
+    title: msg`Slow member`,
+    supersedes: [EFFECTS, ofItsMembers("packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
+    step: "checkLoad",
+  },
+  highLatency: {
+    ...HEALTH,
+    title: msg`High latency`,
+    supersedes: [
+      EFFECTS,
+      ofItsMembers("slowMember", "packetLoss", "udpBlocked", ...ON_PATHS),
+      GUESSED_ADDRESS,
+    ],
+    step: "checkLatency",
+  },
   packetLoss: {
     ...HEALTH,
     title: msg`Packet loss`,
+    supersedes: [EFFECTS, ofItsMembers("udpBlocked", "thisMachine", ...ON_PATHS), GUESSED_ADDRESS],
     when: [{ scope: "paths", step: "findDropsOnPaths" }],
     step: "findDrops",
   },
   udpBlocked: {
     ...HEALTH,
     title: msg`UDP blocked`,
+    supersedes: [EFFECTS, ofItsMembers(...ON_PATHS), GUESSED_ADDRESS],
     when: [
       { platform: "kubernetes", step: "checkPolicies" },
       { mayBe: "thisMachine", step: "checkUdpAtBothEnds" },
     ],
     step: "openUdp",
   },
-  tcpBlocked: { ...HEALTH, title: msg`TCP blocked`, step: "openTcp" },
-  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped`, step: "checkMtu" },
-  linkCut: { ...HEALTH, title: msg`Broken link`, step: "checkLink" },
-  flapping: { ...HEALTH, title: msg`Flapping`, step: "readUptime" },
+  tcpBlocked: {
+    ...HEALTH,
+    title: msg`TCP blocked`,
+    supersedes: [EFFECTS, ofItsMembers(...UNSTEADY)],
+    step: "openTcp",
+  },
+  largePacketsDropped: {
+    ...HEALTH,
+    title: msg`Large packets dropped`,
+    supersedes: [EFFECTS, ofItsMembers(...UNSTEADY)],
+    step: "checkMtu",
+  },
+  linkCut: {
+    ...HEALTH,
+    title: msg`Broken link`,
+    supersedes: [EFFECTS, ofItsMembers("tcpBlocked", "largePacketsDropped", ...UNSTEADY)],
+    step: "checkLink",
+  },
+  flapping: {
+    ...HEALTH,
+    title: msg`Flapping`,
+    supersedes: [EFFECTS, ofItsMembers("clientsDown"), GUESSED_ADDRESS],
+    step: "readUptime",
+  },
   thisMachine: {
     ...HEALTH,
     title: msg`Unreachable from this machine`,

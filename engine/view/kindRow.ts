@@ -71,6 +71,8 @@ export interface KindRow<Kind extends string = string, Step extends string = str
     readonly kinds: readonly Kind[];
     /** Hides only findings with `isEffect`, and only if this one is none. */
     readonly onlyEffects?: true;
+    /** Hides only what follows from the signals by or about this finding's members. */
+    readonly onlyItsMembers?: true;
     readonly atLeast?: Certainty;
     readonly atMost?: Certainty;
   }[];

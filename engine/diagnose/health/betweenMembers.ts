@@ -119,12 +119,13 @@ function otherEnds(member: string, links: readonly Link[]): string[] {
 
 /** web-1 and web-2 miss only each other's pings. */
 export function linkCut(tally: Tally): Found[] {
+  const inGroups = new Set(blockedBetweenGroups(tally).flatMap(({ affected = [] }) => affected));
   const linksAt = new Map<string, Link[]>();
   for (const link of linksOf(tally)) for (const end of link.ends) addTo(linksAt, end, link);
 
   return linksOf(tally).flatMap((link) => {
     const { ends, pings } = link;
-    if (!isDown(link) || ends.some((end) => tally.wasStopped(end))) return [];
+    if (!isDown(link) || ends.some((end) => tally.wasStopped(end) || inGroups.has(end))) return [];
     const otherLinks = (end: string): Link[] => linksAt.get(end)?.filter((each) => each !== link) ?? [];
 
     // A check shows that both reach others. In logs, both miss few other pings, and neither is suspected.

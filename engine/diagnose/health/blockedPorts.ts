@@ -6,7 +6,7 @@ import { CLI } from "../../view/commandWords.ts";
 import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
-import { isAnswered, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, sendersOf, targetsOf, type Complaint, type Tally } from "./tally.ts";
 
 type Transport = Probe["over"];
 
@@ -122,18 +122,22 @@ function noUdp(
 
 const IS_IT_OVER = msg`Agents log nothing when UDP works again. ${CLI.checkPool} shows whether it is still blocked.`;
 
-/** "Was able to connect to web-3 over TCP but UDP probes failed", at least three times. */
-function udpBlockedInLogs(tally: Tally): Found[] {
+/** "Was able to connect to web-3 over TCP but UDP probes failed", on the paths where most failed pings end that way. */
+export function pathsWithoutUdp(tally: Tally): Complaint[] {
   if (PRODUCTS[tally.pool.kind].isTcpOnly) return [];
 
   // With packet loss, only a small share of the failed pings ends with this warning.
-  const complaints = [...groupBy(tally.all("tcpOnly"), ({ from, to }) => `${from}\n${to}`).values()].flatMap(
+  return [...groupBy(tally.all("tcpOnly"), ({ from, to }) => `${from}\n${to}`).values()].flatMap(
     (warnings) => {
       const { from = "", to = "" } = warnings[0] ?? {};
       const missed = tally.peerProbes(to, "udp").filter((probe) => probe.from === from).length;
       return 2 * warnings.length > missed ? warnings : [];
     },
   );
+}
+
+function udpBlockedInLogs(tally: Tally): Found[] {
+  const complaints = pathsWithoutUdp(tally);
   if (complaints.length < 3) return [];
 
   const { culprits, rest, isWidespread } = assignBlame(complaints, tally.members.size);

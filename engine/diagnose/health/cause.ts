@@ -1,4 +1,4 @@
-/** One row of the table of causes. */
+/** A detector that reads a pool's signals, and what it reports. */
 import { msg, type Message } from "../../base/message.ts";
 import type { Detection } from "../verdict/finding.ts";
 import type { Tally } from "./tally.ts";

@@ -1,76 +1,63 @@
 /**
- * The table from signals to causes, for all sources. Its order matters: once a row has explained a member,
- * the rows below see nothing by or about that member. So a member gets one finding, and the healthy members
- * that it accuses get none.
+ * Runs the detectors that read a pool's signals. Their order changes no finding.
+ *
+ * web-3 keeps crashing, so it also flaps, and makes web-1 refute. By the table, a crash loop supersedes flapping for
+ * its members. So `flapping` looks again, without the signals by or about web-3.
  */
 import { memberByName } from "../evidence/member.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
 import type { Detection } from "../verdict/finding.ts";
-import { blockedBetweenGroups, linkCut, lossBetweenMembers } from "./betweenMembers.ts";
-import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "./blockedPorts.ts";
+import { supersedes } from "../verdict/firstStep.ts";
 import type { Cause, Found } from "./cause.ts";
-import { clientsDown } from "./clientsDown.ts";
-import { aloneInList, excluded } from "./cutOff.ts";
-import { networkDown, serversDown } from "./down.ts";
-import { missingKey } from "./missingKey.ts";
-import { notJoined, split, viewsDiffer } from "./partitions.ts";
-import { deadPeers, noLeader, notFollowing } from "./raftTroubles.ts";
-import { crashLoop, flapping, vanished } from "./restarts.ts";
 import { Tally } from "./tally.ts";
-import {
-  alwaysSuspected,
-  datacenterUnreachable,
-  silentWanServer,
-  unreachableAddress,
-} from "./unreachable.ts";
-import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "./unreliable.ts";
 
-const CAUSES: readonly Cause[] = [
-  missingKey, //            can't decrypt its peers, or is failed and uses another key than they do
-  crashLoop, //             is started again and again at one address
-  unreachableAddress, //    shows signs of life, but nothing answers at its address
-  split, //                 running members list each other as failed
-  excluded, //              answers this machine, but the others list it as gone
-  aloneInList, //           lists all others as failed
-  datacenterUnreachable, // no server of a datacenter answers in the WAN pool
-  notJoined, //             lists that should agree have no member in common
-  viewsDiffer, //           lists that should agree have only some members in common
-  noLeader, //              the servers know no leader, or at most half of the voters run
-  networkDown, //           all members of one network have failed together
-  silentWanServer, //       is suspected in the WAN pool, and answers nothing
-  serversDown, //           fewer servers run than the cluster should have
-  notFollowing, //          a server gossips, but gets nothing from the leader
-  deadPeers, //             Raft counts on a server that the pool doesn't list
-  vanished, //              failed, was forgotten, and wasn't replaced
-  highLatency, //           every answer is slow
-  slowMember, //            answers, but sometimes late
-  lossSeenFromHere, //      answers some pings and not others
-  udpBlocked, //            answers over TCP only
-  lossSeenByPeers, //       misses pings of several members, and they miss its pings
-  lossBetweenMembers, //    answers this machine, but only some pings of other members
-  blockedBetweenGroups, //  all answer this machine, but no ping passes between two groups of them
-  linkCut, //               two members miss only each other's pings
-  tcpBlocked, //            answers over UDP only
-  largePacketsDropped, //   answers small pings only
-  flapping, //              fails or is suspected again and again, for none of the reasons above
-  clientsDown, //           a large share of the clients has failed, for none of the reasons above
-  alwaysSuspected, //       has done so since its start, long before it was observed
-  unreachableFromHere, //   answers the pool, but not this machine
-];
+export function findCauses(causes: readonly Cause[], pool: PoolSignals): ReadonlyMap<Cause, Detection[]> {
+  const tally = new Tally(pool, new Set());
+  const atFirst = causes.map((cause) => ({ cause, found: cause(tally) }));
+  const settled = new Map<Cause, readonly Found[]>();
 
-export function findCauses(pool: PoolSignals): Detection[] {
-  const byId = new Map<string, Detection>();
-  let tally = new Tally(pool, new Set());
-  for (const cause of CAUSES) {
-    const explained = new Set(tally.explained);
-    for (const found of cause(tally)) {
-      const detection = toDetection(found, tally);
-      if (!byId.has(detection.id)) byId.set(detection.id, detection);
-      for (const member of [...found.members, ...(found.affected ?? [])]) explained.add(member);
-    }
-    if (explained.size > tally.explained.size) tally = new Tally(pool, explained);
+  for (let open = atFirst.filter(hasFindings); open.length > 0;) {
+    // Those that nothing supersedes are final. If some supersede each other, all of them stay.
+    const final = open.filter((look) => isFinal(look, open));
+    for (const { cause, found } of final.length > 0 ? final : open) settled.set(cause, found);
+
+    const known = [...settled.values()].flat();
+    open = atFirst
+      .flatMap((look) => (settled.has(look.cause) ? [] : lookAgain(look, known, tally)))
+      .filter(hasFindings);
   }
-  return [...byId.values()];
+
+  return new Map(
+    [...settled].map(([cause, found]) => [cause, found.map((each) => toDetection(each, tally))]),
+  );
+}
+
+interface Look {
+  readonly cause: Cause;
+  readonly found: readonly Found[];
+}
+
+function hasFindings({ found }: Look): boolean {
+  return found.length > 0;
+}
+
+function isFinal(look: Look, all: readonly Look[]): boolean {
+  const others = all.flatMap((other) => (other === look ? [] : other.found));
+  return winnersOver(look.found, others).length === 0;
+}
+
+function lookAgain({ cause, found }: Look, known: readonly Found[], tally: Tally): Look {
+  const without = (some: readonly Found[]): readonly Found[] =>
+    cause(tally.without(some.flatMap(({ members, affected = [] }) => [...members, ...affected])));
+
+  // A second fault may stand out only without the noise of the first.
+  const candidates = found.length > 0 ? found : without(known);
+  const winners = winnersOver(candidates, known);
+  return { cause, found: winners.length === 0 ? found : without(winners) };
+}
+
+function winnersOver(losers: readonly Found[], others: readonly Found[]): Found[] {
+  return others.filter((other) => losers.some((loser) => supersedes(other, loser, "itsMembers")));
 }
 
 function toDetection(

@@ -1,4 +1,4 @@
-/** Turns member lists and logs into signals for the table of causes. */
+/** Turns member lists and logs into signals. */
 import { subnetOf } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";

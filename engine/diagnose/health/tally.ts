@@ -1,4 +1,4 @@
-/** A pool's signals, indexed for the questions that the table of causes asks. */
+/** A pool's signals, indexed for the questions that detectors ask. */
 import { groupBy, memoize } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
@@ -35,6 +35,7 @@ export class Tally {
   readonly probed: readonly string[];
   private readonly byKind: ReadonlyMap<Signal["kind"], Signal[]>;
   private readonly bySubject: ReadonlyMap<string, Signal[]>;
+  private readonly reduced = new Map<string, Tally>();
 
   /** Signals by or about the `explained` members are left out, because a sick member accuses healthy ones. */
   constructor(
@@ -49,6 +50,13 @@ export class Tally {
     this.bySubject = groupBy(signals, subjectOf);
     this.subjects = [...this.bySubject.keys()].filter((name) => name !== "");
     this.probed = this.subjects.filter((name) => this.about(name).some(({ kind }) => kind === "probe"));
+  }
+
+  without(members: readonly string[]): Tally {
+    const key = members.join("\n");
+    const tally = this.reduced.get(key) ?? new Tally(this.pool, new Set(members));
+    this.reduced.set(key, tally);
+    return tally;
   }
 
   all<Kind extends Signal["kind"]>(kind: Kind): readonly SignalOf<Kind>[] {

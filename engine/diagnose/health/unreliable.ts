@@ -4,6 +4,7 @@ import { isGone } from "../../view/memberStates.ts";
 import { timingsOf } from "../../view/timings.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
+import { pathsWithoutUdp } from "./blockedPorts.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
 import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
 import { isLate, isUnanswered, sendersOf, targetsOf, type Tally } from "./tally.ts";
@@ -143,10 +144,14 @@ export function lossSeenByPeers(tally: Tally): Found[] {
     tally.ownProbes(member).length === 0 &&
     tally.count("failed", member) <= tally.count("returned", member) &&
     !isGone(tally.members.get(member)?.state ?? "unknown");
+
+  // Where TCP always works instead, UDP is blocked rather than lost.
+  const blocked = new Set(pathsWithoutUdp(tally).map(({ from, to }) => `${from} ${to}`));
   const missed = tally
     .all("probe")
     .filter((probe) => probe.from !== THIS_MACHINE && probe.over === "udp" && isUnanswered(probe))
-    .filter(({ to }) => isUp(to));
+    .filter(({ from, to }) => isUp(to) && !blocked.has(`${from} ${to}`));
+
   return assignBlame(missed, tally.members.size).culprits.flatMap(({ member, accusers, accused }) => {
     const count = missed.filter(({ from, to }) => from === member || to === member).length;
     const hasMostMisses = count >= 10 && count >= 0.75 * missed.length;

@@ -1,4 +1,5 @@
 /** Runs every detector on the evidence. */
+import { memoize } from "../../base/collections.ts";
 import { distinct } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import { isMerge } from "../../view/findingKinds.ts";
@@ -27,18 +28,37 @@ import { ringMembers } from "../detectors/ringMembers.ts";
 import { serverSets } from "../detectors/serverSets.ts";
 import { sharedAddress } from "../detectors/sharedAddress.ts";
 import { sharedNodeId } from "../detectors/sharedNodeId.ts";
-import { sickMembers } from "../detectors/sickMembers.ts";
 import { splitRaft } from "../detectors/splitRaft.ts";
 import { firstSeen } from "../evidence/arrivals.ts";
 import { isOfNomad } from "../evidence/raft.ts";
+import type { PoolSignals } from "../evidence/signals.ts";
+import type { Cause } from "../health/cause.ts";
+import { findCauses } from "../health/findCauses.ts";
+import { blockedBetweenGroups, linkCut, lossBetweenMembers } from "../health/betweenMembers.ts";
+import { largePacketsDropped, tcpBlocked, udpBlocked, unreachableFromHere } from "../health/blockedPorts.ts";
+import { clientsDown } from "../health/clientsDown.ts";
+import { aloneInList, excluded } from "../health/cutOff.ts";
+import { networkDown, serversDown } from "../health/down.ts";
+import { missingKey } from "../health/missingKey.ts";
+import { notJoined, split, viewsDiffer } from "../health/partitions.ts";
+import { deadPeers, noLeader, notFollowing } from "../health/raftTroubles.ts";
+import { crashLoop, flapping, vanished } from "../health/restarts.ts";
+import {
+  alwaysSuspected,
+  datacenterUnreachable,
+  silentWanServer,
+  unreachableAddress,
+} from "../health/unreachable.ts";
+import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "../health/unreliable.ts";
 import { checkFor } from "./checks.ts";
 import { compareCertainty, type Detection, type Detector, type Finding, type Report } from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
 import type { Pool, Pools } from "./pools.ts";
+import { poolSignals } from "./poolSignals.ts";
 import { programOfLog, ringProduct } from "./setup.ts";
 
 /** Equally certain findings are shown in this order. Those that forbid firewall rules come first. */
-const DETECTORS: readonly Detector[] = [
+const DETECTORS: readonly (Detector | Cause)[] = [
   onePool,
   poolClock,
   lanWanMerge,
@@ -65,7 +85,36 @@ const DETECTORS: readonly Detector[] = [
   sharedAddress,
   stuckPods,
   failedConnections,
-  sickMembers,
+  missingKey, //            can't decrypt its peers, or is failed and uses another key than they do
+  crashLoop, //             is started again and again at one address
+  unreachableAddress, //    shows signs of life, but nothing answers at its address
+  split, //                 running members list each other as failed
+  excluded, //              answers this machine, but the others list it as gone
+  aloneInList, //           lists all others as failed
+  datacenterUnreachable, // no server of a datacenter answers in the WAN pool
+  notJoined, //             lists that should agree have no member in common
+  viewsDiffer, //           lists that should agree have only some members in common
+  noLeader, //              the servers know no leader, or at most half of the voters run
+  networkDown, //           all members of one network have failed together
+  silentWanServer, //       is suspected in the WAN pool, and answers nothing
+  serversDown, //           fewer servers run than the cluster should have
+  notFollowing, //          a server gossips, but gets nothing from the leader
+  deadPeers, //             Raft counts on a server that the pool doesn't list
+  vanished, //              failed, was forgotten, and wasn't replaced
+  highLatency, //           every answer is slow
+  slowMember, //            answers, but sometimes late
+  lossSeenFromHere, //      answers some pings and not others
+  udpBlocked, //            answers over TCP only
+  lossSeenByPeers, //       misses pings of several members, and they miss its pings
+  lossBetweenMembers, //    answers this machine, but only some pings of other members
+  blockedBetweenGroups, //  all answer this machine, but no ping passes between two groups of them
+  linkCut, //               two members miss only each other's pings
+  tcpBlocked, //            answers over UDP only
+  largePacketsDropped, //   answers small pings only
+  flapping, //              fails or is suspected again and again
+  clientsDown, //           a large share of the clients has failed
+  alwaysSuspected, //       has been suspected since its start, long before it was observed
+  unreachableFromHere, //   answers the pool, but not this machine
   strayRaftPeer,
   mixedPeerIds,
   refusedJoins,
@@ -75,19 +124,38 @@ const DETECTORS: readonly Detector[] = [
   loneAlertmanager,
 ];
 
+export const CAUSES = DETECTORS.filter((detector) => typeof detector === "function");
+
+/** This takes about 5 µs for each member, so it runs again only when a source brings new signals. */
+const causesIn = memoize((pool: PoolSignals) => findCauses(CAUSES, pool));
+
 const FINDINGS_MAX = 200;
 
 /** All findings that the evidence supports, in the order in which to act on them. */
 export function detect(all: Pools): Finding[] {
   const byId = new Map<string, Report>();
   for (const detector of DETECTORS) {
-    for (const report of runDetector(detector, all)) {
+    const reports = typeof detector === "function" ? runCause(detector, all) : runDetector(detector, all);
+    for (const report of reports) {
       const known = byId.get(report.id);
       if (known === undefined && byId.size >= FINDINGS_MAX) break;
       byId.set(report.id, known === undefined ? report : combine(known, report));
     }
   }
   return withFirstSteps([...byId.values()]);
+}
+
+function* runCause(cause: Cause, all: Pools): Generator<Report> {
+  const inLan: string[] = [];
+
+  for (const pool of poolSignals(all))
+    for (const found of causesIn(pool).get(cause) ?? []) {
+      // A server is in both pools: `flapping:s1.dc1` is the same finding as `flapping:s1`.
+      if (pool.poolType === "lan") inLan.push(found.id);
+      else if (inLan.some((id) => found.id.startsWith(`${id}.`))) continue;
+
+      yield complete(found, all.program, all);
+    }
 }
 
 function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): Generator<Report> {

@@ -70,10 +70,14 @@ export function leadsToCut(report: Report): boolean {
   return chooseStep({ ...report, certainty: "certain" }).step === "cut";
 }
 
-function supersedes(winner: Report, loser: Report): boolean {
+type Ranked = Pick<Report, "kind" | "certainty" | "isEffect">;
+
+/** Whether `winner` hides `loser`: as a whole, or as far as it follows from the winner's members. */
+export function supersedes(winner: Ranked, loser: Ranked, extent: "whole" | "itsMembers" = "whole"): boolean {
   return (ROWS[winner.kind].supersedes ?? []).some(
-    ({ kinds, onlyEffects, atLeast = "possible", atMost = "certain" }) =>
+    ({ kinds, onlyEffects, onlyItsMembers, atLeast = "possible", atMost = "certain" }) =>
       kinds.includes(loser.kind) &&
+      extent === (onlyItsMembers ? "itsMembers" : "whole") &&
       (!onlyEffects || (loser.isEffect && !winner.isEffect)) &&
       compareCertainty(winner, { certainty: atLeast }) <= 0 &&
       compareCertainty(loser, { certainty: atMost }) >= 0,

@@ -1,6 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { findCauses } from "../../../../engine/diagnose/health/findCauses.ts";
-import { THIS_MACHINE, type Probe, type Signal } from "../../../../engine/diagnose/evidence/signals.ts";
+import {
+  THIS_MACHINE,
+  type PoolSignals,
+  type Probe,
+  type Signal,
+} from "../../../../engine/diagnose/evidence/signals.ts";
+import { CAUSES } from "../../../../engine/diagnose/verdict/detect.ts";
 import { NO_FACTS } from "../../../../engine/protocol/products/agentFacts.ts";
 
 const NAMES = ["a", "b", "c", "d", "e", "f"];
@@ -28,7 +34,7 @@ function causes(...signals: (Signal | Signal[])[]): string[] {
   const healthy = NAMES.filter(
     (name) => !given.some((each) => each.kind === "probe" && each.from === THIS_MACHINE && each.to === name),
   );
-  return findCauses({
+  const pool: PoolSignals = {
     kind: "serf",
     poolType: "lan",
     members: NAMES.map((name, at) => ({
@@ -40,12 +46,17 @@ function causes(...signals: (Signal | Signal[])[]): string[] {
       known: "tags",
     })),
     signals: [...healthy.flatMap((name) => probes(name, "u+ t+ p+ u+")), ...given],
-  }).map(({ id }) => id);
+  };
+
+  const idsBy = (order: typeof CAUSES): string[] =>
+    [...findCauses(order, pool).values()].flatMap((found) => found.map(({ id }) => id)).sort();
+  expect(idsBy([...CAUSES].reverse()), "with the detectors in reverse").toEqual(idsBy(CAUSES));
+  return idsBy(CAUSES);
 }
 
 const NO_UDP = "u- u- u- t+ u- u- u-";
 
-describe("the table of causes", () => {
+describe("the detectors of a pool's signals", () => {
   it.each([
     ["u+ u- u- u- u- u- u+ u+ u+ u+ u+ u- u- u- u- u-", []],
     ["u- u- u- u+ u- u+ u- u- u+ u- u+ u- u+ u- u+ u-", ["packetLoss:c"]],
@@ -117,6 +128,12 @@ describe("the table of causes", () => {
       }));
     expect(causes(starts(20_000))).toEqual(["crashLoop:10.1.0.9:9094"]);
     expect(causes(starts(150_000))).toEqual([]);
+  });
+
+  it("hides a symptom only for the member whose cause is known", () => {
+    const flaps = (member: string): Signal[] => [1, 2, 3].map(() => ({ kind: "returned", member }));
+    expect(causes(flaps("c"), flaps("e"))).toEqual(["flapping:c", "flapping:e"]);
+    expect(causes(flaps("c"), flaps("e"), probes("c", "tx u+"))).toEqual(["crashLoop:c", "flapping:e"]);
   });
 
   it("blames this machine for a member that others reach", () => {

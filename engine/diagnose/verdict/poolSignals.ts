@@ -1,11 +1,10 @@
-/** Runs the table of causes: on the signals that a source gathered, or else on those in lists and logs. */
+/** The signals of each pool: those that a source gathered, or else those in lists and logs. */
 import { memoize } from "../../base/collections.ts";
 import { poolKindOf, PRODUCTS } from "../../base/products.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 import { isInLane } from "../census/sides.ts";
 import type { Symptom } from "../evidence/logFact.ts";
-import type { Signal } from "../evidence/signals.ts";
-import { findCauses } from "../health/findCauses.ts";
+import type { PoolSignals, Signal } from "../evidence/signals.ts";
 import {
   listingInLog,
   listingOf,
@@ -14,29 +13,19 @@ import {
   statesInLogs,
   statesOf,
 } from "../health/fromEvidence.ts";
-import type { Detection, Detector } from "../verdict/finding.ts";
-import { grouped, isComplete, type Pool, type Pools } from "../verdict/pools.ts";
+import { grouped, isComplete, isMemberList, type Pool, type Pools } from "./pools.ts";
 
-/** The table takes about 5 µs for each member, so it runs again only when a source brings new signals. */
-const causesOf = memoize(findCauses);
+export const poolSignals = memoize((all: Pools): readonly PoolSignals[] => {
+  const { signals } = all.evidence;
+  const kind = poolKindOf(all.program);
+  return signals.length > 0 ? signals : [...inPoolType(all, kind, "lan"), ...inPoolType(all, kind, "wan")];
+});
 
-export const sickMembers: Detector = {
-  inAll(all) {
-    const { signals } = all.evidence;
-    if (signals.length > 0) return signals.flatMap(causesOf);
-    const kind = poolKindOf(all.program);
-    const inLan = inPoolType(all, kind, "lan");
-    // A sick server is sick in both pools: `flapping:s1.dc1` repeats `flapping:s1`.
-    const isNew = ({ id }: Detection): boolean => !inLan.some((each) => id.startsWith(`${each.id}.`));
-    return [...inLan, ...inPoolType(all, kind, "wan").filter(isNew)];
-  },
-};
-
-function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[] {
+function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): PoolSignals[] {
   // Where only servers gossip, they have one pool, across regions.
   const isOfPool = (each: { readonly poolType: PoolType | undefined }): boolean =>
     (PRODUCTS[kind].onlyServersGossip ? "lan" : (each.poolType ?? "lan")) === poolType;
-  const lists = all.pools.filter((pool) => isOfPool(pool) && !pool.isCatalog && pool.ring !== "instances");
+  const lists = all.pools.filter((pool) => isOfPool(pool) && isMemberList(pool));
   const logs = all.evidence.logs.map((log) => ({
     ...log,
     symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool),
@@ -50,8 +39,8 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): Detection[]
   const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence);
   if (poolType === "lan") states.push(...statesInLogs(all.evidence));
   return [
-    ...findCauses({ ...pool, signals: [...pool.signals, ...listings, ...states] }),
-    ...otherGroups.flatMap((signals) => findCauses({ ...pool, signals })),
+    { ...pool, signals: [...pool.signals, ...listings, ...states] },
+    ...otherGroups.map((signals) => ({ ...pool, signals })),
   ];
 }
 
