@@ -49,6 +49,7 @@ export type Ending =
   | "return"
   | "reconnection"
   | "replication"
+  | "handshake"
   | "promotion"
   | "otherLeader"
   | "warmUp"

@@ -16,6 +16,7 @@ export type TurnKind =
   | "joined" //       this agent has found its cluster
   | "met" //          a member joined
   | "updated" //      the peer has announced its tags anew, as after a quick restart
+  | "reloaded" //     this agent has read its configuration and certificates again
   | "departed" //     a member failed or left
   | "refuted"; //     this agent learned from the peer that it was thought to be down
 
@@ -48,6 +49,7 @@ const OF_WORDS: readonly (readonly [TurnKind, RegExp])[] = [
   ["replicating", /pipelining replication(?:: peer="?| to peer )\{\w+ (\S+) \[?([^\s\]]+)\]?:\d+\}/],
   ["removed", /removed peer,? (?:stopping replication: peer=)?([^\s,]+)/i],
   ["joined", /^(?:retry join completed|node registration complete|discovered following servers)/],
+  ["reloaded", /Caught:? signal[=:] *hangup|^reloading server connections/],
   ["updated", /EventMemberUpdate: (\S+)/],
   ["refuted", /Refuting a (?:suspect|dead) message \(from: (.+)\)/],
 ];

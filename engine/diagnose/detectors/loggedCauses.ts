@@ -105,11 +105,17 @@ export const failedConnections: Detector = {
       if (first === undefined) continue;
 
       const hosts = listed([...new Set(failures.map(({ to }) => to))]);
-      yield {
+      const found = {
         ...aboutFailure(kind, first),
         sentence: says({ ...first, ...surroundingsOf(all), hosts }),
         evidence: failures.slice(0, QUOTES_MAX).map(quoted),
       };
+
+      // "certificate has expired", and then "Caught: signal=hangup". No agent logs a handshake that works.
+      const sentence = msg`${found.sentence} The agent has reloaded since, so this may be over.`;
+      yield failures.every(({ isBeforeReload }) => isBeforeReload)
+        ? { ...found, certainty: "possible", sentence }
+        : found;
     }
   },
 };

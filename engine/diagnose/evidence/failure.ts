@@ -35,6 +35,8 @@ export interface Failure extends RepeatedLine {
   readonly isIncoming?: true;
   /** A command has just printed it, or it repeats up to the end of a log. Otherwise it may be long over. */
   readonly isCurrent: boolean;
+  /** The agent has reloaded its certificates since the last such line. */
+  readonly isBeforeReload?: boolean;
 }
 
 export type PortRole = "gossip" | "rpc" | "api";

@@ -69,7 +69,7 @@ export function quotesBeside(own: Failure | LoggedWarning, { evidence }: Pools):
   const byTopic = new Map<string, LoggedWarning>();
   for (const warning of evidence.warnings) {
     const { first, end, topic, level } = warning;
-    if (end !== undefined || level === "INFO") continue;
+    if (end !== undefined || level === "INFO" || isAboutSetting(warning)) continue;
 
     const isBeside = first.from === own.first.from && first.line !== own.first.line;
     if (isBeside && topic !== ownTopic && !byTopic.has(topic)) byTopic.set(topic, warning);
@@ -77,6 +77,11 @@ export function quotesBeside(own: Failure | LoggedWarning, { evidence }: Pools):
 
   const others = [...byTopic.values()].sort(effectsLast).slice(0, QUOTES_MAX - 1);
   return ("error" in own ? [...others, own] : [own, ...others].sort(effectsLast)).map(quoted);
+}
+
+/** "BootstrapExpect is set to 1" comes with each start. Nothing has failed, so it is no clue. */
+function isAboutSetting({ severity, shows, topic, key }: LoggedWarning): boolean {
+  return severity === "notice" && shows === "cause" && topic === key;
 }
 
 function effectsLast(a: LoggedWarning, b: LoggedWarning): number {

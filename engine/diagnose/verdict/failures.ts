@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import type { Evidence } from "../evidence/evidence.ts";
-import { OF_CONNECTION, roleOf, type Failure } from "../evidence/failure.ts";
+import { OF_CONNECTION, OF_TLS, roleOf, type Failure } from "../evidence/failure.ts";
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import { ownName } from "../evidence/memberEvents.ts";
@@ -22,10 +22,14 @@ export function openFailures(text: Paste, history: History, evidence: Evidence):
   return [...groupBy(open, ({ failure }) => failure.error).values()].flatMap((alike) => {
     const repeats = alike.reduce((sum, { course }) => sum + course.countAtEnd, 0);
 
-    return alike.map(({ failure, course: { countAtEnd, lastTime, logs } }): Failure => {
+    return alike.map(({ failure, course: { countAtEnd, lastTime, logs, isBefore } }): Failure => {
       const isDenied = logs.length > 0 && logs.every((log) => isContradicted(failure, log, evidence));
-      const isLasting = countAtEnd > 0 && repeats >= REPEATED_MIN && !isDenied;
-      return { ...failure, lastTime, isCurrent: failure.isCurrent || isLasting };
+
+      // "Election timeout reached", and then "entering follower state". Nomad doesn't log who has won.
+      const mayBeOver = failure.error === "noLeader" && isBefore("following");
+      const isLasting = countAtEnd > 0 && repeats >= REPEATED_MIN && !isDenied && !mayBeOver;
+      const isBeforeReload = OF_TLS.includes(failure.error) && isBefore("reloaded");
+      return { ...failure, lastTime, isBeforeReload, isCurrent: failure.isCurrent || isLasting };
     });
   });
 }
@@ -68,11 +72,12 @@ function endingsOf(failure: LoggedFailure): readonly Ending[] {
   return [...CALL_ENDINGS[error === "cut" ? "broken" : "raft"], ...ofRestart];
 }
 
-/** What ends the errors that a server causes by restarting. */
+/** What ends the errors that a server causes by restarting, or until it has a new certificate. */
 export function endingsOfRestart(error: Failure["error"] | undefined): Ending[] {
   // One that is back within seconds never fails or joins.
   if (error === "refused" || error === "cut") return ["update"];
 
   // With `auto_encrypt`, it trusts no client until a leader has sent it Connect's CA.
-  return error === "untrusted" ? ["warmUp"] : [];
+  if (error === "untrusted") return ["warmUp", "handshake"];
+  return error !== undefined && OF_TLS.includes(error) ? ["handshake"] : [];
 }

@@ -47,6 +47,8 @@ export interface Course {
   readonly count: number;
   readonly countAtEnd: number;
   readonly lastTime: string | undefined;
+  /** Whether each agent has logged this turn since its last open line. */
+  readonly isBefore: (turn: TurnKind) => boolean;
   /** The logs in which it is open. */
   readonly logs: readonly AgentLog[];
 }
@@ -89,7 +91,14 @@ export class History {
     const sightings = sightingsIn(text).get(key);
     // A text that is too varied to keep its runs shows no end.
     if (sightings === undefined)
-      return { end: undefined, count: Infinity, countAtEnd: 0, lastTime: undefined, logs: [] };
+      return {
+        end: undefined,
+        count: Infinity,
+        countAtEnd: 0,
+        lastTime: undefined,
+        isBefore: () => false,
+        logs: [],
+      };
 
     const open: Sighting[] = [];
     let end: Message | undefined;
@@ -104,6 +113,7 @@ export class History {
       count: countOf(open),
       countAtEnd: countOf(open.filter(goesOn)),
       lastTime: sightings.reduce((last, seen) => (isAfter(seen, last) ? seen : last)).time,
+      isBefore: (turn) => open.every((seen) => this.shows(seen, turn)),
       logs: open.flatMap(({ run }) => run.log ?? []),
     };
   }
@@ -171,6 +181,9 @@ export class History {
         return nameOf(run) !== "" && !isDown && this.shows(seen, "refuted", nameOf(run));
       case "replication":
         return isReplicating() || wasRemoved(seen);
+      case "handshake":
+        // A line without a peer may be about any connection, so it also takes new certificates.
+        return isReplicating() && (peer !== "" || this.shows(seen, "reloaded"));
       case "promotion":
         return this.shows(seen, "promoted", peer);
       case "otherLeader":
@@ -250,6 +263,7 @@ const WORDS: Readonly<Record<Ending, Message>> = {
   update: msg`that member ran again`,
   reconnection: msg`the agent reached its pool again`,
   replication: msg`the server caught up or was removed`,
+  handshake: msg`the servers connected again`,
   promotion: msg`that server became a voter`,
   otherLeader: msg`another server took the lead`,
   warmUp: msg`the servers were ready`,
