@@ -59,6 +59,6 @@ it.skipIf(isSkipped)("shows the engine's findings in that language too", async (
   await workbench.page.locator(".view-lines", { hasText: "serf members" }).click();
   await workbench.run("Lanekeeper: Diagnose Pasted Output…");
   const answer = await workbench.webview("h1#diagnosis-of-pasted-output");
-  await answer.getByText("[One member of west is in the LAN pool of east.]").waitFor();
+  await answer.getByText("[One member of west is in the LAN pool of east.]").first().waitFor();
   expect(await answer.locator("body").innerText()).toContain("[Do first]");
 });

@@ -1,10 +1,11 @@
 /** The verdict on pasted text: the gaps that prevent an all-clear, and the headline if there are none. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/commandWords.ts";
-import type { Verdict } from "../../view/verdict.ts";
+import type { Reason, Verdict } from "../../view/verdict.ts";
 import { counterparts } from "./comparison.ts";
 import { namesIn, type Examination } from "./examine.ts";
 import {
+  gapsToShow,
   idleInstances,
   incompleteLists,
   missingList,
@@ -55,14 +56,23 @@ export function judgeText(
     findings.length + questions.length === 0 && unproved.every(({ kind }) => kind === "excerpt");
   const excerpts = isOnlyExcerpt && unproved[0] !== undefined ? shownByExcerpt(given, unproved[0]) : [];
 
-  const open = [...excerpts, ...unproved].map(({ what }) => what);
+  const open = gapsToShow([...excerpts, ...unproved]).map((gap) => toReason(gap, findings.length > 0));
   const hasText = given.texts.length > 0;
-  if (!hasText && start === undefined) open.push(msg`No text was given.`);
+  if (!hasText && start === undefined) open.push({ kind: "gap", sentence: msg`No text was given.` });
+
   const shown = hasText ? headline(given, namesIn(given.evidence, "failed").length) : (start?.lines[0] ?? "");
   return {
     gaps: [...excerpts, ...questions, ...unproved],
-    verdict: verdict(open, shown, start?.reasons),
+    verdict: verdict(shown, [...open, ...(start?.reasons ?? [])]),
   };
+}
+
+function toReason({ kind, what, todo = "", check = "members" }: Gap, hasFinding: boolean): Reason<never> {
+  const reason = { kind: "gap", sentence: what, step: [{ text: todo }] } as const;
+  if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
+
+  // Beside a finding, warnings are mostly its effects. They are quoted, but mark no row.
+  return { ...reason, effect: { check, status: hasFinding ? "ok" : "warning" } };
 }
 
 function headline(given: Case, failed: number): Message {

@@ -168,7 +168,7 @@ function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): G
   for (const log of all.evidence.logs)
     for (const found of inLog?.(log, all) ?? []) {
       const program = programOfLog(log, all.pools);
-      yield complete(found, program === "serf" ? all.program : program, all);
+      yield complete({ ...found, loggedIn: log.from }, program === "serf" ? all.program : program, all);
     }
   for (const found of inAll?.(all) ?? []) yield complete(found, all.program, all);
 }

@@ -1,6 +1,7 @@
 /** Writes a diagnosis as text for a terminal or as Markdown for an editor. */
 import {
   command,
+  detail,
   pageTitle,
   paragraph,
   rows,
@@ -13,14 +14,14 @@ import {
 } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
-import { hasRaft } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
 import type { CensusView } from "../../view/census.ts";
 import { isMerge, titleOf } from "../../view/findingKinds.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import { fromPublicKind } from "../../view/publicNames.ts";
-import { reportDocument, reportOf } from "../../view/report/report.ts";
+import { placeOf } from "../../view/report/headline.ts";
+import { reportDocument, reportOf, type Hints, type Report } from "../../view/report/report.ts";
 import { hasReason } from "../../view/verdict.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
@@ -28,9 +29,8 @@ import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { wordsOf } from "./effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "./finding.ts";
-import type { Gap } from "./gaps.ts";
+import { gapsToShow } from "./gaps.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-import { stepWithoutFinding } from "./steps.ts";
 
 export function findingTitle({
   kind,
@@ -47,33 +47,7 @@ export function diagnosisText(
   terminal = PIPE,
   isVerbose = false,
 ): string {
-  if (!isOfLists(diagnosis)) return toTerminal(diagnosisDocument(diagnosis, files, isVerbose), terminal);
-
-  const { verdict, sides, gaps, findings } = diagnosis;
-  const census = openQuestion(diagnosis);
-  const report = reportOf(verdict, {
-    sides: census?.question?.sides ?? sides,
-    source: files.map(quoteIfNeeded).join(" "),
-    toSettle: [{ text: gaps[0]?.todo ?? "" }],
-  });
-  const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
-  const evidence = findings.map((each) =>
-    findingBlocks(each, each === surestMerge(findings) ? confirm : [], true),
-  );
-  const more = isVerbose
-    ? [
-        paragraph(verdict.established ?? ""),
-        census ? questionBlocks(census, findings) : [],
-        ...evidence,
-        ...details(diagnosis),
-      ]
-    : [paragraph(mayBeHidden(diagnosis))];
-  return toTerminal([...reportDocument(report), ...more, nextCommands(diagnosis, files)], terminal);
-}
-
-/** A log has no rows, because it doesn't show the cluster. Neither does a data folder. */
-function isOfLists({ read, warnings, nextStart }: Diagnosis): boolean {
-  return read.lists > 0 && read.logs + warnings.length === 0 && nextStart === undefined;
+  return toTerminal(diagnosisDocument(diagnosis, files, isVerbose), terminal);
 }
 
 export function diagnosisMarkdown(diagnosis: Diagnosis): string {
@@ -88,31 +62,80 @@ export function firstAnswer(diagnosis: Diagnosis): Document {
   return question === undefined ? [] : [title(msg`Can't tell: ${question.sentence}`)];
 }
 
-/** What is wrong, why, and what to do. What to type next comes last, where a terminal shows it. */
+/** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
-  const { findings, sides } = diagnosis;
-  const census = openQuestion(diagnosis);
-  const question = census === undefined ? [] : [questionBlocks(census, findings)];
-  // The advice to copy Raft's folder comes before that of any finding.
-  const isQuestionFirst =
-    census !== undefined && hasRaft(census.pool.product) && cautionOf(census, findings) !== "";
-  const hasOwnStep = (finding: Finding, at: number): boolean =>
-    (isMerge(finding) || finding.kind === "splitRaft") &&
-    findings.findIndex(({ step }) => step === finding.step) === at;
-  const inFull = findings.filter((finding, at) => isVerbose || at === 0 || hasOwnStep(finding, at));
-  const others = findings.filter((finding) => !inFull.includes(finding)).map(({ sentence }) => sentence);
-  const more = others.length > OTHERS_MAX ? t`${others.length - OTHERS_MAX} more with --verbose.` : "";
-  const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
-  const answers = inFull.map((finding) => [
-    ...findingBlocks(finding, finding === surestMerge(findings) ? confirm : [], isVerbose),
-    rows(finding === inFull.at(-1) ? [[t`Also`, ...others.slice(0, OTHERS_MAX), more]] : []),
-  ]);
+  const hints = {
+    sides: openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides,
+    source: files.map(quoteIfNeeded).join(" "),
+  };
+  const { report, why } = diagnosis.read.lists > 0 ? ofLists(diagnosis, hints) : ofLogs(diagnosis, hints);
+  const [headline = [], checks = [], ...step] = reportDocument(report);
+
   return [
-    ...(isQuestionFirst ? [...question, ...answers] : [...answers, ...question]),
-    ...(answers.length + question.length === 0 ? [withoutFinding(diagnosis)] : []),
-    ...(isVerbose ? details(diagnosis) : []),
-    ...nextCommands(diagnosis, files),
+    headline,
+    checks,
+    detail(...why, pastTrouble(diagnosis)),
+    ...step,
+    ...(isVerbose ? details(diagnosis, files) : [paragraph(mayBeHidden(diagnosis))]),
+    nextCommands(diagnosis, files),
   ];
+}
+
+interface Answer {
+  readonly report: Report;
+  readonly why: readonly Message[];
+}
+
+/** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
+function ofLists({ verdict, findings, gaps }: Diagnosis, hints: Hints): Answer {
+  const report = reportOf(verdict, hints);
+  const [first] = report.reasons;
+  const logged = findings.find(({ loggedIn }) => loggedIn !== undefined);
+  const warning = gaps.find(({ kind }) => kind === "warning");
+
+  let { headline } = report;
+  if (logged?.loggedIn !== undefined && first?.finding === logged && !isMerge(logged))
+    headline = msg`${logged.loggedIn}: ${titleOf(logged.kind)} (${CERTAINTY_TEXTS[logged.certainty]})`;
+  else if (first?.kind === "gap" && first.status === "warning")
+    headline = msg`Can't tell whether the warnings in the log still apply to ${placeOf(verdict.seen)}`;
+
+  return { report: { ...report, headline }, why: logged ? mainEvidence(logged) : (warning?.quotes ?? []) };
+}
+
+const OTHERS_MAX = 2;
+
+/** A log has no rows, because it doesn't show the cluster. */
+function ofLogs(diagnosis: Diagnosis, hints: Hints): Answer {
+  const { verdict, findings, gaps } = diagnosis;
+  const reasons = verdict.reasons.filter(
+    ({ kind }) => findings.length === 0 || (kind !== "failed" && kind !== "gap"),
+  );
+  const report = { ...reportOf({ ...verdict, reasons }, hints), rows: [] };
+  const [first, ...others] = report.reasons;
+
+  // "Nothing wrong in these 80 lines."
+  if (first === undefined) {
+    const headline = verdict.established ?? "";
+    return { report: { ...report, status: "unchecked", headline }, why: [verdict.unchecked.sentence] };
+  }
+
+  const finding = findings.find((each) => each === first.finding);
+  const isOpen = first.status === "unchecked" || first.kind === "question";
+  const withoutFinding = isOpen ? msg`Can't tell: ${first.sentence}` : first.sentence;
+  return {
+    report: { ...report, status: first.status, headline: finding ? findingTitle(finding) : withoutFinding },
+    why: [
+      ...(finding
+        ? mainEvidence(finding)
+        : (gaps.find(({ quotes }) => quotes)?.quotes ?? [whatWasRead(diagnosis)])),
+      ...others.slice(0, OTHERS_MAX).map(({ sentence }) => msg`Also: ${sentence}`),
+      others.length > OTHERS_MAX ? msg`${others.length - OTHERS_MAX} more with --verbose.` : "",
+    ],
+  };
+}
+
+function mainEvidence({ evidence, isEffect }: Finding): readonly Message[] {
+  return evidence.slice(0, isEffect ? QUOTES_MAX : 1);
 }
 
 /** The limit of an all-clear for a list that ACLs may have filtered. */
@@ -122,80 +145,20 @@ function mayBeHidden({ verdict, unknowns }: Diagnosis): Message {
     : (unknowns.find(({ check }) => check === "allNames")?.what ?? "");
 }
 
-const OTHERS_MAX = 2;
-
-function cautionOf({ question }: CensusView, findings: readonly Finding[]): Message {
-  return findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "");
-}
-
-function questionBlocks(census: CensusView, findings: readonly Finding[]): Block[] {
-  const answer = title(msg`Can't tell: ${census.question?.sentence ?? ""}`);
-  return [
-    answer,
-    rows([
-      [t`Why`, groupsText(census)],
-      [t`Do first`, cautionOf(census, findings)],
-    ]),
-  ];
-}
-
-function groupsText({ groups }: CensusView): Message {
-  if (groups.length === 1) return groups[0]?.description ?? "";
-  return series(groups.map(({ label, description }) => msg`${label} (${description})`));
-}
-
-/** An all-clear, failed members, or what rules out an all-clear. */
-function withoutFinding(diagnosis: Diagnosis): Block[] {
-  const { verdict, gaps, censuses, program, nextStart } = diagnosis;
-  // The next start has a paragraph of its own.
-  const reason = verdict.reasons.find((each) => !nextStart?.reasons.some((own) => own === each));
-  const why = censuses[0] === undefined ? whatWasRead(diagnosis) : groupsText(censuses[0]);
-  if (verdict.established !== undefined) {
-    return [
-      title(joinMessages([verdict.established, verdict.unchecked.sentence])),
-      rows([
-        [t`Why`, why],
-        [t`Earlier`, pastTrouble(diagnosis)],
-        [t`Do first`, stepWithoutFinding(verdict, program)],
-        [t`Not seen`, mayBeHidden(diagnosis)],
-      ]),
-    ];
-  }
-  if (reason === undefined) return [];
-
-  const [gap, ...others] = gapsToShow(gaps);
-  const what = gap?.what ?? reason.sentence;
-  const isFailed = reason.kind === "failed";
-  const also = others.slice(0, OTHERS_MAX).map((other) => other.what);
-  if (isFailed && gap !== undefined) also.unshift(gap.what);
-  const doubt = gap?.kind === "warning" ? msg`In the log: ${what}` : msg`Can't tell: ${what}`;
-  return [
-    title(isFailed ? reason.sentence : doubt),
-    rows([
-      [t`Why`, ...(gap?.quotes ?? [whatWasRead(diagnosis)])],
-      [t`Do first`, gap?.todo ?? ""],
-      [t`Also`, ...also, ...others.flatMap(({ quotes = [] }) => quotes)],
-      [t`Earlier`, pastTrouble(diagnosis)],
-    ]),
-  ];
-}
-
-/** That a log is an excerpt is worth saying only if nothing else is open. */
-function gapsToShow(gaps: readonly Gap[]): readonly Gap[] {
-  const major = gaps.filter(({ kind }) => kind !== "excerpt");
-  return major.length > 0 ? major : gaps.slice(0, 1);
-}
-
 /** Describes the most frequent warning that has ended. Ignores rare ones, since every start logs a few. */
-function pastTrouble({ warnings }: Diagnosis): Message {
+function pastTrouble({ warnings, findings }: Diagnosis): Message {
   const [past] = warnings.filter(({ end }) => end !== undefined).sort((a, b) => b.count - a.count);
-  if (past?.end === undefined || past.count < REPEATED_MIN) return "";
+  if (past?.end === undefined || past.count < REPEATED_MIN || findings.length > 0) return "";
+
   const { from, line } = past.first;
-  return msg`"${wordsOf(past)}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
+  return msg`Earlier, "${wordsOf(past)}" was logged ${past.count} times. In ${from}, it began at line ${line}, and ended when ${past.end}.`;
 }
 
-function details(diagnosis: Diagnosis): Block[] {
-  const { notes, gaps, unknowns, warnings, censuses, program } = diagnosis;
+function details(diagnosis: Diagnosis, files: readonly string[]): Document {
+  const { verdict, findings, sides, notes, gaps, unknowns, warnings, censuses, program, read } = diagnosis;
+  const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
+  const question = openQuestion(diagnosis)?.question;
+
   const questions = new Set(censuses.map((census) => census.question?.sentence));
   const missing = gaps.flatMap(({ kind, what }) => (questions.has(what) || kind === "warning" ? [] : [what]));
   const checks = unknowns.map(({ what, check }) => t`${what} To find out: ${checkText(check, program)}.`);
@@ -203,7 +166,11 @@ function details(diagnosis: Diagnosis): Block[] {
     if (end !== undefined) return msg`${quoted({ first, count })} (ended when ${end})`;
     return quoted({ first: { ...first, text: textOf(means) || first.text }, count });
   });
+
   return [
+    paragraph(read.lists > 0 ? (verdict.established ?? "") : ""),
+    paragraph(findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "")),
+    ...findings.map((finding) => findingBlocks(finding, finding === surestMerge(findings) ? confirm : [])),
     ...censusSection(diagnosis),
     ...section(title(t`In the log`), logged),
     ...section(
@@ -320,12 +287,11 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
 }
 
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
-function findingBlocks(finding: Finding, confirm: readonly string[], isVerbose: boolean): Block[] {
+function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
   const { certainty, evidence, checks, step, program } = finding;
   const open = checks.filter(
     (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
   );
-  const shown = finding.isEffect ? QUOTES_MAX : 1;
   const confirmations = [
     ...(certainty === "certain" ? [] : confirm.map(unbroken)),
     ...open.map((check) => capital(t`${checkText(check, program)}.`).replace(/\.\.$/, ".")),
@@ -333,9 +299,9 @@ function findingBlocks(finding: Finding, confirm: readonly string[], isVerbose: 
   return [
     title(findingTitle(finding)),
     rows([
-      [t`Why`, ...evidence.slice(0, isVerbose ? Infinity : shown)],
+      [t`Why`, ...evidence],
       [t`Do first`, finding.firstStep],
-      [t`Confirm`, ...confirmations.slice(0, isVerbose ? Infinity : 1)],
+      [t`Confirm`, ...confirmations],
     ]),
   ];
 }

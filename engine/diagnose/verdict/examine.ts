@@ -23,15 +23,10 @@ export interface Examination {
   readonly findings: readonly Finding[];
   readonly servers: readonly ServerSummary[];
   /**
-   * `gaps`: what the source failed to read, and no finding explains. `shown`: what it has proved otherwise.
-   * `reasons`: what only this source knows. A live view's verdict also depends on its age, so screens take it from
-   * their `WholeCluster`.
+   * `shown`: what the source has proved. `reasons`: what only it knows, such as what it failed to read. A live view's
+   * verdict also depends on its age, so screens take it from their `WholeCluster`.
    */
-  readonly verdict: (
-    gaps: readonly Message[],
-    shown: Message,
-    reasons?: readonly Reason<never>[],
-  ) => Verdict<Finding>;
+  readonly verdict: (shown: Message, reasons?: readonly Reason<never>[]) => Verdict<Finding>;
 }
 
 /** Each lane is a group that the user declares to be one pool. */
@@ -40,15 +35,11 @@ export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examin
   const findings = detect(all);
   const servers = serverSummaries(all);
 
-  const verdict: Examination["verdict"] = (gaps, shown, reasons = []) =>
+  const verdict: Examination["verdict"] = (shown, reasons = []) =>
     judge({
       findings,
       questions: censusesOf(all).flatMap(({ question }) => question ?? []),
-      reasons: [
-        ...countedAsFailed(all),
-        ...gaps.map((sentence) => ({ kind: "gap", sentence }) as const),
-        ...reasons,
-      ],
+      reasons: [...countedAsFailed(all), ...reasons],
       shown,
       seen: seenIn(all, servers),
     });

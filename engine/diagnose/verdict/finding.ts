@@ -40,6 +40,8 @@ export interface Finding extends Pick<Facts, "isEffect"> {
   readonly members: readonly Member[];
   /** ms since 1970; undefined when the evidence has no times. */
   readonly sinceMs: number | undefined;
+  /** The text whose log lines are its evidence. */
+  readonly loggedIn?: string;
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
   /** The datacenter or region that it finds without a leader. */
@@ -127,8 +129,17 @@ export function quoted({ first: { from, line, text }, count, lastTime }: Repeate
 }
 
 export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detection, "sentence" | "evidence"> {
-  const { to: host, port, purpose, ringPage } = failure;
-  return { id: `${kind}/${host}`, kind, certainty: "likely", host, port, purpose, ringPage };
+  const { to: host, port, purpose, ringPage, first } = failure;
+  return {
+    id: `${kind}/${host}`,
+    kind,
+    certainty: "likely",
+    host,
+    port,
+    purpose,
+    ringPage,
+    loggedIn: first.from,
+  };
 }
 
 export function aboutWarning(warning: LoggedWarning): Detection {
@@ -139,6 +150,7 @@ export function aboutWarning(warning: LoggedWarning): Detection {
     certainty: "likely",
     sentence,
     evidence: [quoted(warning)],
+    loggedIn: warning.first.from,
     todo,
   };
 }

@@ -3,6 +3,7 @@ import { joinMessages, listed, msg, textOf, type Message } from "../../base/mess
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { wanName } from "../../protocol/products/wanNames.ts";
+import type { Check } from "../../view/report/parts.ts";
 import { hostOf } from "../../view/ring.ts";
 import { environmentOf } from "../census/names.ts";
 import { areInOneLane, isInLane } from "../census/sides.ts";
@@ -33,9 +34,17 @@ export interface Gap {
   readonly kind: GapKind;
   readonly what: Message;
   readonly ask: Ask;
+  /** Its row in the report, unless it is about the members. */
+  readonly check?: Check | undefined;
   /** The log lines that it is about, and what to do if one names its cause. */
   readonly quotes?: readonly Message[];
   readonly todo?: Message;
+}
+
+/** That a log is an excerpt is worth saying only if nothing else is open. */
+export function gapsToShow(gaps: readonly Gap[]): readonly Gap[] {
+  const major = gaps.filter(({ kind }) => kind !== "excerpt");
+  return major.length > 0 ? major : gaps.slice(0, 1);
 }
 
 /** A text that was read, with its name for people, such as the file's. */

@@ -50,6 +50,7 @@ export function* unfinishedStarts(given: Case): Generator<Gap> {
         kind: "unfinished",
         what: msg`${log.from} doesn't show that this server found a leader after line ${state.line}.`,
         ask: ask.raft,
+        check: "leader",
       };
   }
 }
@@ -70,7 +71,8 @@ export function* gapsInLogs(given: Case): Generator<Gap> {
 
   for (const log of evidence.logs) {
     const what = areInOneLane(lanes, memberEvents(log)) ? undefined : unclearMassJoin(log);
-    if (what !== undefined) yield { kind: "question", what, ask: askFor(programOfLog(log, pools)).raft };
+    if (what !== undefined)
+      yield { kind: "question", check: "merges", what, ask: askFor(programOfLog(log, pools)).raft };
   }
 
   // A whole list shows who is there now. Logs alone have to show more.

@@ -1,6 +1,7 @@
 /** Warnings that make no finding, but that nothing shows to be harmless or over. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
+import { checkOf } from "../../view/report/checks.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { roleOf, type Failure } from "../evidence/failure.ts";
 import { peerName } from "../evidence/raft.ts";
@@ -26,15 +27,20 @@ export function openWarnings(given: Case): Gap[] {
     failure.isCurrent ? "" : msg`The log doesn't show whether that is still so.`,
     effects[0]?.kind === "noLeader" ? listedLeader(given) : "",
   ]);
-  return [{ kind: "warning", what, quotes: quotesBeside(failure, given), ask: askAbout(failure, given) }];
+  const check = checkOf(effects[0]?.kind);
+  return [
+    { kind: "warning", check, what, quotes: quotesBeside(failure, given), ask: askAbout(failure, given) },
+  ];
 }
 
 function aboutWarning(warning: LoggedWarning, given: Case): Gap {
   const { shows, means, todo, isFailure, first } = warning;
+  const isAboutRaft = given.pools.length > 0 && /raft|leader/i.test(first.text);
   const gap = {
     kind: "warning",
     quotes: quotesBeside(warning, given),
-    ask: nextReading(given, given.pools.length > 0 && /raft|leader/i.test(first.text)),
+    ask: nextReading(given, isAboutRaft),
+    check: isAboutRaft && hasRaft(given.program) ? "servers" : "members",
   } as const;
 
   if (shows === undefined) return { ...gap, what: UNKNOWN };

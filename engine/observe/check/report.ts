@@ -82,7 +82,7 @@ export function buildReport(
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
 
-  const judged = verdict([], shownBy(results, members.length), gaps);
+  const judged = verdict(shownBy(results, members.length), gaps);
   const pinged = missed.every(({ effect }) => effect.status === "ok")
     ? pingedText(results, members)
     : undefined;
@@ -110,7 +110,7 @@ export function buildReport(
 
 /** What the lists show before any ping is answered. It is never an all-clear. */
 export function firstLook(results: Results): FirstLook {
-  const { reasons } = examineResults(results).verdict([], "");
+  const { reasons } = examineResults(results).verdict("");
   const troubles = reasons
     .filter((reason) => outcomeOf(reason) !== "unknown")
     .map(({ sentence }) => sentence);

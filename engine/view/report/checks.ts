@@ -39,7 +39,7 @@ const FINDINGS: Readonly<Partial<Record<Check, readonly FindingKind[]>>> = {
     "differentData",
   ],
   leader: ["noLeader"],
-  wan: ["wanUnreachable"],
+  wan: ["wanUnreachable", "noPath"],
   rings: ["strayInstance", "goneInstance", "ringUnusable"],
   merges: ["foreignJoin", "foreignEndpoint", "reusedAddress"],
   network: [
@@ -60,6 +60,8 @@ const FINDINGS: Readonly<Partial<Record<Check, readonly FindingKind[]>>> = {
       "highLatency",
       "thisMachine",
     ] as const),
+    ...(["unresolvedName", "resolverDown", "boundToLoopback", "wrongPort", "certificate"] as const),
+    ...(["cutOffHost", "noAnswer", "nothingListens", "connectionCut"] as const),
   ],
 };
 
@@ -84,6 +86,10 @@ const REASONS: Readonly<Record<ReasonKind, Effect>> = {
   gap: { check: "members", status: "unchecked" },
 };
 
+export function checkOf(kind: string | undefined): Check | undefined {
+  return CHECKS.find((check) => FINDINGS[check]?.some((own) => own === kind));
+}
+
 export function effectOf(reason: Reason, seen: Seen): Effect {
   const { kind, finding, effect = REASONS[kind] } = reason;
   const { status } = effect;
@@ -92,7 +98,7 @@ export function effectOf(reason: Reason, seen: Seen): Effect {
     return { check: "merges", status: finding?.brief?.step.some(isUrgent) ? "error" : "warning" };
   if (finding !== undefined && isMerge(finding)) return effect;
 
-  const check = CHECKS.find((each) => FINDINGS[each]?.some((own) => own === finding?.kind)) ?? effect.check;
+  const check = checkOf(finding?.kind) ?? effect.check;
   return { check: isElsewhere(reason, check, seen) ? "wan" : check, status };
 }
 
