@@ -30,12 +30,13 @@ function* joinedElsewhere(pool: Pool, sides: SidesByOrigin<Member>, all: Pools):
   const { own, came, either } = sides;
   const found = classify(pool, sides, all);
   if (found === undefined) return;
-  const { name, ...rest } = found;
+
+  const name = sharedName(pool, sides) ?? "";
   const joiners = [...came, ...own].filter(({ origin }) => origin === "bridge" || origin === "inviter");
   // An API shows only a jump of the clock, and agents in a crash loop move it too.
   const isJump = came.some(({ origin }) => origin === "ahead");
   yield {
-    ...rest,
+    ...found,
     certainty: isJump ? "likely" : "certain",
     sentence: joinMessages([
       name === ""
@@ -69,11 +70,9 @@ function* broughtAlong(pool: Pool, present: readonly Member[], all: Pools): Gene
   const own = present.filter((member) => !came.includes(member));
   const found = classify(pool, { own, came, either: [] }, all);
   if (found === undefined || joiners.length === 0) return;
-  const { id, kind, raft } = found;
+
   yield {
-    id,
-    kind,
-    raft,
+    ...found,
     certainty: "possible",
     sentence: msg`${namesOf(came)} came into this pool of ${own.length} together, and only ${namesOf(joiners)} joined it. Two pools may have merged.`,
     evidence: [
@@ -93,11 +92,9 @@ function* serversAfterPause(pool: Pool, all: Pools): Generator<Detection> {
 
   const found = classify(pool, { own, came, either: [] }, all);
   if (found === undefined) return;
-  const { id, kind, raft } = found;
+
   yield {
-    id,
-    kind,
-    raft,
+    ...found,
     certainty: "possible",
     sentence: msg`A second set of servers (${namesOf(servers)}) joined while Lanekeeper couldn't read the pool. Two pools may have merged.`,
     evidence: [msg`${pool.from}: the pool's clock doesn't show which pool ${namedAll(servers)} joined first`],
@@ -106,21 +103,24 @@ function* serversAfterPause(pool: Pool, all: Pools): Generator<Detection> {
   };
 }
 
-/**
- * The kind of merge, and the datacenter or region that has members on both sides. Undefined if none has: that
- * is a federation or a foreign datacenter, which the tags show.
- */
-function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { evidence }: Pools) {
+/** The datacenter or region that has members on both sides; "" if the product has no such names. */
+function sharedName(pool: Pool, { own, came }: SidesByOrigin<Member>): string | undefined {
   const here = byCluster(pool, own);
   const there = byCluster(pool, came);
-  const name = here.size + there.size === 0 ? "" : [...there.keys()].find((each) => here.has(each));
+  return here.size + there.size === 0 ? "" : [...there.keys()].find((each) => here.has(each));
+}
+
+/** The kind of merge. Undefined for a federation or a foreign datacenter, which the tags show. */
+function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { evidence }: Pools) {
+  const name = sharedName(pool, { own, came, either });
+  if (name === undefined) return undefined;
+
   // A member of unknown side may be the other side's server.
   const hasOtherServer = [...came, ...either].some(isServer);
   const hasOwnServer = own.some(isServer);
-  if (name === undefined) return undefined;
   // Clients that found each other before they found a server weren't a cluster.
   if (!PRODUCTS[pool.product].onlyServersGossip && hasOwnServer && !hasOtherServer) return undefined;
   const state = came.some(isServer) ? stateBetween({ a: own, b: came }, evidence.raft) : "unread";
   const raft = hasOwnServer && hasOtherServer ? state : "apart";
-  return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), raft, name };
+  return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), raft };
 }

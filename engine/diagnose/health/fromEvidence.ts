@@ -9,6 +9,7 @@ import type { AgentLog, Symptom } from "../evidence/logFact.ts";
 import { isPresent, memberByName, type Member } from "../evidence/member.ts";
 import { distinctRafts, wrongEntryOf } from "../evidence/raft.ts";
 import type { HealthMember, Listing, PoolSignals, Signal } from "../evidence/signals.ts";
+import { memberKey } from "../verdict/comparison.ts";
 import { isAnswerOf } from "./raftCluster.ts";
 
 /** The lists and logs of one pool; the logs have only that pool's symptoms. */
@@ -54,8 +55,8 @@ export function listingOf({ reporter, members }: Pick<MemberList, "reporter" | "
 export function statesOf(lists: readonly MemberList[], { raft, failures }: Evidence): Signal[] {
   const isLeaderMissed = failedWith(failures, "noLeader", "noPeers").some(({ isCurrent }) => isCurrent);
   const readRafts = distinctRafts(raft.filter(({ coverage }) => coverage.unread.length === 0));
-  const keyOf = ({ name, ip }: Member): string => `${name} ${ip}`;
-  const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(keyOf) }));
+
+  const sized = lists.map((list) => ({ list, present: list.members.filter(isPresent).map(memberKey) }));
   const largestListWith = new Map<string, number>();
   for (const { present } of sized)
     for (const key of present)

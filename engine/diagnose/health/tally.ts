@@ -1,5 +1,5 @@
 /** A pool's signals, indexed for the questions that detectors ask. */
-import { groupBy, memoize } from "../../base/collections.ts";
+import { groupBy } from "../../base/collections.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/memberStates.ts";
@@ -12,6 +12,7 @@ import {
   type Probe,
   type Signal,
 } from "../evidence/signals.ts";
+import { membersByName } from "../verdict/comparison.ts";
 
 type SignalOf<Kind> = Signal & { readonly kind: Kind };
 
@@ -20,12 +21,6 @@ export interface Complaint {
   readonly from: string;
   readonly to: string;
 }
-
-const membersByName = memoize(({ members }: PoolSignals) => {
-  const byName = new Map<string, HealthMember>();
-  for (const member of members) byName.set(member.name, member);
-  return byName;
-});
 
 export class Tally {
   readonly members: ReadonlyMap<string, HealthMember>;

@@ -38,7 +38,8 @@ export function memberKey({ name, ip }: Member): string {
 }
 
 export const membersByName = memoize(
-  ({ members }: Pool): ReadonlyMap<string, Member> => new Map(members.map((one) => [one.name, one])),
+  ({ members }: Pick<Pool, "members">): ReadonlyMap<string, Member> =>
+    new Map(members.map((one) => [one.name, one])),
 );
 
 /** Whether the lists are the views of two agents, and not one pool before and after a change. */

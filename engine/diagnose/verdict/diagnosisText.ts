@@ -223,12 +223,10 @@ export function censusBlocks({ by, groups }: CensusView, from: string): Block[] 
 function whatWasRead({ read, unread, unreadCount }: Diagnosis): Message {
   const { lines: count, lists, raftConfigurations, logs } = read;
   const found = [
-    ...(lists === 0 ? [] : [msg`${lists}{one member list|# member lists}`]),
-    ...(raftConfigurations === 0
-      ? []
-      : [msg`${raftConfigurations}{one Raft configuration|# Raft configurations}`]),
-    ...(logs === 0 ? [] : [msg`${logs}{one log|# logs}`]),
-  ];
+    lists === 0 ? "" : msg`${lists}{one member list|# member lists}`,
+    raftConfigurations === 0 ? "" : msg`${raftConfigurations}{one Raft configuration|# Raft configurations}`,
+    logs === 0 ? "" : msg`${logs}{one log|# logs}`,
+  ].filter((part) => part !== "");
   const places = [...new Set(unread.map(({ from }) => from))].map((name) => {
     const numbers = unread.flatMap(({ from, line }) => (from === name ? [line] : []));
     return msg`${name}, ${numbers.length}{line|lines} ${series(numbers, PLACES_MAX)}`;

@@ -63,9 +63,10 @@ const DETAILS = [
 ] as const;
 
 /** The most useful first. */
-export function* unknownsOf(all: Pools, findings: readonly Finding[]): Generator<Unknown> {
-  const { pools, lanes, evidence } = all;
-  const { program } = all;
+export function* unknownsOf(
+  { pools, lanes, evidence, program }: Pools,
+  findings: readonly Finding[],
+): Generator<Unknown> {
   if (pools.length === 0)
     yield {
       what: msg`No member list was given, so the current members are unknown.`,
