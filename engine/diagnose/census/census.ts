@@ -122,6 +122,7 @@ export function groupingOf({ by, parts }: Partition, all: readonly Member[]): Gr
       isWhole: by.includes("raft") || isWhole(members, all),
     };
   });
+
   const firstName = ({ members }: Group): string => members.reduce((a, b) => (a.name < b.name ? a : b)).name;
   const placed = new Set(groups.flatMap(({ members }) => members));
   return {

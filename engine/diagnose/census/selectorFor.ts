@@ -24,6 +24,7 @@ export function selectorFor(group: readonly Member[], all: readonly Member[], by
     .map(distinct)
     .filter(({ length }) => length <= TERMS_MAX)
     .sort((a, b) => a.length - b.length);
+
   const members = new Set(group);
   const exact = [...short, distinct(group.map(({ ip }) => ip))].find((terms) => {
     const parsed = parseLane(terms.join());

@@ -54,6 +54,7 @@ function laneOfTerms(text: string, terms: readonly string[]): Result<Lane, strin
     } else if (/[*?]/.test(word)) patterns.push(wildcardPattern(word));
     else words.push(word);
   }
+
   if (ranges.length + words.length + patterns.length === 0) {
     return fail(
       t`"${text}" names nobody; write ranges such as 10.1.0.0/16, datacenters such as dc1, or names such as 'dev-*'`,
@@ -107,6 +108,7 @@ export function isInLane(lane: Lane, member: Placed): boolean {
   const { name = "", ip, agent = NO_FACTS } = member;
   const cluster = member.datacenter ?? clusterName({ ...member, agent });
   const { allBut } = lane;
+
   if (allBut !== undefined) {
     // A member isn't outside a lane just because we lack the fact that the lane goes by.
     const isKnown =
@@ -115,6 +117,7 @@ export function isInLane(lane: Lane, member: Placed): boolean {
       (allBut.patterns.length === 0 || name !== "");
     return isKnown && !isInLane(allBut, member);
   }
+
   return (
     setOf(lane.clusters).has(cluster) ||
     setOf(lane.datacenters).has(agent.datacenter) ||
@@ -224,6 +227,7 @@ export function splitMembers(members: readonly RosterMember[], rule: SidesRule):
     unassigned: [],
     contested: [],
   };
+
   for (const member of members) {
     const chosen = (["a", "b", "apart"] as const).filter((place) => byHand[place].has(member.id));
     const places =

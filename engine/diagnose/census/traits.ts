@@ -89,6 +89,7 @@ function byRaft(configurations: readonly (readonly RaftPeer[])[]): GroupKey {
   for (const [first, ...others] of configurations)
     for (const { address } of others)
       sets.join(indexes.get(first?.address ?? "") ?? 0, indexes.get(address) ?? 0);
+
   return {
     trait: "raft",
     keyOf: ({ name, agent }) => {

@@ -143,6 +143,7 @@ function* addedToRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Detectio
   const [own, other] = sidesInLog(log, lanes, [self, ...added]);
   const first = other?.members.find((peer) => peer !== self);
   if (own === undefined || other === undefined || first === undefined) return;
+
   yield {
     ...merge("raft", own.lane.name, other.lane.name),
     certainty: "certain",

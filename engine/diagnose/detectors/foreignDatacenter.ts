@@ -15,6 +15,7 @@ export const foreignDatacenter: Detector = {
     if (pool.poolType !== "lan" || PRODUCTS[pool.product].clusterNoun === "region") return;
     const groups = byDatacenter(pool.members.filter((member) => isOfLanPool(member, pool)));
     if (groups.size < 2 || mayBeBridgeList(pool)) return;
+
     const own = ownDatacenter(pool, groups);
     const ownMembers = groups.get(own) ?? [];
     for (const [datacenter, members] of groups) {
@@ -28,6 +29,7 @@ export const foreignDatacenter: Detector = {
     }
   },
   *inLog(log) {
+    // "adding server: a-1 (DC: dc1)", and later "adding server: b-1 (DC: dc2)".
     const servers = factsOf(log, "serverSeen");
     const datacenters = [...new Set(servers.map(({ datacenter }) => datacenter))].sort();
     const foreign = servers.find(({ datacenter }) => datacenter !== servers[0]?.datacenter);
@@ -44,6 +46,8 @@ export const foreignDatacenter: Detector = {
         raft: "otherNames",
         sinceMs: foreign.atMs,
       };
+
+    // A client of dc1 warns that it ignores b-1, a server of dc2.
     for (const { server, datacenter, line, atMs } of factsOf(log, "serverElsewhere"))
       yield {
         ...merge("pools", `${log.from}/${datacenter}`),
@@ -80,10 +84,12 @@ function inList(
   const whyAccepted = hasSerfCluster(pool)
     ? msg`one side runs plain Serf, and Consul checks the datacenter only of its own agents`
     : msg`Consul refuses members of other datacenters in its LAN pool, but accepted them here`;
+
   const isThere = members.some(isPresent);
   const count = members.length;
   // A Serf pool may span datacenters on purpose, unless it had only one when watching began.
   const isUnintended = isConsul || (beganAs !== "" && beganAs !== datacenter);
+
   return {
     ...merge("pools", own, datacenter),
     certainty: isThere && isUnintended ? "certain" : "likely",

@@ -82,6 +82,7 @@ function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Gener
   for (const [datacenter, members] of byDatacenter(present.filter(isMisplaced))) {
     const own = ownDatacenter(pool, byDatacenter(present.filter((member) => !isMisplaced(member))));
     if (reported.has(datacenter) || own === "") continue;
+
     const found = { ...likelyMerge(datacenter), evidence: [msg`${from}: ${namedAll(members)}`], members };
     if (datacenter === own)
       yield {
@@ -125,6 +126,7 @@ function lanNameInWanLog(log: AgentLog): Detection | undefined {
   const lanNames = events.filter(({ name, poolType }) => poolType === "wan" && !name.includes("."));
   const [first] = lanNames;
   if (first === undefined) return undefined;
+
   const wanName = events.find(({ name, ip }) =>
     lanNames.some((lan) => lan.ip === ip && name.startsWith(`${lan.name}.`)),
   );
@@ -141,6 +143,7 @@ function lanNameInWanLog(log: AgentLog): Detection | undefined {
       ],
       sinceMs: first.atMs,
     };
+
   const datacenter = lastLabel(wanName.name);
   return {
     ...likelyMerge(datacenter),
@@ -161,6 +164,7 @@ function wanNameInLanLog(log: AgentLog): Detection | undefined {
   );
   const [first] = servers;
   if (first === undefined) return undefined;
+
   const self = factsOf(log, "refusedHere").find(
     ({ refusal, poolType, member }) =>
       refusal === "conflictingId" &&
@@ -171,6 +175,7 @@ function wanNameInLanLog(log: AgentLog): Detection | undefined {
     ({ poolType, addresses }) =>
       poolType === "lan" && addresses.some((address) => address.endsWith(`:${CONSUL.wanPort}`)),
   );
+
   return {
     ...likelyMerge(first.datacenter),
     certainty: self === undefined ? "likely" : "certain",

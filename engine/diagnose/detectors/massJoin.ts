@@ -91,6 +91,7 @@ function poolJoined(log: AgentLog, { newcomers, before }: MassJoin, { evidence }
   const subnets = subnetsOf(newcomers);
   const join = joinThatReached(factsOf(log, "joinStarted"), newcomers);
   const isSerf = !hasRaft(log.product);
+
   const ips = new Set(newcomers.map(({ ip }) => ip));
   const shared = evidence.raft.find(
     ({ peers }) => new Set(peers.map(({ address }) => ips.has(ipOf(address)))).size === 2,
@@ -99,6 +100,7 @@ function poolJoined(log: AgentLog, { newcomers, before }: MassJoin, { evidence }
     ? msg`${shared.from}: one Raft configuration names servers of both sides`
     : RAFT_UNREAD;
   const raft = shared === undefined ? "unread" : "merged";
+
   return {
     ...(isSerf ? merge("pools", ...subnets) : merge("raft", log.from)),
     certainty: isSerf && join === undefined ? "possible" : "likely",
@@ -122,10 +124,12 @@ function* serverSetJoined(log: AgentLog): Generator<Detection> {
   const joined = burstFrom(memberEvents(log), 0).filter(({ kind }) => kind === "memberJoined");
   const [first] = joined;
   if (election?.atMs === undefined || first?.atMs === undefined) return;
+
   const servers = serversAmong(log, joined);
   const hadLeader =
     first.atMs - election.atMs >= STARTING_MS && !joined.some(({ name }) => name === election.leader);
   if (!hadLeader || servers.length < 3 || servers.length === joined.length) return;
+
   yield {
     ...merge("raft", log.from),
     certainty: "likely",

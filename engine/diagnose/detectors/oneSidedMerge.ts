@@ -47,6 +47,7 @@ function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection
   const pairs = evidence.oneSided.filter(({ forMs }) => forMs >= LAG_MS_MAX[poolType]);
   const [first] = pairs;
   if (first === undefined) return;
+
   const listers = pairs.map(({ lister }) => lister);
   const others = [...new Map(pairs.map(({ unlisting }) => [unlisting.name, unlisting])).values()];
   yield {
@@ -65,6 +66,7 @@ function* betweenReporters(pool: Pool, { evidence }: Pools): Generator<Detection
 function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Generator<Detection> {
   const missing = missingFrom(smaller, larger);
   if (missing.length === 0 || [...missing, ...smaller.members].some(({ ip }) => ip === "")) return;
+
   const shared = larger.present.filter(({ name }) => membersByName(smaller).has(name));
   const refusals = evidence.logs
     .flatMap((log) => factsOf(log, "refusedHere"))
@@ -73,8 +75,10 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
     );
   const [refusal] = refusals;
   if (refusal === undefined && !areTwoViews(larger, smaller)) return;
+
   // Servers that share a Raft see each other.
   if (isListedTogether(stateBetween({ a: shared, b: missing }, evidence.raft))) return;
+
   const isRefused = refusals.length >= REFUSALS_MIN && !smaller.isLoose;
   const lacksReporter = missing.some(({ name }) => name === larger.reporter);
   const likelihood = lacksReporter || refusal !== undefined ? "likely" : "possible";
@@ -101,9 +105,11 @@ function* refusedGossip(log: AgentLog): Generator<Detection> {
     ...factsOf(log, "strangerHeard"),
     ...refused.filter(({ refusal, from }) => refusal === "addressNotAllowed" && /:\d+$/.test(from)),
   ];
+
   for (const [ip, facts] of grouped(gossip, ({ from }) => withoutPort(from))) {
     const [first] = facts;
     if (facts.length < REFUSALS_MIN || first === undefined) continue;
+
     const name = refused.find(({ from, member }) => from === ip && member !== "")?.member ?? msg`an agent`;
     yield {
       ...merge("one-sided", `${log.reporter || log.from}/${ip}`),
@@ -128,6 +134,7 @@ function* foreignGossip(log: AgentLog): Generator<Detection> {
   );
   const [first] = ignored;
   if (first === undefined || ignored.length < REFUSALS_MIN) return;
+
   const names = [...new Set(ignored.map(({ member }) => member))].sort();
   yield {
     ...merge("one-sided", `${log.reporter || log.from}/${names[0] ?? ""}`),

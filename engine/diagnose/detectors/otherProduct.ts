@@ -14,6 +14,7 @@ export const otherProduct: Detector = {
   *inPool(pool) {
     const members = otherProducts(pool);
     if (members[0] === undefined) return;
+
     const own = pool.present.filter(({ agent }) => agent.product === pool.product);
     const datacenters = [...byDatacenter(own).keys()].sort();
     const isBridge = pool.product === "consul" && pool.poolType === "lan" && datacenters.length > 1;
@@ -50,6 +51,7 @@ export const otherProduct: Detector = {
           ],
           sinceMs: atMs,
         };
+
     for (const { member, pool, line, atMs } of factsOf(log, "nonServer"))
       if (pool === "nomad")
         yield {

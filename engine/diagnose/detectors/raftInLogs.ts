@@ -234,6 +234,7 @@ function* twoLeaders(logs: readonly AgentLog[]): Generator<Detection> {
       leaders.some((other) => other.name !== name && `${member.name}.`.startsWith(`${other.name}.`)),
     );
     if (joined === undefined) continue;
+
     yield {
       ...twoRafts(log, joined, [name, joined.name]),
       sentence: msg`${name} and ${joined.name} each elected themselves and are in one pool: two Raft clusters.`,

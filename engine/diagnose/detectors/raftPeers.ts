@@ -31,6 +31,7 @@ export const sharedRaft: Detector = {
         return peers.includes(peer) ? "b" : undefined;
       };
       const isMerged = isShared(placeRaft(raft, groupOf));
+
       yield {
         ...merge("raft", own.name, name),
         certainty: isMerged ? "certain" : "likely",
@@ -90,6 +91,7 @@ export const strayRaftPeer: Detector = {
           [" ", "="].some((before) => first.text.includes(`${before}${ip}:`)),
       )?.first;
       if (call === undefined || present.some((member) => member.ip === ip)) continue;
+
       yield {
         id: `raft/stranger/${ip}`,
         kind: "raftStranger",

@@ -20,9 +20,12 @@ const ANY_CONNECTION = /remote state is not encrypted/i;
 export const refusedJoins: Detector = {
   *inLog(log) {
     const isForeign = ({ refusal }: Refused): boolean => OF_ANOTHER_POOL.includes(refusal);
+    // 10.2.0.1 tried to join this agent.
     const incoming = factsOf(log, "refusedHere").filter((fact) => isForeign(fact) && fact.from !== "");
     for (const { refused, addresses } of byReason(incoming, ({ from }) => from.replace(/:\d+$/, "")))
       yield refusedHere(log, refused, addresses);
+
+    // This agent tried to join 10.2.0.1.
     const outgoing = factsOf(log, "joinFailed").filter((fact) => isForeign(fact) && fact.address !== "");
     for (const { refused, addresses: targets } of byReason(outgoing, ({ address }) => address))
       yield {
@@ -55,17 +58,20 @@ function refusedHere(log: AgentLog, refused: readonly Refused[], senders: readon
       checks: [msg`run \`ss -tnp\` on ${senders[0] ?? ""} to see which program connects`],
       mayBe: "scraper",
     };
+
   const found = refusedJoin(log, refused, senders);
   if (log.product === "ring")
     return {
       ...found,
       sentence: msg`A member at ${listed(senders)} sends gossip to this pool and is refused. It has a member of this pool in its join addresses, or still in its list.`,
     };
+
   if (refused[0]?.refusal === "encryption")
     return {
       ...found,
       sentence: msg`This agent refuses ${listed(senders)}: their gossip keys differ, or only one has a key.`,
     };
+
   const sentence =
     senders.length === 1
       ? msg`An agent at ${listed(senders)} tries to join this pool and is refused. It has a member of this pool in its join list, or another gossip key.`

@@ -14,6 +14,7 @@ export const twoReleases: Detector = {
     if (reused === undefined || hasRaft(product) || areInOneLane(lanes, present)) return;
     const [first, ...others] = wholeInstallations(present, from);
     if (first === undefined) return;
+
     const [own, ownMembers] = first;
     for (const [other, members] of others) {
       // For two products, use the same id as `ringMembers.ts`, so that both findings become one.

@@ -35,6 +35,7 @@ function withoutPods({ lists, stores }: Evidence): Detection[] {
     ),
   ].sort((a, b) => (`${a.from}: ${a.id}` < `${b.from}: ${b.id}` ? -1 : 1));
   if (found.length === 0) return [];
+
   return [
     {
       id: "strayInstance",
@@ -82,10 +83,12 @@ function inKubernetes(ring: Ring): Detection[] {
   // With an unknown replication factor, any instance that is missing may cost writes.
   const isNeeded = page.takesWrites && replicas === undefined;
   const unhealthy = idle.filter(({ isDown, hasNoTokens }) => isDown || (isNeeded && !hasNoTokens));
+
   return [false, true].flatMap((areGone): Detection[] => {
     const members = unhealthy.filter(({ isGone, isDown }) => (isGone && isDown) === areGone);
     // Writes that fail are a finding of their own, with the same step.
     if (members.length === 0 || (!areGone && failsWrites(ring))) return [];
+
     const kind = areGone ? "goneInstance" : "strayInstance";
     const names = listed(members.map(({ name }) => name));
     const state = areGone
@@ -112,14 +115,20 @@ function podOf({ name, ip }: Member, page: RingPage, { evidence, pools }: Pools)
   const near = pods.filter(({ namespace }) => namespace === page.pod.namespace);
   const named =
     near.find((pod) => pod.name === name) ?? pods.find((pod) => pod.name === name && pod.ips.includes(ip));
+
+  // ingester-0 has its pod in this installation.
   if (named !== undefined && installationOf(named) === installationOf(page.pod))
     return {
       isGone: false,
       isReady: named.isReady,
       seen: named.isReady ? msg`its pod is ready` : msg`its pod isn't ready`,
     };
+
+  // Only some namespaces were listed.
   if (!evidence.pods.some(({ isWhole }) => isWhole))
     return { isGone: false, seen: msg`its pod may be among those that weren't seen` };
+
+  // Its pod is in another release.
   if (named !== undefined) {
     // The zones of one ring may be releases of their own.
     const isOfRing =
@@ -131,6 +140,8 @@ function podOf({ name, ip }: Member, page: RingPage, { evidence, pools }: Pools)
       seen: msg`its pod is ${podName(named)}, of ${installationOf(named)}`,
     };
   }
+
+  // No pod is called ingester-3. That counts only if ingester-0 is named after its pod.
   return page.instances.some((each) => near.some((pod) => pod.name === each.name))
     ? { isGone: true, seen: msg`no pod in ${page.pod.namespace} has its name` }
     : { isGone: false, seen: msg`the instances of this ring aren't named after pods` };
@@ -183,6 +194,7 @@ function aboutFactor({ page, replicas }: Ring): Message {
 
 function tooFewReplicas(ring: Ring): Detection[] {
   if (!failsWrites(ring)) return [];
+
   const { page, idle: members } = ring;
   const { instances, pod, path } = page;
   const sentence =

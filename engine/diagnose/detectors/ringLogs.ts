@@ -81,6 +81,7 @@ function* namesTwoProducts(log: AgentLog): Generator<Detection> {
   const byProduct = grouped(named, ({ member }) => systemOfName(member));
   const writers = new Set(named.filter(({ isSelf }) => isSelf).map(({ member }) => systemOfName(member)));
   if (byProduct.size < 2 || writers.size > 1) return;
+
   yield {
     ...merge("pools", ...byProduct.keys()),
     certainty: "possible",
@@ -104,6 +105,7 @@ function readStarts({ from, facts }: AgentLog): Start[] {
   const latest = new Map<string, Start>();
   let starting: string[] = [];
   let join: Start["join"] | undefined;
+
   for (const fact of facts) {
     if (fact.kind === "ringJoin") join = fact;
     else if (fact.kind === "ringMember" && fact.isSelf === true) {
@@ -134,17 +136,22 @@ function* joinedOtherPool({ evidence, lanes }: Pools): Generator<Detection> {
   for (const start of evidence.logs.flatMap(readStarts)) {
     const { member, join } = start;
     const ips = join.addresses.map(seedIp).filter((ip) => ip !== "");
+
+    // With a lane for each /16, it joined 10.1.0.1 and 10.2.0.1.
     const [one, other] = lanes
       .filter((lane) => ips.some((ip) => isInLane(lane, { ip })))
       .map(({ name }) => name);
     if (one !== undefined && other !== undefined)
       yield joined([one, other], [start], msg`${member} joined members of the lanes ${one} and ${other}.`);
+
+    // loki-0 joined tempo-gossip, or an address that tempo-0 joined too.
     const ownSystem = systemOfName(member);
     if (ownSystem === "") continue;
     for (const address of join.addresses) {
       const earlierJoiner = joinedBy.get(address);
       const seedSystem = systemOfName(earlierJoiner?.member ?? address.split(".")[0] ?? "");
       const sides = [ownSystem, seedSystem].sort();
+
       if (seedSystem === "" || seedSystem === ownSystem) {
         if (seedIp(address) !== "") joinedBy.set(address, start);
       } else if (earlierJoiner === undefined)

@@ -35,6 +35,7 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
   // A ring sends requests to its unhealthy instances too.
   const [first, ...others] = largestFirst(grouped(ring === "instances" ? all : present, systemOfMember));
   if (first === undefined) return [];
+
   const [mainProduct, mainMembers] = first;
   const isCountExact = present.every((member) => systemOfMember(member) !== "");
   return others.map(([product, members]) => {
@@ -43,12 +44,14 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
     const other = capital(product);
     const count = members.length;
     const isProven = proofs.length === 2;
+
     const provenSentence = isCountExact
       ? msg`${count}{One member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`
       : msg`At least ${count}{one member|# members} of ${other} ${count}{is|are} in the ring pool of ${own}.`;
     const guessedSentence = isCountExact
       ? msg`${count}{One member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`
       : msg`At least ${count}{one member|# members} of ${other}, by name, ${count}{is|are} in the ring pool of ${own}.`;
+
     return {
       ...merge("pools", mainProduct, product),
       certainty: isProven ? "certain" : "likely",
@@ -75,6 +78,7 @@ function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
     .filter(([, members]) => members.length > 1)
     .sort(([, one], [, other]) => ownSideFirst(one, other));
   if (sides.length < 2) return;
+
   const names = sides.map(([name]) => name).sort();
   yield {
     ...merge("pools", ...names),
@@ -96,6 +100,7 @@ function* twoClusters({ from, present }: Pool): Generator<Detection> {
     ([, members]) => new Set(members.map(({ ip }) => ip)).size > 1,
   );
   const twins = repeated.flatMap(([, members]) => members);
+
   if (own.length > 0)
     yield {
       ...merge("pools"),
@@ -142,11 +147,13 @@ function* keysOfTwoProducts(
   const systems = [...new Set([system, ...byOwner.keys()])].filter((each) => each !== "").sort();
   const isLive = strays !== undefined;
   if (systems.length < 2) return;
+
   const memberSystems = new Set(
     pools.flatMap(({ ring, present }) => (ring === "instances" ? [] : present.map(systemOfMember))),
   );
   const doNamesDecide = !memberSystems.has("") && systems.some((each) => memberSystems.has(each));
   if (!isLive && doNamesDecide) return;
+
   yield {
     ...merge("pools", ...systems),
     certainty: isLive ? "likely" : "possible",

@@ -10,6 +10,7 @@ export const sharedNodeId: Detector = {
   *inPool({ from, present, isLoose }) {
     const ids = present.map(({ agent }) => agent.nodeId).filter((id) => id !== "");
     if (isLoose || new Set(ids).size === ids.length) return;
+
     const alive = present.filter((member) => member.state === "alive" && !isWanSelf(member));
     for (const [nodeId, members] of grouped(alive, ({ agent }) => agent.nodeId)) {
       if (members.length < 2 || !isNodeId(nodeId)) continue;

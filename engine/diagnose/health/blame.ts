@@ -43,6 +43,7 @@ function mostInvolved(complaints: readonly Complaint[], poolSize: number): Culpr
   const peers = ({ accusers, accused }: Culprit): number => new Set([...accusers, ...accused]).size;
   const accusesMost = ({ accused }: Culprit): boolean =>
     accused.length >= 3 && (2 * accused.length >= poolSize || accused.length >= 8);
+
   return [...new Set([...received.keys(), ...sent.keys()])]
     .filter((member) => member !== "")
     .map((member) => ({

@@ -86,10 +86,12 @@ function noUdpFromHere(tally: Tally, members: readonly string[]): Found {
   const missed = members.reduce((sum, member) => sum + missedHere(tally, member, "udp"), 0);
   const here = msg`This machine got answers over TCP, but none to its last ${missed} pings over UDP.`;
   const peersOf = (member: string): string[] => sendersOf(tally.peerProbes(member, "udp"));
+
   if (members.every((member) => peersOf(member).length >= 2)) {
     const peers = tally.names([...new Set(members.flatMap(peersOf))].sort());
     return noUdp(tally, members, [here, msg`Neither did ${peers}.`], "");
   }
+
   const found = noUdp(
     tally,
     members,
@@ -255,6 +257,7 @@ export function largePacketsDropped(tally: Tally): Found[] {
     const sentence = msg`Large UDP packets don't get through from this machine to ${tally.names(members)}.`;
     return [thisMachine(members, sentence, evidence)];
   }
+
   return members.map((member) => ({
     kind: "largePacketsDropped",
     certainty: "likely",
@@ -282,6 +285,7 @@ export function unreachableFromHere(tally: Tally): Found[] {
     return all.slice(all.indexOf(decisive)).some((probe) => probe.over === "tcp" && isAnswered(probe));
   });
   if (members.length === 0) return [];
+
   const sentence = msg`This machine can't reach ${tally.described(members)}, but the pool can.`;
   return [thisMachine(members, sentence, msg`No request from here was answered, over TCP or UDP.`)];
 }

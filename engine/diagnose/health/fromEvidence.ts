@@ -26,6 +26,7 @@ const STRETCH_MS = 1_800_000;
 export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSignals {
   const members = membersOf(lists, logs, hasRaft(kind) ? gossipPortOf(kind, poolType) : 0);
   const byIp = groupBy([...members.values()], ({ ip }) => ip);
+
   const signalsPerLog = logs.map((log, at) => {
     const writer = writerOf(log, members) ?? unknownWriter(log, at);
     if (!members.has(writer.name)) members.set(writer.name, writer);
@@ -39,6 +40,7 @@ export function signalsOf({ kind, poolType, lists, logs }: PoolEvidence): PoolSi
     };
     return signalsInLog(writer.name, busiestStretch(log.symptoms ?? []), nameOf);
   });
+
   return { kind, poolType, members: [...members.values()], signals: withoutEchoes(signalsPerLog) };
 }
 
@@ -121,6 +123,7 @@ function membersOf(
     if (kind === "failed" || kind === "left") state = kind;
     if (name !== "") members.set(name, { ...known, ip: ip || known.ip, state });
   }
+
   const sized = lists.map((list) => ({ list, size: list.members.filter(isPresent).length }));
   for (const { list } of sized.sort((a, b) => a.size - b.size)) {
     for (const member of list.members) members.set(member.name, member);
@@ -158,6 +161,7 @@ function busiestStretch(symptoms: readonly Symptom[]): readonly Symptom[] {
   let bestStart = 0;
   let bestEnd = 0;
   const weight = (at: number): number => Number(!["joined", "left"].includes(symptoms[at]?.kind ?? ""));
+
   for (const [end, { atMs = 0 }] of symptoms.entries()) {
     count += weight(end);
     for (; Math.abs(atMs - (symptoms[start]?.atMs ?? atMs)) > STRETCH_MS; start += 1) count -= weight(start);
@@ -180,6 +184,7 @@ function signalsInLog(
     const { kind } = symptom;
     const to = nameOf(symptom);
     if (to === "") return [];
+
     switch (kind) {
       case "udpSilent":
         return [{ kind: "probe", from, to, over: "udp", outcome: "silent" }];

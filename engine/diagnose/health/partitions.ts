@@ -39,14 +39,17 @@ function findSides(tally: Tally, fits: (a: Listing, b: Listing) => boolean): rea
 export function split(tally: Tally): Found[] {
   const [a, b] = findSides(tally, (a, b) => overlaps(a.failed, b.alive) && overlaps(b.failed, a.alive));
   if (a === undefined || b === undefined) return [];
+
   const larger = tally.names(a.alive);
   const smaller = tally.names(b.alive);
   const affected = [...a.alive, ...b.alive];
+
   const [alone = ""] = b.alive;
   if (b.alive.length === 1 && a.alive.length > 1)
     return [
       { ...cutOff(tally, alone, msg`It lists ${larger} as failed, and they list it as failed.`), affected },
     ];
+
   return [
     {
       kind: "split",
@@ -68,6 +71,7 @@ export function notJoined(tally: Tally): Found[] {
   if (expected === undefined) return [];
   const [a, b] = findSides(tally, (a, b) => !overlaps(a.failed, b.alive) || !overlaps(b.failed, a.alive));
   if (a === undefined || b === undefined) return [];
+
   const { hint } = expected;
   const groups = groupsOf(tally);
   const larger = tally.names(a.alive);
@@ -93,6 +97,7 @@ export function viewsDiffer(tally: Tally): Found[] {
   const [differing] = tally.all("differing");
   const groups = groupsOf(tally);
   if (differing === undefined || groups.length < 2) return [];
+
   return [
     {
       kind: "viewsDiffer",
@@ -111,6 +116,7 @@ function groupsOf(tally: Tally): Message[] {
   const seenBy = ({ alive }: Listing): string[] => alive.filter((name) => !tally.explained.has(name)).sort();
   const all = [...new Set(lists.flatMap(seenBy))].sort();
   const unexplained = lists.filter(({ reporter }) => !tally.explained.has(reporter));
+
   return [...groupBy(unexplained, (list) => seenBy(list).join("\n")).values()].map((group) => {
     const seen = new Set(group.flatMap(seenBy));
     const reporters = [...new Set(group.map(({ reporter }) => reporter))];

@@ -150,6 +150,7 @@ function deadAddress(tally: Tally, member: string): Found {
   const probes = tally.ownProbes(member).filter(isUnanswered).length;
   const peers = reachedOverTcpBy(tally, member);
   const isWan = tally.pool.poolType === "wan";
+
   return {
     kind: isWan ? "wanUnreachable" : "unreachableAddress",
     certainty: "likely",
@@ -218,6 +219,7 @@ export function datacenterUnreachable(tally: Tally): Found[] {
     const running = members.filter((name) => isRunningUnreached(tally, name));
     const isStopped = members.every((name) => tally.wasStopped(name));
     const subject = isRegion ? msg`The region ${place}` : msg`The datacenter ${place}`;
+
     return {
       kind: "wanUnreachable",
       certainty: "likely",

@@ -54,6 +54,8 @@ export function highLatency(tally: Tally): Found[] {
       ? msg`${times.length} pings took from ${fastest} to ${slowest} ms. The pool waits ${probeTimeoutMs} ms.`
       : undefined;
   };
+
+  // Every member is slow, and none is suspected.
   const slownessOfPool = slowness(ownPings(tally));
   const members = tally.probed.filter((member) => slowness(tally.ownProbes(member, "udp")) !== undefined);
   if (slownessOfPool !== undefined && !tally.subjects.some((member) => tally.isDoubted(member)))
@@ -64,6 +66,8 @@ export function highLatency(tally: Tally): Found[] {
         slownessOfPool,
       ),
     ];
+
+  // Only web-3 is, or the pool has noticed it too.
   const [first] = members;
   if (first === undefined) return [];
   return [
@@ -85,6 +89,8 @@ export function slowMember(tally: Tally): Found[] {
     sentence: msg`${tally.described([member])} is slow or keeps pausing: it answers, but too late.`,
     evidence: [evidence, ...doubtsAbout(tally, member)],
   });
+
+  // web-3 answers many of our pings after the timeout, and the others hardly any.
   const recurring = standingOut(tally, isLate);
   const allLate = ownPings(tally).filter(isLate).length;
   const fromHere = tally.probed.flatMap((member) => {
@@ -96,6 +102,7 @@ export function slowMember(tally: Tally): Found[] {
     const evidence = msg`It answered ${late} of ${pings.length} pings after the pool's probe timeout.`;
     return [{ ...slow(member, evidence), ...certaintyFromHere(tally, member) }];
   });
+
   // The kernel of a paused process still accepts connections. With packet loss, its own pings would fail too.
   const fromPeers = tally.probed.flatMap((member) => {
     const stalled = tally.peerProbes(member, "tcp").filter(isLate);
@@ -108,6 +115,7 @@ export function slowMember(tally: Tally): Found[] {
       but didn't answer in time.`;
     return [slow(member, evidence)];
   });
+
   return [...fromHere, ...fromPeers];
 }
 
@@ -128,6 +136,7 @@ export function lossSeenFromHere(tally: Tally): Found[] {
     tally.ownProbes(member, "tcp").every(({ outcome }) => outcome !== "refused");
   // The pool may not have noticed the latest restart yet.
   const restartsOf = (member: string): number => tally.count("returned", member) + 1;
+
   return standingOut(tally, isUnanswered, restartsOf)
     .filter(isUp)
     .map((member) => {

@@ -87,12 +87,14 @@ function headline(given: Case, failed: number): Message {
       ? withoutFailed
       : msg`${failed}{One member has|# members have} failed. Nothing else is wrong in ${lines}{this line|these # lines}.`;
   if (pools.length === 0) return answer;
+
   const lists = pools.filter(
     (pool) => isComplete(pool) && pool.isCatalog !== true && pool.present[0]?.ip !== "",
   );
   const hasUnrelatedLists = [...grouped(lists, ({ kind }) => kind).values()].some(
     (ofKind) => ofKind.length > 1 && ofKind.every((pool) => counterparts(pool, given).length === 0),
   );
+
   let separate: Message = "";
   if (lanes.filter(({ allBut }) => allBut === undefined).length > 1)
     separate = msg`The lanes are separate: no list has members of two.`;

@@ -33,6 +33,7 @@ export function summarizeCensus(
   const found = byTraits ?? findAroundPause(pool);
   const clustered = found?.clusters.flatMap((group) => group.members);
   const hasQuestion = clustered !== undefined && !areInOneLane(lanes, clustered);
+
   // Skip a grouping by name that has one group per member: it would only repeat the list.
   const grouping = census.find((each) => each.by[0] !== "name" || each.groups.length < members.length);
   const { by = [], groups = [] } = found ?? grouping ?? {};
@@ -41,6 +42,7 @@ export function summarizeCensus(
   const others = members.filter((member) => !placed.has(member));
   const rest = describe("", shown.length === 0 ? msg`all` : msg`others`, others);
   const labelOf = labelerFor(by);
+
   return {
     by,
     groups: [
@@ -139,9 +141,11 @@ export function describe(selector: string, label: Message, members: readonly Mem
   const clients = count(isClient);
   const peers = members.length - servers - clients;
   const failed = count(({ state }) => state === "failed");
+
   const distinct = (valueOf: (member: Member) => string): string[] =>
     [...new Set(members.map(valueOf))].filter((value) => value !== "").sort();
   const networks = PREFIXES.map((bits) => distinct(({ ip }) => networkOf(ip, bits)));
+
   const counts = [
     servers === 0 ? "" : msg`${servers}{one server|# servers}`,
     clients === 0 ? "" : msg`${clients}{one client|# clients}`,

@@ -17,6 +17,7 @@ export function counterparts(pool: Pool, all: Pools): readonly Pool[] {
 const pairLists = memoize(({ pools }: Pools): ReadonlyMap<Pool, readonly Pool[]> => {
   const holders = new Map<string, Pool[]>();
   const pairs = new Map<Pool, Pool[]>();
+
   const lists = pools.filter(isMemberList);
   for (const pool of lists.sort((a, b) => b.present.length - a.present.length)) {
     // Without an address, only a name that was made at random identifies a member.

@@ -124,8 +124,10 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
   const merge = surestMerge(findings);
   const members = pools.flatMap(({ present }) => present);
   if (merge === undefined || members.some(({ ip }) => ip === "")) return undefined;
+
   const named = new Set(merge.members.map(({ name }) => name));
   const distinct = [...new Map(members.map((member) => [memberKey(member), member])).values()];
+
   const [a, b, ...others] = lanes;
   const areTwoDeclared = a !== undefined && b !== undefined && b.allBut === undefined && others.length === 0;
   if (areTwoDeclared) {
@@ -136,6 +138,7 @@ function sidesOf({ pools, lanes, evidence }: Pools, findings: readonly Finding[]
     if (tornBy([inA, inB]) === undefined)
       return inB.some(({ name }) => named.has(name)) ? [a.name, b.name] : [b.name, a.name];
   }
+
   const pair = sidesOfMerge(distinct, evidence.raft, ({ name }) => named.has(name));
   return pair && [pair.a.selector, pair.b.selector];
 }

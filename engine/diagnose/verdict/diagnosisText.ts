@@ -231,6 +231,7 @@ function whatWasRead({ read, unread, unreadCount }: Diagnosis): Message {
     const numbers = unread.flatMap(({ from, line }) => (from === name ? [line] : []));
     return msg`${name}, ${numbers.length}{line|lines} ${series(numbers, PLACES_MAX)}`;
   });
+
   return joinMessages([
     found.length === 0
       ? msg`Read: ${count}{one line|# lines}.`
@@ -252,12 +253,14 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
 function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const { verdict, findings, sides, hasReadableList, gaps } = diagnosis;
   const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
+
   const question = openQuestion(diagnosis)?.question;
   if (question !== undefined)
     return [
       ...run(t`If they are meant to be one pool, run:`, withLanes([ONE_POOL], files)),
       ...run(t`If not, run:`, withLanes(question.sides, files)),
     ];
+
   const merge = surestMerge(findings);
   if (sides !== undefined && files.length > 0 && (merge?.kind === "pools" || merge?.kind === "raft")) {
     const a = quoteIfNeeded(sides[0]);
@@ -272,11 +275,13 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
       plan,
     );
   }
+
   const [first] = gapsToShow(gaps);
   const asks = first?.kind === "warning" ? [first.ask] : gaps.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
   if (hasReason(verdict, "merge", "problem", "doubt") || ask === undefined) return [];
+
   const { where } = ask;
   return run(
     where === "" ? t`To settle it, run:` : t`To settle it, run this ${where} and diagnose its output too:`,
@@ -294,6 +299,7 @@ function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
     ...(certainty === "certain" ? [] : confirm.map(unbroken)),
     ...open.map((check) => capital(t`${checkText(check, program)}.`).replace(/\.\.$/, ".")),
   ];
+
   return [
     title(findingTitle(finding)),
     rows([

@@ -163,6 +163,7 @@ export function* idleInstances({ pools }: Case): Generator<Gap> {
   const isIdle = (one: Member): boolean =>
     isOutOfRing(one) || !(running.has(one.name) || running.has(one.ip));
   if (members.length === 0) return;
+
   for (const { from, ring, present } of pools) {
     const idle = ring === "instances" ? present.filter(isIdle) : [];
     if (idle.length > 0)

@@ -153,6 +153,7 @@ export class History {
     const isReplicating = (): boolean =>
       this.shows(seen, "replicating", peer) ||
       (event !== undefined && this.shows(seen, "replicating", event.ip));
+
     switch (ending) {
       case "start":
         return this.wasRestarted(run);
@@ -276,6 +277,7 @@ const runsOf = memoize(({ messages, evidence }: Paste): AgentRun[] => {
   const infoKeys = new Set(
     messages.groups.flatMap(({ key, first }) => (/^(?:INFO|DEBUG|TRACE)/.test(first.level) ? key : [])),
   );
+
   return messages.runs.map((run) => {
     const hasInfo = [...run.latest.keys()].some((key) => infoKeys.has(key));
     const moments = [...run.latest.values()].flatMap((peers) => [...peers.values()]);

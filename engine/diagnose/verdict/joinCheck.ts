@@ -80,12 +80,14 @@ function together(a: Side, b: Side): JoinAnswer | undefined {
   if (a.self !== undefined && b.self !== undefined && isSame(a.self, b.self))
     return already(msg`both addresses belong to ${a.self.name}`);
   if (lists(a, b.self) && lists(b, a.self)) return already(msg`${a.place} and ${b.place} list each other`);
+
   const isOneFound = lists(a, b.self) || lists(b, a.self);
   const isSelfUnknown = a.self === undefined || b.self === undefined;
   const shared = sharedBy(a, b);
   const isEqual = shared.length === a.pool.present.length && shared.length === b.pool.present.length;
   const haveIds = shared.some(({ agent }) => agent.nodeId !== "");
   if (!isSelfUnknown || !isEqual || shared.length === 0) return undefined;
+
   if (isOneFound || haveIds) return already(msg`both list the same ${shared.length}{one member|# members}`);
   return unknown(
     msg`Can't tell, because both list the same names and addresses, but neither ${a.place} nor ${b.place} is among them.`,
@@ -104,6 +106,7 @@ function overlapping(a: Side, b: Side): JoinAnswer | undefined {
     (member) => ![a.self, b.self].some((self) => self !== undefined && isSame(self, member)),
   );
   if (others.length === 0) return undefined;
+
   const without = ({ pool }: Side): Member[] =>
     pool.present.filter((member) => !shared.some((each) => isSame(each, member)));
   return unknown(
@@ -156,6 +159,7 @@ function kindOf({ pool: { product, poolType }, isRing }: Side): keyof typeof KIN
 function federation(a: Side, b: Side): JoinAnswer | undefined {
   const { poolType, product } = a.pool;
   if (poolType !== "wan" || !hasRaft(product)) return undefined;
+
   const hasRegions = PRODUCTS[product].clusterNoun === "region";
   const own = [...byCluster(a.pool).keys()];
   const others = [...byCluster(b.pool).keys()];
@@ -166,10 +170,12 @@ function federation(a: Side, b: Side): JoinAnswer | undefined {
         : msg`Can't tell, because no datacenter names were seen on one side.`,
       msg`Ask a server of each side.`,
     );
+
   const both = own.filter((name) => others.includes(name));
   if (both.length > 0) return undefined;
   const refusal = refusalOf(a, b);
   if (refusal !== undefined) return refused(twoClusters(a, b), refusal);
+
   return {
     verdict: "meant",
     effect: "federates",
@@ -183,12 +189,14 @@ function federation(a: Side, b: Side): JoinAnswer | undefined {
 /** Both sides are of one kind, and know nothing of each other. */
 function clusters(a: Side, b: Side): JoinAnswer {
   const refusal = refusalOf(a, b);
+
   const alone = [a, b].find((side) => newcomer(side) === "new");
   if (alone !== undefined) {
     const pool = alone === a ? b : a;
     const name = alone.self?.name ?? alone.place;
     if (refusal !== undefined)
       return refused(msg`${name} is alone, and doesn't fit the pool of ${describe(pool)}.`, refusal);
+
     const isServer = alone.self?.agent.role === "server";
     return {
       verdict: "meant",
@@ -200,10 +208,13 @@ function clusters(a: Side, b: Side): JoinAnswer {
       advice: msg`If ${alone.self?.ip ?? alone.place} was recently in another cluster, force-leave its old name there first: that cluster still tries to reach this address.`,
     };
   }
+
   const unsure = [a, b].find((side) => newcomer(side) === "unknown");
   if (unsure !== undefined) return mayBeNew(unsure);
+
   const both = twoClusters(a, b);
   if (refusal !== undefined) return refused(both, refusal);
+
   const areBothEncrypted = a.isEncrypted === true && b.isEncrypted === true;
   const haveLeaders = a.leader !== undefined && b.leader !== undefined;
   const merge = haveLeaders
@@ -259,12 +270,14 @@ function refusalOf(a: Side, b: Side): Refusal | undefined {
       sentence: msg`The join would fail, because their labels differ: ${labelOf(a)} and ${labelOf(b)}.`,
       advice: msg`Don't join them. If they are two clusters, never make their labels equal.`,
     };
+
   const sealed = [a, b].find(({ isEncrypted }) => isEncrypted === true);
   if (sealed !== undefined && [a, b].some(({ isEncrypted }) => isEncrypted === false))
     return {
       sentence: msg`The join would fail, because only ${sealed.place} encrypts its gossip.`,
       advice: msg`Don't join them. If they are two clusters, never make their keys equal.`,
     };
+
   if (a.pool.product !== "consul" || a.pool.poolType !== "lan") return undefined;
   const datacentersOf = ({ pool }: Side): string => [...byDatacenter(pool.present).keys()].sort().join(", ");
   const own = datacentersOf(a);

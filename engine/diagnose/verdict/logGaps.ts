@@ -179,11 +179,13 @@ const rolledMembers = memoize((log: AgentLog): ReadonlySet<string> => {
   const events = memberEvents(log);
   const firstKinds = new Map([...events].reverse().map(({ name, kind }) => [name, kind]));
   const isNew = ({ name }: MemberEvent): boolean => firstKinds.get(name) === "memberJoined";
+
   // A newcomer from a new network in the log's last line may be the first of a whole pool.
   const mayLeadPool = (event: MemberEvent): boolean =>
     isNew(event) &&
     event.line >= (log.facts.at(-1)?.line ?? 0) &&
     !events.some((other) => other !== event && subnetOf(other.ip) === subnetOf(event.ip));
+
   const joins = singleEvents(events.filter(({ kind }) => kind === "memberJoined"));
   const departures = singleEvents(events.filter(({ kind }) => kind !== "memberJoined"));
   const joined = joins.filter((event) => !mayLeadPool(event));

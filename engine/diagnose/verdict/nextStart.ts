@@ -30,6 +30,7 @@ export function nextStart(
   const ifRejoining = files.flatMap(
     (file) => troubleOf({ ...file, members: file.afterLeave }, withOthers(lanes), new Set()) ?? [],
   );
+
   const isCompared =
     lanes.length + present.size > 0 &&
     files.every(
@@ -40,6 +41,7 @@ export function nextStart(
     );
   const withoutTrouble = isCompared && ifRejoining.length === 0 ? "apart" : "unknown";
   const verdict = troubles.length > 0 ? "problem" : withoutTrouble;
+
   const lines = [
     ...answer(verdict, verdict === "problem" ? troubles : ifRejoining),
     "",
@@ -65,6 +67,7 @@ function troubleOf(
     .map((group) => onePerLane(group, lanes))
     .find(({ length }) => length > 1);
   if (mixed !== undefined) return { path, sentence: t`it names both ${listed(mixed)}` };
+
   const strangers = canCompareWithLists(file, present)
     ? members.filter(({ name }) => !present.has(name))
     : [];
@@ -112,12 +115,14 @@ function answer(verdict: NextStart["verdict"], troubles: readonly Trouble[]): st
       ...items,
       t`Before you start it: delete these files while the agent is stopped. It then joins only what its configuration names.`,
     ];
+
   if (troubles.length > 0)
     return [
       t`If rejoin_after_leave is set, this agent joins members of two pools when it starts.`,
       ...items,
       t`Check its configuration, or delete these files while the agent is stopped.`,
     ];
+
   if (verdict === "apart")
     return [
       t`When this agent starts, it rejoins only members that belong together, as far as you named them.`,

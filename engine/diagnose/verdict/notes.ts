@@ -72,12 +72,14 @@ export function* unknownsOf(
       what: msg`No member list was given, so the current members are unknown.`,
       check: inWords(askFor(program).members),
     };
+
   const hiding = pools.filter((pool) => pool.members.length > 0 && mayHide(pool)).map(({ from }) => from);
   if (findings.length === 0 && hiding.length > 0)
     yield {
       what: msg`ACLs may hide members from ${listed(hiding)}. Members that are missing there may be in the pool.`,
       check: "allNames",
     };
+
   for (const [product, detailed] of DETAILS) {
     const members = pools.flatMap((pool) => (pool.product === product ? pool.present : []));
     if (members.length > 0 && members.every(({ known }) => known === "type"))
@@ -92,6 +94,7 @@ export function* unknownsOf(
         check: checkText("raftBothSides", product),
       };
   }
+
   const [first, ...others] = pools.filter(
     ({ poolType, product }) => poolType === "lan" || PRODUCTS[product].onlyServersGossip,
   );
@@ -100,6 +103,7 @@ export function* unknownsOf(
       what: msg`Only one side was seen. The other side may look different, because each side accepts or refuses a join by itself.`,
       check: checkText("members", first.program),
     };
+
   if (lanes.length > 0 || findings.some(isMerge)) return;
   if (program === "consul")
     yield { what: msg`Two clusters can have the same datacenter name.`, check: "lanes" };

@@ -9,6 +9,7 @@ export function* unusedPods({ texts, pools }: Case): Generator<Gap> {
   for (const { name, evidence } of texts) {
     const { pods, lists, raft, logs } = evidence;
     if (pods.length === 0 || lists.length + raft.length + logs.length > 0) continue;
+
     const pod = pods
       .flatMap((list) => list.pods)
       .find(({ agent, isReady }) => isReady && agent !== undefined);

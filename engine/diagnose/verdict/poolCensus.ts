@@ -31,10 +31,12 @@ function takeCensuses(all: Pools): PoolCensus[] {
     for (const key of keys) counted.add(key);
     return counted.size > before;
   };
+
   const lists = [...pools].sort((a, b) => b.members.length - a.members.length);
   const fromLists = lists.filter((pool) =>
     countIfNew([`${pool.kind} ${String(pool.members.map(memberKey).sort())}`]),
   );
+
   // Raft or a log may show servers that a list has without their role.
   countIfNew(
     pools.flatMap(({ members }) =>
@@ -44,6 +46,7 @@ function takeCensuses(all: Pools): PoolCensus[] {
   const others = [...evidence.raft.map(poolOfRaft), ...evidence.logs.map(poolOfLog)].filter(({ members }) =>
     countIfNew(members.map(({ ip, name }) => ip || name)),
   );
+
   return [...fromLists.map(withLikelyServers), ...others].map((pool) => {
     const census = summarizeCensus(pool, evidence.raft, lanes);
     const isOpen = census.question === undefined && lanes.length === 0 && evidence.signals.length === 0;
@@ -68,12 +71,14 @@ function askAboutLoneClients({ present }: Pool): CensusView | undefined {
     },
   );
   if (groups.length < 2 || groups.length > GROUPS_MAX) return undefined;
+
   const stranger = groups.find(
     ({ members, range }) =>
       present.filter(({ ip }) => ip !== "" && cidrContains(range, ip)).length === members.length,
   );
   const own = groups.find((group) => group !== stranger);
   if (stranger === undefined || own === undefined || !present.some(isServer)) return undefined;
+
   const side = formatCidr(stranger.range);
   const sentence = msg`${stranger.label} differ from ${own.label} in name and network, and have no server in ${side}. Are they meant to be in this pool?`;
   return {

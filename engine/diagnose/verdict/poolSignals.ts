@@ -31,11 +31,13 @@ function inPoolType(all: Pools, kind: PoolKind, poolType: PoolType): PoolSignals
     symptoms: withPoolTypes(log.symptoms ?? []).filter(isOfPool),
   }));
   const pool = signalsOf({ kind, poolType, lists, logs: logs.filter(({ symptoms }) => symptoms.length > 0) });
+
   const inLogs =
     all.lanes.length > 0 ? [] : logs.filter((log) => log.hasStart && !log.isOutdated).map(listingInLog);
   // Each group of lists is judged apart. The other signals go with the first, so that they count once.
   const [firstGroup, ...otherGroups] = comparisons(lists, all);
   const listings = firstGroup ?? inLogs;
+
   const states = poolType === "wan" && lists.length === 0 ? [] : statesOf(lists, all.evidence);
   if (poolType === "lan") states.push(...statesInLogs(all.evidence));
   return [
