@@ -2,6 +2,7 @@
 import {
   command,
   detail,
+  marked,
   pageTitle,
   paragraph,
   rows,
@@ -21,7 +22,7 @@ import { isMerge, titleOf } from "../../view/findingKinds.ts";
 import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
 import { fromPublicKind } from "../../view/publicNames.ts";
 import { placeOf } from "../../view/report/headline.ts";
-import { reportDocument, reportOf, type Hints, type Report } from "../../view/report/report.ts";
+import { reportDocument, reportOf, type Report } from "../../view/report/report.ts";
 import { hasReason } from "../../view/verdict.ts";
 import type { FindingRow } from "../../view/view.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
@@ -56,19 +57,15 @@ export function diagnosisMarkdown(diagnosis: Diagnosis): string {
 
 /** The first finding or the open question, so that `explain` begins as `diagnose` does. May be empty. */
 export function firstAnswer(diagnosis: Diagnosis): Document {
-  const [first] = diagnosis.findings;
-  if (first !== undefined) return [[title(findingTitle(first)), rows([[t`Do first`, first.firstStep]])]];
-  const question = openQuestion(diagnosis)?.question;
-  return question === undefined ? [] : [title(msg`Can't tell: ${question.sentence}`)];
+  if (diagnosis.findings.length === 0 && openQuestion(diagnosis) === undefined) return [];
+
+  const { status, headline } = ofLogs(diagnosis).report;
+  return [[marked(status, headline), rows([[t`Do first`, diagnosis.findings[0]?.firstStep ?? ""]])]];
 }
 
 /** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */
 function diagnosisDocument(diagnosis: Diagnosis, files: readonly string[], isVerbose: boolean): Document {
-  const hints = {
-    sides: openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides,
-    source: files.map(quoteIfNeeded).join(" "),
-  };
-  const { report, why } = diagnosis.read.lists > 0 ? ofLists(diagnosis, hints) : ofLogs(diagnosis, hints);
+  const { report, why } = diagnosis.read.lists > 0 ? ofLists(diagnosis, files) : ofLogs(diagnosis);
   const [headline = [], checks = [], ...step] = reportDocument(report);
 
   return [
@@ -87,8 +84,11 @@ interface Answer {
 }
 
 /** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
-function ofLists({ verdict, findings, gaps }: Diagnosis, hints: Hints): Answer {
-  const report = reportOf(verdict, hints);
+function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
+  const { verdict, findings, gaps } = diagnosis;
+  const sides = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides;
+  const report = reportOf(verdict, { sides, source: files.map(quoteIfNeeded).join(" ") });
+
   const [first] = report.reasons;
   const logged = findings.find(({ loggedIn }) => loggedIn !== undefined);
   const warning = gaps.find(({ kind }) => kind === "warning");
@@ -105,18 +105,18 @@ function ofLists({ verdict, findings, gaps }: Diagnosis, hints: Hints): Answer {
 const OTHERS_MAX = 2;
 
 /** A log has no rows, because it doesn't show the cluster. */
-function ofLogs(diagnosis: Diagnosis, hints: Hints): Answer {
+function ofLogs(diagnosis: Diagnosis): Answer {
   const { verdict, findings, gaps } = diagnosis;
   const reasons = verdict.reasons.filter(
     ({ kind }) => findings.length === 0 || (kind !== "failed" && kind !== "gap"),
   );
-  const report = { ...reportOf({ ...verdict, reasons }, hints), rows: [] };
+  const report = { ...reportOf({ ...verdict, reasons }), rows: [] };
   const [first, ...others] = report.reasons;
 
   // "Nothing wrong in these 80 lines."
   if (first === undefined) {
-    const headline = verdict.established ?? "";
-    return { report: { ...report, status: "unchecked", headline }, why: [verdict.unchecked.sentence] };
+    const headline = joinMessages([verdict.established ?? "", verdict.unchecked.sentence]);
+    return { report: { ...report, status: "unchecked", headline }, why: [] };
   }
 
   const finding = findings.find((each) => each === first.finding);

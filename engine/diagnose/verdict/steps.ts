@@ -3,13 +3,12 @@
  * agents.
  */
 import { listed, msg, term, type Message } from "../../base/message.ts";
-import { hasRaft, NOMAD, PRODUCTS, raftProductOf, type ProductId } from "../../base/products.ts";
+import { NOMAD, raftProductOf, type ProductId } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/commandWords.ts";
 import type { FirstStep } from "../../view/findingKinds.ts";
-import type { Verdict } from "../../view/verdict.ts";
 import { membersPath, type RingPage } from "../evidence/pods.ts";
-import { askFor, listPeers } from "./checks.ts";
+import { listPeers } from "./checks.ts";
 import { isRaftAtRisk, type Situation } from "./finding.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
@@ -320,16 +319,6 @@ export const FORMER_STEPS = [
 /** JSON has one released name for all steps about health. */
 export function toPublicStep(step: string): string {
   return step in HEALTH_STEPS ? "checkHealth" : step;
-}
-
-/** What to do when nothing was found, except perhaps members that are down. */
-export function stepWithoutFinding({ reasons: [reason] }: Verdict, program: ProductId): Message {
-  if (reason?.kind === "failed")
-    return msg`${reason.sentence} Start the agents again, unless they are gone for good.`;
-  if (reason !== undefined) return msg`${reason.sentence} Look again in a minute.`;
-  return hasRaft(program)
-    ? msg`Gossip looks fine here. If requests fail, look at TLS, ACLs, the ${PRODUCTS[program].clusterNoun}, or Raft.`
-    : msg`Gossip looks fine here. If something still fails, compare another member's view: \`${askFor(program).members.command}\`.`;
 }
 
 /** Builds a `kubectl` command. It names the context, because another cluster may have a pod of the same name. */

@@ -1,4 +1,4 @@
-/** The reasons why a check can't call a pool healthy, although the table of causes may name no cause. */
+/** The reasons why a check can't call a pool healthy, although the detectors may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
@@ -95,7 +95,7 @@ function unusable(results: Results, peer: Peer): Message {
     : msg`${peer.name}: ${problem.message} ${problem.advice}`;
 }
 
-/** Symptoms for which the table of causes has no finding. */
+/** Symptoms for which the detectors have no finding. */
 export function unexplained(
   results: Results,
   checked: readonly Peer[],

@@ -59,7 +59,7 @@ export function readMemberList(rows: PushPullColumns, askedAt: string): MemberLi
     if (state === "alive" && formatAddress(address) === askedAt) reporter = name;
   }
 
-  // The table of causes keeps the empty name for this machine.
+  // Signals keep the empty name for this machine.
   members.delete("");
   return { from: askedAt, reporter, kind, members, rings };
 }

@@ -39,7 +39,7 @@ describe("exit codes", () => {
 it("reads the log that is named", async () => {
   const { code, out } = await run(["test/fixtures/logs/consul-1.8.7-encryption-mismatch.log"]);
   expect(code).toBe(0);
-  expect(out).toMatch(/^A refused join.*\n {2}Do first .*\n\n> /);
+  expect(out).toMatch(/^\[FAIL\] A refused join.*\n {2}Do first .*\n\n> /);
   expect(out).not.toContain("Unknown");
   const sentences = out.match(/(?<=\. |  )[A-Z][a-z]+ [a-z][^.\n]{20,}\.(?!\S)/g) ?? [];
   expect([sentences.length > 5, new Set(sentences).size]).toEqual([true, sentences.length]);

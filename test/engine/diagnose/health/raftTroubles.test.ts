@@ -96,7 +96,7 @@ describe("the answers on the RPC port", () => {
     ["1::123 2::123", /^There is no leader in dc1\./],
   ])("follow that rule during an election too: %s", (said, sentence) => {
     const { servers, verdict } = ask("aaa", said, 6_000);
-    const sentences = [...leaderSentences(servers), ...verdict([], "").reasons.map((each) => each.sentence)];
+    const sentences = [...leaderSentences(servers), ...verdict("").reasons.map((each) => each.sentence)];
     expect(sentences.map((each) => textOf(each))).toEqual([
       expect.stringMatching(sentence),
       expect.stringMatching(sentence),
@@ -137,7 +137,7 @@ describe("the answers on the RPC port", () => {
   it("make an election a state, but no finding", () => {
     const { findings, servers, verdict } = ask("aaa", "2::123 3:1:123", 6_000);
     expect([findings, servers]).toMatchObject([[], [{ leader: "" }]]);
-    expect(verdict([], "")).toMatchObject({ outcome: "unknown", reasons: [{ kind: "election" }] });
+    expect(verdict("")).toMatchObject({ outcome: "unknown", reasons: [{ kind: "election" }] });
   });
 
   it.each([
@@ -145,7 +145,7 @@ describe("the answers on the RPC port", () => {
     ["1:1:123", "followers"],
     ["1:1:123 2:1:123 3:1:123", "otherDatacenters"],
   ])("“%s” leave %s unchecked", (said, part) => {
-    const { outcome, unchecked } = ask("aaa", said).verdict([], "");
+    const { outcome, unchecked } = ask("aaa", said).verdict("");
     expect([outcome, unchecked.parts[0]]).toEqual(["well", part]);
   });
 
@@ -234,7 +234,7 @@ it("gives no all-clear if the API lists one peer by address and the others by no
   const raft = configurationsOf({ raftAnswers: new RaftAnswers().update(0, reports, () => members) });
   const { findings, verdict } = examine(evidence([members], { raft }));
   expect(findings).toMatchObject([{ kind: "mixedPeerIds", step: "compareRaftProtocols" }]);
-  expect(verdict([], "well").outcome).toBe("unknown");
+  expect(verdict("well").outcome).toBe("unknown");
 });
 
 it("allows for a leader of Consul that pasted peers have at its old address", () => {
@@ -286,5 +286,5 @@ it.each([
 it("can't tell if the leader was asked just before its election, and the others after it", () => {
   const { findings, verdict } = ask("aaa", "1::123 2:1:123 3:1:123");
   expect(findings).toMatchObject([{ kind: "notFollowing", certainty: "possible" }]);
-  expect(verdict([], "").outcome).toBe("unknown");
+  expect(verdict("").outcome).toBe("unknown");
 });

@@ -114,7 +114,7 @@ describe("a quorum that was lost and recovered", () => {
   const log = captured("nomad-recovered/prod-server-1.log");
 
   it("is told as past", () => {
-    expect(diagnosisText(diagnosisOf(log))).toMatch(/Earlier .*failed to heartbeat.* ended when/);
+    expect(diagnosisText(diagnosisOf(log))).toMatch(/Earlier, .*failed to heartbeat.* ended when/);
   });
 
   it("is explained without a step", () => {
@@ -127,8 +127,8 @@ describe("a quorum that was lost and recovered", () => {
 it("tells how a trouble ended in the log that it names", () => {
   const leader = captured("nomad-promoted-again/prod-server-1.log");
   const formerLeader = captured("nomad-promoted-again/prod-server-2.log");
-  expect(diagnosisText(diagnosisOf(leader, formerLeader))).toMatch(/Earlier .*1\.log.*another server took/);
-  expect(diagnosisText(diagnosisOf(formerLeader, leader))).toMatch(/Earlier .*0\.log.*another server took/);
+  expect(diagnosisText(diagnosisOf(leader, formerLeader))).toMatch(/Earlier, .*1\.log.*another server took/);
+  expect(diagnosisText(diagnosisOf(formerLeader, leader))).toMatch(/Earlier, .*0\.log.*another server took/);
 });
 
 it("isn't certain of blocked UDP from logs, which don't show its end", () => {
@@ -141,4 +141,47 @@ it("isn't certain of blocked UDP from logs, which don't show its end", () => {
 it("raises no alarm over calls that the restart of another datacenter's servers cut", () => {
   expect(outcomeOf(captured("consul-restarted/west-server-1.log", 85))).toBe("unknown");
   expect(diagnosisOf(captured("consul-restarted/west-server-1.log")).findings).toEqual([]);
+});
+
+describe("an expired certificate", () => {
+  const at = (second: number, text: string): string => `2026-03-01T09:00:0${second}.000Z ${text}`;
+  const expired = (second: number): string =>
+    at(
+      second,
+      '[ERROR] agent.server.raft: failed to heartbeat to: peer=10.1.0.2:8300 error="x509: certificate has expired or is not yet valid"',
+    );
+  const reload = at(2, "[INFO]  agent: Caught: signal=hangup");
+  const reaches = (ip: string): string =>
+    at(3, `[INFO]  agent.server.raft: pipelining replication: peer="{Voter id ${ip}:8300}"`);
+
+  it.each([
+    ["is likely at the end of a log", [], ["likely"]],
+    ["is only possible after a reload", [reload], ["possible"]],
+    ["is likely if it outlasts a reload", [reload, expired(3)], ["likely"]],
+    ["is over once that server takes the leader's log", [reaches("10.1.0.2")], []],
+    ["isn't over once another server does", [reaches("10.1.0.3")], ["likely"]],
+  ])("%s", (_, later, certainties) => {
+    const { findings } = diagnosisOf([expired(1), ...later].join("\n"));
+    expect(findings).toMatchObject(certainties.map((certainty) => ({ kind: "certificate", certainty })));
+  });
+});
+
+it("takes Nomad's refusal of the peers for harmless only beside a list with a leader", () => {
+  const members = captured("nomad-recovered/members.txt");
+  const refusal = "Failed to retrieve raft configuration: Unexpected response code: 403 (Permission denied)";
+  expect(diagnosisOf(members, refusal).verdict).toEqual(diagnosisOf(members).verdict);
+  expect(outcomeOf(members.replaceAll("true ", "false"), refusal)).not.toBe("well");
+});
+
+it("doesn't quote a warning that comes with each start", () => {
+  const text = diagnosisText(diagnosisOf(captured("consul-restarted/west-server-1.log")));
+  expect(text).toContain("ACL replication error");
+  expect(text).not.toContain("BootstrapExpect");
+});
+
+it("prints the rows of a list above the words of a log, and no rows for a log alone", () => {
+  const log = captured("consul-port-reopened/prod-server-1.log", 96);
+  const both = diagnosisText(diagnosisOf(captured("consul-port-reopened/members.txt"), log));
+  expect(both).toMatch(/^\[FAIL\] 1\.log: .*OK \] Members.*FAIL\] Network.*\n {2}1\.log, line \d+/s);
+  expect(diagnosisText(diagnosisOf(log))).not.toContain("] Members");
 });

@@ -108,13 +108,16 @@ it.each([
   expect(diagnosed(lines).findings.map(({ kind }) => kind)).toEqual(kinds);
 });
 
-it("says what is wrong, why, and what to do in three lines, and the rest only when asked", () => {
+it("says what is wrong, why, and what to do in four lines, and the rest only when asked", () => {
   const diagnosis = diagnosed(repeating(timeout(2)));
   const text = diagnosisText(diagnosis);
   expect(text).toMatch(
-    /^No answer \(likely\): .*10\.1\.0\.2.*\n {2}Why +log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n {2}Do first .*8301.*\n$/,
+    /^\[FAIL\] No answer \(likely\): .*10\.1\.0\.2.*\n\n {2}log, line 2 \(3 times, last at 2026-03-01 09:01:00\): .*\n\n.*\n {4}nc .*8301\n$/,
   );
-  expect(diagnosisText(diagnosis, [], undefined, true)).toContain(`${text}\nIn the log`);
+  expect(diagnosisText(diagnosis, [], undefined, true).split(text)).toEqual([
+    "",
+    expect.stringContaining("\nIn the log"),
+  ]);
 });
 
 it.each(["<nil>", "?1f"])(
@@ -132,7 +135,7 @@ it.each(["<nil>", "?1f"])(
 it("quotes no secret that stands beside an error", () => {
   const line = at(1, '[ERROR] agent: Request error: url=/v1/kv?token=Zq7MadeUp9x error="No cluster leader"');
   const text = diagnosisText(diagnosed(repeating(line)));
-  expect([text.startsWith("No leader"), text.includes("Zq7MadeUp9x")]).toEqual([true, false]);
+  expect([text.startsWith("[FAIL] No leader"), text.includes("Zq7MadeUp9x")]).toEqual([true, false]);
 });
 
 const LAYERS: readonly FindingKind[] = [
@@ -277,7 +280,7 @@ it.each(["8301", "9000"])("a refused join of port %s gets a test, and no guess",
 
 it("quotes the field that has the cause, behind the name of a pod", () => {
   const line = '[store-0] level=error msg="module failed" err="memberlist: no private IP address found"';
-  expect(diagnosisText(diagnosed([line]))).toMatch(/Why +log, line 1: .*no private IP address found/);
+  expect(diagnosisText(diagnosed([line]))).toMatch(/\n {2}log, line 1: .*no private IP address found/);
 });
 
 const SYNC = at(1, "[DEBUG] agent.server.memberlist.lan: memberlist: Stream connection from=10.1.0.2:40000");
@@ -331,7 +334,7 @@ it.each([
     /ACL token/,
   ],
   ['[WARN]  agent: Sanity check failed: error="no such bucket"', /no such bucket/],
-  ["[ERROR] agent: The disk cache is broken", /doesn't know this warning.*\n.*disk cache/],
+  ["[ERROR] agent: The disk cache is broken", /doesn't know this warning.*\n\n.*disk cache/],
 ])("without a finding, the answer to `%s` is about that line", (line, words) => {
   expect(diagnosisText(diagnosed([at(1, line)]))).toMatch(words);
 });
