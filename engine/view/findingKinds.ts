@@ -1,5 +1,5 @@
 /**
- * The kinds of finding, one row each: title, severity, what it supersedes, and what to do first. A detector
+ * The kinds of finding, one row each: title, severity, and what to do first. A detector
  * reports a kind and its `Facts`. `diagnose/verdict/firstStep.ts` looks up the step, and `steps.ts` beside it
  * has its words.
  */
@@ -7,46 +7,6 @@ import { msg, type Message } from "../base/message.ts";
 import type { Certainty, KindRow, Severity } from "./kindRow.ts";
 
 export { CERTAINTIES, type Certainty, type Facts, type KindRow } from "./kindRow.ts";
-
-/** What the members and their lists show explains the failed calls in a log. */
-const EFFECTS = {
-  kinds: ["cutOffHost", "noAnswer", "nothingListens", "connectionCut", "joinFailed", "noPath", "loggedError"],
-  onlyEffects: true,
-} as const;
-/** The finding is about the same log lines as the catalog's own words, and knows more. */
-const ITS_LINES = { kinds: ["loggedError"] } as const;
-/** The symptoms of a merge. */
-const SYMPTOMS = {
-  kinds: [
-    "foreignJoin",
-    "raftStranger",
-    "quorumLost",
-    "noLeader",
-    "notFollowing",
-    "serversDown",
-    "ringUnusable",
-    "loggedError",
-  ],
-} as const;
-/** A runbook splits merged pools on purpose, and gives them different keys. */
-const SEPARATION = {
-  kinds: [
-    "split",
-    "cutOff",
-    "networkDown",
-    "clientsDown",
-    "notJoined",
-    "viewsDiffer",
-    "missingKey",
-    "wanUnreachable",
-  ],
-} as const;
-/** The symptoms of a wrong name or address. */
-const UNREACHABLE = {
-  kinds: ["unreachableAddress", "flapping", "crashLoop"],
-  atLeast: "likely",
-  atMost: "likely",
-} as const;
 
 /** Firewall rules through a shared Raft would cost both sides their quorum. */
 const RAFT_AT_RISK = [
@@ -56,35 +16,7 @@ const RAFT_AT_RISK = [
   { raft: "split", step: "saveRaft" },
 ] as const;
 
-const HEALTH = { severity: "trouble", isAboutHealth: true, supersedes: [EFFECTS] } as const;
-/** The symptoms of a split pool, in which members that are listed as failed are still running. */
-const SPLIT = {
-  kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"],
-  atLeast: "likely",
-} as const;
-
-// An unhealthy member shows more than one symptom, and accuses healthy ones. Each group includes the one above it.
-const UNSTEADY = ["flapping", "clientsDown"] as const;
-const ON_PATHS = ["linkCut", "tcpBlocked", "largePacketsDropped", ...UNSTEADY] as const;
-const UNRELIABLE = [
-  "highLatency",
-  "slowMember",
-  "packetLoss",
-  "udpBlocked",
-  "thisMachine",
-  ...ON_PATHS,
-] as const;
-const DOWN = ["networkDown", "serversDown", "notFollowing", "vanished", ...UNRELIABLE] as const;
-const APART = ["split", "cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN] as const;
-
-/** Nothing else explains why a member is missed, so its address may be wrong. */
-const GUESSED_ADDRESS = { ...ofItsMembers("unreachableAddress"), atMost: "possible" } as const;
-const GUESSED_WAN = { ...ofItsMembers("wanUnreachable"), atMost: "possible" } as const;
-
-function ofItsMembers<const Kinds extends readonly string[]>(...kinds: Kinds) {
-  return { kinds, onlyItsMembers: true } as const;
-}
-
+const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
 /** Restarting a server with its old data is safe only while it is still a Raft peer. */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
@@ -106,8 +38,6 @@ export const KINDS = {
       title: msg`merged pools, Raft separate`,
       detail: msg`Two pools have become one. Each side still has its own Raft cluster.`,
     },
-    // It never hides a merged Raft, whose first step is more careful.
-    supersedes: [EFFECTS, SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
     when: [
       { mayBe: "namedTwice", step: "ifTwoPools" },
       { mayBe: "intended", step: "askOwners" },
@@ -131,13 +61,6 @@ export const KINDS = {
       title: msg`merged pools and Raft`,
       detail: msg`Servers of both sides use one datacenter name and share one Raft cluster.`,
     },
-    supersedes: [
-      EFFECTS,
-      SYMPTOMS,
-      SEPARATION,
-      { kinds: ["pools", "raft"], atLeast: "certain", atMost: "likely" },
-      { kinds: ["raft", "one-sided"], atLeast: "likely", atMost: "possible" },
-    ],
     when: RAFT_AT_RISK,
     step: "readRaft",
   },
@@ -150,11 +73,6 @@ export const KINDS = {
       title: msg`unwanted federation`,
       detail: msg`Datacenters that should be separate have joined over the WAN pool.`,
     },
-    supersedes: [
-      { ...EFFECTS, atLeast: "likely" },
-      { ...SYMPTOMS, atLeast: "likely" },
-      { ...SEPARATION, atLeast: "likely" },
-    ],
     when: [{ program: "nomad", step: "removeNomadJoins" }],
     step: "removeWanJoins",
   },
@@ -166,13 +84,6 @@ export const KINDS = {
       title: msg`LAN and WAN pools of one datacenter merged`,
       detail: msg`One datacenter shows names with and without “.dc”. Don't apply firewall rules.`,
     },
-    supersedes: [
-      EFFECTS,
-      SYMPTOMS,
-      SEPARATION,
-      { kinds: ["lan-wan"], atLeast: "certain", atMost: "likely" },
-      { kinds: ["lan-wan", "one-sided"], atLeast: "likely", atMost: "possible" },
-    ],
     when: [
       { mayBe: "oneAgent", step: "readWan" },
       { certainty: "possible", step: "confirm" },
@@ -183,7 +94,6 @@ export const KINDS = {
     title: msg`One-sided merge`,
     severity: "merge",
     runbook: { title: msg`one-sided merge`, detail: msg`Some members list the other side, but most don't.` },
-    supersedes: [EFFECTS, SYMPTOMS],
     when: [
       { program: "ring", step: "readRings" },
       { program: "alertmanager", step: "readRings" },
@@ -194,14 +104,12 @@ export const KINDS = {
     title: msg`A member that doesn't belong here`,
     severity: "merge",
     runbook: { title: msg`bridging agent`, detail: msg`One agent is in both pools.` },
-    supersedes: [EFFECTS, SYMPTOMS, SEPARATION],
     step: "stopBridge",
   },
 
   nameConflict: {
     title: msg`One name, two agents`,
     severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES, UNREACHABLE],
     when: [
       { program: "ring", step: "renameInRing" },
       { program: "alertmanager", step: "renameInRing" },
@@ -209,24 +117,17 @@ export const KINDS = {
     ],
     step: "renameOne",
   },
-  moved: {
-    title: msg`Restarted at a new address`,
-    severity: "information",
-    supersedes: [EFFECTS, ITS_LINES],
-    step: "awaitMove",
-  },
+  moved: { title: msg`Restarted at a new address`, severity: "information", step: "awaitMove" },
   deadNameReturns: { title: msg`A removed name comes back`, severity: "trouble", step: "askKeepers" },
   splitRaft: {
     title: msg`One cluster, several Raft clusters`,
     severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown"] }],
     when: [{ program: "nomad", step: "keepOneNomadRaft" }],
     step: "keepOneRaft",
   },
   foreignJoin: {
     title: msg`A refused join or connection`,
     severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES],
     when: [
       { mayBe: "scraper", step: "findSender" },
       { mayBe: "otherKey", step: "compareKeys" },
@@ -235,38 +136,18 @@ export const KINDS = {
     ],
     step: "removeJoin",
   },
-  sharedAddress: {
-    title: msg`An address that can't be right`,
-    severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES, UNREACHABLE],
-    step: "ownAddress",
-  },
-  renamed: {
-    title: msg`An old name is left`,
-    severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES, UNREACHABLE],
-    step: "removeOldName",
-  },
+  sharedAddress: { title: msg`An address that can't be right`, severity: "trouble", step: "ownAddress" },
+  renamed: { title: msg`An old name is left`, severity: "trouble", step: "removeOldName" },
   reusedAddress: {
     title: msg`A pod address was reused`,
     severity: "trouble",
     when: [{ program: "consul", step: "forgetAddress" }],
     step: "compareLabels",
   },
-  raftStranger: {
-    title: msg`A Raft peer that isn't a member`,
-    severity: "trouble",
-    supersedes: [EFFECTS],
-    step: "askRaftPeer",
-  },
+  raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
   mixedPeerIds: { title: msg`Mixed Raft protocols`, severity: "information", step: "compareRaftProtocols" },
   differentData: { title: msg`Servers with different data`, severity: "trouble", step: "saveEachServer" },
-  sharedNodeId: {
-    title: msg`One node ID, two agents`,
-    severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES],
-    step: "renewNodeId",
-  },
+  sharedNodeId: { title: msg`One node ID, two agents`, severity: "trouble", step: "renewNodeId" },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
     severity: "trouble",
@@ -280,39 +161,20 @@ export const KINDS = {
   strayInstance: {
     title: msg`Unhealthy instances in a ring`,
     severity: "trouble",
-    supersedes: [EFFECTS, ITS_LINES],
     when: [START_PODS],
     step: "forgetInstances",
   },
-  goneInstance: {
-    title: msg`Ring instances without a pod`,
-    severity: "trouble",
-    supersedes: [EFFECTS],
-    step: "startOrForget",
-  },
+  goneInstance: { title: msg`Ring instances without a pod`, severity: "trouble", step: "startOrForget" },
 
   quorumLost: {
     ...HEALTH,
     title: msg`Quorum lost`,
-    supersedes: [
-      EFFECTS,
-      { kinds: ["noLeader", "raftStranger", "mixedPeerIds"] },
-      ofItsMembers(...DOWN),
-      GUESSED_WAN,
-    ],
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
   noLeader: {
     ...HEALTH,
     title: msg`No leader`,
-    supersedes: [
-      EFFECTS,
-      { kinds: ["noLeader"], onlyEffects: true },
-      { kinds: ["raftStranger", "mixedPeerIds"] },
-      ofItsMembers(...DOWN),
-      GUESSED_WAN,
-    ],
     when: [
       { cause: "neverElected", step: "holdFirstElection" },
       { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },
@@ -322,154 +184,55 @@ export const KINDS = {
     ],
     step: "readPeers",
   },
-  notFollowing: {
-    ...HEALTH,
-    title: msg`Server doesn't follow`,
-    supersedes: [EFFECTS, ofItsMembers(...UNRELIABLE)],
-    step: "reachFollower",
-  },
+  notFollowing: { ...HEALTH, title: msg`Server doesn't follow`, step: "reachFollower" },
   serversDown: {
     ...HEALTH,
     title: msg`Server down`,
-    supersedes: [EFFECTS, ofItsMembers(...UNRELIABLE)],
     when: [{ scope: "datacenter", step: "compareWithLan" }, ...MISSING_SERVERS],
     step: "startUnlessRecovered",
   },
-  networkDown: {
-    ...HEALTH,
-    title: msg`Network down`,
-    supersedes: [EFFECTS, ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
-    step: "checkZone",
-  },
+  networkDown: { ...HEALTH, title: msg`Network down`, step: "checkZone" },
   clientsDown: { ...HEALTH, title: msg`Clients down`, step: "checkClients" },
-  cutOff: {
-    ...HEALTH,
-    title: msg`Cut off`,
-    supersedes: [EFFECTS, SPLIT, ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
-    step: "reconnectMember",
-  },
-  crashLoop: {
-    ...HEALTH,
-    title: msg`Crash loop`,
-    supersedes: [EFFECTS, ofItsMembers("unreachableAddress", ...APART)],
-    step: "readLastLog",
-  },
-  vanished: {
-    ...HEALTH,
-    title: msg`Member gone`,
-    supersedes: [EFFECTS, ofItsMembers(...UNRELIABLE)],
-    step: "startAgain",
-  },
-  missingKey: {
-    ...HEALTH,
-    title: msg`Gossip key missing`,
-    // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
-    supersedes: [
-      EFFECTS,
-      ITS_LINES,
-      { kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" },
-      ofItsMembers("crashLoop", "unreachableAddress", ...APART),
-    ],
-    step: "giveKey",
-  },
+  cutOff: { ...HEALTH, title: msg`Cut off`, step: "reconnectMember" },
+  crashLoop: { ...HEALTH, title: msg`Crash loop`, step: "readLastLog" },
+  vanished: { ...HEALTH, title: msg`Member gone`, step: "startAgain" },
+  missingKey: { ...HEALTH, title: msg`Gossip key missing`, step: "giveKey" },
   unreachableAddress: {
     ...HEALTH,
     title: msg`Unreachable address`,
-    supersedes: [
-      EFFECTS,
-      { ...ofItsMembers(...APART), atLeast: "likely" },
-      { ...GUESSED_ADDRESS, atLeast: "likely" },
-      ofItsMembers("wanUnreachable", "networkDown", "serversDown", "clientsDown", "thisMachine"),
-    ],
     when: [{ scope: "host", step: "advertiseHost" }],
     step: "correctAddress",
   },
   wanUnreachable: {
     ...HEALTH,
     title: msg`Unreachable over the WAN`,
-    supersedes: [
-      EFFECTS,
-      { ...ofItsMembers("notJoined", "viewsDiffer", "networkDown"), atLeast: "likely" },
-      { ...GUESSED_WAN, atLeast: "likely" },
-      ofItsMembers("serversDown", "notFollowing", ...UNRELIABLE),
-    ],
     when: [{ scope: "datacenter", step: "checkRoute" }, ...MISSING_SERVERS],
     step: "openWanPort",
   },
-  split: {
-    ...HEALTH,
-    title: msg`Split pool`,
-    supersedes: [
-      EFFECTS,
-      SPLIT,
-      ofItsMembers("cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN),
-    ],
-    step: "reconnectSides",
-  },
-  notJoined: {
-    ...HEALTH,
-    title: msg`Pools not joined`,
-    supersedes: [EFFECTS, SPLIT, { kinds: ["viewsDiffer"] }],
-    step: "joinSides",
-  },
+  split: { ...HEALTH, title: msg`Split pool`, step: "reconnectSides" },
+  notJoined: { ...HEALTH, title: msg`Pools not joined`, step: "joinSides" },
   viewsDiffer: { ...HEALTH, title: msg`Views differ`, step: "compareViews" },
-  slowMember: {
-    ...HEALTH,
-    title: msg`Slow member`,
-    supersedes: [EFFECTS, ofItsMembers("packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
-    step: "checkLoad",
-  },
-  highLatency: {
-    ...HEALTH,
-    title: msg`High latency`,
-    supersedes: [
-      EFFECTS,
-      ofItsMembers("slowMember", "packetLoss", "udpBlocked", ...ON_PATHS),
-      GUESSED_ADDRESS,
-    ],
-    step: "checkLatency",
-  },
+  slowMember: { ...HEALTH, title: msg`Slow member`, step: "checkLoad" },
+  highLatency: { ...HEALTH, title: msg`High latency`, step: "checkLatency" },
   packetLoss: {
     ...HEALTH,
     title: msg`Packet loss`,
-    supersedes: [EFFECTS, ofItsMembers("udpBlocked", "thisMachine", ...ON_PATHS), GUESSED_ADDRESS],
     when: [{ scope: "paths", step: "findDropsOnPaths" }],
     step: "findDrops",
   },
   udpBlocked: {
     ...HEALTH,
     title: msg`UDP blocked`,
-    supersedes: [EFFECTS, ofItsMembers(...ON_PATHS), GUESSED_ADDRESS],
     when: [
       { platform: "kubernetes", step: "checkPolicies" },
       { mayBe: "thisMachine", step: "checkUdpAtBothEnds" },
     ],
     step: "openUdp",
   },
-  tcpBlocked: {
-    ...HEALTH,
-    title: msg`TCP blocked`,
-    supersedes: [EFFECTS, ofItsMembers(...UNSTEADY)],
-    step: "openTcp",
-  },
-  largePacketsDropped: {
-    ...HEALTH,
-    title: msg`Large packets dropped`,
-    supersedes: [EFFECTS, ofItsMembers(...UNSTEADY)],
-    step: "checkMtu",
-  },
-  linkCut: {
-    ...HEALTH,
-    title: msg`Broken link`,
-    supersedes: [EFFECTS, ofItsMembers("tcpBlocked", "largePacketsDropped", ...UNSTEADY)],
-    step: "checkLink",
-  },
-  flapping: {
-    ...HEALTH,
-    title: msg`Flapping`,
-    supersedes: [EFFECTS, ofItsMembers("clientsDown"), GUESSED_ADDRESS],
-    step: "readUptime",
-  },
+  tcpBlocked: { ...HEALTH, title: msg`TCP blocked`, step: "openTcp" },
+  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped`, step: "checkMtu" },
+  linkCut: { ...HEALTH, title: msg`Broken link`, step: "checkLink" },
+  flapping: { ...HEALTH, title: msg`Flapping`, step: "readUptime" },
   thisMachine: {
     ...HEALTH,
     title: msg`Unreachable from this machine`,
@@ -492,32 +255,16 @@ export const KINDS = {
     when: [{ platform: "kubernetes", step: "checkClusterDns" }],
     step: "checkResolver",
   },
-  boundToLoopback: {
-    title: msg`Bound to loopback`,
-    severity: "trouble",
-    supersedes: [UNREACHABLE],
-    step: "bindAddress",
-  },
+  boundToLoopback: { title: msg`Bound to loopback`, severity: "trouble", step: "bindAddress" },
   wrongPort: { title: msg`Wrong port`, severity: "trouble", step: "correctPort" },
   otherNetwork: {
     title: msg`Advertised in another network`,
     severity: "trouble",
-    supersedes: [UNREACHABLE],
     when: [{ platform: "kubernetes", program: "consul", step: "exposePorts" }],
     step: "ownAddress",
   },
-  cutOffHost: {
-    title: msg`Hosts not reached`,
-    severity: "trouble",
-    when: [FIND_PODS],
-    step: "testPort",
-  },
-  noAnswer: {
-    title: msg`No answer`,
-    severity: "trouble",
-    when: [FIND_PODS],
-    step: "testPort",
-  },
+  cutOffHost: { title: msg`Hosts not reached`, severity: "trouble", when: [FIND_PODS], step: "testPort" },
+  noAnswer: { title: msg`No answer`, severity: "trouble", when: [FIND_PODS], step: "testPort" },
   nothingListens: {
     title: msg`Connection refused`,
     severity: "trouble",
@@ -531,19 +278,9 @@ export const KINDS = {
     when: [LIST_MEMBERS],
     step: "readLogLine",
   },
-  connectionCut: {
-    title: msg`Connections cut`,
-    severity: "trouble",
-    step: "readOtherLog",
-  },
+  connectionCut: { title: msg`Connections cut`, severity: "trouble", step: "readOtherLog" },
   joinFailed: { title: msg`Not joined`, severity: "trouble", when: [LIST_MEMBERS], step: "startConsul" },
-  ringUnusable: {
-    title: msg`Ring unusable`,
-    severity: "trouble",
-    supersedes: [EFFECTS],
-    when: [START_PODS],
-    step: "readRing",
-  },
+  ringUnusable: { title: msg`Ring unusable`, severity: "trouble", when: [START_PODS], step: "readRing" },
   noPath: { title: msg`Unknown destination`, severity: "trouble", step: "findCaller" },
   apiUnreachable: {
     title: msg`API not reached`,
@@ -558,7 +295,7 @@ export const KINDS = {
 } as const satisfies Readonly<Record<string, KindRow>>;
 
 export type FindingKind = keyof typeof KINDS;
-type StepsOf<Row> = Row extends KindRow<string, infer Step> ? Step : never;
+type StepsOf<Row> = Row extends KindRow<infer Step> ? Step : never;
 type KindsWith<Fields> = { [Kind in FindingKind]: (typeof KINDS)[Kind] extends Fields ? Kind : never };
 /** These names are public: they appear in JSON output, mapped by `toPublicStep`. */
 export type FirstStep = StepsOf<(typeof KINDS)[FindingKind]>;
@@ -566,7 +303,7 @@ export type MergeKind = KindsWith<{ severity: "merge" }>[FindingKind];
 export type HealthKind = KindsWith<{ isAboutHealth: true }>[FindingKind];
 
 /** A recording of a later release may have kinds without a row. */
-const ROWS: ReadonlyMap<string, KindRow<FindingKind>> = new Map(Object.entries(KINDS));
+const ROWS: ReadonlyMap<string, KindRow> = new Map(Object.entries(KINDS));
 
 export const FINDING_KINDS = [...ROWS.keys()];
 const EACH_KIND = FINDING_KINDS.map((kind) => ({ kind }));

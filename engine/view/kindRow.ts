@@ -55,7 +55,7 @@ export interface Facts {
     | undefined;
 }
 
-export interface KindRow<Kind extends string = string, Step extends string = string> {
+export interface KindRow<Step extends string = string> {
   readonly title: Sentence;
   readonly severity: Severity;
   /** Overrides `severity` while the finding's certainty is `possible`. */
@@ -66,16 +66,6 @@ export interface KindRow<Kind extends string = string, Step extends string = str
   readonly forbidsCut?: true;
   /** `diagnose/health` finds it. */
   readonly isAboutHealth?: true;
-  /** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
-  readonly supersedes?: readonly {
-    readonly kinds: readonly Kind[];
-    /** Hides only findings with `isEffect`, and only if this one is none. */
-    readonly onlyEffects?: true;
-    /** Hides only what follows from the signals by or about this finding's members. */
-    readonly onlyItsMembers?: true;
-    readonly atLeast?: Certainty;
-    readonly atMost?: Certainty;
-  }[];
   /** The first entry whose facts all match decides the step. */
   readonly when?: readonly (Partial<Facts> & { readonly step: Step })[];
   /** The step if no entry of `when` matches. */

@@ -57,10 +57,11 @@ export function diagnosisMarkdown(diagnosis: Diagnosis): string {
 
 /** The first finding or the open question, so that `explain` begins as `diagnose` does. May be empty. */
 export function firstAnswer(diagnosis: Diagnosis): Document {
-  if (diagnosis.findings.length === 0 && openQuestion(diagnosis) === undefined) return [];
-
+  const [first] = diagnosis.findings;
   const { status, headline } = ofLogs(diagnosis).report;
-  return [[marked(status, headline), rows([[t`Do first`, diagnosis.findings[0]?.firstStep ?? ""]])]];
+  if (first !== undefined)
+    return [[marked(status, findingTitle(first)), rows([[t`Do first`, first.firstStep]])]];
+  return openQuestion(diagnosis) === undefined ? [] : [marked(status, headline)];
 }
 
 /** The report, with the log's words below its rows. What to type next comes last, where a terminal shows it. */

@@ -10,12 +10,13 @@ import {
 } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Brief } from "../../view/report/parts.ts";
+import { SUPERSEDES } from "../../view/supersedes.ts";
 import { clusterName } from "../evidence/member.ts";
 import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
 import { FIRST } from "./steps.ts";
 import { caution, inFull, inReport, partsOf, type Parts } from "./stepParts.ts";
 
-const ROWS: Readonly<Record<FindingKind, KindRow<FindingKind, FirstStep>>> = KINDS;
+const ROWS: Readonly<Record<FindingKind, KindRow<FirstStep>>> = KINDS;
 
 const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanagers", "labelOrCut"];
 const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
@@ -74,7 +75,7 @@ type Ranked = Pick<Report, "kind" | "certainty" | "isEffect">;
 
 /** Whether `winner` hides `loser`: as a whole, or as far as it follows from the winner's members. */
 export function supersedes(winner: Ranked, loser: Ranked, extent: "whole" | "itsMembers" = "whole"): boolean {
-  return (ROWS[winner.kind].supersedes ?? []).some(
+  return (SUPERSEDES[winner.kind] ?? []).some(
     ({ kinds, onlyEffects, onlyItsMembers, atLeast = "possible", atMost = "certain" }) =>
       kinds.includes(loser.kind) &&
       extent === (onlyItsMembers ? "itsMembers" : "whole") &&

@@ -1,0 +1,178 @@
+/** The one table of which finding hides which. */
+import type { Certainty, FindingKind } from "./findingKinds.ts";
+
+/** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
+interface Rule {
+  readonly kinds: readonly FindingKind[];
+  /** Hides only findings with `isEffect`, and only if this one is none. */
+  readonly onlyEffects?: true;
+  /** Hides only what follows from the signals by or about this finding's members. */
+  readonly onlyItsMembers?: true;
+  readonly atLeast?: Certainty;
+  readonly atMost?: Certainty;
+}
+
+/** What the members and their lists show explains the failed calls in a log. */
+const EFFECTS = {
+  kinds: ["cutOffHost", "noAnswer", "nothingListens", "connectionCut", "joinFailed", "noPath", "loggedError"],
+  onlyEffects: true,
+} as const;
+/** The finding is about the same log lines as the catalog's own words, and knows more. */
+const ITS_LINES = { kinds: ["loggedError"] } as const;
+/** The symptoms of a merge. */
+const SYMPTOMS = {
+  kinds: [
+    "foreignJoin",
+    "raftStranger",
+    "quorumLost",
+    "noLeader",
+    "notFollowing",
+    "serversDown",
+    "ringUnusable",
+    "loggedError",
+  ],
+} as const;
+/** A runbook splits merged pools on purpose, and gives them different keys. */
+const SEPARATION = {
+  kinds: [
+    "split",
+    "cutOff",
+    "networkDown",
+    "clientsDown",
+    "notJoined",
+    "viewsDiffer",
+    "missingKey",
+    "wanUnreachable",
+  ],
+} as const;
+/** The symptoms of a wrong name or address. */
+const UNREACHABLE = {
+  kinds: ["unreachableAddress", "flapping", "crashLoop"],
+  atLeast: "likely",
+  atMost: "likely",
+} as const;
+
+/** The symptoms of a split pool, in which members that are listed as failed are still running. */
+const SPLIT = {
+  kinds: ["quorumLost", "serversDown", "networkDown", "clientsDown"],
+  atLeast: "likely",
+} as const;
+
+// An unhealthy member shows more than one symptom, and accuses healthy ones. Each group includes the one above it.
+const UNSTEADY = ["flapping", "clientsDown"] as const;
+const ON_PATHS = ["linkCut", "tcpBlocked", "largePacketsDropped", ...UNSTEADY] as const;
+const UNRELIABLE = [
+  "highLatency",
+  "slowMember",
+  "packetLoss",
+  "udpBlocked",
+  "thisMachine",
+  ...ON_PATHS,
+] as const;
+const DOWN = ["networkDown", "serversDown", "notFollowing", "vanished", ...UNRELIABLE] as const;
+const APART = ["split", "cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN] as const;
+
+/** Nothing else explains why a member is missed, so its address may be wrong. */
+const GUESSED_ADDRESS = { ...ofItsMembers("unreachableAddress"), atMost: "possible" } as const;
+const GUESSED_WAN = { ...ofItsMembers("wanUnreachable"), atMost: "possible" } as const;
+
+function ofItsMembers(...kinds: readonly FindingKind[]): Rule {
+  return { kinds, onlyItsMembers: true };
+}
+
+export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>> = {
+  // It never hides a merged Raft, whose first step is more careful.
+  pools: [EFFECTS, SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
+  raft: [
+    EFFECTS,
+    SYMPTOMS,
+    SEPARATION,
+    { kinds: ["pools", "raft"], atLeast: "certain", atMost: "likely" },
+    { kinds: ["raft", "one-sided"], atLeast: "likely", atMost: "possible" },
+  ],
+  federation: [
+    { ...EFFECTS, atLeast: "likely" },
+    { ...SYMPTOMS, atLeast: "likely" },
+    { ...SEPARATION, atLeast: "likely" },
+  ],
+  "lan-wan": [
+    EFFECTS,
+    SYMPTOMS,
+    SEPARATION,
+    { kinds: ["lan-wan"], atLeast: "certain", atMost: "likely" },
+    { kinds: ["lan-wan", "one-sided"], atLeast: "likely", atMost: "possible" },
+  ],
+  "one-sided": [EFFECTS, SYMPTOMS],
+  bridge: [EFFECTS, SYMPTOMS, SEPARATION],
+
+  nameConflict: [EFFECTS, ITS_LINES, UNREACHABLE],
+  moved: [EFFECTS, ITS_LINES],
+  splitRaft: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown"] }],
+  foreignJoin: [EFFECTS, ITS_LINES],
+  sharedAddress: [EFFECTS, ITS_LINES, UNREACHABLE],
+  renamed: [EFFECTS, ITS_LINES, UNREACHABLE],
+  raftStranger: [EFFECTS],
+  sharedNodeId: [EFFECTS, ITS_LINES],
+  strayInstance: [EFFECTS, ITS_LINES],
+  goneInstance: [EFFECTS],
+
+  quorumLost: [
+    EFFECTS,
+    { kinds: ["noLeader", "raftStranger", "mixedPeerIds"] },
+    ofItsMembers(...DOWN),
+    GUESSED_WAN,
+  ],
+  noLeader: [
+    EFFECTS,
+    { kinds: ["noLeader"], onlyEffects: true },
+    { kinds: ["raftStranger", "mixedPeerIds"] },
+    ofItsMembers(...DOWN),
+    GUESSED_WAN,
+  ],
+  notFollowing: [EFFECTS, ofItsMembers(...UNRELIABLE)],
+  serversDown: [EFFECTS, ofItsMembers(...UNRELIABLE)],
+  networkDown: [EFFECTS, ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],
+  cutOff: [EFFECTS, SPLIT, ofItsMembers("wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
+  crashLoop: [EFFECTS, ofItsMembers("unreachableAddress", ...APART)],
+  vanished: [EFFECTS, ofItsMembers(...UNRELIABLE)],
+  // A member that can't decrypt its own pool refuses gossip, but nothing has merged.
+  missingKey: [
+    EFFECTS,
+    ITS_LINES,
+    { kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" },
+    ofItsMembers("crashLoop", "unreachableAddress", ...APART),
+  ],
+  unreachableAddress: [
+    EFFECTS,
+    { ...ofItsMembers(...APART), atLeast: "likely" },
+    { ...GUESSED_ADDRESS, atLeast: "likely" },
+    ofItsMembers("wanUnreachable", "networkDown", "serversDown", "clientsDown", "thisMachine"),
+  ],
+  wanUnreachable: [
+    EFFECTS,
+    { ...ofItsMembers("notJoined", "viewsDiffer", "networkDown"), atLeast: "likely" },
+    { ...GUESSED_WAN, atLeast: "likely" },
+    ofItsMembers("serversDown", "notFollowing", ...UNRELIABLE),
+  ],
+  split: [EFFECTS, SPLIT, ofItsMembers("cutOff", "wanUnreachable", "notJoined", "viewsDiffer", ...DOWN)],
+  notJoined: [EFFECTS, SPLIT, { kinds: ["viewsDiffer"] }],
+  slowMember: [EFFECTS, ofItsMembers("packetLoss", "udpBlocked", ...ON_PATHS), GUESSED_ADDRESS],
+  highLatency: [
+    EFFECTS,
+    ofItsMembers("slowMember", "packetLoss", "udpBlocked", ...ON_PATHS),
+    GUESSED_ADDRESS,
+  ],
+  packetLoss: [EFFECTS, ofItsMembers("udpBlocked", "thisMachine", ...ON_PATHS), GUESSED_ADDRESS],
+  udpBlocked: [EFFECTS, ofItsMembers(...ON_PATHS), GUESSED_ADDRESS],
+  tcpBlocked: [EFFECTS, ofItsMembers(...UNSTEADY)],
+  largePacketsDropped: [EFFECTS, ofItsMembers(...UNSTEADY)],
+  linkCut: [EFFECTS, ofItsMembers("tcpBlocked", "largePacketsDropped", ...UNSTEADY)],
+  flapping: [EFFECTS, ofItsMembers("clientsDown"), GUESSED_ADDRESS],
+  clientsDown: [EFFECTS],
+  viewsDiffer: [EFFECTS],
+  thisMachine: [EFFECTS],
+
+  boundToLoopback: [UNREACHABLE],
+  otherNetwork: [UNREACHABLE],
+  ringUnusable: [EFFECTS],
+};
