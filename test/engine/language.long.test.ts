@@ -58,8 +58,11 @@ it("leaves no English word of ours in a diagnosis or an explanation", () => {
   const ofAgents = new Set(wordsOf(text));
   const { explained, ...counts } = explain(text);
   const known = explained.filter(({ answer }) => answer.kind === "known");
+  const withoutCommands = (markdown: string): string => markdown.replace(/\n\n {4}.*/g, "");
   const shown = inForeign(
-    () => diagnosisMarkdown(diagnose([{ name: "1", text }])) + explainText({ explained: known, ...counts }),
+    () =>
+      withoutCommands(diagnosisMarkdown(diagnose([{ name: "1", text }]))) +
+      explainText({ explained: known, ...counts }),
   );
   expect(shown).toContain("ж");
   // Commands are the same in every language.
