@@ -120,11 +120,18 @@ function conflictRow(laneId: string, index: number, conflict: LaneConflict): Con
   const label = t`could merge with ${conflict.otherName}`;
   // A tree shows no Markdown.
   const plainMessage = conflict.message.replaceAll("`", "");
-  return leaf(id, label, "", conflict.severity === "error" ? "error" : "warning", "conflict", {
-    click: [LINT_ACTIONS.showConflict, conflict],
-    lanes: [laneId, conflict.otherId],
-    tooltip: `${plainMessage}\n${conflict.here.path} · ${conflict.there.path}`,
-  });
+  return leaf(
+    id,
+    label,
+    t`line ${conflict.here.line}`,
+    conflict.severity === "error" ? "error" : "warning",
+    "conflict",
+    {
+      click: [LINT_ACTIONS.showConflict, conflict],
+      lanes: [laneId, conflict.otherId],
+      tooltip: `${plainMessage}\n${conflict.here.path} · ${conflict.there.path}`,
+    },
+  );
 }
 
 function fileRow(file: string): ConfigRow {
