@@ -205,10 +205,13 @@ export class Play {
   }
 
   private async saveOutputs(): Promise<Capture["pastes"]> {
-    const { product, security, witness } = this.cluster;
+    const { product, scene, security, witness } = this.cluster;
     const pastes: Capture["pastes"] = {};
     for (const [source, command] of Object.entries(product.outputs)) {
-      const output = await this.cluster.shell(witness, command, security?.readingToken);
+      // Nomad lists its peers only for a management token.
+      const needsManagement = source === "peers" && scene.product === "nomad";
+      const token = needsManagement ? security?.managementToken : security?.readingToken;
+      const output = await this.cluster.shell(witness, command, token);
       this.save(`${source}.txt`, `ops@${witness.name}:~$ ${command}\n${output}`);
       pastes[source as Source] = `${source}.txt`;
     }

@@ -62,14 +62,11 @@ export function diagnose(texts: readonly PastedText[], lanes: readonly Lane[] = 
 
 /** The same for texts that were read in pieces, and for the files of an agent's data folder. */
 export function diagnoseRead(
-  given: readonly ReadText[],
+  texts: readonly ReadText[],
   lanes: readonly Lane[] = [],
   startFiles: readonly StartFile[] = [],
 ): Diagnosis {
-  const evidence = joinEvidence(given.map((text) => text.evidence));
-  const isLeaderListed = evidence.lists.some(({ members }) => members.some(({ isLeader }) => isLeader));
-  const texts = isLeaderListed ? given.flatMap(withoutRefusedPeers) : given;
-
+  const evidence = joinEvidence(texts.map((text) => text.evidence));
   const history = new History(texts, evidence);
   const warnings = weighMessages(texts, history);
   const failures = [...evidence.failures, ...texts.flatMap((text) => openFailures(text, history, evidence))];
@@ -91,7 +88,7 @@ export function diagnoseRead(
     notes: [...notesOn(pools)],
     unknowns: [...unknownsOf(pools, findings)],
     read: {
-      lines: given.reduce((sum, { lines }) => sum + lines, 0),
+      lines: texts.reduce((sum, { lines }) => sum + lines, 0),
       lists: evidence.lists.filter(({ members }) => members.length > 0).length,
       raftConfigurations: evidence.raft.length,
       logs: evidence.logs.filter(showsMembers).length,
@@ -100,19 +97,6 @@ export function diagnoseRead(
     unreadCount: texts.reduce((sum, { unreadCount }) => sum + unreadCount, 0),
     cutOff: texts.flatMap(({ name, isCutOff }) => (isCutOff ? [name] : [])),
   };
-}
-
-/** Nomad shows its peers only to a management token. Without a leader, though, it may refuse every token. */
-const PEERS_REFUSED = /^Failed to retrieve raft configuration: .*\b403\b/;
-
-/** Leaves out the refusal, and the whole text if it has nothing else. The peers then count as not given. */
-function withoutRefusedPeers(text: ReadText): ReadText[] {
-  const groups = text.messages.groups.filter(({ first }) => !PEERS_REFUSED.test(first.text));
-  if (groups.length === text.messages.groups.length) return [text];
-
-  const { lists, raft, pods } = text.evidence;
-  const isEmpty = [groups, lists, raft, pods].every(({ length }) => length === 0);
-  return isEmpty ? [] : [{ ...text, messages: { ...text.messages, groups } }];
 }
 
 function presentIn({ lists }: Evidence): ReadonlySet<string> {

@@ -61,7 +61,7 @@ export function removePeer(condition: Message, { program, deadPeer }: Situation)
   const command = raftProductOf(program).raft.removePeer;
   return deadPeer !== undefined && isNodeId(deadPeer.id)
     ? [say(condition, command.replace(/ID$/, deadPeer.id))]
-    : [detail(condition, term(command)), detail(msg`This shows its ID:`, listPeers(program))];
+    : [say(condition, term(command)), say(msg`This shows its ID:`, listPeers(program))];
 }
 
 /** `where` says which rules may be in the way. */

@@ -190,7 +190,7 @@ export const FIRST = {
     caution(
       msg`Don't apply firewall rules. Remove it only if it is gone for good and the other voters are a majority.`,
     ),
-    ...removePeer(msg`To remove it, run this on the leader:`, situation),
+    ...removePeer(msg`To remove it, on the leader:`, situation),
   ],
   compareRaftProtocols: msg`Check whether \`raft_protocol\` is the same on every server.`,
   saveEachServer: ({ program }) => [

@@ -166,11 +166,10 @@ describe("an expired certificate", () => {
   });
 });
 
-it("takes Nomad's refusal of the peers for harmless only beside a list with a leader", () => {
+it("gives no all-clear if Nomad refused the peers that the user asked for", () => {
   const members = captured("nomad-recovered/members.txt");
   const refusal = "Failed to retrieve raft configuration: Unexpected response code: 403 (Permission denied)";
-  expect(diagnosisOf(members, refusal).verdict).toEqual(diagnosisOf(members).verdict);
-  expect(outcomeOf(members.replaceAll("true ", "false"), refusal)).not.toBe("well");
+  expect([outcomeOf(members), outcomeOf(members, refusal)]).toEqual(["well", "unknown"]);
 });
 
 it("doesn't quote a warning that comes with each start", () => {
