@@ -197,7 +197,10 @@ function datacenterRow(
     datacenterText(name),
     joined(text, isForeign ? t`other datacenter` : ""),
   );
-  const notes = spare === "" || isSilent ? [] : [plainRow(view.info.id, `spare/${key}`, "note", spare, "")];
+  const notes =
+    spare === "" || hasReason({ reasons }, "silent", "merge")
+      ? []
+      : [plainRow(view.info.id, `spare/${key}`, "note", spare, "")];
   return {
     ...row,
     contextValue: datacenterMenu(datacenter, pools),
