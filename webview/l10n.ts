@@ -4,7 +4,6 @@
  */
 export {
   joinMessages,
-  msg,
   setBundle,
   getBundle,
   t,

@@ -33,6 +33,7 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
   const { clusters, runbooks, extension, demoFolder } = services;
   const shipped = vscode.Uri.joinPath(extension.extensionUri, "extension", "demo");
   let guide: DemoGuide | undefined;
+
   onCommand(CLUSTER_COMMANDS.demo, async () => {
     // The linter reads only the workspace, so the demo needs a window of its own.
     if (vscode.workspace.getWorkspaceFolder(demoFolder) === undefined) {
@@ -40,12 +41,15 @@ export function registerDemo(services: Services, dashboards: Dashboards): void {
       const forceNewWindow = vscode.workspace.workspaceFolders !== undefined;
       return executeCommand("vscode.openFolder", demoFolder, { forceNewWindow });
     }
+
     guide?.dispose();
     await clusters.delete(DEMO_NAME);
     await runbooks.resumed;
     for (const { poolId, journal } of runbooks.list())
       if (poolId.startsWith(`${DEMO_NAME}/`)) await runbooks.remove(journal.case.id);
+
     await startCluster(services);
+
     const config = await vscode.workspace.openTextDocument(vscode.Uri.joinPath(demoFolder, CONFIG));
     const original = await vscode.workspace.fs.readFile(vscode.Uri.joinPath(shipped, CONFIG));
     guide = new DemoGuide(services, dashboards, config, new TextDecoder().decode(original));

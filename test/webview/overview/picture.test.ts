@@ -264,7 +264,9 @@ describe("a merge", () => {
 
   it("is over once the other side has failed", () => {
     const view = withMerge(poolOf("lan", { dc1: "a-1", dc2: "b-1:failed" }), "dc1", "dc2", /^b/);
-    expect(read(view).headline).toBe("degraded: Pools dc1 and dc2 were merged, and aren't fully separated yet");
+    expect(read(view).headline).toBe(
+      "degraded: Pools dc1 and dc2 were merged, and aren't fully separated yet",
+    );
   });
 
   it("is only a question without a finding, until the user has answered it", () => {
