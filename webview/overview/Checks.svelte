@@ -52,9 +52,9 @@
 {/snippet}
 
 <ul class="check-strip" aria-label={t`Checks`}>
-  {#each report.rows as { check, tone, status, action } (check)}
+  {#each report.rows as { check, title, tone, status, action } (check)}
     <li>
-      {@render mark(check, textOf(CHECK_TITLES[check]), tone, STATUS_WORDS[status])}
+      {@render mark(check, title, tone, STATUS_WORDS[status])}
       {#if action !== undefined && isLive}
         {@const [label, params] = actions[action]}
         <Button {label} look="link" needsPool onclick={() => dashboard.send("poolCommand", params)} />

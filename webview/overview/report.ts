@@ -4,12 +4,14 @@ import { hasOutage, type ClusterReason } from "../../engine/view/clusterVerdict.
 import { isOutage } from "../../engine/view/findingKinds.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { distinctProblems } from "../../engine/view/poolStatus.ts";
-import type { CheckRow } from "../../engine/view/report/checks.ts";
+import { CHECK_TITLES, type CheckRow } from "../../engine/view/report/checks.ts";
+import { ownServers } from "../../engine/view/report/facts.ts";
 import { reportOf, type Hints, type Report } from "../../engine/view/report/report.ts";
+import { isLeaderRead } from "../../engine/view/servers.ts";
 import { hasReason, type Reason, type Verdict } from "../../engine/view/verdict.ts";
 import { findMember, isTest, shownName, type FindingRow, type PoolProblem } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
-import { t } from "../l10n.ts";
+import { t, textOf } from "../l10n.ts";
 import { canPing } from "./findingActions.ts";
 import type { LinkKind } from "./links.ts";
 import type { Picture } from "./picture.ts";
@@ -17,6 +19,7 @@ import type { Picture } from "./picture.ts";
 export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
 
 export interface PageRow extends CheckRow {
+  readonly title: string;
   readonly tone: LinkKind;
   readonly findings: readonly FindingRow[];
   readonly action: CheckAction | undefined;
@@ -48,6 +51,7 @@ export function pageReport(picture: Picture, result?: CheckResult): PageReport {
   const actions = report.rows.map((row) => actionOf(row, whole));
   const rows = report.rows.map((row, at) => ({
     ...row,
+    title: titleOf(row, verdict),
     tone: toneOf(row, whole),
     findings: findingsOf(row.reasons),
     // Checks that need the same action share one button.
@@ -61,6 +65,14 @@ export function pageReport(picture: Picture, result?: CheckResult): PageReport {
     ALARMS.find((alarm) => rows.some((row) => row.tone === alarm)) ??
     (isDoubt ? "question" : TONES[report.status]);
   return { ...report, tone, rows, lead: findingsOf(report.reasons.slice(0, 1))[0], problems };
+}
+
+/** A grey "Leader" would contradict a leader in the picture, so it says whose is unknown. */
+function titleOf({ check, status }: CheckRow, { seen }: Verdict): string {
+  const all = check === "leader" && status === "unchecked" ? ownServers(seen) : [];
+  const unread = all.filter((each) => !isLeaderRead(each)).map(({ cluster }) => cluster);
+  if (unread.length === 0 || unread.length === all.length) return textOf(CHECK_TITLES[check]);
+  return unread.length === 1 ? t`Leader of ${unread.join()}` : t`${unread.length} leaders`;
 }
 
 /** As in the side bar and the picture, red is kept for an outage or a split, and a merge has its own colour. */

@@ -28,6 +28,12 @@ it("has no step for a healthy cluster", () => {
   expect(read(EAST).step).toEqual([]);
 });
 
+it("says whose leader wasn't checked, if another datacenter's is known", () => {
+  const titles = (report: PageReport): string[] => report.rows.map(({ title }) => title);
+  expect(titles(read(EAST, poolOf("lan", { west: "west-s1" })))).toContain("Leader of west");
+  expect(titles(read(GOSSIP))).toContain("Leader");
+});
+
 it("offers the action that makes a grey check, and names no flag", () => {
   expect(strip(read(GOSSIP))).toEqual([
     "members well",
