@@ -40,6 +40,7 @@ beforeAll(async () => {
     pool,
     neighbour: pool.replace(".1:", ".2:"),
     other: pool.replace(".1.1:", ".2.1:"),
+    quorum: path.resolve("test/fixtures/quorum"),
     silent: await listening(ear),
   };
 });
