@@ -208,7 +208,9 @@ export class WholeCluster {
 
   private isOffWan(row: MemberId): boolean {
     const [place, ...others] = this.places.get(row) ?? [];
-    const isOff = (other: Place): boolean => this.rankOf(other) === RANKS.wan && stateAt(other) !== "alive";
+    // A server that restarts just after Autopilot's force-leave stays "leaving" there. Out of reach, it would be "left".
+    const isOff = (other: Place): boolean =>
+      this.rankOf(other) === RANKS.wan && !["alive", "leaving"].includes(stateAt(other));
     return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
   }
 

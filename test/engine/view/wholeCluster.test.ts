@@ -39,6 +39,13 @@ it("shows a server that is down in the WAN pool only, and knows that it runs", (
   expect(whole.otherPlaces({ view: wan, id: 1 })).toEqual([{ view: EAST, id: 1 }]);
 });
 
+it.each([
+  ["leaving", "well"],
+  ["left", "trouble"],
+])("is, with a running server that the WAN pool lists as %s, %s", (state, outcome) => {
+  expect(wholeOf(EAST, poolOf("wan", { east: `east-s1 east-s2:${state}` })).verdict.outcome).toBe(outcome);
+});
+
 it("counts a server once that failed before observing began, and so has no tags", () => {
   const lan = poolOf("lan", { east: "east-s1", "": "old:failed" });
   lan.columns.ip[1] = 0;
