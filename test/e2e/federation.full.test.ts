@@ -163,8 +163,8 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
   it("charts each datacenter", async () => {
     await page.getByTitle("Advanced").click();
     await page.getByRole("button", { name: "Health Charts" }).click();
-    const west = page.locator(".chart-group", { hasText: /^west/ });
-    await west.getByRole("img", { name: /^Members by state/ }).waitFor();
+    const west = page.locator(".chart-group", { hasText: /^west: no answer/ });
+    await west.getByRole("img", { name: /^Members by state.*alive unknown/ }).waitFor();
     await page
       .getByRole("img", { name: /^Round trips.*median \d/ })
       .first()
@@ -172,7 +172,8 @@ describe.skipIf(isSkipped)("a federation with a key", { timeout: 300_000 }, () =
     expect(await page.locator(".chart-group > summary").allInnerTexts()).toEqual([
       "east",
       "north",
-      "west",
+      "west: no answer",
+      "west, servers only",
       "Protocol counters",
     ]);
     await workbench.screenshot("federation-charts");
