@@ -1,4 +1,5 @@
 /** The charts of each datacenter: members by state, suspicions, and round trips. */
+import { compareNames } from "../../engine/view/nameOrder.ts";
 import { ownDatacenter, shownDatacenter } from "../../engine/view/datacenters.ts";
 import type { EventLog, PoolEvent } from "../../engine/view/event.ts";
 import type { RoundTripSample } from "../../engine/view/vitals.ts";
@@ -48,7 +49,10 @@ export function datacentersIn(pools: readonly ChartedPool[]): Datacenter[] {
   for (const each of all) if (bestFirst(each, best.get(each.name) ?? each) <= 0) best.set(each.name, each);
 
   const inWan = all.filter(({ view, isStale }) => view.info.poolType === "wan" && !isStale);
-  return [...best.values()].flatMap((each) => [
+  // The observed one first, then the others by name: their pools answer in any order.
+  const chosen = [...best.values()];
+  const others = chosen.splice(1).sort((a, b) => compareNames(a.name, b.name));
+  return [...chosen, ...others].flatMap((each) => [
     each,
     ...inWan.filter(({ name }) => each.isStale && name === each.name).slice(0, 1),
   ]);
