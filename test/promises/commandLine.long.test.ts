@@ -3,6 +3,7 @@
  * dashboard's routes and the metrics. Runs beside two test clusters of its own.
  */
 import { copyFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
 import { createServer } from "node:net";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -24,13 +25,19 @@ const ear = createServer((socket) => {
     else socket.destroy();
   });
 });
+/** It may be alone on purpose, or cut off from its peers. */
+const loneAlertmanager = createHttpServer((request, response) => {
+  const self = { name: "01MAZRV4ZED88NEETS16WBG84P", address: `${LOOPBACK}.9.1:9094` };
+  const cluster = { name: self.name, peers: [self], status: "ready" };
+  response.writeHead(request.url === "/api/v2/status" ? 200 : 404).end(JSON.stringify({ cluster }));
+});
 let variables: Readonly<Record<string, string>> = {};
 
 beforeAll(async () => {
   const captured = path.resolve("test/fixtures/vectors/019-udp-suspect-consul-1.8.7-K.bin");
   copyFileSync(captured, path.join(user.folder, "suspect.bin"));
   const sockets = user.start(
-    `exec lanekeeper cluster start --product serf --dc dc1=0+2,dc2=0+2 --range ${range}`,
+    `exec lanekeeper cluster start --product serf --dc dc1=0+2,dc2=0+2,dc3=0+3 --range ${range}`,
   );
   const simulated = user.start("exec lanekeeper cluster start --simulate --dc dc1=0+2 --name virtual");
   const pool = await printed(sockets, /observe dc1: lanekeeper observe (\S+)/);
@@ -40,6 +47,8 @@ beforeAll(async () => {
     pool,
     neighbour: pool.replace(".1:", ".2:"),
     other: pool.replace(".1.1:", ".2.1:"),
+    third: pool.replace(".1.1:", ".3.1:"),
+    lone_alertmanager: `http://${await listening(loneAlertmanager)}`,
     quorum: path.resolve("test/fixtures/quorum"),
     silent: await listening(ear),
   };
@@ -47,6 +56,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await user.leave();
   ear.close();
+  loneAlertmanager.close();
 });
 
 /** Programs of users; what they say on the way is shown if one fails. */
@@ -142,6 +152,14 @@ const SHOWN_BY: Readonly<Record<string, readonly [line: string, shown: RegExp]>>
     /webhook.*https:/,
   ],
   SERF_RPC_AUTH: ["SERF_RPC_AUTH=jkl lanekeeper observe --rpc $silent --once", /AuthKey.jkl/],
+  XDG_STATE_HOME: [
+    "XDG_STATE_HOME=$PWD/xdg lanekeeper unmix next runbook --from $pool; ls xdg/lanekeeper",
+    /^confirmed$/m,
+  ],
+  LOCALAPPDATA: [
+    "XDG_STATE_HOME= LOCALAPPDATA=$PWD/local lanekeeper unmix next runbook --from $pool; ls local/lanekeeper",
+    /^confirmed$/m,
+  ],
   // Colours are only for terminals, and `script` is one.
   NO_COLOR: [
     "script -qec 'lanekeeper lint lint' /dev/null >coloured; NO_COLOR=1 script -qec 'lanekeeper lint lint' /dev/null >plain; grep -c '\\[33m' coloured plain",
@@ -177,6 +195,14 @@ it.each(offered("environment"))("reads %s", async (name) => {
     expect(place).toMatchObject({ ok: true, value: { seed: { host: "10.1.0.4", port: 9999 } } });
     return;
   }
+
+  // Only some requests carry the partition, and nothing here answers the first one.
+  if (name === "CONSUL_PARTITION") {
+    const place = await resolveApiTarget({ http: "10.1.0.4:8500" }, { [name]: "shop" });
+    expect(place).toMatchObject({ ok: true, value: { api: { partition: "shop" } } });
+    return;
+  }
+
   const [line = "", shown = /^$/] = SHOWN_BY[name] ?? [];
   heard = "";
   const { out, err } = await user.run(line, variables);

@@ -13,7 +13,12 @@ const offered = (kind) =>
   readFileSync(process.env.offered, "utf8")
     .split("\n")
     .flatMap((each) => (each.startsWith(`${kind} `) ? [each.slice(kind.length + 1)] : []));
-const PARAMS = { forceLeaveCommands: { members: [0] } };
+const PARAMS = {
+  forceLeaveCommands: { members: [0] },
+  noteSelected: { members: [0] },
+  previewRules: { members: [0] },
+  writeRules: { members: [0], to: "document" },
+};
 
 try {
   const events = await fetch(new URL("events", url));
