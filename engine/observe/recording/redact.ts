@@ -151,15 +151,15 @@ const WORDS = /[\p{L}\p{N}_.\-:[\]%@]+/gu;
 const LETTER_OR_DIGIT = /[\p{L}\p{N}]/u;
 const PUNCTUATION = /[.:,]+$/;
 const ENDPOINT = /^(\[[0-9a-fA-F:.%]+\]|[^:[\]]+):(\d{1,5})$/;
-/** Numbers, pseudonyms, and words of ours that have more than letters in them. */
-const HARMLESS = /^(\d+(\.\d+)?(ms|s|min|h|d|x)?|(retry|start)_join(_wan)?|x[0-9a-f]{8}|GM\d{3})$/;
+/** Numbers too short for an account, pseudonyms, and words of ours that have more than letters in them. */
+const HARMLESS = /^(\d{1,5}(\.\d+)?(ms|s|min|h|d|x)?|(retry|start)_join(_wan)?|x[0-9a-f]{8}|GM\d{3})$/;
 /** Words in Node's error messages about connections and files. */
 const ERRORS = new Set([
   ...["ECONNREFUSED", "ECONNRESET", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "ENOTFOUND", "EPIPE"],
   ...["EADDRINUSE", "EADDRNOTAVAIL", "EACCES", "ENOSPC", "EROFS", "EAI_AGAIN", "getaddrinfo"],
 ]);
 
-/** Replaces every word with a pseudonym, except numbers and those that `mayStay` accepts. */
+/** Replaces every word with a pseudonym, except short numbers and those that `mayStay` accepts. */
 function redactText(text: string, names: Pseudonyms, mayStay: (word: string) => boolean): string {
   let plain = text;
   for (const original of multiWordNames(names.originals))

@@ -161,7 +161,7 @@ describe("a redacted recording", () => {
     const sample = samplePool(1);
     const problem = {
       kind: "refused",
-      message: "The agent refused it: Permission denied for accounting in Wuppertal.",
+      message: "The agent refused it: Permission denied for accounting (123456789012) in Wuppertal.",
       advice: "Ask another member, or set the token of Herbert_Schmidt with enough rights.",
     } as const;
     const event = {
@@ -179,7 +179,7 @@ describe("a redacted recording", () => {
       ],
       salt,
     ).join("\n");
-    for (const secret of ["accounting", "Wuppertal", "Herbert", "moonbase"])
+    for (const secret of ["accounting", "123456789012", "Wuppertal", "Herbert", "moonbase"])
       expect(text).not.toContain(secret);
     expect(text).toContain("The agent refused it: Permission denied for x");
   });
