@@ -12,6 +12,8 @@ import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 import { itInLongRun, seedsOf } from "../support/longRun.ts";
 
 const HOUR_MS = 3_600_000;
+/** Other clients leave. With more crashes, a third of them could fail in ten minutes, which is an outage. */
+const CRASH_INTERVAL_MS = 90_000;
 const SEEDS = process.env["LK_FULL"] === "1" ? [1, 2, 3] : [1];
 const INFO: PoolInfo = {
   id: "p",
@@ -86,6 +88,7 @@ itInLongRun.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) =
   const random = new SeededRandom(seed);
   const watched = new Watched(datacenter("dc1", "10.1", 30), seed, 5_000);
   let next = 100;
+  let crashedAtMs = -Infinity;
   const told = new Set<string>();
   for (let atMs = 10_000; atMs < HOUR_MS; atMs += 10_000) {
     // Clients come, go, fail and come back at another address; servers are replaced one by one.
@@ -97,9 +100,11 @@ itInLongRun.each(SEEDS)("raises nothing in one hour of churn, seed %i", (seed) =
     const kind = random.below(6);
     if (kind === 0) members.push(client((next += 1), "dc1", "10.1"));
     else if (kind === 1) forget(members);
-    else if (kind === 2 && chosen !== undefined && members.length > 20)
-      members[index] = { ...chosen, state: "dead" };
-    else if (kind === 3 && chosen !== undefined) {
+    else if (kind === 2 && chosen !== undefined && members.length > 20) {
+      const crashes = atMs - crashedAtMs >= CRASH_INTERVAL_MS;
+      if (crashes) crashedAtMs = atMs;
+      members[index] = { ...chosen, state: crashes ? "dead" : "left" };
+    } else if (kind === 3 && chosen !== undefined) {
       const address = { ip: `10.1.9.${1 + random.below(250)}`, port: 8301 };
       members[index] = { ...chosen, address, state: "alive", incarnation: (chosen.incarnation ?? 1) + 1 };
     } else if (kind === 4 && chosen !== undefined) members[index] = { ...chosen, state: "suspect" };
