@@ -84,7 +84,7 @@ export const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 /** Exit codes by the command's words; they must agree with the comment in the command's file. */
 const EXIT_CODES: Readonly<Record<string, string>> = {
   observe:
-    "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged; with --alarm-on trouble too, 4 trouble, 5 can't tell",
+    "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged; with --alarm-on trouble too, 4 trouble, 5 can't tell or only failed clients",
   "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
   "check-join": "0 one cluster already or a join that is meant, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
@@ -98,7 +98,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
 };
 
 const BY_GOSSIP = "for a gossip address, the pool's gossip key if it has one";
-const BY_API = `${BY_GOSSIP}; for a URL, a token with read access to agent_prefix "", node_prefix "" and operator (Nomad: agent and node; to see Raft, a management token); for rpc://, the agent's rpc_auth`;
+const BY_API = `${BY_GOSSIP}; for a URL, a token with read access to agent_prefix "", node_prefix "" and operator (Nomad: agent, node and operator); for rpc://, the agent's rpc_auth`;
 
 /** The credentials that each command needs in a cluster with encryption and ACLs. */
 const RIGHTS: Readonly<Record<string, string>> = {

@@ -60,9 +60,9 @@ describe.skipIf(skip("interop", nomad !== undefined, "nomad is not here"))("regi
     await user.leave();
   });
 
-  it("are shown to who may read nodes, but Raft only to a management token", async () => {
+  it("are shown with a token that reads nodes, which is told what it lacks for Raft", async () => {
     const seen = await run("lanekeeper observe --http --once", "reader");
-    expect(seen).toMatchObject({ code: 0, err: expect.stringContaining("management tokens only") });
+    expect(seen).toMatchObject({ code: 0, err: expect.stringContaining("may read operator") });
     expect((await run("lanekeeper observe --http --once", "management")).err).toBe("");
     expect(await run("lanekeeper observe --http --once", "jobs")).toMatchObject({
       code: 1,
@@ -73,7 +73,7 @@ describe.skipIf(skip("interop", nomad !== undefined, "nomad is not here"))("regi
   it("let go of a server that failed only with the right to write agents", async () => {
     agents[1]?.signal("SIGKILL");
     await eventually("n-2 to fail", async () =>
-      (await run("lanekeeper observe --http --once", "reader")).out.includes("failed"),
+      /^n-2\.there +\S+ +failed/m.test((await run("lanekeeper observe --http --once", "reader")).out),
     );
     const written = await run("lanekeeper force-leave --a here --b there --http -o scripts", "reader");
     expect(written.code, written.err).toBe(0);

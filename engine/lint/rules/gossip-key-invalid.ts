@@ -30,7 +30,7 @@ export const gossipKeyInvalid: Rule = {
     for (const assignment of wrong === undefined ? [] : agent.settings.history(wrong)) {
       yield {
         at: keyLocation(assignment),
-        message: t`The gossip key is in \`${assignment.written}\`, which ${agent.product} doesn't read. Put it in \`${right}\`.`,
+        message: t`The gossip key is in \`${assignment.written}\`, which ${agentProductOf(agent.product).name} doesn't read. Put it in \`${right}\`.`,
         ...fixOf(assignment, agent, texts),
       };
     }
