@@ -1,6 +1,7 @@
 /** What a source has looked at, and what it has counted there. */
 import type { Message } from "../base/message.ts";
 import { hasForceLeave, type PoolKind, type PoolType } from "../base/products.ts";
+import { compareNames } from "./nameOrder.ts";
 import type { Leadership } from "./servers.ts";
 
 export interface Seen {
@@ -69,5 +70,8 @@ export function areFewClientsDown({ kind, alive, down }: Seen): boolean {
 }
 
 export function namesIn(down: readonly DownMember[], wanted: DownMember["state"]): string[] {
-  return down.filter(({ state }) => state === wanted).map(({ name }) => name);
+  return down
+    .filter(({ state }) => state === wanted)
+    .map(({ name }) => name)
+    .sort(compareNames);
 }
