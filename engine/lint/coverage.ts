@@ -4,7 +4,7 @@
  */
 import { memoize } from "../base/collections.ts";
 import { t } from "../base/message.ts";
-import { PRODUCTS } from "../base/products.ts";
+import { hasRaft, PRODUCTS } from "../base/products.ts";
 import { settingsIn } from "./changes/referenceChains.ts";
 import { folderOf } from "./fileNames.ts";
 import { hasTemplateMarks, isTemplateName } from "./parse/template.ts";
@@ -57,6 +57,7 @@ export function coverageOf(fleet: Fleet, files: readonly FileFacts[], more: read
         : []),
       ...distinct(lanes.flatMap(joinsBesidePort)),
       ...distinct(otherAgents.flatMap((agent) => templateGaps(agent, templates))),
+      ...distinct(otherAgents.flatMap(joinsWithoutAgent)),
       ...(agents.length + unread.length === 0 ? strayJoins(files) : []),
     ],
     incomplete: distinct(openAgents).map(({ at }) => at),
@@ -121,6 +122,14 @@ function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {
     return [{ at: fixed.at, what, join: "fixed" }];
   }
   return mayJoinElsewhere(agent) ? [] : [{ at: home, what: t`a template may give this agent joins` }];
+}
+
+/** Nothing but a join, as in `echo 'retry_join = […]' >> consul.hcl`: it is added to an agent, but to which? */
+function joinsWithoutAgent({ product, isClosed, isPart, settings, joins: [join] }: Agent): Unread[] {
+  if (!hasRaft(product) || isClosed || isPart || join?.source !== "setting") return [];
+  if (![...settings.keys()].every((key) => key.includes("join"))) return [];
+
+  return [{ at: join.at, what: t`no file shows which agent gets this join`, join: "fixed" }];
 }
 
 /** Anything that looks like a join. If no reader found an agent, such a join shows that one was missed. */

@@ -21,7 +21,7 @@ export function junitReport({ findings, files, verdict, notChecked }: LintReport
 /** A suite with one passing test, because CI servers treat a report without test cases as a broken run. */
 function cleanSuite(files: number): string {
   const opening = '<testsuite name="lanekeeper" tests="1" failures="0" errors="0">';
-  return `${opening}<testcase classname="lanekeeper" name="${files} files, no findings"/></testsuite>`;
+  return `${opening}<testcase classname="lanekeeper" name="${files} ${files === 1 ? "file" : "files"}, no findings"/></testsuite>`;
 }
 
 function skippedSuite(message: string, places: readonly UncheckedPlace[]): string {

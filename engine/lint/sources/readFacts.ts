@@ -50,7 +50,7 @@ import { readPieces } from "./genericTrees.ts";
 import { readChartMentions, readChartValues, readReleases } from "./releases.ts";
 import { readCopies, readDockerfile, readLaunches, readLooseFlags } from "./scripts.ts";
 import { carriedScriptOf, scriptOf } from "./shell.ts";
-import { joinsOfRemoteModules, mayHoldJoin, unreadIn, unreadJoins } from "./unreadJoins.ts";
+import { joinsInEdits, joinsOfRemoteModules, mayHoldJoin, unreadIn, unreadJoins } from "./unreadJoins.ts";
 import { readFileContents, readWrittenFiles } from "./writtenFiles.ts";
 
 /** A config language, or another kind of file that starts an agent, sets up its machine, or names it. */
@@ -441,6 +441,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
   const headlessServices = [];
   const labelledPods = [];
   const records = [];
+  const unread = [];
 
   for (const root of parsed.roots) {
     const document = fileDocument(source, root);
@@ -466,6 +467,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
         );
       fragments.push(...readFileContents(source, document), ...readPeerValues(source, document));
       records.push(...readYamlInventory(document));
+      unread.push(...joinsInEdits(source, document));
     }
   }
 
@@ -488,6 +490,7 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
     records,
     headlessServices,
     labelledPods,
+    unread,
     installs: readInstalls(source.path, commands),
     ...(isOverlay ? { overlay: readOverlay(source, parsed.root) } : {}),
   };

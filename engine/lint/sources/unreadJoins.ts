@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import type { Document } from "../model/assignments.ts";
 import type { FileFacts, Fragment, Unread } from "../model/facts.ts";
 import type { Source } from "../model/source.ts";
-import { nodeAt, overlaps, stringOf, type Span } from "../parse/tree.ts";
+import { findBelow, nodeAt, overlaps, stringOf, type Span } from "../parse/tree.ts";
 import { withoutCommentLines, type Script } from "./shell.ts";
 
 const JOIN_LIST = new RegExp(
@@ -86,6 +86,21 @@ export function unreadIn(source: Source, ...found: readonly (readonly unknown[])
   const at = source.where(match.index, match.index + match[0].length);
   const what = t`the settings of an agent are computed here`;
   return [/join|peer/.test(match[0]) ? { at, what, join: "computed" } : { at, what }];
+}
+
+/** Ansible's modules that change a part of a file. */
+const EDITING_MODULE = /(?:^|\.)(?:win_)?(?:lineinfile|blockinfile|replace)$/;
+const JOIN_SETTING = /(?:retry|start|server)[-_]join|join_members|memberlist\.join|cluster\.peer/;
+
+/** Finds tasks that edit a join. Their text may be readable, but the agent that ends up with it is unknown. */
+export function joinsInEdits(source: Source, document: Document): readonly Unread[] {
+  return findBelow(document.root, (task) => {
+    const edits = task.entries.some(({ keys }) => EDITING_MODULE.test(keys[0]?.text ?? ""));
+    if (!edits || !JOIN_SETTING.test(source.slice(task.span))) return undefined;
+
+    const what = t`this task edits a join in an existing file`;
+    return [{ at: document.locate(task.span), what, join: "computed" } as const];
+  });
 }
 
 /** Finds unread join lists that are passed to a Terraform module outside the workspace. */

@@ -51,6 +51,24 @@ it("isn't clear about a template that gives clusters of any name one join list",
   expect(check({ "a.hcl": template('"${seed}"') }).gaps).toEqual(["a.hcl:3"]);
 });
 
+it.each([
+  [`lineinfile: { path: /etc/consul.d/a.hcl, line: 'retry_join = ["10.2.0.1"]' }`, ["site.yml:3"]],
+  [`lineinfile: dest=/etc/consul.d/a.hcl line='retry_join = {{ seeds }}'`, ["site.yml:3"]],
+  [`ansible.builtin.replace: { path: a.hcl, regexp: '(retry_join = ).*', replace: '\\1[]' }`, ["site.yml:3"]],
+  [`lineinfile: { path: /etc/consul.d/a.hcl, line: 'log_level = "info"' }`, []],
+])("isn't clear about a task that edits a join: %s", (task, gaps) => {
+  const files = { "a.hcl": consul('"10.1.0.1"'), "site.yml": `- hosts: all\n  tasks:\n    - ${task}\n` };
+  expect([...new Set(check(files).gaps)]).toEqual(gaps);
+});
+
+it.each([
+  ["add.sh", `echo 'retry_join = ["10.2.0.1"]' >> /etc/consul.d/b.hcl`],
+  ["add.sls", `/etc/consul.d/b.hcl: { file.append: [{ text: 'retry_join = ["10.2.0.1"]' }] }`],
+  ["add.pp", `file_line { "join": path => "/etc/consul.d/b.hcl", line => 'retry_join = ["10.2.0.1"]' }`],
+])("isn't clear about a join that %s adds to an unknown agent", (path, text) => {
+  expect(check({ "osl/a.hcl": consul('"10.1.0.1"'), [path]: `${text}\n` }).gaps).toEqual([`${path}:1`]);
+});
+
 it("names a join list that a Secret holds in base64, and no other Secret", () => {
   const withSecret = (text: string): Record<string, string> => ({
     "loki.yaml": LOKI,
