@@ -210,18 +210,18 @@ describeScene(
       await pause(EMPTY_RAFT_MS);
     };
     await user.begin();
-    expect(tasks.intact()).toEqual(["staying", "on-server", "on-client"]);
+    expect(tasks.intact(), tasks.history()).toEqual(["staying", "on-server", "on-client"]);
     expect(await user.on("b1", "ls -d data/server/keystore.copy-*")).toMatch(/^exit 0/);
     await user.loseLeader();
     await user.restore();
-    expect(tasks.intact()).toEqual(["staying", "on-server", "on-client"]);
+    expect(tasks.intact(), tasks.history()).toEqual(["staying", "on-server", "on-client"]);
     await clusters.systemctl("b9", "start");
     await user.finish();
 
     // A client that runs a new task has compared all its tasks with the servers'.
     await tasks.start("later-on-server", "b2");
     await tasks.start("later-on-client", "b9");
-    expect(tasks.intact()).toEqual([
+    expect(tasks.intact(), tasks.history()).toEqual([
       "staying",
       "on-server",
       "on-client",

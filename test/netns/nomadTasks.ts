@@ -42,4 +42,11 @@ export class NomadTasks {
       .filter(({ pid, disk }) => existsSync(`/proc/${pid}/cwd`) && existsSync(`${disk}/data/rows`))
       .map(({ name }) => name);
   }
+
+  /** The log lines that can explain a lost task. */
+  history(): string {
+    const { hosts, lab } = this.clusters;
+    const telling = /.*(?:Task event|TTL expired|election won|node registration|garbage collecting).*/g;
+    return hosts.flatMap((host) => [`${host}:`, ...(lab.log(host).match(telling) ?? [])]).join("\n");
+  }
 }
