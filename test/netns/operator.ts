@@ -51,7 +51,7 @@ export class Operator {
           if (stdout.includes("To run:")) await pause(SETTLE_MS);
           await this.collectOutput(section);
         }
-        const file = /^Save all that it prints in (\S+)\./.exec(section)?.[1];
+        const file = /^Save all output in (\S+)\./.exec(section)?.[1];
         if (file !== undefined) writeFileSync(path.join(this.folder, file), this.lastOutput);
       }
       if (stdout.startsWith("Done: ")) return;

@@ -72,7 +72,7 @@
     <p class="message" role="status">{title}: <Sentence text={error} /></p>
   {/each}
   <MissingAccess {runbook} {now} />
-  {#if now.needsOutput}<PasteOutput runbook={runbook.id} label={t`Paste all that it prints:`} />{/if}
+  {#if now.needsOutput}<PasteOutput runbook={runbook.id} label={t`Paste all output:`} />{/if}
   {#each now.isStopped ? now.missing : [] as sentence (sentence)}
     <p class="alarm" role="alert"><strong>{t`✕ Stop.`}</strong> <Sentence text={sentence} /></p>
   {/each}

@@ -22,7 +22,7 @@ const ALARM_MS_MAX = 30_000;
 /** Commands are repeated after this time if the page then names another agent. */
 const REPEAT_MS = 30_000;
 
-const PASTE_HERE = "Paste all that it prints";
+const PASTE_HERE = "Paste all output";
 
 /** What the page shows of the current step, read at one moment. */
 interface StepOnPage {

@@ -72,9 +72,9 @@ function shortContinuation(folder: string, dir: string, { journal, status, comma
 
   const { confirm } = status.check;
   const file = quoteIfNeeded(path.join(folder, `step-${number}.txt`));
-  if (confirm === undefined) return [t`Save all that it prints in ${file}. Then:`, `${next} --from ${file}`];
+  if (confirm === undefined) return [t`Save all output in ${file}. Then:`, `${next} --from ${file}`];
   return status.actions.some(hasOptionalReport)
-    ? [t`Save all that it prints in ${file}. ${confirm}`, `${next} --done ${number} --from ${file}`]
+    ? [t`Save all output in ${file}. ${confirm}`, `${next} --done ${number} --from ${file}`]
     : [confirm, `${next} --done ${number}`];
 }
 
