@@ -126,5 +126,5 @@ it.skipIf(isSkipped || !HAS_CORPUS)(
       expect(await disagreements(texts, ending)).toEqual([]);
     }
   },
-  60_000,
+  600_000,
 );

@@ -105,7 +105,7 @@ describe.skipIf(isSkipped)("two sites that have one datacenter name", () => {
     noteTime("R: from first sight to finding", watch.delayMs(finding));
     expect(watch.delayMs(finding)).toBeLessThanOrEqual(NAMED_MS_MAX);
     expect(worded(finding.firstStep)).toMatch(
-      /^Copy Raft's folder .* raft list-peers .* Don't restart a server, apply firewall rules, or force-leave yet\.$/,
+      /^Copy Raft's folder .* Don't restart a server, apply firewall rules, or force-leave yet\. .* raft list-peers /,
     );
 
     // Listed peers prove no merge, but a server under the other side's leader does.
