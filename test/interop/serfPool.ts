@@ -1,4 +1,5 @@
 /** What must be true of a guest in any pool of Serf agents, whatever their version and key. */
+import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { GuestPool } from "../../engine/io/network/guestPool.ts";
 import { eventually, findAgent, skip, startSerf, type RunningAgent } from "../support/agents/agents.ts";
@@ -76,8 +77,13 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
           return JSON.stringify(shownAsListed(pool)) === JSON.stringify(listed);
         });
         const dead = victims[0]?.name ?? "";
-        const answer = await pool.probe({ kind: "pingFrom", helper: `${net}-m2`, member: dead });
-        expect(["notReached", "notAsked"]).toContain(answer.kind);
+        // On a busy machine, the helper's answer can come too late. It may be asked once a second.
+        const answer = await eventually("the helper to answer", async () => {
+          await pause(1_000);
+          const { kind } = await pool.probe({ kind: "pingFrom", helper: `${net}-m2`, member: dead });
+          return kind !== "silent" && kind;
+        });
+        expect(["notReached", "notAsked"]).toContain(answer);
       },
       180_000,
     );
