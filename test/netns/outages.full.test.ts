@@ -200,8 +200,6 @@ const SCENES: Readonly<Record<string, Scene>> = {
     pool: consulPool,
     begin: (pool, isOver) => crash(pool, "a3", 15_000, isOver),
     finds: "crashLoop:a3",
-    // Only a refused read shows the cause, and several turns in a row can fall into the times when a3 runs.
-    onTheWay: /^flapping:a3$/,
   },
   nomad: {
     pool: nomadPool,

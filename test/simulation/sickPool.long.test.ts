@@ -15,6 +15,24 @@ it.each(Object.keys(TROUBLES) as Trouble[])("finds %s, and blames no healthy mem
   }
 });
 
+// Each of six members is read every 30 s, so all turns of m3 could come while it runs.
+it.each([0, 5, 10, 15, 20, 25])("finds a crash loop in step with the reads, %i s after them", (offset) => {
+  const pool = startPool(6, 1);
+  const [first, , , sick] = pool.members;
+  if (first === undefined || sick === undefined) throw new Error("the pool is too small");
+  const guest = new GuestInPool(pool, first, 1);
+  pool.run(60_000 + 1_000 * offset);
+
+  for (let crash = 0; crash < 3; crash += 1) {
+    sick.stop();
+    pool.run(18_000);
+    sick.restart();
+    sick.join(first.node.address);
+    pool.run(12_000);
+  }
+  expect(healthIds(guest)).toEqual(["crashLoop:m3"]);
+});
+
 it("ends a finding by itself once the trouble is over", () => {
   const pool = startPool(6, 1);
   const [first] = pool.members;

@@ -29,6 +29,9 @@ class Asked {
   /** Failed turns in a row, and missed pings in a row. */
   failures = 0;
   missedPings = 0;
+  /** How often it went from present to failed in the lists, and when it last did. */
+  timesFailed = 0;
+  failedAt: Instant = -Infinity;
   hasFailedExtra = false;
   isGivenUp = false;
 
@@ -50,6 +53,15 @@ class Asked {
   get isHealthy(): boolean {
     return this.listed === "alive" && this.failures + this.missedPings === 0 && !this.hasFailedExtra;
   }
+
+  /** Whether a read now would show why it misses pings. */
+  needsEarlyTurn(now: Instant): boolean {
+    if (this.isPresent) return this.missedPings >= MISSED_PINGS_MAX && now >= this.turnAt + EARLY_TURN_MS;
+
+    // Only a refused read shows a crash loop, and all regular turns may come while the agent runs.
+    const hasFailedAgain = this.listed === "failed" && this.timesFailed > 1;
+    return hasFailedAgain && this.missedPings > 0 && this.turnAt < this.failedAt;
+  }
 }
 
 /** How long a hint lasts, ms. Members suspect one that stopped answering within a few probes. */
@@ -59,7 +71,7 @@ const BACKOFF_MS_MAX = 60_000;
 const MISSES_MAX = UNANSWERED_MAX - 1;
 /** A member that others list as dead may be behind a partition. It is dropped after this many failures. */
 const SILENCES_MAX = 4;
-/** A member that misses this many pings in a row gets an early turn, because its answer would show why. */
+/** A member that misses this many pings in a row gets an early turn. */
 const MISSED_PINGS_MAX = 3;
 const EARLY_TURN_MS = 20_000;
 
@@ -131,9 +143,7 @@ export class ReadSchedule {
     if (inTurn === undefined) return undefined;
 
     const mayBeEarly = !this.wasLastTurnEarly && !inTurn.isNew && this.misses === 0;
-    const isEarly = ({ isPresent, missedPings, turnAt }: Asked): boolean =>
-      isPresent && missedPings >= MISSED_PINGS_MAX && now >= turnAt + EARLY_TURN_MS;
-    const early: Asked | undefined = mayBeEarly ? due.find(isEarly) : undefined;
+    const early: Asked | undefined = mayBeEarly ? due.find((one) => one.needsEarlyTurn(now)) : undefined;
     this.wasLastTurnEarly = early !== undefined;
     return Object.assign(early ?? inTurn, { turnAt: now, isNew: false });
   }
@@ -177,8 +187,15 @@ export class ReadSchedule {
     if (this.members === 0)
       this.nextTurnAt = this.lastTurnAt + this.budget.readIntervalMs * bulkScale(members);
     this.members = members;
+
     for (const [text, one] of this.asked) {
+      const wasPresent = one.isPresent;
       one.listed = listed.get(text) ?? (one.listed === "left" ? "left" : "failed");
+      if (wasPresent && one.listed === "failed") {
+        one.timesFailed += 1;
+        one.failedAt = this.lastReadAt;
+      }
+
       const isBehindPartition = one.hasAnswered && one.failures < SILENCES_MAX;
       // Keep a failed member until its first read: with a wrong key it fails at once, and only its answer shows why.
       const isAwaited = one.isFirstReadDue && listed.get(text) === "failed";
