@@ -475,16 +475,9 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
     isNamed ||
     fragments.length + launches.length + headlessServices.length + labelledPods.length > 0 ||
     [YAML_AGENT, YAML_RING].some((sign) => sign.test(source.text));
-  const isBroken = !parsed.isTemplate && isAboutAgent;
-  // Further problems come from the first one.
-  const problems = isBroken
-    ? parsed.problems
-        .slice(0, 1)
-        .filter(({ span }) => source.slice(span).startsWith("```") || !hasPlaceholder(source.slice(span)))
-    : [];
 
   const facts = {
-    problems,
+    problems: isAboutAgent && !parsed.isTemplate ? firstYamlProblem(source, parsed) : [],
     fragments,
     launches: isCompose || isManifest(parsed.root) ? launches : withCarried(source, launches),
     records,
@@ -495,6 +488,13 @@ function readYaml(written: Source, isNamed: boolean, context: FileContext): Read
     ...(isOverlay ? { overlay: readOverlay(source, parsed.root) } : {}),
   };
   return readAs(source, facts, parsed.comments, !parsed.isTemplate && parsed.problems.length > 0);
+}
+
+/** Further problems come from the first one. If that is a placeholder, the file has none to report. */
+function firstYamlProblem(source: Source, { problems }: Parsed): SyntaxProblem[] {
+  return problems
+    .slice(0, 1)
+    .filter(({ span }) => source.slice(span).startsWith("```") || !hasPlaceholder(source.slice(span)));
 }
 
 /**
