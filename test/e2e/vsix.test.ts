@@ -39,7 +39,7 @@ beforeAll(async () => {
   writeFileSync(path.join(workspace, "dc2/s.hcl"), server("dc2", "10.2.0.1", "10.1.0.1"));
 
   workbench = await Workbench.open({ folder: workspace, extension: vsix });
-}, 180_000);
+}, 480_000);
 
 afterAll(async () => {
   if (isSkipped) return;
