@@ -124,10 +124,10 @@ function templateGaps(agent: Agent, templates: ReadonlySet<string>): Unread[] {
   return mayJoinElsewhere(agent) ? [] : [{ at: home, what: t`a template may give this agent joins` }];
 }
 
-/** Nothing but a join, as in `echo 'retry_join = […]' >> consul.hcl`: it is added to an agent, but to which? */
-function joinsWithoutAgent({ product, isClosed, isPart, settings, joins: [join] }: Agent): Unread[] {
+/** A piece of config that names no cluster, as in `echo 'retry_join = […]' >> consul.hcl`: any agent may get it. */
+function joinsWithoutAgent({ product, isClosed, isPart, cluster, joins: [join] }: Agent): Unread[] {
   if (!hasRaft(product) || isClosed || isPart || join?.source !== "setting") return [];
-  if (![...settings.keys()].every((key) => key.includes("join"))) return [];
+  if (cluster.kind !== "unknown" || cluster.setting !== undefined) return [];
 
   return [{ at: join.at, what: t`no file shows which agent gets this join`, join: "fixed" }];
 }

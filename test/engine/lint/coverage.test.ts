@@ -63,6 +63,7 @@ it.each([
 
 it.each([
   ["add.sh", `echo 'retry_join = ["10.2.0.1"]' >> /etc/consul.d/b.hcl`],
+  ["more.sh", `echo '{ "log_level": "info", "retry_join": ["10.2.0.1"] }' >> /etc/consul.d/b.json`],
   ["add.sls", `/etc/consul.d/b.hcl: { file.append: [{ text: 'retry_join = ["10.2.0.1"]' }] }`],
   ["add.pp", `file_line { "join": path => "/etc/consul.d/b.hcl", line => 'retry_join = ["10.2.0.1"]' }`],
 ])("isn't clear about a join that %s adds to an unknown agent", (path, text) => {
