@@ -83,7 +83,7 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
           const { kind } = await pool.probe({ kind: "pingFrom", helper: `${net}-m2`, member: dead });
           return kind !== "silent" && kind;
         });
-        expect(["notReached", "notAsked"]).toContain(answer);
+        expect(answer).toBe("notReached");
       },
       180_000,
     );
