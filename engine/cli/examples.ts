@@ -86,7 +86,7 @@ const EXIT_CODES: Readonly<Record<string, string>> = {
   observe:
     "0 pool read, 1 no answer, 2 wrong use; with --once, 3 pools have merged; with --alarm-on trouble too, 4 trouble, 5 can't tell or only failed clients",
   "check-pool": "0 healthy, 1 a problem, 2 can't tell or wrong use",
-  "check-join": "0 one cluster already or a join that is meant, 1 can't tell, 2 wrong use, 3 two clusters",
+  "check-join": "0 already one cluster or an intended join, 1 can't tell, 2 wrong use, 3 two clusters",
   diagnose: "0 nothing wrong in these texts, 1 merged or another problem, 2 can't tell",
   explain: "0 all lines known, 1 some unknown, 2 nothing to read",
   rehearse: "0 no merge found or can't tell, 1 a join reaches another pool, 2 wrong use or unreadable input",
