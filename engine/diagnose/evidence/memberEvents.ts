@@ -85,6 +85,7 @@ export const strangersWithHistory = memoize((log: AgentLog): FactOf<"raftHistory
   const seen = new Set<string>();
   const gone = new Set<string>();
   const added = new Set<string>();
+  const firstNextById = new Map<string, number>();
   const removals = factsOf(log, "raftPeerRemoved");
   const wasPeer = ({ id, line }: FactOf<"raftHistoryForced">): boolean =>
     (line > log.raftStart.line && log.raftStart.peers.some((peer) => peer.id === id)) ||
@@ -96,6 +97,12 @@ export const strangersWithHistory = memoize((log: AgentLog): FactOf<"raftHistory
     if (fact.kind === "memberFailed" || fact.kind === "memberLeft") gone.add(fact.name);
     if (fact.kind === "raftPeerAdded") added.add(nameAt(fact.address));
     if (fact.kind !== "raftHistoryForced") continue;
+
+    // A server that came empty has only our history, even if it lags behind after a later election.
+    const firstNext = firstNextById.get(fact.id) ?? fact.next;
+    firstNextById.set(fact.id, firstNext);
+    if (firstNext <= FRESH_LOG_NEXT_MAX) continue;
+
     const name = nameAt(fact.address);
     const isOwn = wasPeer(fact) || gone.has(name) || (log.hasStart && seen.has(name) && !added.has(name));
     if (fact.next > FRESH_LOG_NEXT_MAX && !isOwn) found.push(fact);

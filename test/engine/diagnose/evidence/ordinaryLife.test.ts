@@ -15,14 +15,19 @@ function event(second: number, what: string, name: string, ip: string): string {
   return `${at(second)} [INFO]  agent.server.serf.lan: serf: EventMember${what}: ${name} ${ip}`;
 }
 
+/** The server's Raft log doesn't match the leader's from `next` on. */
+function rejected(second: number, name: string, ip: string, next: number): string {
+  return `${at(second)} [INFO]  agent.server.raft: appendEntries rejected, sending older logs: peer="{Nonvoter ${name} ${ip}:8300}" next=${next}`;
+}
+
 /** A server comes, and Raft takes it with the log that it has. */
-function added(second: number, name: string, ip: string): string[] {
+function added(second: number, name: string, ip: string, next = 812): string[] {
   const raft = `${at(second)} [INFO]  agent.server.raft:`;
   return [
     event(second, "Join", name, ip),
     `${at(second)} [INFO]  agent.server: Adding LAN server: server="${name} (Addr: tcp/${ip}:8300) (DC: oslo)"`,
     `${raft} updating configuration: command=AddNonvoter server-id=${name} server-addr=${ip}:8300`,
-    `${raft} appendEntries rejected, sending older logs: peer="{Nonvoter ${name} ${ip}:8300}" next=812`,
+    rejected(second, name, ip, next),
   ];
 }
 
@@ -39,6 +44,15 @@ describe("a part of a Consul server's log", () => {
 
   it("shows one when the same servers come at once", () => {
     expect(verdictOf(NUMBERS.flatMap((n) => added(30, `ash-${n}`, `10.5.${n}.7`)))).toBe("mix");
+  });
+
+  it.each([
+    { first: 1, later: 56, isMerge: false },
+    { first: 56, later: 1, isMerge: true },
+  ])("judges servers by the log that they came with: $first, not $later", ({ first, later, isMerge }) => {
+    const came = NUMBERS.flatMap((n) => added(30, `ash-${n}`, `10.5.1.${n}`, first));
+    const again = NUMBERS.map((n) => rejected(90, `ash-${n}`, `10.5.1.${n}`, later));
+    expect(verdictOf(came, again) === "mix").toBe(isMerge);
   });
 
   it("can't tell whose members failed and came back together", () => {
