@@ -27,7 +27,13 @@ export async function serveMetrics(
   page: MetricsPage,
 ): Promise<Result<MetricsServer, string>> {
   const server = createServer(
-    { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX, maxHeaderSize: HEADER_BYTES_MAX },
+    {
+      requestTimeout: REQUEST_MS_MAX,
+      headersTimeout: REQUEST_MS_MAX,
+      // By default, Node looks for overdue requests only every 30 s.
+      connectionsCheckingInterval: 1_000,
+      maxHeaderSize: HEADER_BYTES_MAX,
+    },
     (request, response) => answer(request, response, page, addressRange(host) === "loopback"),
   );
   server.maxConnections = CONNECTIONS_MAX;
