@@ -29,6 +29,7 @@ export async function findTroubles(cluster: Cluster): Promise<Trouble[]> {
   const troubles: Trouble[] = [];
   const reached = await write(cluster);
   if (reached === "none" && cluster.witness.isExpired) return ["allExpired"];
+  if (cluster.witness.isExpired) throw new Unstable("Raft's connections outlived their certificates");
   if (reached === "none") troubles.push(hasMajority(cluster) ? "noLeader" : "quorumLost");
   if (reached === "some") troubles.push("notFollowing");
   if (down.some(({ isServer }) => isServer)) troubles.push("serverDown");
