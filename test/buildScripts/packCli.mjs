@@ -46,7 +46,8 @@ export function packCli(folder) {
 
     mkdirSync(folder, { recursive: true });
     // On Windows npm is a script, which only a shell starts.
-    const tarball = execSync("npm pack --silent", { cwd: stage, encoding: "utf8" }).trim();
+    execSync("npm pack --silent", { cwd: stage });
+    const tarball = `${name}-${version}.tgz`;
     cpSync(path.join(stage, tarball), path.join(folder, tarball));
     return path.resolve(folder, tarball);
   } finally {
