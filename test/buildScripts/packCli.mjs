@@ -5,7 +5,16 @@
  *   node test/buildScripts/packCli.mjs [FOLDER]     writes FOLDER/lanekeeper-VERSION.tgz, by default to dist/
  */
 import { execSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -57,10 +66,13 @@ export function packCli(folder) {
 
 function copyMatches(pattern, stage) {
   if (EDITOR_ONLY.includes(pattern)) return;
-  const { base } = picomatch.scan(pattern);
+  const { base, isGlob } = picomatch.scan(pattern);
   const isWanted = picomatch(pattern, { ignore: EDITOR_ONLY, windows: process.platform === "win32" });
-  const filter = (file) => statSync(file).isDirectory() || isWanted(file);
-  cpSync(base, path.join(stage, base), { recursive: true, filter });
+
+  // The `filter` of cpSync won't do: on Windows, it gets absolute paths.
+  const files = isGlob ? readdirSync(base, { recursive: true }).map((name) => path.join(base, name)) : [base];
+  for (const file of files)
+    if (isWanted(file) && statSync(file).isFile()) cpSync(file, path.join(stage, file));
 }
 
 function readJson(file) {
