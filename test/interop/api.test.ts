@@ -186,14 +186,18 @@ describe.skipIf(noConsul)("a Consul datacenter that denies by default", () => {
     expect(printed.join("")).not.toContain(token);
   });
 
-  it("does not call a list complete if nothing proves it", async () => {
-    const token = await tokenFor('node_prefix "" { policy = "read" }');
-    const pool = await attached(url, { token });
+  it("calls a list complete only if the agent would say that it hides members", async () => {
+    const narrow = await tokenFor('node "srv" { policy = "read" }');
+    const { headers } = await fetch(`${url}/v1/agent/members`, { headers: { "X-Consul-Token": narrow } });
+    const wouldSay = headers.has("X-Consul-Results-Filtered-By-ACLs");
+
+    const pool = await attached(url, { token: await tokenFor('node_prefix "" { policy = "read" }') });
+    const doubts = pool.snapshot().problems.filter(({ kind }) => kind === "partial");
+
     expect(shown(pool)).toHaveLength(2);
-    expect(worded(pool.snapshot().problems[0])).toMatchObject({
-      kind: "partial",
-      message: expect.stringContaining("this token can't find out"),
-    });
+    expect(doubts.map(({ message }) => textOf(message))).toEqual(
+      wouldSay ? [] : [expect.stringContaining("this token can't find out")],
+    );
   });
 
   it("does not fill the agent's log with refusals", async () => {

@@ -76,11 +76,17 @@ export function describeSerfPool(program: "serf" | "serf-0.10", net: string, key
           const listed = byName((await seed?.members()) ?? []);
           return JSON.stringify(shownAsListed(pool)) === JSON.stringify(listed);
         });
-        const dead = victims[0]?.name ?? "";
+
+        // The pool may have forgotten the dead member's address by now.
+        const lastAt = {
+          helper: { ip: `${net}.2`, port: 7946 },
+          member: { ip: `${net}.${POOL_SIZE}`, port: 7946 },
+        };
+        const [helper, member] = [`${net}-m2`, `${net}-m${POOL_SIZE}`];
         // On a busy machine, the helper's answer can come too late. It may be asked once a second.
         const answer = await eventually("the helper to answer", async () => {
           await pause(1_000);
-          const { kind } = await pool.probe({ kind: "pingFrom", helper: `${net}-m2`, member: dead });
+          const { kind } = await pool.probe({ kind: "pingFrom", helper, member, lastAt });
           return kind !== "silent" && kind;
         });
         expect(answer).toBe("notReached");

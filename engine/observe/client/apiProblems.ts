@@ -228,8 +228,7 @@ export function onePartition(url: string, count: number, partition: string, isAs
   );
 }
 
-/** The list may be incomplete: the token isn't allowed to read the agent's own member count. */
-/** `why` is the failure of the request for the agent's own count of members. */
+/** The list may be incomplete. `why` is the failure of the request for the agent's own count of members. */
 export function wholenessUnknown(url: string, count: number, why: PoolProblem): PoolProblem {
   if (why.kind !== "forbidden")
     return problem(
