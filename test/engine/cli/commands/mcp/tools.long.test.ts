@@ -7,36 +7,32 @@ import { runBuilt, serveApi, serveConsul } from "../../../../support/standInApi.
 const access = { poolType: "lan", cidr: [] } as const;
 const withoutTimes = (text: string): string => text.replace(/\d+ s\b/g, "").trim();
 
-it(
-  "every tool answers with what its command prints, also while the others run",
-  { timeout: 60_000 },
-  async () => {
-    const pool = await serveConsul("dc1");
-    const to = await serveConsul("dc2");
-    const text = `${mergedMembers(4)}[INFO] memberlist: Suspect n3 has failed, no acks received\n`;
-    const folder = `${new ShellFolder().path}/unmix`;
-    await runBuilt([..."unmix plan --a dc1 --b dc2 --from - -o".split(" "), folder], { input: text });
-    const paths = ["test/fixtures/workspace"];
-    const rows = [
-      ["lint_configs", { paths }, ["lint", ...paths, "--format", "json"]],
-      ["list_members", { pool }, ["observe", pool, "--once"]],
-      ["find_sick_members", { pool }, ["check-pool", pool]],
-      ["diagnose_output", { text }, ["diagnose", "-", "--verbose"]],
-      ["explain_log", { text }, ["explain"]],
-      ["check_join", { from: pool, to }, ["check-join", pool, to]],
-      ["runbook_step", { folder }, ["unmix", "status", folder, "--why"]],
-    ] as const;
-    expect(rows.map(([name]) => name)).toEqual(TOOLS.map(({ name }) => name));
-    const answers = await Promise.all(
-      rows.map(([name, given]) => callTool(name, given, { addresses: [pool, to], access })),
-    );
-    for (const [at, [name, , words]] of rows.entries()) {
-      const { out, err } = await runBuilt(words, { input: text });
-      expect(answers[at]?.isError, name).toBe(false);
-      expect(withoutTimes(answers[at]?.text ?? ""), name).toBe(withoutTimes(out + err));
-    }
-  },
-);
+it("every tool answers with what its command prints, also while the others run", async () => {
+  const pool = await serveConsul("dc1");
+  const to = await serveConsul("dc2");
+  const text = `${mergedMembers(4)}[INFO] memberlist: Suspect n3 has failed, no acks received\n`;
+  const folder = `${new ShellFolder().path}/unmix`;
+  await runBuilt([..."unmix plan --a dc1 --b dc2 --from - -o".split(" "), folder], { input: text });
+  const paths = ["test/fixtures/workspace"];
+  const rows = [
+    ["lint_configs", { paths }, ["lint", ...paths, "--format", "json"]],
+    ["list_members", { pool }, ["observe", pool, "--once"]],
+    ["find_sick_members", { pool }, ["check-pool", pool]],
+    ["diagnose_output", { text }, ["diagnose", "-", "--verbose"]],
+    ["explain_log", { text }, ["explain"]],
+    ["check_join", { from: pool, to }, ["check-join", pool, to]],
+    ["runbook_step", { folder }, ["unmix", "status", folder, "--why"]],
+  ] as const;
+  expect(rows.map(([name]) => name)).toEqual(TOOLS.map(({ name }) => name));
+  const answers = await Promise.all(
+    rows.map(([name, given]) => callTool(name, given, { addresses: [pool, to], access })),
+  );
+  for (const [at, [name, , words]] of rows.entries()) {
+    const { out, err } = await runBuilt(words, { input: text });
+    expect(answers[at]?.isError, name).toBe(false);
+    expect(withoutTimes(answers[at]?.text ?? ""), name).toBe(withoutTimes(out + err));
+  }
+});
 
 it("check_join sends the token only to the side that would join", async () => {
   const tokens = { from: [], to: [] };
