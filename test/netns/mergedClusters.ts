@@ -128,13 +128,20 @@ export class MergedClusters {
     await Promise.all(SITES.map((site) => this.fill(site)));
     if (this.scene.tls === "caEach") return;
 
-    const { wins } = this.scene;
-    while ((await this.term(wins)) <= (await this.term(otherSite(wins)))) {
-      const leader = await eventually("a leader", () => this.leader(wins));
-      await this.units.perform(leader, "kill", "SIGKILL");
-      await this.units.perform(leader, "start");
-      await eventually("a write", () => this.put(wins, leader, "restarted"));
-    }
+    // Until it restarts, a Consul with a WAL sends entries that it has compacted, and the other side keeps its data.
+    const { wins, aged } = this.scene;
+    const hasWal = existsSync(path.join(this.folder(`${wins}1`, "data"), "raft/wal"));
+    if (hasWal && aged.includes(wins)) for (const server of this.servers(wins)) await this.crash(server);
+
+    while ((await this.term(wins)) <= (await this.term(otherSite(wins))))
+      await this.crash(await eventually("a leader", () => this.leader(wins)));
+  }
+
+  /** Kills a server, starts it again, and waits until it takes a write. */
+  private async crash(server: string): Promise<void> {
+    await this.units.perform(server, "kill", "SIGKILL");
+    await this.units.perform(server, "start");
+    await eventually("a write", () => this.put(siteOf(server), server, "restarted"));
   }
 
   /** Starts the writers, makes the wrong join, and waits until the Rafts have merged as far as TLS lets them. */
