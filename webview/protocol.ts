@@ -312,7 +312,7 @@ function runbookSchemas(shortText: v.GenericSchema<string>, memberIds: v.Generic
     sayOfStep: v.strictObject({
       runbook: shortText,
       step: shortText,
-      what: v.picklist(["done", "kept", "firewall"]),
+      what: v.picklist(["done", "kept", "firewall", "unwanted"]),
     }),
     sayStopped: v.strictObject({ runbook: shortText }),
     /** Shows the whole record as a document. */

@@ -54,6 +54,8 @@ export interface RunbookView {
   readonly isShortCure: boolean;
   /** Undefined for a ring, and for the short cure. */
   readonly readings: ReadingsView | undefined;
+  /** Whose data each side held: `prod: its own; stage: mixed`. "" if no server has reported that. */
+  readonly data: string;
   /** Why the only safe action now is to go back; "" if all is well. */
   readonly alarm: string;
   readonly steps: readonly StepView[];
@@ -91,8 +93,11 @@ export interface StepView {
   readonly takes: string;
 }
 
-/** `done`: the step is done. `kept`: the rules stay. `firewall`: the firewall runbook replaces the short cure. */
-export type Answer = "done" | "kept" | "firewall";
+/**
+ * `done`: the step is done. `kept`: the rules stay. `firewall`: the firewall runbook replaces the short cure.
+ * `unwanted`: a stray server's data isn't wanted.
+ */
+export type Answer = "done" | "kept" | "firewall" | "unwanted";
 
 /** The step that is open. */
 export interface NowView {

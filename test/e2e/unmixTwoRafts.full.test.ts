@@ -66,7 +66,7 @@ describe.skipIf(isSkipped)("two Consul clusters whose leaders only list each oth
     await operator.click(workbench.choice("a1, a2, a3 | b1, b2, b3").first());
     await operator.finishRunbook();
 
-    expect(operator.steps.at(-1)).toContain("The two pools are separate");
+    expect(operator.steps.at(-1)).toContain("the two pools are separate");
     for (const host of SERVERS) {
       const side = host.slice(0, 1);
       const own = SERVERS.filter((server) => server.startsWith(side));

@@ -28,6 +28,7 @@
     done: t`Mark as Done`,
     kept: t`Keep the Rules Permanently`,
     firewall: t`Use a Firewall Instead`,
+    unwanted: t`I Don't Want Its Data`,
   };
 
   let card: HTMLElement | undefined;
@@ -61,6 +62,7 @@
     {#if step.outage !== ""}<p class="outage" role="note">⚠ <Sentence text={step.outage} /></p>{/if}
     <p class="instruction"><Sentence text={step.instruction} /></p>
   {/if}
+  {#if runbook.data !== ""}<p>{t`Data found on ${runbook.data}.`}</p>{/if}
   <!-- In later steps too: such a line merges the pools again once the rules are removed. -->
   {#if joinLines?.runbook === runbook.id && (now.step === "freeze" || joinLines.count > 0)}
     <JoinLines found={joinLines} />

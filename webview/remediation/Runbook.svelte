@@ -31,8 +31,10 @@
           <ul>
             {#each runbook.remaining.notes as note (note)}<li><Sentence text={note} /></li>{/each}
           </ul>
-          <h3>{runbook.remaining.title}</h3>
-          <CommandLines runbook={id} lines={runbook.remaining.lines} />
+          {#if runbook.remaining.lines.length > 0}
+            <h3>{runbook.remaining.title}</h3>
+            <CommandLines runbook={id} lines={runbook.remaining.lines} />
+          {/if}
         {/if}
       </section>
     {/if}

@@ -27,7 +27,12 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
     const hint = longer.length === 0 ? failedText(roster) : t`Did you mean ${namesText(longer)}?`;
     return exitWith(1, t`${roster.name} lists no member named ${name}. ${hint}`);
   }
-  if (member.state === "left") return exitWith(1, t`${name} has already left, and needs no force-leave.`);
+  if (member.state === "left")
+    return exitWith(
+      1,
+      t`${name} has already left, and needs no force-leave. It can still rejoin when it starts. To prevent that,
+        remove its join and set its data folder aside, or rotate the gossip key.`,
+    );
   if (member.state !== "failed")
     return exitWith(
       1,

@@ -15,6 +15,7 @@ import { writeFiles, type OutputFile } from "./writeFiles.ts";
 import { isShortCure, otherSide } from "../../remediate/runbook/case.ts";
 import { correctClockSetback } from "../../remediate/runbook/clockSetback.ts";
 import {
+  DATA_STATES,
   fromStoredJournal,
   toStoredJournal,
   JOURNAL_VERSION,
@@ -142,6 +143,7 @@ const runbookCase = v.object({
   hasForeignPeers: v.exactOptional(v.boolean()),
   coversWan: v.exactOptional(v.literal(true)),
   edition: v.exactOptional(v.picklist([2, 3])),
+  stray: v.exactOptional(v.object({ side, hasRaftData: v.boolean(), replicas: v.array(whole) })),
   firewallReason: v.exactOptional(v.string()),
   kind: v.picklist(Object.values(KIND_LETTERS)),
   certainty: v.picklist(["certain", "likely", "possible"]),
@@ -207,6 +209,7 @@ const readings = v.object({
 });
 
 const savedFile = { path: v.string(), takenAtMs: whole };
+const logPosition = { term: v.exactOptional(whole), index: whole };
 const names = v.array(v.string());
 
 const report = v.object({
@@ -216,13 +219,14 @@ const report = v.object({
   files: v.array(
     v.object({
       ...savedFile,
-      index: whole,
+      ...logPosition,
       isCurrent: v.boolean(),
       marks: v.array(side),
       servers: v.array(side),
     }),
   ),
   peers: v.array(peer),
+  logEnd: v.exactOptional(v.object(logPosition)),
   alive: v.array(whole),
   listed: v.array(whole),
   unknownMembers: names,
@@ -239,10 +243,13 @@ const report = v.object({
 const snapshot = v.object({
   ...savedFile,
   agent: whole,
+  dataAtMs: v.exactOptional(whole),
   isClean: v.boolean(),
   index: v.exactOptional(whole),
   hasOtherMark: v.exactOptional(v.boolean()),
 });
+
+const sideData = v.object({ state: v.picklist(DATA_STATES), cleanFile: v.exactOptional(snapshot) });
 
 const decision = v.object({
   stays: side,
@@ -286,6 +293,7 @@ const journal = v.object({
   ),
   reports: v.optional(v.array(report)),
   decision: v.optional(decision),
+  data: v.optional(v.object({ a: sideData, b: sideData })),
   alarm: v.string(),
   doubt: v.optional(v.object({ sinceMs: whole, reason: v.string() })),
   resumedAtMs: whole,
@@ -295,7 +303,14 @@ const journal = v.object({
   isApiUnreached: v.optional(v.boolean()),
   readBy: v.optional(v.object({ gossip: text, api: text })),
   readings: v.optional(readings),
-  log: v.array(v.object({ atMs: whole, text: v.string(), reopenedFor: v.exactOptional(v.string()) })),
+  log: v.array(
+    v.object({
+      atMs: whole,
+      text: v.string(),
+      reopenedFor: text,
+      isNewRunbook: v.exactOptional(v.literal(true)),
+    }),
+  ),
 });
 
 /**
@@ -317,7 +332,7 @@ export function parseJournal(text: string): Result<Journal, string> {
 function checkDecision(read: Journal): Result<Journal, string> {
   const { decision: made, case: opened, verified } = read;
   if (made === undefined)
-    return isShortCure(opened) && verified.survivor !== undefined
+    return isShortCure(opened) && opened.stray === undefined && verified.survivor !== undefined
       ? fail("decision: it is missing, although its step is done")
       : ok(read);
   const isOfLeavingSide = (id: number): boolean => opened.members[id]?.side === otherSide(made.stays);

@@ -2,6 +2,7 @@
  * How a runbook reaches its pool: addresses, and the files that hold keys and tokens. Never a secret itself.
  */
 import { formatAddress, isLoopback, parseHostPort } from "../../base/address.ts";
+import { t } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { coveringRanges, missingRanges } from "../../observe/client/ranges.ts";
@@ -11,7 +12,7 @@ import { isServer } from "../../diagnose/evidence/member.ts";
 import { NO_POD } from "../../diagnose/evidence/pods.ts";
 import { commandBlocks } from "../../view/remediation.ts";
 import { lineText } from "../firewall/plainText.ts";
-import { hasSharedRaft, type CaseMember } from "./case.ts";
+import { hasSharedRaft, isShortCure, type CaseMember } from "./case.ts";
 import { agentsToRead } from "./checks.ts";
 import type { Access, Journal } from "./journal.ts";
 
@@ -108,8 +109,9 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   // Behind the rules, a member lists only its own side.
   const seeds = gossip.length > 1 ? gossip : union(gossip, oneMemberPerSide(agents, gossip));
   const ranges = cidr.length === 0 ? coveringRanges(ips) : [...cidr, ...missingRanges(ips, cidr)];
+  const knownUrl = http[0] ?? usualApi;
   const apis = needsRaft(journal)
-    ? serverApis(journal, http[0] ?? usualApi).filter((url) => !mayHaveOtherCa(journal, access, url))
+    ? serverApis(journal, knownUrl).filter((url) => !mayHaveOtherCa(journal, knownUrl, url))
     : [];
   return {
     ...(isReadByApi || seeds.length === gossip.length ? {} : { gossip: seeds }),
@@ -118,13 +120,13 @@ export function suggestAccess(journal: Journal, access: Access, usualApi?: strin
   };
 }
 
-/** Sides whose Rafts TLS has kept apart have a CA each, and the user's is that of the first URL's side. */
-function mayHaveOtherCa({ case: runbookCase }: Journal, { http = [], caFile }: Access, url: string): boolean {
-  if (runbookCase.hasForeignPeers !== true || caFile === undefined) return false;
+/** Sides whose Rafts TLS has kept apart have a CA each. The user's is known to fit only the side of `knownUrl`. */
+function mayHaveOtherCa({ case: runbookCase }: Journal, knownUrl: string | undefined, url: string): boolean {
+  if (runbookCase.hasForeignPeers !== true || !url.startsWith("https:")) return false;
 
   const sideAt = (text = "") =>
     runbookCase.members.find(({ ip }) => ip !== "" && ip === placeOf(text).host)?.side;
-  return sideAt(http[0]) !== undefined && sideAt(url) !== sideAt(http[0]);
+  return sideAt(url) !== sideAt(knownUrl);
 }
 
 /** Extends `kube` from the plan's one installation to those of both sides. The one with the token stays first. */
@@ -157,24 +159,35 @@ function likelyApi({ case: { members, poolKind } }: Journal, knownUrl = "", uses
 /** A line that calls the product's command line, by itself or through one of our scripts. */
 const CALLS_API = /(?:^|[ (])(?:consul|nomad) [a-z]|(?:^|until )sh (?:force-leave|cure\.sh (?!reset))/;
 
-/** If the API uses TLS or a non-default port, exports its settings at the top of each block that calls it. */
+/** What a host needs to call its own API over TLS. `cure.sh` says that itself. */
+export function hostAccessNotes(journal: Journal, lines: readonly string[]): string[] {
+  const usesTls = likelyApi(journal, journal.access?.http?.[0]).scheme === "https";
+  if (!usesTls || isShortCure(journal.case) || !lines.some((line) => CALLS_API.test(line))) return [];
+
+  const { variablePrefix, tokenVariable } = raftProductOf(journal.case.poolKind).api;
+  return [
+    t`Each host needs its own side's ${variablePrefix}_CACERT and any client certificate. With ACLs, export that side's management token as ${tokenVariable}.`,
+  ];
+}
+
+/**
+ * If the API uses TLS or a non-default port, exports its address at the top of each block that calls it. The user's
+ * certificate files are left out: they are on another machine, and may be the other side's.
+ */
 export function withApiSettings(journal: Journal, lines: readonly string[]): readonly string[] {
-  const { http = [], caFile, clientCertFile, clientKeyFile, tlsServerName } = journal.access ?? {};
+  const { http = [], tlsServerName } = journal.access ?? {};
   const { scheme, port, isDefault } = likelyApi(journal, http[0]);
   if (isDefault || journal.isApiUnreached === true) return lines;
 
   const { addressVariable, variablePrefix } = raftProductOf(journal.case.poolKind).api;
   const settings = Object.entries({
     [addressVariable]: `${scheme}://127.0.0.1:${port}`,
-    [`${variablePrefix}_CACERT`]: caFile,
-    [`${variablePrefix}_CLIENT_CERT`]: clientCertFile,
-    [`${variablePrefix}_CLIENT_KEY`]: clientKeyFile,
     [`${variablePrefix}_TLS_SERVER_NAME`]: tlsServerName,
   }).flatMap(([name, value]) =>
     value === undefined ? [] : [`${name}=${quoteIfNeeded(lineText(value, Infinity))}`],
   );
 
-  // Stays English: it is a command. A host's own settings stand, since its side may have another CA.
+  // Stays English: it is a command. A host's own settings stand.
   return commandBlocks(lines).flatMap((block) => [
     ...(block.hosts === "" ? [] : [`# ${block.hosts}`]),
     ...(block.lines.some((line) => CALLS_API.test(line))

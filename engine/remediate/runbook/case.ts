@@ -35,6 +35,15 @@ export interface CaseMember extends RosterMember {
   readonly alsoAt?: readonly Address[];
 }
 
+/** A side that is one server, whose data the user doesn't want. */
+export interface Stray {
+  readonly side: SideKey;
+  /** Whether it was seen to have the other side's Raft data. If not, it still may. */
+  readonly hasRaftData: boolean;
+  /** The other side's servers that never vote. */
+  readonly replicas: readonly number[];
+}
+
 export interface RunbookCase {
   readonly id: string;
   /**
@@ -44,6 +53,8 @@ export interface RunbookCase {
   readonly edition?: 2 | 3;
   /** Why a shared Raft is separated with a firewall, and not by the short cure. */
   readonly firewallReason?: string;
+  /** The short cure only removes this server. */
+  readonly stray?: Stray;
   /** Two readings have shown a Raft on each side, although it lists the other side's servers. */
   readonly hasForeignPeers?: boolean;
   /** The runbook for LAN pools separates the servers' WAN pool too. A stored one without this keeps its steps and rules. */
@@ -260,6 +271,8 @@ export function ambiguousMembers(runbookCase: RunbookCase): ReadonlySet<number> 
   const names = ambiguousNames(runbookCase, caseSplit(runbookCase));
   return new Set(runbookCase.members.flatMap(({ id, name }) => (names.has(name) ? [id] : [])));
 }
+
+export const SIDES = ["a", "b"] as const;
 
 export function otherSide(side: SideKey): SideKey {
   return side === "a" ? "b" : "a";

@@ -8,7 +8,7 @@ import { joinMessages, t, textOf } from "../../base/message.ts";
 import { setWarnings, type FirewallFormat, type RuleFile } from "../firewall/format.ts";
 import { fingerprint, lineText } from "../firewall/plainText.ts";
 import { mayRun } from "../firewall/roster.ts";
-import { withApiSettings } from "./access.ts";
+import { hostAccessNotes, withApiSettings } from "./access.ts";
 import { agentCommands } from "./agentCommands.ts";
 import { hostNames } from "./agentText.ts";
 import { caseRoster, caseSplit, otherSide, type CaseMember } from "./case.ts";
@@ -50,13 +50,14 @@ export function commandsOf(context: Context, action: Action): Result<ShownComman
 /** What is left to do once all steps are done; undefined for nothing. */
 export function remainingOf(journal: Journal): Remaining | undefined {
   const remaining = runbookOf(journal.case).remaining?.(journal);
-  return remaining && { ...remaining, commands: withApi(journal, remaining.commands) };
+  return remaining?.commands ? { ...remaining, commands: withApi(journal, remaining.commands) } : remaining;
 }
 
 function withApi(journal: Journal, commands: ActionCommands): ActionCommands {
   const { lines, afterwards } = commands;
   return {
     ...commands,
+    notes: [...commands.notes, ...hostAccessNotes(journal, lines)],
     lines: withApiSettings(journal, lines),
     ...(afterwards && { afterwards: { ...afterwards, lines: withApiSettings(journal, afterwards.lines) } }),
   };

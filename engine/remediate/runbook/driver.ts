@@ -27,8 +27,11 @@ import {
   type RunbookStatus,
 } from "./runbook.ts";
 import { kindTitle } from "./runbookText.ts";
+import { savedReports } from "./shortCure/members.ts";
 import { readReports } from "./shortCure/report.ts";
 import { withReports } from "./shortCure/steps.ts";
+import { removableStray } from "./shortCure/stray.ts";
+import { judgeData } from "./sideData.ts";
 import { actionKey, type Action, type Context } from "./step.ts";
 import { hasOwnPeersOnly, noteOwnLeaders, secondReading } from "./twoRafts.ts";
 
@@ -82,7 +85,8 @@ export class RunbookDriver implements Context {
     const { journal, seen, nowMs } = this;
     const status = runbookStatus(journal, seen, nowMs);
     const answers: Answer[] = usefulStatements(journal, seen, nowMs);
-    if (status.current?.report === "save" && status.check.isStopped === true) answers.push("firewall");
+    if (status.check.strayQuestion !== undefined) answers.push("unwanted");
+    if (status.check.firewallReason !== undefined) answers.push("firewall");
     const needsPerson = status.alarm !== "" || status.actions.length + answers.length > 0;
     return { journal, seen, nowMs, status, answers, needsPerson };
   }
@@ -142,11 +146,11 @@ export class RunbookDriver implements Context {
   answer(step: string, answer: Answer): boolean {
     const { status, answers } = this.state();
     if (status.current?.id !== step || !answers.includes(answer)) return false;
-    if (answer === "firewall") {
-      const obstacle = status.check.confirm === undefined ? status.check.missing[0] : undefined;
-      const reason = obstacle ?? t`The side that would leave is federated.`;
-      this.continueAs({ ...this.current.case, firewallReason: textOf(reason) });
-    } else this.record({ step: status.current.id, what: answer });
+
+    if (answer === "firewall")
+      this.continueAs({ ...this.current.case, firewallReason: textOf(status.check.firewallReason ?? "") });
+    else if (answer === "unwanted") this.continueWithStray();
+    else this.record({ step: status.current.id, what: answer });
     return true;
   }
 
@@ -214,16 +218,38 @@ export class RunbookDriver implements Context {
     const { freeze } = this.current.verified;
     // In the short cure, that step also saves the data again.
     const verified = freeze === undefined || isShortCure(runbookCase) ? {} : { freeze };
-    const journal = {
+
+    const text = t`This is now the runbook for ${kindTitle(runbookCase)}. It has its own steps.`;
+    const journal = this.withCase(runbookCase, verified);
+    this.current = addToLog(journal, this.nowMs, text, { reopenedFor: text, isNewRunbook: true });
+  }
+
+  private continueWithStray(): void {
+    const { case: runbookCase, verified } = this.current;
+    const stray = removableStray(this.current);
+    if (stray?.ok !== true) return;
+
+    const text = t`Recorded: the data of ${runbookCase.names[stray.value.side]} isn't wanted.`;
+    const journal = this.withCase(
+      { ...runbookCase, stray: stray.value },
+      { ...verified, survivor: this.nowMs },
+    );
+    this.current = addToLog(journal, this.nowMs, text);
+  }
+
+  /** Of the servers' reports, only what they showed about the data is kept. A new short cure asks them again. */
+  private withCase(runbookCase: RunbookCase, verified: Journal["verified"]): Journal {
+    const reports = savedReports(this.current);
+    const earlier = isShortCure(runbookCase) ? undefined : this.current.data;
+    return {
       ...this.current,
       case: runbookCase,
       verified,
+      data: reports.length > 0 ? judgeData(runbookCase, reports) : earlier,
       reports: [],
       ownLeaders: undefined,
       stepSinceMs: this.nowMs,
     };
-    const text = t`This is now the runbook for ${kindTitle(runbookCase)}.`;
-    this.current = addToLog(journal, this.nowMs, text, { reopenedFor: text });
   }
 }
 

@@ -81,6 +81,8 @@ export interface LogEntry {
   readonly text: string;
   /** If this entry reopened earlier steps, the reason. */
   readonly reopenedFor?: string;
+  /** They are the steps of another runbook. */
+  readonly isNewRunbook?: true;
 }
 
 export interface StoredVerification {
@@ -149,11 +151,30 @@ export interface Snapshot {
   readonly agent: number;
   readonly path: string;
   readonly takenAtMs: number;
+  /** When the first snapshot of the same data was taken. It has no later write. */
+  readonly dataAtMs?: number;
   /** Whether it is from before the merge, and so holds nothing of the other side. */
   readonly isClean: boolean;
   /** The index of its last log entry. Earlier releases stored neither this nor `hasOtherMark`. */
   readonly index?: number;
   readonly hasOtherMark?: boolean;
+}
+
+/**
+ * - `own`: it has its own mark, and no sign of the other side's log.
+ * - `mixed`: it has data of both sides, and may lack some of its own.
+ * - `frozen`: it has its own data, but has applied no write since the merge.
+ * - `replaced`: it has the other side's data instead of its own.
+ * - `unknown`: the reports don't show it.
+ */
+export const DATA_STATES = ["own", "mixed", "frozen", "replaced", "unknown"] as const;
+export type DataState = (typeof DATA_STATES)[number];
+
+/** What a side held before anything was changed. */
+export interface SideData {
+  readonly state: DataState;
+  /** Its newest snapshot from before the merge. */
+  readonly cleanFile?: Snapshot;
 }
 
 /** What the short cure has decided from the servers' reports. */
@@ -165,7 +186,7 @@ export interface Decision {
   readonly cleanFile?: Snapshot;
   /** Whether `file` is from a later save than the first, for which the side was to pause its applications. */
   readonly isSavedAgain?: boolean;
-  /** Whether the leaving side's servers have lost their own data already. */
+  /** Whether the leaving side's data is `replaced`. A journal of release 0.1.0 has only this, and no `data`. */
   readonly isOverwritten: boolean;
   /** The leaving servers in the order in which they leave: the leader last, so that there is one election. */
   readonly order: readonly number[];
@@ -209,6 +230,8 @@ export interface Journal {
   /** The short cure: the newest report of each server, for the open step. */
   readonly reports?: readonly Report[] | undefined;
   readonly decision?: Decision | undefined;
+  /** Absent if no server has reported its data. */
+  readonly data?: Readonly<Record<SideKey, SideData>> | undefined;
   /** Rings: the names that members had after the last round of restarts. */
   readonly runningNames?: readonly string[] | undefined;
   readonly isolation?: StoredVerification | undefined;
@@ -263,7 +286,7 @@ export function addToLog(
   journal: Journal,
   atMs: number,
   text: Message,
-  more: Pick<LogEntry, "reopenedFor"> = {},
+  more: Pick<LogEntry, "reopenedFor" | "isNewRunbook"> = {},
 ): Journal {
   return { ...journal, log: [...journal.log, { atMs, text: textOf(text), ...more }].slice(-LOG_MAX) };
 }

@@ -22,6 +22,7 @@ import {
   startLine,
   stopLine,
 } from "./agentText.ts";
+import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "./aftermath.ts";
 import { hostsOf, sidesOf } from "./agentCommands.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "./case.ts";
 import { memberNames } from "./checks.ts";
@@ -211,7 +212,7 @@ export function restoreCommands(journal: Journal, on: SideKey): ActionCommands {
       poolKind === "nomad" ? t`The sums cover only jobs.` : t`The sums cover only KV keys.`,
       t`With ACLs, the servers of ${own} may know only the token of ${other} until the restore, and their own afterwards.`,
       t`If you have a backup of ${own} from before the merge, you can run \`${snapshot} restore BACKUP\` in place of the line that restores. It holds nothing of ${other}, but lacks what ${own} wrote after it.`,
-      t`This runbook's snapshot is from after the merge, so it may hold data that ${other} wrote, secrets included. Correct that before you resume the writes of ${own}. \`ls -l *.snap\` shows its age.`,
+      t`This runbook's snapshot is from after the merge, so it may hold data that ${other} wrote, secrets included. Correct that before you resume the writes of ${own}. Its data may be older than its file.`,
       saveLateNote(journal, on),
       journal.wasTakenOver === true
         ? t`${other} needs a restore too, with its own file.`
@@ -225,19 +226,15 @@ const STILL_FEDERATED = msg`If one side is federated, the other datacenters keep
 /** What is left to do when the runbook has ended. */
 export function reviewAfterRestore(journal: Journal): Remaining {
   const { names, poolKind } = journal.case;
-  const servers = sidesOf(journal.case).flatMap((side) => runningServers(journal, side).slice(0, 1));
-
-  const lines = [
-    ...onEach(servers),
-    ...raftProductOf(poolKind).raft.review,
-    ...(hasWanPool(poolKind) ? [membersCommandOf(poolKind, "wan")] : []),
-  ];
   return {
     notes: [
       msg`${names.a} and ${names.b} may each hold data of the other, unless you restored a backup from before the merge. Values may have been overwritten or deleted.`,
+      ...damageNotes(journal),
+      SECRETS_SEEN,
       ...(hasWanPool(poolKind) ? [STILL_FEDERATED] : []),
+      sharedKeyNote(journal.case),
     ],
-    commands: { title: t`List the data to review`, where: "", files: [], lines, notes: [] },
+    commands: reviewCommands(journal, hasWanPool(poolKind) ? [membersCommandOf(poolKind, "wan")] : []),
   };
 }
 

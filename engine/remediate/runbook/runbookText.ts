@@ -25,6 +25,7 @@ import { capital } from "../../view/formatting.ts";
 import type { RunbookCase } from "./case.ts";
 import type { Journal } from "./journal.ts";
 import type { RunbookStatus, StepProgress } from "./runbook.ts";
+import { dataLine } from "./sideData.ts";
 import { instructionOf, type ActionCommands } from "./step.ts";
 import { toRunBlocks, progressText, remainingBlocks, windowText } from "./stepText.ts";
 
@@ -57,7 +58,9 @@ export function runbookMarkdown(
   ]);
 }
 
-function header({ case: runbookCase }: Journal): Block[] {
+function header(journal: Journal): Block[] {
+  const runbookCase = journal.case;
+  const data = dataLine(journal);
   const { kind, certainty, pool, names, members, findings, openedAtMs } = runbookCase;
   const count = (side: string): number => members.filter((member) => member.side === side).length;
   const sides =
@@ -73,6 +76,7 @@ function header({ case: runbookCase }: Journal): Block[] {
       t`Nothing here runs by itself. You run the commands, and a step is done when an observation shows it.`,
     ),
     list(findings),
+    paragraph(data === "" ? "" : literal(msg`Data found on ${data}.`)),
   ];
 }
 

@@ -1,7 +1,7 @@
 /**
  * A runbook for the dashboard. Everything is computed and printable, so the page needs no runbook machine.
  */
-import { t, textOf } from "../../base/message.ts";
+import { joinMessages, t, textOf } from "../../base/message.ts";
 import { lineText } from "../firewall/plainText.ts";
 import {
   PAIRS_MAX,
@@ -25,6 +25,7 @@ import { canPractice } from "./practiceCommands.ts";
 import { readingsView } from "./readingsView.ts";
 import type { StepProgress } from "./runbook.ts";
 import { kindTitle } from "./runbookText.ts";
+import { dataLine } from "./sideData.ts";
 import { doneText, windowText } from "./stepText.ts";
 import { actionKey, currentInstruction, hasOptionalReport, instructionOf, type Action } from "./step.ts";
 import { casePlan } from "./verification.ts";
@@ -64,14 +65,15 @@ export function runbookView(facts: RunbookFacts, nowMs: number): RunbookView {
     through,
     isShortCure: isShortCure(journal.case),
     readings: isShortCure(journal.case) ? undefined : readingsView({ journal, seen, nowMs }, apiProblems),
+    data: textOf(dataLine(journal)),
     alarm: status.alarm,
     steps: status.steps.map((step) => stepView(journal, step, actions)),
     now: nowView(facts, nowMs),
     remaining: remaining && {
       headline: doneText(journal),
-      title: remaining.commands.title,
+      title: remaining.commands?.title ?? "",
       notes: remaining.notes.map((note) => textOf(note)),
-      lines: remaining.commands.lines,
+      lines: remaining.commands?.lines ?? [],
     },
     isolation: status.steps.some(({ step }) => step.id === "isolate") ? isolationView(facts) : undefined,
     record: [...journal.log.slice(-RECORD_MAX)]
@@ -114,7 +116,7 @@ function nowView(facts: RunbookFacts, nowMs: number): NowView | undefined {
     progress: lineText(check.progress, 400),
     sides: (check.bySide ?? []).map(({ side, good, of }) => ({ name: journal.case.names[side], good, of })),
     missing: check.missing.filter((each) => each !== check.confirm).map((each) => lineText(each, 1_000)),
-    confirm: lineText(check.confirm ?? "", 1_000),
+    confirm: lineText(joinMessages([check.strayQuestion ?? "", check.confirm ?? ""]), 1_000),
     untilMs: check.untilMs ?? 0,
     shortestMs: window?.fromMs ?? 0,
     longestMs: window?.toMs ?? 0,

@@ -13,9 +13,12 @@ export type RestartRound = Extract<StepId, "acceptLabels" | "setLabels" | "verif
 export type CureTask =
   | "copy"
   | "save"
+  /** Also on a stray server, which `save` leaves to the user. */
+  | "saveAll"
   | "saveAgain"
   | "stop"
   | "remove"
+  | "removeStray"
   | "reset"
   | "restore"
   | "check"
@@ -92,6 +95,10 @@ export interface Check {
   readonly isManual?: boolean;
   /** Whether the readings forbid going on, and waiting won't help. */
   readonly isStopped?: boolean;
+  /** Offers the runbook with a firewall instead, for this reason. */
+  readonly firewallReason?: Message;
+  /** Offers to remove a stray server, if the user answers that its data isn't wanted. */
+  readonly strayQuestion?: Message;
   /** The step can't be done before this time, ms since 1970. */
   readonly untilMs?: number;
   /** How many agents of each side show what is wanted, if the step counts agents. */
@@ -160,7 +167,7 @@ export interface Remaining {
   readonly headline?: Message;
   readonly notes: readonly Message[];
   /** Commands that list what to review. */
-  readonly commands: ActionCommands;
+  readonly commands?: ActionCommands;
 }
 
 /**

@@ -25,6 +25,7 @@ import { remainingOf } from "./commands.ts";
 import type { Journal } from "./journal.ts";
 import type { Observation } from "./observation.ts";
 import { stepNumber, type RunbookStatus } from "./runbook.ts";
+import { dataLine } from "./sideData.ts";
 import {
   currentInstruction,
   instructionOf,
@@ -72,7 +73,7 @@ export function stepText(
 
   // During an alarm, the only commands are those that mend it.
   const orders: Row[] = [
-    [t`WENT BACK`, reopenedReason(journal)],
+    ...reopenedRows(journal),
     ...(check.isStopped === true ? missingOf(check) : []).map((each): Row => [
       t`STOP`,
       lineText(each, SENTENCE_LENGTH_MAX),
@@ -87,6 +88,7 @@ export function stepText(
 
   const showsWayBack = why || (isShortCure(journal.case) && current.report === undefined);
   const facts: Row[] = [
+    [t`data found`, dataLine(journal)],
     ...progressRows(context, status, why),
     [t`takes`, windowText(journal, current)],
     ...(why ? reasonRows(current) : []),
@@ -115,16 +117,16 @@ export function doneText(journal: Journal): string {
 /** What is left to do after the last step: its notes, then its commands. May be empty. */
 export function remainingBlocks(journal: Journal): Block[][] {
   const remaining = remainingOf(journal);
-  return remaining === undefined ? [] : [[list(remaining.notes)], toRunBlocks(remaining.commands)];
+  if (remaining === undefined) return [];
+  return [[list(remaining.notes)], ...(remaining.commands ? [toRunBlocks(remaining.commands)] : [])];
 }
 
-/** Why the runbook went back to the open step, or "". */
-function reopenedReason({ log, stepSinceMs, verified }: Journal): string {
+/** Why the runbook went back to the open step, or changed to another runbook. */
+function reopenedRows({ log, stepSinceMs, verified }: Journal): Row[] {
   const entry = log.find(({ atMs, reopenedFor }) => reopenedFor !== undefined && atMs === stepSinceMs);
   const isStillOpen = Object.values(verified).every((atMs) => atMs <= stepSinceMs);
-  return entry?.reopenedFor === undefined || !isStillOpen
-    ? ""
-    : lineText(entry.reopenedFor, SENTENCE_LENGTH_MAX);
+  if (entry?.reopenedFor === undefined || !isStillOpen) return [];
+  return [[entry.isNewRunbook ? t`CHANGED` : t`WENT BACK`, lineText(entry.reopenedFor, SENTENCE_LENGTH_MAX)]];
 }
 
 /** What is missing, except the request to confirm, which is shown after the commands. */

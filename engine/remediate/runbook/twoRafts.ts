@@ -9,7 +9,7 @@ import { memberNames } from "./checks.ts";
 import type { Journal, OwnLeader } from "./journal.ts";
 import type { RaftReading } from "./observation.ts";
 import { placedReading, raftSince, serversOf, stateOfReadings } from "./raftChecks.ts";
-import { runningServers } from "./shortCure/members.ts";
+import { runningServers, savedReports } from "./shortCure/members.ts";
 import type { Check, Context } from "./step.ts";
 import { waitText } from "./windows.ts";
 
@@ -58,7 +58,7 @@ export function secondReading(context: Context): Check | undefined {
   if (readOnce.length === 0) return { isDone: true, progress: msg`each side has its own Raft`, missing: [] };
 
   const wait = waitText(BETWEEN_RAFT_READINGS_MS);
-  const outlook = msg`If nothing has changed, no agent has to stop, and no data is lost.`;
+  const outlook = msg`If nothing has changed, no agent has to stop.`;
   if (isShortCure(journal.case))
     return {
       isDone: false,
@@ -128,7 +128,7 @@ function newestReadings(context: Context): Reading[] {
   if (!isShortCure(journal.case))
     return [...raftSince(context, journal.stepSinceMs)].map(([server, reading]) => ({ ...reading, server }));
 
-  return (journal.reports ?? []).map(({ agent, peers, files }) => ({
+  return savedReports(journal).map(({ agent, peers, files }) => ({
     server: agent,
     peers,
     atMs: files.find(({ isCurrent }) => isCurrent)?.takenAtMs,

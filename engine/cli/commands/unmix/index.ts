@@ -80,8 +80,8 @@ function addRunbook(unmix: Command): void {
     .addArgument(
       new Argument(
         "<what>",
-        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good; firewall: separate a shared Raft with a firewall instead",
-      ).choices(["done", "kept", "down", "firewall"]),
+        "done: the step is done; kept: the firewall rules stay; down: a member is stopped for good; firewall: separate a shared Raft with a firewall instead; unwanted: remove a stray server without saving its data",
+      ).choices(["done", "kept", "down", "firewall", "unwanted"]),
     )
     .option("--member <name>", "with down: name of the member")
     .action(async (folder: string, what: Answer | "down", options: SayOptions) => {

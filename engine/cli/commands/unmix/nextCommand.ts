@@ -11,6 +11,7 @@ import { splitLogin } from "../../../protocol/products/apiUrl.ts";
 import {
   accessArguments,
   hasAddress,
+  isOnSideB,
   rememberedAccess,
   suggestAccess,
   withApiSettings,
@@ -58,11 +59,20 @@ export function nextCommandText(folder: string, shown: ShownStep, options: NextC
   const dir = quoteIfNeeded(folder === "unmix" || folder.startsWith("-") ? `./${folder}` : folder);
   const lists = quoteIfNeeded(path.join(folder, "lists"));
   const paragraphs = isShortCure(shown.journal.case)
-    ? [shortContinuation(folder, dir, shown)]
+    ? withStrayOffer(dir, shown, shortContinuation(folder, dir, shown))
     : continuation(dir, lists, shown, options.live);
   const others = alternatives(dir, shown, options);
   const toRun = paragraphs.flatMap(([text, ...lines]) => [paragraph(text), script(lines)]);
   return `\n${toTerminal([toRun, paragraph(...others.map(unbroken))], options.terminal)}`;
+}
+
+function withStrayOffer(dir: string, { status }: ShownStep, usual: Paragraph): Paragraph[] {
+  const { strayQuestion } = status.check;
+  if (strayQuestion === undefined) return [usual];
+
+  const offer: Paragraph = [strayQuestion, `lanekeeper unmix say ${dir} unwanted`];
+  const [text, ...lines] = usual;
+  return status.actions.length === 0 ? [offer] : [offer, [t`If you do want it: ${text}`, ...lines]];
 }
 
 function shortContinuation(folder: string, dir: string, { journal, status, commands }: ShownStep): Paragraph {
@@ -139,17 +149,20 @@ function credentialHints(journal: Journal, remembered: Access, suggested: Access
     ...(suggested.kube === undefined || isLabelRunbook(journal.case)
       ? []
       : [t`With ACLs, --token-file is for the first --kube, and --token-file-b for the second.`]),
-    ...(suggested.http === undefined
-      ? []
-      : [
-          t`Raft is read from the servers' API at its usual port. With ACLs, add --token-file and --token-file-b.`,
-        ]),
+    ...(suggested.http === undefined ? [] : [apiHint(journal, suggested.http)]),
     ...(suggested.http?.[0]?.startsWith("https:") === true && remembered.http === undefined
       ? [
           t`The servers use TLS: add --ca-file and --tls-server-name, and for mutual TLS --client-cert-file and --client-key-file. If their API is plain HTTP, change the URLs.`,
         ]
       : []),
   ];
+}
+
+function apiHint(journal: Journal, urls: readonly string[]): string {
+  const isOneSide = new Set(urls.map((url) => isOnSideB(journal, url))).size === 1;
+  return isOneSide && journal.case.hasForeignPeers === true
+    ? t`The other side may have another CA, so you will paste its Raft peers. To read them too, put both CAs into one --ca-file, and add its URLs and token.`
+    : t`Raft is read from the servers' API at its usual port. With ACLs, add --token-file and --token-file-b.`;
 }
 
 /** Why tunnels didn't give every list, and the two ways to read all agents live. */

@@ -9,6 +9,7 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { readJournal, updateRunbook } from "../../../io/files/runbookFolder.ts";
 import type { AgentReadings } from "../../../io/network/readAgents.ts";
 import { hasAddress } from "../../../remediate/runbook/access.ts";
+import { isShortCure } from "../../../remediate/runbook/case.ts";
 import { RunbookDriver } from "../../../remediate/runbook/driver.ts";
 import { hasStatement, type Journal } from "../../../remediate/runbook/journal.ts";
 import { currentStep, stepNumber } from "../../../remediate/runbook/runbook.ts";
@@ -194,8 +195,12 @@ function isWrongAddress({ typed, pasted, requests }: Sources, answers: AgentRead
   return isWrong;
 }
 
+/** With `--wait`, steps may pass unseen, so they are named. The short cure shows each one. */
 function reportDoneSteps(before: Journal, { status }: Screen): void {
-  for (const [index, { step, state }] of status.steps.entries())
-    if (state === "done" && before.verified[step.id] === undefined)
-      warn(t`step ${index + 1} is done: ${textOf(step.title)}`);
+  for (const [index, { step, state }] of status.steps.entries()) {
+    if (state !== "done" || before.verified[step.id] !== undefined) continue;
+
+    const wasShown = isShortCure(before.case);
+    warn(wasShown ? t`step ${index + 1} is done` : t`step ${index + 1} is done: ${textOf(step.title)}`);
+  }
 }

@@ -14,12 +14,17 @@ import {
   runningServers,
   serversToCheck,
   stoppedMembers,
+  straySide,
+  unsavedServers,
 } from "./members.ts";
 import { cureFiles } from "./script.ts";
-import { restoredFile } from "./snapshots.ts";
+import { isFrozenFile, restoredFile } from "./snapshots.ts";
 
 /** Lines for some hosts. `when` says in which order. */
 type Block = readonly [hosts: readonly CaseMember[], when: string, ...lines: string[]];
+
+/** What the lines that take servers out of Raft depend on. */
+export type Leaving = Pick<Decision, "stays" | "alsoClients">;
 
 export const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
 
@@ -27,7 +32,15 @@ export const SAVE_LINE = 'sh cure.sh save "$MARK_A" "$MARK_B"';
 export const RESTART_LINE = "systemctl restart consul && until sh cure.sh check >/dev/null; do sleep 2; done";
 
 /** For the other tasks, the hosts have the script already. In step 3, a new one would let a server leave too early. */
-const WITH_SCRIPT: readonly CureTask[] = ["save", "stop", "remove", "reset", "restore"];
+const WITH_SCRIPT: readonly CureTask[] = [
+  "save",
+  "saveAll",
+  "stop",
+  "remove",
+  "removeStray",
+  "reset",
+  "restore",
+];
 
 export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
   const { decision } = journal;
@@ -38,7 +51,8 @@ export function cureCommands(journal: Journal, task: CureTask): ActionCommands {
     notes: [],
   };
 
-  if (task === "copy" || task === "save" || decision === undefined)
+  if (task === "removeStray") return { ...frame, lines: linesOf(strayBlocks(journal)) };
+  if (task === "copy" || task === "save" || task === "saveAll" || decision === undefined)
     return { ...frame, lines: linesOf(savingBlocks(journal, task)) };
   if (task === "restore") return { ...frame, ...restoreCommands(journal, decision) };
   return { ...frame, lines: linesOf(curingBlocks(journal, decision, task)) };
@@ -51,18 +65,40 @@ function linesOf(blocks: readonly Block[]): string[] {
 }
 
 function savingBlocks(journal: Journal, task: CureTask): Block[] {
-  const { poolKind } = journal.case;
+  const { id, names, poolKind } = journal.case;
   const lines = task === "copy" ? [copyRaft(poolKind), ...copyKeystore(poolKind)] : [SAVE_LINE];
-  return [[runningServers(journal), "", ...lines]];
+  const stray = straySide(journal.case);
+  if (stray === undefined || task === "saveAll") return [[runningServers(journal), "", ...lines]];
+
+  const ifWanted = t`only if you want the data of ${names[stray]}`;
+  if (unsavedServers(journal).every(({ side }) => side === stray))
+    return [[runningServers(journal), ifWanted, ...lines]];
+
+  // The user may know nothing about a stray server, so its mark defaults to a word that no data has.
+  const mark = `MARK_${stray.toUpperCase()}`;
+  const withDefault = lines.map((line) => line.replace(`$${mark}`, `\${${mark}:-no-mark-${id}}`));
+  return [
+    [runningServers(journal, otherSide(stray)), "", ...withDefault],
+    [runningServers(journal, stray), ifWanted, ...lines],
+  ];
 }
 
-export function leaveLine(journal: Journal, decision: Decision): string {
+function strayBlocks(journal: Journal): Block[] {
+  const { stray, poolKind } = journal.case;
+  if (stray === undefined) return [];
+  return [
+    [runningServers(journal, stray.side), "", stopLine(poolKind)],
+    [runningServers(journal, otherSide(stray.side)).slice(0, 1), "", `sh cure.sh remove ${stray.side}`],
+  ];
+}
+
+export function leaveLine(journal: Journal, decision: Leaving): string {
   const stop = stopLine(journal.case.poolKind);
   return isLoneLeaver(journal, decision) ? stop : `sh cure.sh leave ${otherSide(decision.stays)} && ${stop}`;
 }
 
 /** Starts a server that was stopped before it had left Raft. */
-export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: Decision): string {
+export function startAgainLine(journal: Journal, { stays, alsoClients = [] }: Leaving): string {
   const start = startLine(journal.case.poolKind);
   return alsoClients.length === 0 ? start : `sh cure.sh pause ${otherSide(stays)} && ${start}`;
 }
@@ -71,7 +107,7 @@ export function restoreLine({ stays }: Decision, file: Snapshot): string {
   return `sh cure.sh restore ${otherSide(stays)} ${quoteIfNeeded(file.path)}`;
 }
 
-export function resumeLine({ stays }: Decision): string {
+export function resumeLine({ stays }: Leaving): string {
   return `sh cure.sh resume ${otherSide(stays)} && systemctl restart nomad`;
 }
 
@@ -107,14 +143,17 @@ function restoreCommands(journal: Journal, decision: Decision): Pick<ActionComma
     [servers, "", startLine(poolKind)],
     ...(cleanFile === undefined
       ? [from(file)]
-      : [from(file, t`either the mixed one`), from(cleanFile, t`or the clean one`)]),
+      : [
+          from(file, isFrozenFile(journal, file) ? t`either the frozen one` : t`either the mixed one`),
+          from(cleanFile, t`or the clean one`),
+        ]),
     [toRestart, t`one at a time`, RESTART_LINE],
   ];
   const ofClients: Block[] = [
     [servers.filter(({ id }) => alsoClients.includes(id)), t`one at a time`, resumeLine(decision)],
     [clients, "", startLine(poolKind)],
   ];
-  if (file.isClean) return { lines: linesOf([...ofServers, ...ofClients]) };
+  if (file.isClean || isFrozenFile(journal, file)) return { lines: linesOf([...ofServers, ...ofClients]) };
 
   const check =
     poolKind === "nomad"
@@ -129,7 +168,7 @@ function restoreCommands(journal: Journal, decision: Decision): Pick<ActionComma
 function curingBlocks(
   journal: Journal,
   decision: Decision,
-  task: Exclude<CureTask, "copy" | "save" | "restore">,
+  task: Exclude<CureTask, "copy" | "save" | "saveAll" | "removeStray" | "restore">,
 ): Block[] {
   const { stays, cleanIndex } = decision;
   const { poolKind } = journal.case;

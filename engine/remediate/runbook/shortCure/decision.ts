@@ -1,20 +1,19 @@
 /**
  * Decides from the servers' reports which side stays, and from which file the other side is restored. A side can stay
- * if each of its servers holds that side's data, and is a voter or a read replica. If both can, the leader's side stays.
+ * if each of its servers holds that side's data, isn't frozen, and is a voter or a read replica. If both can, the leader's side stays.
  */
 import { listed, msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, otherSide, type CaseMember } from "../case.ts";
+import { caseSplit, otherSide, SIDES, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";
-import type { Decision, Journal } from "../journal.ts";
+import type { DataState, Decision, Journal } from "../journal.ts";
+import { dataOn, judgeData, marksDoubt } from "../sideData.ts";
 import { runningServers, runningVoters } from "./members.ts";
-import type { Report, SavedFile } from "./report.ts";
-import { choiceAmong, newestClean, ownSnapshots } from "./snapshots.ts";
-
-const SIDES = ["a", "b"] as const;
+import { currentFile, replicasIn, reportsOn, type Report } from "./report.ts";
+import { choiceAmong, ownSnapshots } from "./snapshots.ts";
 
 /** The error says why no agent may be stopped. Every running server must have reported. */
 export function decide(journal: Journal, reports: readonly Report[]): Result<Decision, Message> {
@@ -29,17 +28,16 @@ export function decide(journal: Journal, reports: readonly Report[]): Result<Dec
   const obstacle = sides.whyNotLeave(leaves);
   if (obstacle !== undefined) return fail(obstacle);
 
-  const snapshotsOf = (side: SideKey) => ownSnapshots(journal.case, reports, side);
-  const choice = choiceAmong(snapshotsOf(leaves));
+  const choice = choiceAmong(ownSnapshots(journal.case, reports, leaves));
   if (choice === undefined) return fail(sides.withoutFileText(leaves));
 
-  const cleanIndex = (side: SideKey): number => newestClean(snapshotsOf(side))?.index ?? 0;
+  const data = judgeData(journal.case, reports);
   return ok({
     stays,
     ...choice,
-    isOverwritten: sides.of(leaves).every((report) => isOverwritten(report, leaves)),
+    isOverwritten: data[leaves].state === "replaced",
     order: sides.leavingOrder(leaves),
-    cleanIndex: { a: cleanIndex("a"), b: cleanIndex("b") },
+    cleanIndex: { a: data.a.cleanFile?.index ?? 0, b: data.b.cleanFile?.index ?? 0 },
     datacenters: [...new Set(reports.flatMap(({ datacenters }) => datacenters))],
     replicas: sides.replicas,
     alsoClients: sides
@@ -47,17 +45,6 @@ export function decide(journal: Journal, reports: readonly Report[]): Result<Dec
       .filter(({ isAlsoClient }) => isAlsoClient)
       .map(({ agent }) => agent),
   });
-}
-
-function currentFile({ files }: Report): SavedFile | undefined {
-  return files.find(({ isCurrent }) => isCurrent);
-}
-
-/** A refused token may be a typo, so it counts only beside a snapshot of the other side's data. */
-function isOverwritten(report: Report, side: SideKey): boolean {
-  const isForeign = ({ marks }: SavedFile): boolean =>
-    marks.includes(otherSide(side)) && !marks.includes(side);
-  return report.files.some((file) => (report.isRefused || file.isCurrent) && isForeign(file));
 }
 
 /** The reports, by side. */
@@ -74,28 +61,24 @@ class Sides {
   ) {
     this.members = journal.case.members;
     this.names = journal.case.names;
-    this.replicas = [...new Set(reports.flatMap(({ replicas = [] }) => replicas))];
+    this.replicas = replicasIn(reports);
     const named = reports.flatMap(({ peers }) => peers.filter(({ leader }) => leader));
     const [id = -1, ...others] = new Set(named.map((peer) => peer.id));
     this.leader = others.length === 0 ? this.members[id] : undefined;
   }
 
   of(side: SideKey): Report[] {
-    return this.reports.filter(({ agent }) => this.members[agent]?.side === side);
+    return reportsOn(this.journal.case, this.reports, side);
   }
 
   /** Why the reports prove nothing. */
   doubt(): Message | undefined {
-    if (SIDES.every((side) => this.hasOnlyOtherMark(side)))
-      return msg`The marks look swapped. Set MARK_A to a name in the data of ${this.names.a}, and MARK_B to one of ${this.names.b}. Then run cure.sh again on every server.`;
-    const refused = SIDES.flatMap((side) =>
-      this.of(side).filter((report) => report.isRefused && !isOverwritten(report, side)),
-    );
+    const refused = this.holding(this.reports, "unknown").filter(({ isRefused }) => isRefused);
     if (refused.length > 0)
       return msg`The token was refused on ${this.namesOf(refused)}, but nothing there shows the other side's data. Check the token and the marks. If they are right, give cure.sh the other side's token there.`;
-    const current = this.reports.flatMap((report) => currentFile(report) ?? []);
-    if (current.length > 0 && current.every(({ marks }) => marks.length === 2))
-      return msg`Both marks are in the data of every server, so they show nothing. Choose longer ones, which only one side had and nothing has written since the merge.`;
+    const ofMarks = marksDoubt(this.journal.case, this.reports);
+    if (ofMarks !== undefined) return ofMarks;
+
     if (this.reports.some(({ peers }) => peers.some(({ id }) => id === undefined)))
       return msg`Raft has a server that isn't in this runbook. If it runs, start a new runbook that gives it a side. If it is gone, remove it from Raft.`;
     return this.leader === undefined
@@ -106,9 +89,11 @@ class Sides {
   whyNotStay(side: SideKey): Message | undefined {
     const reports = this.of(side);
     if (this.voters(side).length === 0) return msg`No voting server of ${this.names[side]} runs.`;
-    const without = reports.filter((report) => currentFile(report)?.marks.includes(side) !== true);
+    const without = this.holding(reports, "replaced", "unknown");
     if (without.length > 0)
       return msg`The data of ${this.names[side]} wasn't found in a new snapshot of ${this.namesOf(without)}.`;
+    const frozen = this.holding(reports, "frozen");
+    if (frozen.length > 0) return msg`The data on ${this.namesOf(frozen)} froze at the merge.`;
 
     // A server whose log has stalled keeps an old configuration, in which the leader doesn't vote.
     const following = reports.filter(hasVotingLeader);
@@ -134,6 +119,13 @@ class Sides {
     );
     if (regions.length > 0)
       return msg`${this.names[side]} would have to leave, but a new gossip key would cut it off from ${listed([...new Set(regions.map(clusterName))])}.`;
+
+    const frozenLeader = this.holding(this.of(side), "frozen").filter(
+      ({ agent }) => agent === this.leader?.id,
+    );
+    if (frozenLeader.length > 0)
+      return msg`${this.namesOf(frozenLeader)} leads, but applies no writes, so it can't remove a server. Its data is saved now. Restart it, to start an election, and run cure.sh again on every server.`;
+
     // A leaving server must run until Raft has removed it, and could elect itself meanwhile.
     const isOneOnOne = SIDES.every((each) => this.voters(each).length === 1);
     const hasOwnRaft = this.of(side).some((report) => !report.isRefused && !hasVotingLeader(report));
@@ -161,11 +153,8 @@ class Sides {
     return runningVoters(this.journal, side, this.replicas);
   }
 
-  /** Whether a snapshot of this side has only the other side's mark. A merge can't do that to both sides. */
-  private hasOnlyOtherMark(side: SideKey): boolean {
-    return this.of(side).some(({ files }) =>
-      files.some(({ marks, servers }) => isOnly(marks, otherSide(side)) && servers.includes(side)),
-    );
+  private holding(reports: readonly Report[], ...states: DataState[]): Report[] {
+    return reports.filter((report) => states.includes(dataOn(this.journal.case, this.reports, report)));
   }
 
   /** The side's servers in the leader's Raft, in the order of `list-peers`. */
@@ -181,8 +170,4 @@ class Sides {
 
 function hasVotingLeader({ peers }: Report): boolean {
   return peers.some(({ leader, voter }) => leader && voter);
-}
-
-function isOnly(sides: readonly SideKey[], side: SideKey): boolean {
-  return sides.length === 1 && sides[0] === side;
 }

@@ -1,9 +1,10 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../case.ts";
+import { caseSplit, otherSide, SIDES, type CaseMember, type RunbookCase } from "../case.ts";
 import { downMembers, type Decision, type Journal, type Snapshot } from "../journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
+import { reportsOn, type Report } from "./report.ts";
 import { offeredFiles } from "./snapshots.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */
@@ -31,14 +32,48 @@ export function runningServers(journal: Journal, side?: SideKey): CaseMember[] {
 export function runningVoters(
   journal: Journal,
   side: SideKey,
-  replicas = journal.decision?.replicas ?? [],
+  replicas = (journal.decision ?? journal.case.stray)?.replicas ?? [],
 ): CaseMember[] {
   return runningServers(journal, side).filter(({ id }) => !replicas.includes(id));
 }
 
+/** The side that is only one server, in a pool with a larger cluster. */
+export function straySide(runbookCase: RunbookCase): SideKey | undefined {
+  const split = caseSplit(runbookCase);
+  return SIDES.find(
+    (side) => split[side].length === 1 && split[side].every(isServer) && split[otherSide(side)].length > 1,
+  );
+}
+
+/** Undefined until that is decided. */
+export function stayingSide({ decision, case: { stray } }: Journal): SideKey | undefined {
+  return stray === undefined ? decision?.stays : otherSide(stray.side);
+}
+
 /** Whether a lone leaving voter can just be stopped without losing quorum. Removed from Raft, it would elect itself. */
-export function isLoneLeaver(journal: Journal, { stays }: Decision): boolean {
+export function isLoneLeaver(journal: Journal, { stays }: Pick<Decision, "stays">): boolean {
+  if (journal.case.stray !== undefined) return true;
   return runningVoters(journal, otherSide(stays)).length === 1 && runningVoters(journal, stays).length > 1;
+}
+
+/** The reports for the open step. */
+export function reportsOf({ reports = [] }: Journal, task: Report["task"]): Report[] {
+  return reports.filter((report) => report.task === task);
+}
+
+/** The report of a server that was stopped since no longer counts. */
+export function savedReports(journal: Journal): Report[] {
+  const down = downMembers(journal);
+  return reportsOf(journal, "save").filter(({ agent }) => !down.has(agent));
+}
+
+export function checkReportsOn(journal: Journal, side: SideKey): Report[] {
+  return reportsOn(journal.case, reportsOf(journal, "check"), side);
+}
+
+export function unsavedServers(journal: Journal): CaseMember[] {
+  const reported = new Set(savedReports(journal).map(({ agent }) => agent));
+  return runningServers(journal).filter(({ id }) => !reported.has(id));
 }
 
 /** The servers of the side that left whose report the last step needs. */

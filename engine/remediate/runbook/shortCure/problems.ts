@@ -1,15 +1,36 @@
-/** What the reports of steps 5 and 8 show to be wrong, and what to do about it. */
+/** What the servers' reports show to be wrong, and what to do about it. */
 import { msg, type Message } from "../../../base/message.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { otherSide } from "../case.ts";
+import { otherSide, type CaseMember } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Decision, Journal, Snapshot } from "../journal.ts";
-import { leaveLine, RESTART_LINE, restoreLine, resumeLine, startAgainLine } from "./commands.ts";
-import { holderOf, runningMembers, runningServers, runningVoters } from "./members.ts";
-import type { Report } from "./report.ts";
+import type { Check } from "../step.ts";
+import {
+  leaveLine,
+  RESTART_LINE,
+  restoreLine,
+  resumeLine,
+  startAgainLine,
+  type Leaving,
+} from "./commands.ts";
+import { holderOf, runningMembers, runningServers, runningVoters, stayingSide } from "./members.ts";
+import { leaderIn, type Report } from "./report.ts";
+
+export function awaiting(servers: readonly CaseMember[]): Check {
+  return { isDone: false, progress: msg`waiting for the output of ${memberNames(servers)}`, missing: [] };
+}
+
+export function failing(missing: readonly Message[]): Check {
+  return {
+    isDone: false,
+    progress: msg`stopped, because the output shows a problem`,
+    missing,
+    isStopped: true,
+  };
+}
 
 /** The problems of one server. A lost leader is reported alone, because it has to be repaired first. */
-export function serverProblems(journal: Journal, decision: Decision, report: Report): Message[] {
+export function serverProblems(journal: Journal, decision: Leaving, report: Report): Message[] {
   const { members } = journal.case;
   const { agent, peers, listed, isClientPaused = false } = report;
   const side = members[agent]?.side;
@@ -18,7 +39,7 @@ export function serverProblems(journal: Journal, decision: Decision, report: Rep
   const inRaft = foreign.filter((member) => peers.some(({ id }) => id === member.id));
   const inGossip = foreign.filter(({ id }) => listed.includes(id));
 
-  if (!hasLeader(report)) {
+  if (leaderIn(report) === undefined) {
     if (inRaft.length === 0)
       return [msg`${name} has no leader. Reset no server, and do what cure.sh said there.`];
     return [
@@ -52,10 +73,10 @@ export function notRestoredText(journal: Journal, decision: Decision): Message {
 
 /** The members and voters that a side has lost. Clients of the side that stays may come and go. */
 export function sideProblems(journal: Journal, side: SideKey, report: Report): Message[] {
-  if (!hasLeader(report)) return [];
+  if (leaderIn(report) === undefined) return [];
   const name = journal.case.names[side];
   const expected =
-    side === journal.decision?.stays ? runningServers(journal, side) : runningMembers(journal, side);
+    side === stayingSide(journal) ? runningServers(journal, side) : runningMembers(journal, side);
   const absent = expected.filter(({ id }) => !report.alive.includes(id));
   const withoutVote = runningVoters(journal, side).filter(
     (server) => !absent.includes(server) && !report.peers.some(({ id, voter }) => id === server.id && voter),
@@ -66,8 +87,4 @@ export function sideProblems(journal: Journal, side: SideKey, report: Report): M
   if (withoutVote.length > 0)
     problems.push(msg`Not voting in ${name}: ${memberNames(withoutVote)}. Check again in a minute.`);
   return problems;
-}
-
-function hasLeader({ peers }: Report): boolean {
-  return peers.some(({ leader }) => leader);
 }

@@ -12,16 +12,20 @@ import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { readPaste } from "../../../diagnose/input/paste.ts";
 import { lineText } from "../../firewall/plainText.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, type RunbookCase } from "../case.ts";
+import { caseSplit, SIDES, type RunbookCase } from "../case.ts";
 import { memberIdLookup, raftMembers, type RaftMember } from "../observation.ts";
 
-/** A snapshot on a server, which the product's `snapshot inspect` has accepted. */
-export interface SavedFile {
+/** An entry of Raft's log. Release 0.1.0 stored no term. */
+export interface LogPosition {
+  readonly term?: number;
+  readonly index: number;
+}
+
+/** A snapshot on a server, which the product's `snapshot inspect` has accepted, and the last entry in it. */
+export interface SavedFile extends LogPosition {
   readonly path: string;
   /** When Raft took it, by the server's clock; ms since 1970. */
   readonly takenAtMs: number;
-  /** The index of the last log entry in it. */
-  readonly index: number;
   /** Whether the snapshot was taken for this report, and so shows what the server holds. */
   readonly isCurrent: boolean;
   /** The sides whose mark is in its data. */
@@ -40,6 +44,8 @@ export interface Report {
   /** Whether the server refused its own side's token. It then shows its files, and nothing else. */
   readonly isRefused: boolean;
   readonly files: readonly SavedFile[];
+  /** The last entry of the server's log, just after its new snapshot. */
+  readonly logEnd?: LogPosition;
   readonly peers: readonly RaftMember[];
   /** Members that the server lists as running in its own pool. */
   readonly alive: readonly number[];
@@ -61,9 +67,26 @@ export interface Report {
   readonly isClientPaused?: boolean;
 }
 
+export function reportsOn({ members }: RunbookCase, reports: readonly Report[], side: SideKey): Report[] {
+  return reports.filter(({ agent }) => members[agent]?.side === side);
+}
+
+export function currentFile({ files }: Report): SavedFile | undefined {
+  return files.find(({ isCurrent }) => isCurrent);
+}
+
+export function leaderIn({ peers }: Report): RaftMember | undefined {
+  return peers.find(({ leader }) => leader);
+}
+
+export function replicasIn(reports: readonly Report[]): number[] {
+  return [...new Set(reports.flatMap(({ replicas = [] }) => replicas))];
+}
+
 const BEGIN = /^== (save|check) report (\w+)\/(\d+) .*$/gm;
 const END = /^== end$/m;
-const FILE = /^(now|file) \d+-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
+const FILE = /^(now|file) (\d{1,15})-(\d{1,15})-(\d{1,14}) marks=(a?b?) servers=(a?b?) (\/.*)$/gm;
+const LOG_END = /^log (\d{1,15})-(\d{1,15})$/m;
 const NAMES_MAX = 20;
 
 /** Parses all reports in the text, if any. A truncated or damaged report is an error. */
@@ -118,19 +141,14 @@ function readBody(
   const isWhole = hasPeers && lists.length === listsExpected && listsItself && isAllRead;
   if (!isWhole && !isLeaderless && !(isRefused && task === "save")) return undefined;
 
+  const logEnd = LOG_END.exec(facts);
   const restoredFrom = RESTORE_SOURCES.find((source) => lines.includes(`from ${source}`));
   return {
     agent,
     task,
     isRefused,
-    files: [...facts.matchAll(FILE)].map(([, kind, index, takenAt, marks = "", servers = "", path = ""]) => ({
-      path,
-      takenAtMs: Number(takenAt),
-      index: Number(index),
-      isCurrent: kind === "now",
-      marks: sidesIn(marks),
-      servers: sidesIn(servers),
-    })),
+    files: readFiles(facts),
+    ...(logEnd && { logEnd: { term: Number(logEnd[1]), index: Number(logEnd[2]) } }),
     peers: raftMembers(runbookCase, raft[0]?.peers ?? []).map((peer) => ({
       ...peer,
       leader: peer.leader && !isLeaderless,
@@ -146,8 +164,22 @@ function readBody(
   };
 }
 
+function readFiles(facts: string): SavedFile[] {
+  return [...facts.matchAll(FILE)].map(
+    ([, kind, term, index, takenAt, marks = "", servers = "", path = ""]) => ({
+      path,
+      takenAtMs: Number(takenAt),
+      term: Number(term),
+      index: Number(index),
+      isCurrent: kind === "now",
+      marks: sidesIn(marks),
+      servers: sidesIn(servers),
+    }),
+  );
+}
+
 function sidesIn(letters: string): SideKey[] {
-  return (["a", "b"] as const).filter((side) => letters.includes(side));
+  return SIDES.filter((side) => letters.includes(side));
 }
 
 function readMembers(

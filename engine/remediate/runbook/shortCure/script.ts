@@ -15,7 +15,7 @@ import type { RuleFile } from "../../firewall/format.ts";
 import { rpcPortOf, serverFolder } from "../agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import type { Journal, Snapshot } from "../journal.ts";
-import { cureMembers, holderOf, isLoneLeaver } from "./members.ts";
+import { cureMembers, holderOf, isLoneLeaver, stayingSide } from "./members.ts";
 import check from "./tasks/check.sh?raw" with { type: "text" };
 import consul from "./tasks/consul.sh?raw" with { type: "text" };
 import guards from "./tasks/guards.sh?raw" with { type: "text" };
@@ -70,14 +70,15 @@ function decisionLines(journal: Journal): string {
 holder=${holder(decision?.file)} snapshot=${shellWord(decision?.file.path ?? "")}
 clean_holder=${holder(decision?.cleanFile)} clean_snapshot=${shellWord(decision?.cleanFile?.path ?? "")}`;
 
-  if (decision === undefined)
+  const stays = stayingSide(journal);
+  if (stays === undefined)
     return `# Nothing is decided yet.
 step=2 stays='?' leaves='?' is_lone=false
 ${files}`;
 
-  const step = verified.forceLeave === undefined ? 4 : 6;
+  const step = verified.forceLeave === undefined || decision === undefined ? 4 : 6;
   return `# The decision, and the step that the runbook had reached.
-step=${step} stays=${decision.stays} leaves=${otherSide(decision.stays)} is_lone=${isLoneLeaver(journal, decision)}
+step=${step} stays=${stays} leaves=${otherSide(stays)} is_lone=${isLoneLeaver(journal, { stays })}
 ${files}`;
 }
 

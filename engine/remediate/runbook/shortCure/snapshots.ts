@@ -7,35 +7,52 @@ import { fail, ok, type Result } from "../../../base/result.ts";
 import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type RunbookCase } from "../case.ts";
-import type { Decision, Snapshot } from "../journal.ts";
+import type { Decision, Journal, Snapshot } from "../journal.ts";
 import { waitText } from "../windows.ts";
-import type { Report } from "./report.ts";
+import { reportsOn, type Report, type SavedFile } from "./report.ts";
 
 export type Choice = Pick<Decision, "file" | "cleanFile">;
 
 /** The snapshots with a side's own data, on its own servers. */
 export function ownSnapshots(
-  { members }: RunbookCase,
+  runbookCase: RunbookCase,
   reports: readonly Report[],
   side: SideKey,
 ): Snapshot[] {
   const other = otherSide(side);
-  return reports
-    .filter(({ agent }) => members[agent]?.side === side)
-    .flatMap(({ agent, files }) =>
-      files.flatMap(({ marks, servers, isCurrent, ...file }) => {
-        const isOfOtherServers = servers.includes(other) && !servers.includes(side);
-        if (!marks.includes(side) || isOfOtherServers) return [];
-
-        const hasOtherMark = marks.includes(other);
-        return {
-          ...file,
-          agent,
-          hasOtherMark,
-          isClean: !isCurrent && !hasOtherMark && !servers.includes(other),
-        };
-      }),
+  const files = reportsOn(runbookCase, reports, side)
+    .flatMap((report) => report.files.map((file) => ({ ...file, agent: report.agent })))
+    .filter(
+      ({ marks, servers }) => marks.includes(side) && (servers.includes(side) || !servers.includes(other)),
     );
+
+  return files.map((file) => {
+    const { agent, path, takenAtMs, index, marks, servers, isCurrent } = file;
+    const hasOtherMark = marks.includes(other);
+    const isClean = !isCurrent && !hasOtherMark && !servers.includes(other);
+    return { agent, path, takenAtMs, dataAtMs: firstTakenMs(files, file), index, hasOtherMark, isClean };
+  });
+}
+
+/** A server that applies nothing still takes snapshots, each with a new time and the same last entry. */
+function firstTakenMs(files: readonly SavedFile[], { term, index }: SavedFile): number {
+  const same = files.filter((file) => file.term === term && file.index === index);
+  return Math.min(...same.map(({ takenAtMs }) => takenAtMs));
+}
+
+function dataMs({ dataAtMs, takenAtMs }: Snapshot): number {
+  return dataAtMs ?? takenAtMs;
+}
+
+/** The date of a snapshot is that of its data, not of its file. */
+export function dataTime(file: Snapshot): string {
+  return utcText(dataMs(file));
+}
+
+/** Whether the file has its side's data as it was at the merge. */
+export function isFrozenFile({ case: { members }, data }: Journal, file: Snapshot): boolean {
+  const side = members[file.agent]?.side ?? "apart";
+  return side !== "apart" && data?.[side].state === "frozen" && !file.isClean && file.hasOtherMark !== true;
 }
 
 export function newestClean(snapshots: readonly Snapshot[]): Snapshot | undefined {
@@ -54,7 +71,7 @@ export function choiceAmong(snapshots: readonly Snapshot[]): Choice | undefined 
   const clean = newestClean(snapshots);
   const mixed = newestMixed(snapshots);
   if (clean === undefined) return mixed && { file: mixed };
-  return mixed === undefined || mixed.takenAtMs <= clean.takenAtMs
+  return mixed === undefined || dataMs(mixed) <= dataMs(clean)
     ? { file: clean }
     : { file: mixed, cleanFile: clean };
 }
@@ -65,11 +82,11 @@ export function offeredFiles({ file, cleanFile }: Choice): Snapshot[] {
 
 /** Takes the newer files from a later `save`. The error says why the earlier ones stand. */
 export function withNewerFiles(
-  runbookCase: RunbookCase,
+  journal: Journal,
   decision: Decision,
   reports: readonly Report[],
 ): Result<Decision, string> {
-  const { members, names } = runbookCase;
+  const { members, names } = journal.case;
   const { cleanFile: _replaced, ...kept } = decision;
   const { stays, file: earlier } = decision;
   const leaves = otherSide(stays);
@@ -83,7 +100,12 @@ export function withNewerFiles(
   // marks=b, then marks=ab: the leader has replaced the data, and its own happens to have this side's mark too.
   const isOverwritten = ({ hasOtherMark }: Snapshot): boolean =>
     hasOtherMark === true && earlier.hasOtherMark === false && !earlier.isClean;
-  const added = ownSnapshots(runbookCase, reports, leaves).filter((each) => !isOverwritten(each));
+  // Once the leader's log is the longer one, a frozen side applies it again, but never the writes in between.
+  const hasGap = ({ index = 0 }: Snapshot): boolean =>
+    journal.data?.[leaves].state === "frozen" && index > (earlier.index ?? 0);
+  const added = ownSnapshots(journal.case, reports, leaves).filter(
+    (each) => !isOverwritten(each) && !hasGap(each),
+  );
   const choice = choiceAmong([...offeredFiles(decision), ...added]) ?? decision;
 
   const isNew = (file: Snapshot): boolean =>
@@ -95,20 +117,24 @@ export function withNewerFiles(
   return isSavedAgain || offeredFiles(choice).some(isNew)
     ? ok({ ...kept, ...choice, isSavedAgain })
     : fail(
-        t`It shows no newer snapshot with the data of ${names[leaves]}. The one of ${utcText(earlier.takenAtMs)} stands.`,
+        t`It shows no newer snapshot with the data of ${names[leaves]}. The one of ${dataTime(earlier)} stands.`,
       );
 }
 
 /** The age of each snapshot, and what it costs. */
-export function costText({ names }: RunbookCase, { stays, file, cleanFile }: Decision): Message {
-  const time = utcText(file.takenAtMs);
+export function costText(journal: Journal, { stays, file, cleanFile }: Decision): Message {
+  const staying = journal.case.names[stays];
+  const time = dataTime(file);
   if (file.isClean)
     return msg`It loses everything that it wrote after its snapshot (${time}), and its sessions.`;
 
-  const mixed = msg`Its newest snapshot (${time}) is mixed: ${names[stays]} may have changed any value. Later writes and sessions are lost.`;
-  if (cleanFile === undefined) return mixed;
-  const gap = waitText(file.takenAtMs - cleanFile.takenAtMs);
-  return msg`${mixed} Or choose the clean one (${utcText(cleanFile.takenAtMs)}): it loses another ${gap} of writes.`;
+  const newest = isFrozenFile(journal, file)
+    ? msg`Its data froze at the merge, before ${time}. It loses its sessions, and all writes from the merge on. Those that ${staying} took stay there.`
+    : msg`Its newest snapshot (${time}) is mixed: ${staying} may have changed or dropped any write. Later writes and sessions are lost.`;
+  if (cleanFile === undefined) return newest;
+
+  const gap = waitText(dataMs(file) - dataMs(cleanFile));
+  return msg`${newest} Or choose the clean one (${dataTime(cleanFile)}): it loses another ${gap} of writes.`;
 }
 
 /** The snapshot that was restored. Undefined if the user named another file, or the reports leave it open. */

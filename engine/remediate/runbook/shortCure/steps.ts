@@ -3,48 +3,52 @@
  * and is restored from a snapshot of its own data. It needs no firewall, and no access for Lanekeeper: the
  * servers report through `cure.sh`.
  *
- * Invariant: no agent is stopped before a file is shown to hold the leaving side's own data.
+ * Invariant: no agent is stopped before a file is shown to hold the leaving side's own data, unless the user
+ * doesn't want that data (`stray.ts`).
  * Invariant: no server is reset while the Raft of the staying side lists it.
  */
 import { assert } from "../../../base/assert.ts";
 import { joinMessages, listed, msg, t, type Message } from "../../../base/message.ts";
 import { raftProductOf } from "../../../base/products.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
-import { utcText } from "../../../base/time.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { namesText } from "../../firewall/refusal.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
-import { memberNames } from "../checks.ts";
+import { SECRETS_SEEN } from "../aftermath.ts";
+import { otherSide, type RunbookCase } from "../case.ts";
 import { hasStatement, type Decision, type Journal, type StepId } from "../journal.ts";
-import {
-  confirmationCheck,
-  type Check,
-  type Context,
-  type CureTask,
-  type Runbook,
-  type Step,
-} from "../step.ts";
+import { mayGainFromSaving } from "../sideData.ts";
+import { confirmationCheck, type CureTask, type Runbook, type Step } from "../step.ts";
 import { freeze } from "../steps/prepare.ts";
 import { findJoinsCommand, pauseText } from "../steps/productText.ts";
-import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
 import { cureCommands, SAVE_LINE } from "./commands.ts";
-import { decide } from "./decision.ts";
 import {
+  checkReportsOn,
   cureMembers,
   isLoneLeaver,
+  reportsOf,
   runningMembers,
   runningServers,
   runningVoters,
   serversToCheck,
   stoppedMembers,
 } from "./members.ts";
-import { notRestoredText, serverProblems, sideProblems } from "./problems.ts";
+import { awaiting, failing, notRestoredText, serverProblems, sideProblems } from "./problems.ts";
 import type { Report } from "./report.ts";
+import { save } from "./saveStep.ts";
 import { KEY_FILE, PAUSE_FILE } from "./script.ts";
-import { costText, restoredFile, withNewerFiles } from "./snapshots.ts";
+import { costText, dataTime, isFrozenFile, restoredFile, withNewerFiles } from "./snapshots.ts";
+import { afterStray, removeStray } from "./stray.ts";
 
 export function shortCure(runbookCase: RunbookCase): Runbook {
+  const { stray } = runbookCase;
+  if (stray !== undefined)
+    return {
+      steps: [copy, save(runbookCase), removeStray(runbookCase, stray)],
+      relapse: () => undefined,
+      remaining: () => afterStray(runbookCase, stray),
+    };
+
   return {
     steps: [
       copy,
@@ -81,30 +85,13 @@ function onceDecided(general: Message, text: (journal: Journal) => Message): Ste
   return (journal) => (journal.decision === undefined ? general : text(journal));
 }
 
-function reportsOf({ reports = [] }: Journal, task: Report["task"]): Report[] {
-  return reports.filter((report) => report.task === task);
-}
-
-function awaiting(servers: readonly CaseMember[]): Check {
-  return { isDone: false, progress: msg`waiting for the output of ${memberNames(servers)}`, missing: [] };
-}
-
-function failing(missing: readonly Message[]): Check {
-  return {
-    isDone: false,
-    progress: msg`stopped, because the output shows a problem`,
-    missing,
-    isStopped: true,
-  };
-}
-
 const copy: Step = {
-  ...confirmed("copy", msg`Confirm that every server has its copy.`),
+  ...confirmed("copy", msg`Confirm that the copies exist.`),
   ...running("copy"),
   title: msg`Copy Raft, now`,
   instruction: (journal) =>
     joinMessages([
-      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Run all commands as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, make an additional copy.`,
+      msg`Minutes count: one side's data may be left only in Raft's folder, and the next snapshot deletes it. Restart nothing. Work as root, with DATA_DIR exported: the agent's data_dir. If cp misses a file, make another copy.`,
       journal.case.poolKind === "nomad" ? msg`Also copy \`alloc\` on clients: the merge can delete it.` : "",
     ]),
   why: msg`The leader replaces the other side's data with its own. Raft keeps two snapshots, and takes a new one every few minutes.`,
@@ -131,79 +118,12 @@ export function withReports(
   if (savedAtMs < sinceMs) return fail(t`It was saved before this step began.`);
 
   if (maySaveAgain) {
-    const renewed = withNewerFiles(journal.case, decision, fitting);
+    const renewed = withNewerFiles(journal, decision, fitting);
     return renewed.ok ? ok({ ...journal, decision: renewed.value }) : renewed;
   }
 
   const newest = new Map([...reportsOf(journal, task), ...fitting].map((report) => [report.agent, report]));
   return ok({ ...journal, reports: [...newest.values()] });
-}
-
-/** Undefined until every running server has reported. */
-function savedReports(journal: Journal): Report[] | undefined {
-  return unsavedServers(journal).length === 0 ? reportsOf(journal, "save") : undefined;
-}
-
-function unsavedServers(journal: Journal): CaseMember[] {
-  const reported = new Set(reportsOf(journal, "save").map(({ agent }) => agent));
-  return runningServers(journal).filter(({ id }) => !reported.has(id));
-}
-
-const save = ({ names, poolKind }: RunbookCase): Step => ({
-  id: "survivor",
-  ...running("save"),
-  report: "save",
-  title: msg`Find out whose data each server holds`,
-  instruction: joinMessages([
-    poolKind === "nomad"
-      ? msg`Set MARK_A to a job or namespace that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones, unchanged since the merge.`
-      : msg`Set MARK_A to a KV key that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones, not written since the merge.`,
-    msg`With ACLs, export each side's management token on its own servers, as TOKEN_A and TOKEN_B. A side whose token is refused is already down.`,
-  ]),
-  why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and is restored from a snapshot.`,
-  doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
-  otherwise: msg`Any name in the data will do as a mark, such as that of a policy. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
-  goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
-  check: (context) => {
-    const { journal } = context;
-    const reports = savedReports(journal);
-    if (reports === undefined) return awaiting(unsavedServers(journal));
-    const second = secondReading(context);
-    if (second?.isDone === false) return second;
-
-    const decision = decide(journal, reports);
-    if (!decision.ok) return failing([decision.error]);
-
-    const questions = questionsBeforeLeaving(context, decision.value);
-    if (questions.length === 0 || hasStatement(journal, "survivor"))
-      return { isDone: true, progress: msg`${names[decision.value.stays]} stays`, missing: [] };
-    return { ...confirmationCheck(false, joinMessages(questions)), isStopped: true };
-  },
-  record: ({ journal }) => {
-    const decision = decide(journal, reportsOf(journal, "save"));
-    if (!decision.ok) return {};
-    return { decision: decision.value, reports: [], case: { ...journal.case, certainty: "certain" } };
-  },
-});
-
-/** What the reports can't settle, so that the user has to before a side is stopped. */
-function questionsBeforeLeaving(
-  context: Context,
-  { stays, datacenters, isOverwritten }: Decision,
-): Message[] {
-  const { names } = context.journal.case;
-  const leaving = names[otherSide(stays)];
-  const questions: Message[] = [];
-
-  if (!isOverwritten && mayBeTwoRafts(context))
-    questions.push(
-      msg`${leaving} shows no leader, but nothing shows that Raft is shared. Wait two minutes, and run cure.sh again on every server. Confirm only if it still has none: then it has to stop.`,
-    );
-  if (datacenters.length > 0)
-    questions.push(
-      msg`${leaving} has to leave, and its new gossip key will cut it off from ${listed(datacenters)}. Confirm that only ${names[stays]} is meant to be federated there. If not, use the firewall.`,
-    );
-  return questions;
 }
 
 // Stays English: it is a command. With -x, it skips what is mounted into the tasks' folders.
@@ -217,8 +137,10 @@ function taskLossText(journal: Journal): Message | undefined {
 }
 
 /** Whether the leaving side may have writes that a new snapshot would keep. */
-function needsSecondSave({ decision }: Journal): boolean {
-  return decision !== undefined && !decision.isOverwritten && decision.isSavedAgain !== true;
+function needsSecondSave(journal: Journal): boolean {
+  const { decision } = journal;
+  if (decision === undefined || decision.isOverwritten || decision.isSavedAgain === true) return false;
+  return mayGainFromSaving(journal, otherSide(decision.stays));
 }
 
 function pauseInstruction(journal: Journal): Message {
@@ -230,7 +152,7 @@ function pauseInstruction(journal: Journal): Message {
     joins,
     pauseText(journal.case, leaving),
     needsSecondSave(journal) ? msg`Then save again. If that fails, the earlier snapshot stands.` : "",
-    isSavedAgain ? msg`It was saved again at ${utcText(file.takenAtMs)}.` : "",
+    isSavedAgain ? msg`It was saved again, with its data of ${dataTime(file)}.` : "",
   ]);
 }
 
@@ -254,7 +176,7 @@ function lossText(decision: Decision, journal: Journal): Message {
     decision.isOverwritten
       ? msg`${leaving} is already down: its servers hold the other side's data. It returns in step 7.`
       : msg`${leaving} is down until step 7; its writes may already fail.`,
-    costText(journal.case, decision),
+    costText(journal, decision),
     needsSecondSave(journal)
       ? msg`It wasn't saved again. To lose less, first pause its writes, run \`${SAVE_LINE}\` on its servers, and add that output as in step 2.`
       : "",
@@ -270,7 +192,7 @@ const stop = ({ poolKind }: RunbookCase): Step => ({
   instruction: onceDecided(msg`Stop all its agents, the servers one at a time.`, (journal) => {
     const { stays, staying, leaving } = decided(journal);
     return joinMessages([
-      msg`${staying} stays, because its servers vote and hold its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too. Copy cure.sh again.`,
+      msg`${staying} stays, because it votes and has its data. Stop ${leaving}, and whatever restarts its agents. With ACLs, its servers now need TOKEN_${stays.toUpperCase()} too. Copy cure.sh again.`,
       isLoneLeaver(journal, decided(journal))
         ? ""
         : msg`Stopping servers without \`leave\` can cost ${staying} its quorum.`,
@@ -286,10 +208,6 @@ const stop = ({ poolKind }: RunbookCase): Step => ({
     msg`Start the agents, and rejoin the other side.`,
   ]),
 });
-
-function checkReportsOn(journal: Journal, side: SideKey): Report[] {
-  return reportsOf(journal, "check").filter(({ agent }) => journal.case.members[agent]?.side === side);
-}
 
 const remove: Step = {
   id: "forceLeave",
@@ -333,7 +251,7 @@ const restore: Step = {
   instruction: (journal) =>
     joinMessages([
       msg`The restore erases earlier writes, and brings back its old tokens.`,
-      journal.decision?.cleanFile === undefined ? "" : costText(journal.case, journal.decision),
+      journal.decision?.cleanFile === undefined ? "" : costText(journal, journal.decision),
       journal.case.poolKind === "nomad"
         ? msg`Start its clients within 5 minutes after it. Earlier or later, they lose all tasks.`
         : msg`Start its clients last.`,
@@ -404,9 +322,11 @@ function restoredText(journal: Journal): Message {
   const file = restoredFile(decided(journal), reportsOf(journal, "check"));
   if (file === undefined)
     return msg`Lanekeeper hasn't checked the file from which ${leaving} was restored. It may hold data of ${staying}.`;
+  if (isFrozenFile(journal, file))
+    return msg`${leaving} has its data from the time of the merge. Only its newest entries can be from ${staying}.`;
   return file.isClean
-    ? msg`${leaving} has its own data of ${utcText(file.takenAtMs)}, and nothing of ${staying}.`
-    : msg`${leaving} has the mixed snapshot. It may hold data of ${staying}, also older data, and overwritten values.`;
+    ? msg`${leaving} has its own data of ${dataTime(file)}, and nothing of ${staying}.`
+    : msg`${leaving} has the mixed snapshot. It may hold data of ${staying}, also older data, and lack some of its own.`;
 }
 
 function remainingNotes(journal: Journal): Message[] {
@@ -420,7 +340,9 @@ function remainingNotes(journal: Journal): Message[] {
     isOverwritten
       ? msg`${staying} keeps what ${leaving} wrote while they were merged. Values may have been overwritten or deleted.`
       : msg`${staying} keeps what ${leaving} wrote while they were merged, and maybe older data. Values may have been overwritten or deleted.`,
-    msg`${restoredText(journal)} Resume its writes.`,
+    journal.data?.[leaves].state === "frozen"
+      ? msg`${restoredText(journal)} Its writes since the merge are only in ${staying}, where the first command below lists them. Copy them back, then resume its writes.`
+      : msg`${restoredText(journal)} Resume its writes.`,
     down.length === 0
       ? ""
       : msg`Before an agent that was down starts again, run step 6 there: ${namesText(down, NAMED_MAX)}.`,
@@ -430,6 +352,6 @@ function remainingNotes(journal: Journal): Message[] {
     unknown.length === 0
       ? ""
       : msg`Not in this runbook, and now in ${staying}: ${listed(unknown, Infinity)}. If one belongs to ${leaving}, give it the new key and delete its folder \`serf\`.`,
-    msg`Each side may have seen the other's secrets. Review the data before deleting *.copy-* and lanekeeper-*.`,
+    SECRETS_SEEN,
   ].filter((note) => note !== "");
 }

@@ -2,18 +2,20 @@
  * The runbook for two pools that became one, without a shared Raft: isolate, wait, force-leave, wait, remove
  * the rules. Tested on real Serf agents in test/netns.
  */
-import { msg } from "../../../base/message.ts";
-import { hasRaft } from "../../../base/products.ts";
+import { msg, type Message } from "../../../base/message.ts";
+import { hasRaft, hasWanPool } from "../../../base/products.ts";
 import { CLI } from "../../../view/commandWords.ts";
+import { damageNotes, reviewCommands, SECRETS_SEEN, sharedKeyNote } from "../aftermath.ts";
 import { hasSharedRaft, wanCaseOf, type RunbookCase } from "../case.ts";
+import type { Journal } from "../journal.ts";
 import { isMerged, raftState, serversOf } from "../raftChecks.ts";
-import type { Check, Context, Relapse, Runbook, Step } from "../step.ts";
+import type { Check, Context, Relapse, Remaining, Runbook, Step } from "../step.ts";
 import { cause, lift } from "./finish.ts";
 import { isolationRelapse, isolate } from "./isolate.ts";
 import { checkAllRead, evidence, freeze, freshOf, lanes, unreadRaft } from "./prepare.ts";
 import { readRaftText } from "./productText.ts";
 import { waitFailed } from "./waitFailed.ts";
-import { leaveWan, uncheckedWan, wanBridge, wanRelapse, watchBothPools } from "./wan.ts";
+import { leaveWan, LIST_WAN_DETAILED, uncheckedWan, wanBridge, wanRelapse, watchBothPools } from "./wan.ts";
 import { leaveStep, leavingRelapse, pruneActions, stragglerRelapse } from "./leave.ts";
 
 const forceLeave: Step = leaveStep({
@@ -110,6 +112,37 @@ const liftAndPrune: Step = {
   },
 };
 
+function remaining(journal: Journal): Remaining | undefined {
+  const { poolKind, isPractice = false } = journal.case;
+  const wan = uncheckedWan(journal);
+  // Consul's datacenters refuse each other's members, and those of a federation must share their key.
+  if (isPractice || (hasWanPool(poolKind) && !hasSharedRaft(journal.case))) return wan;
+
+  const damage = damageNotes(journal);
+  const listWan = wan === undefined ? [] : [LIST_WAN_DETAILED];
+  const commands = damage.length > 0 ? reviewCommands(journal, listWan) : wan?.commands;
+  return {
+    headline: wan?.headline ?? msg`the two pools are separate`,
+    notes: [
+      ...(wan?.notes ?? []),
+      ...(damage.length > 0 ? [...damage, SECRETS_SEEN] : unseenDamage(journal)),
+      sharedKeyNote(journal.case),
+    ],
+    ...(commands && { commands }),
+  };
+}
+
+/** Two Rafts may once have been one, and an old mark needn't show that. */
+function unseenDamage({ case: runbookCase, data }: Journal): Message[] {
+  if (!hasSharedRaft(runbookCase)) return [];
+
+  const found =
+    data === undefined ? msg`The data wasn't checked.` : msg`By the marks, each side has its own data.`;
+  return [
+    msg`${found} If the sides ever had one leader, such as before a recovery with peers.json, each may lack writes, and have data and secrets of the other.`,
+  ];
+}
+
 export function poolsRunbook(runbookCase: RunbookCase): Runbook {
   return {
     steps: [
@@ -131,6 +164,6 @@ export function poolsRunbook(runbookCase: RunbookCase): Runbook {
       leavingRelapse(context) ??
       stragglerRelapse(context, "forceLeave") ??
       wanRelapse(context),
-    remaining: uncheckedWan,
+    remaining,
   };
 }

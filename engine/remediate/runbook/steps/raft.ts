@@ -9,6 +9,7 @@ import { hasWanPool } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { NEVER_RETURN } from "../../../diagnose/verdict/layerSteps.ts";
 import { takesPart } from "../../../view/memberStates.ts";
+import { damageNotes } from "../aftermath.ts";
 import { otherSide, ambiguousMembers, type RunbookCase } from "../case.ts";
 import { otherSideSightings } from "../checks.ts";
 import { hasStatement, offeredAt, type Journal } from "../journal.ts";
@@ -21,6 +22,7 @@ import {
   serversOf,
 } from "../raftChecks.ts";
 import { reviewAfterRestore, undoRestoreCommand } from "../raftCommands.ts";
+import { mayGainFromSaving } from "../sideData.ts";
 import {
   actionKey,
   confirmationCheck,
@@ -102,14 +104,19 @@ function sideToSave(journal: Journal): SideKey | undefined {
 function withSecondSave(step: Step): Step {
   return {
     ...step,
-    instruction: (journal) =>
-      sideToSave(journal) === undefined
-        ? instructionOf(step, journal)
-        : msg`${pauseText(journal.case, recoveredName(journal))} Then save it again: it loses all later writes. ${instructionOf(step, journal)}`,
+    instruction: (journal) => {
+      const on = sideToSave(journal);
+      return joinMessages([
+        on ? pauseText(journal.case, recoveredName(journal)) : "",
+        on && mayGainFromSaving(journal, on) ? msg`Then save it again: it loses all later writes.` : "",
+        instructionOf(step, journal),
+      ]);
+    },
     actions: (context) => {
       const on = sideToSave(context.journal);
       const actions = step.actions?.(context) ?? [];
-      return on === undefined || actions.length === 0 ? actions : [{ kind: "saveAgain", on }, ...actions];
+      const isToSave = on !== undefined && actions.length > 0 && mayGainFromSaving(context.journal, on);
+      return isToSave ? [{ kind: "saveAgain", on }, ...actions] : actions;
     },
   };
 }
@@ -223,15 +230,16 @@ const restore = (runbookCase: RunbookCase): Step => ({
   id: "restore",
   title: msg`Restore its data`,
   why: msg`Its servers accepted Raft entries of the other side. The two logs were spliced without an error, so its data may be incomplete, or differ from server to server.`,
-  instruction: ({ wasTakenOver }) =>
+  instruction: (journal) =>
     joinMessages([
-      wasTakenOver === true
+      journal.wasTakenOver === true
         ? msg`Restore each side, because each has followed the other's leader.`
         : msg`Restore the recovered side.`,
-      msg`Choose the file: this runbook's snapshot has the newest writes, but may be mixed with the other side's. A backup from before the merge is clean, but lacks all later writes.`,
+      msg`Choose the file: this runbook's snapshot is the newest, but may be mixed with the other side's data. A backup from before the merge is clean, but lacks all later writes.`,
+      ...damageNotes(journal),
     ]),
   outage: (journal) =>
-    msg`${journal.wasTakenOver === true ? msg`Each side` : recoveredName(journal)} loses everything that it wrote after the file was saved, and its sessions and locks may end.`,
+    msg`${journal.wasTakenOver === true ? msg`Each side` : recoveredName(journal)} loses everything that it wrote after the file was saved, and maybe all since the merge. Its sessions and locks may end.`,
   doneWhen: msg`the servers of each side print one checksum, and have that side's own data. They may also have data that the other side wrote, unless they were restored from a backup.`,
   otherwise: msg`If its own data is missing, the file was saved too late or on the wrong server. Restore the first snapshot, or an older backup.`,
   goBack: msg`The commands first save what they replace. To get that back, run \`${undoRestoreCommand(runbookCase)}\` on the same server.`,

@@ -23,6 +23,7 @@ import { watch } from "./finish.ts";
 import { readSinceMs } from "./leave.ts";
 
 const LIST_WAN = membersCommandOf("consul", "wan");
+export const LIST_WAN_DETAILED = `${LIST_WAN} -detailed`;
 
 export const leaveWan: Step = {
   id: "leaveWan",
@@ -99,7 +100,7 @@ function bridgeAdvice(wan: Context): Message[] {
   const plan = `lanekeeper unmix plan --from wan.txt --kind federation --a ${side("a")} --b ${side("b")} -o unmix-wan`;
   return [
     msg`Both sides are in one WAN pool with ${others}, which this runbook doesn't cover. Separate that pool first, then come back here.`,
-    msg`Save the output of \`${LIST_WAN} -detailed\` as wan.txt. Add each other datacenter to the side that it is meant to be federated with: \`${plan}\``,
+    msg`Save the output of \`${LIST_WAN_DETAILED}\` as wan.txt. Add each other datacenter to the side that it is meant to be federated with: \`${plan}\``,
   ];
 }
 
@@ -163,7 +164,7 @@ export function uncheckedWan(journal: Journal): Remaining | undefined {
       title: t`List the WAN pool`,
       where: "",
       files: [],
-      lines: [...onEach(servers), `${LIST_WAN} -detailed`],
+      lines: [...onEach(servers), LIST_WAN_DETAILED],
       notes: [],
     },
   };

@@ -186,7 +186,7 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
       "stands",
     );
     await user.paste(saveOutput(runbookCase, "b1", { holds: "ab" }));
-    expect(await user.screen()).toMatch(/Step 3 of 8.*saved again at \S+ 14:13:20Z/);
+    expect(await user.screen()).toMatch(/Step 3 of 8.*saved again, with its data of \S+ 14:13:20Z/);
   });
 
   it("resets no server while Raft or a member list has the other side", async () => {
@@ -215,12 +215,10 @@ describe.each(FRONT_ENDS)("$name", ({ open }) => {
     expect(await user.screen()).toMatch(/Step 1 of 8.*cp -a/);
   });
 
-  it("names the API's port and certificates in the commands", async () => {
+  it("names the API's port in the commands, but no file of this machine", async () => {
     const access = { http: ["https://10.93.1.1:18501"], caFile: "/etc/consul.d/ca.pem" };
     await atStep2({ ...openJournal(runbookCase, NOW), access });
-    expect(await user.screen()).toContain(
-      "export CONSUL_HTTP_ADDR=https://127.0.0.1:18501 CONSUL_CACERT=/etc/consul.d/ca.pem sh cure.sh save",
-    );
+    expect(await user.screen()).toContain("export CONSUL_HTTP_ADDR=https://127.0.0.1:18501 sh cure.sh save");
   });
 
   it("continues a stored runbook for merged Raft, and raises no alarm from one reading", async () => {

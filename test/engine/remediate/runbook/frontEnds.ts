@@ -93,13 +93,13 @@ async function editor(journal: Journal): Promise<FrontEnd> {
   };
 }
 
-function pageText({ steps, now, remaining, alarm }: RunbookView): string {
+function pageText({ steps, now, remaining, alarm, data }: RunbookView): string {
   const at = steps.findIndex(({ state }) => state === "current");
   if (now === undefined) return [...(remaining?.notes ?? []), ...(remaining?.lines ?? [])].join(" ");
   return [
     `Step ${at + 1} of ${steps.length}`,
     alarm === "" ? "" : `ALARM ${alarm}`,
-    ...[steps[at]?.outage, steps[at]?.instruction, now.progress, ...now.missing],
+    ...[steps[at]?.outage, steps[at]?.instruction, data, now.progress, ...now.missing],
     ...now.commands.flatMap(({ lines, afterwards }) => [
       ...lines,
       afterwards?.check,

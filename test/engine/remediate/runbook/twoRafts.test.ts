@@ -155,6 +155,14 @@ describe("the runbook for pools, after two readings", () => {
     expect(http).toEqual([1, 2, 3].map((host) => `https://10.93.2.${host}:8501`));
   });
 
+  it("suggests no API that the CA of the environment may not fit", () => {
+    const ofA = [1, 2, 3].map((host) => `https://10.93.1.${host}:8501`);
+
+    expect(suggestAccess(proven, { http: ofA.slice(0, 1) }).http).toEqual(ofA);
+    expect(suggestAccess(proven, {}, ofA[0]).http).toEqual(ofA);
+    expect(suggestAccess(proven, { http: ["https://consul.example:8501"] }).http).toBeUndefined();
+  });
+
   it("keeps the rules until no leader lists the other side", () => {
     const verified = {
       freeze: NOW,

@@ -11,6 +11,7 @@ start_line='systemctl start consul'
 # The column of a member's state in the lists of members.
 state_column=3
 
+agent_info() { consul info; }
 list_members() { consul members; }
 list_tags() { consul members -detailed; }
 show_servers() { show consul members -wan; }
@@ -21,7 +22,7 @@ harmless_write() { consul kv delete lanekeeper-no-such-key; }
 key_setting() { printf 'encrypt = "%s"\n' "$1"; }
 
 leave_raft() {
-  consul info >/dev/null 2>&1 || use_token "$other_token"
+  agent_info >/dev/null 2>&1 || use_token "$other_token"
   # The agent may end before it has answered.
   answer=$(consul leave 2>&1) || case $answer in *EOF* | *"connection reset"*) ;; *) fail "$answer" ;; esac
 }

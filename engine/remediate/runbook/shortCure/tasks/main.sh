@@ -57,7 +57,8 @@ guard_task() {
 }
 
 # Advice that several tasks give.
-leave_line="sh cure.sh leave $leaves && systemctl stop $program"
+leave_line="systemctl stop $program"
+$is_lone || leave_line="sh cure.sh leave $leaves && $leave_line"
 start_again="Start each server of side $leaves that was stopped without 'leave': $start_line"
 leave_again="On each running server of this side that wasn't reset, in turn: $leave_line
 Then run 'sh cure.sh remove $leaves' on one of $(server_names "$stays"), and do step 6."

@@ -87,6 +87,7 @@ report_saved() {
   if [ "$outcome" = refused ]; then
     echo "token refused"
   else
+    agent_info 2>/dev/null | awk '$1 == "last_log_index" { last = $3 } $1 == "last_log_term" { print "log", $3 "-" last }'
     list_tags 2>/dev/null | awk '/[ ,](nonvoter|read_replica)=1/ { print "replica", $1 }'
     peers=$(show "$program" operator raft list-peers -stale) || echo "no peers"
     echo "== lists"

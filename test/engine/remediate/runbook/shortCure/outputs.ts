@@ -67,6 +67,9 @@ export function caseOfList(list: string, a = "a*", b = "b*"): RunbookCase {
 export interface Saved {
   /** The marks in the snapshot that was just taken. Absent if none could be taken. */
   readonly holds?: string;
+  /** The last entry of that snapshot, and of the server's log, as `term-index`. */
+  readonly at?: string;
+  readonly logEnd?: string;
   readonly isRefused?: boolean;
   /** Older snapshots, oldest first, each as `marks/servers`. */
   readonly files?: readonly string[];
@@ -88,10 +91,13 @@ export function saveOutput(runbookCase: RunbookCase, name: string, saved: Saved)
     return `file 2-${100 * (at + 1)}-${NOW - 900_000 + at} marks=${marks} servers=${servers} /data/${name}-${at}.snap\n`;
   });
   const now =
-    holds === undefined ? "" : `now 3-900-${NOW} marks=${holds} servers=ab /data/${name}-now.snap\n`;
+    holds === undefined
+      ? ""
+      : `now ${saved.at ?? "3-900"}-${NOW} marks=${holds} servers=ab /data/${name}-now.snap\n`;
+  const log = saved.logEnd === undefined ? "" : `log ${saved.logEnd}\n`;
   const replicas = (saved.replicas ?? []).map((replica) => `replica ${replica}\n`).join("");
   const lists = isRefused ? "token refused\n" : `== lists\n${peersTable(raft)}${membersTable(wan, "wan")}`;
-  return `${begin(runbookCase, "save", name)}${older.join("")}${now}${replicas}${lists}== end\n`;
+  return `${begin(runbookCase, "save", name)}${older.join("")}${now}${log}${replicas}${lists}== end\n`;
 }
 
 /** The output of all servers. `others` replaces that of single ones. */

@@ -112,7 +112,7 @@ describe("the step for the WAN pool", () => {
 
     expect([first.step, second.step]).toEqual(["leaveWan", "cause"]);
     expect(second.lines.join()).toContain("remote.snapshot");
-    expect(doneText(second.driver.journal)).toContain("The two pools are separate");
+    expect(doneText(second.driver.journal)).toContain("the two pools are separate");
   });
 
   it("can be skipped, and then the last screen says so", () => {

@@ -1,0 +1,130 @@
+/** Step 2 of the short cure: the servers save and report their data, and that decides how the runbook goes on. */
+import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
+import { raftProductOf } from "../../../base/products.ts";
+import { otherSide, type RunbookCase } from "../case.ts";
+import { hasStatement, type Decision, type Journal } from "../journal.ts";
+import { judgeData } from "../sideData.ts";
+import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
+import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
+import { decide } from "./decision.ts";
+import { cutOffText, lostLeaderText } from "./lostLeader.ts";
+import { runningServers, savedReports, straySide, unsavedServers } from "./members.ts";
+import { awaiting, failing } from "./problems.ts";
+import { removableStray, strayQuestion } from "./stray.ts";
+
+export const save = (runbookCase: RunbookCase): Step => ({
+  id: "survivor",
+  report: "save",
+  title: msg`Find out whose data each server holds`,
+  instruction: marksInstruction,
+  meanwhile: msg`Decide whether you want the stray server's data.`,
+  why: msg`The side stays whose servers are all voters and hold its own data; if both do, the leader's. The other side leaves, and is restored from a snapshot.`,
+  doneWhen: msg`one side can stay, and a snapshot holds the mark of the other.`,
+  otherwise: msg`Any name in the data will do as a mark, such as that of a policy. A side whose token is refused is already down. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(runbookCase.poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
+  goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
+  actions: ({ journal }) => {
+    if (isStrayGone(journal)) return [];
+    return [{ kind: "cure", task: removableStray(journal)?.ok === false ? "saveAll" : "save" }];
+  },
+  check: (context) => {
+    const { journal } = context;
+    const check = checkReports(context);
+    const stray = removableStray(journal);
+    if (stray === undefined || check.isDone) return check;
+    if (!stray.ok) return { ...check, missing: [...check.missing, stray.error] };
+
+    const question = strayQuestion(journal.case, stray.value);
+    return { ...(isStrayGone(journal) ? STRAY_IS_GONE : check), strayQuestion: question };
+  },
+  record: ({ journal }) => {
+    const reports = savedReports(journal);
+    const decision = decide(journal, reports);
+    if (!decision.ok) return {};
+
+    const data = judgeData(journal.case, reports);
+    return { data, decision: decision.value, reports: [], case: { ...journal.case, certainty: "certain" } };
+  },
+});
+
+const STRAY_IS_GONE: Check = {
+  isDone: false,
+  progress: msg`it is stopped; if you want its data, copy its data folder first`,
+  missing: [],
+};
+
+function isStrayGone(journal: Journal): boolean {
+  const stray = removableStray(journal);
+  return stray?.ok === true && runningServers(journal, stray.value.side).length === 0;
+}
+
+function marksInstruction(journal: Journal): Message {
+  const { names, poolKind } = journal.case;
+  const stray = straySide(journal.case);
+  const removal = removableStray(journal);
+
+  return joinMessages([
+    removal?.ok === true
+      ? msg`Choose below. The rest of this step is only for keeping the data of ${names[removal.value.side]}.`
+      : "",
+    poolKind === "nomad"
+      ? msg`Set MARK_A to a job or namespace that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones, unchanged since the merge.`
+      : msg`Set MARK_A to a KV key that only ${names.a} has, and MARK_B to one that only ${names.b} has. Choose old ones, unchanged since the merge.`,
+    msg`With ACLs, export each side's management token on its own servers, as TOKEN_A and TOKEN_B.`,
+    stray === undefined || removal !== undefined
+      ? ""
+      : msg`To just remove ${names[stray]}, you need neither its mark nor its token.`,
+  ]);
+}
+
+function checkReports(context: Context): Check {
+  const { journal } = context;
+  const unsaved = unsavedServers(journal);
+  if (unsaved.length > 0) return awaiting(unsaved);
+
+  const second = secondReading(context);
+  if (second?.isDone === false) return second;
+
+  const reports = savedReports(journal);
+  const lostLeader = lostLeaderText(journal, reports);
+  if (lostLeader !== undefined) return failing([lostLeader]);
+
+  const decision = decide(journal, reports);
+  const cutOff = cutOffText(journal, reports);
+  if (!decision.ok)
+    return { ...failing([decision.error, cutOff ?? []].flat()), firewallReason: decision.error };
+  if (cutOff !== undefined)
+    return { ...failing([cutOff]), firewallReason: msg`The leader doesn't reach every server.` };
+
+  const { stays, datacenters } = decision.value;
+  const questions = questionsBeforeLeaving(context, decision.value);
+  if (questions.length === 0 || hasStatement(journal, "survivor"))
+    return { isDone: true, progress: msg`${journal.case.names[stays]} stays`, missing: [] };
+
+  const firewallReason =
+    datacenters.length > 0
+      ? msg`The side that would leave is federated.`
+      : msg`You chose not to reset a side.`;
+  return { ...confirmationCheck(false, joinMessages(questions)), isStopped: true, firewallReason };
+}
+
+/** What the reports can't settle, so that the user has to before a side is stopped. */
+function questionsBeforeLeaving(
+  context: Context,
+  { stays, datacenters, isOverwritten }: Decision,
+): Message[] {
+  const { names } = context.journal.case;
+  const leaving = names[otherSide(stays)];
+  const questions: Message[] = [];
+
+  if (!isOverwritten && mayBeTwoRafts(context))
+    questions.push(
+      msg`${leaving} shows no leader, but nothing shows that Raft is shared. Wait two minutes, and run cure.sh again on every server. Confirm only if it still has none: then it has to stop.`,
+    );
+  if (datacenters.length > 0)
+    questions.push(
+      msg`${leaving} has to leave, and its new gossip key will cut it off from ${listed(datacenters)}. Confirm that only ${names[stays]} is meant to be federated there. If not, use the firewall.`,
+    );
+  if (removableStray(context.journal)?.ok === true)
+    questions.push(msg`Confirm that ${leaving} is to be reset, and restored from its snapshot.`);
+  return questions;
+}

@@ -1,0 +1,138 @@
+/**
+ * One stray server, such as a laptop, whose data the user doesn't want. After the first two steps of the short cure, it
+ * is stopped and removed. Nothing else is run on it.
+ */
+import { joinMessages, msg, type Message } from "../../../base/message.ts";
+import { fail, ok, type Result } from "../../../base/result.ts";
+import type { SideKey } from "../../../diagnose/census/sides.ts";
+import { rotationText } from "../aftermath.ts";
+import { otherSide, type RunbookCase, type Stray } from "../case.ts";
+import { memberNames } from "../checks.ts";
+import type { Journal } from "../journal.ts";
+import { judgeData } from "../sideData.ts";
+import type { Remaining, Step } from "../step.ts";
+import {
+  checkReportsOn,
+  cureMembers,
+  runningServers,
+  savedReports,
+  straySide,
+  unsavedServers,
+} from "./members.ts";
+import { awaiting, failing, serverProblems, sideProblems } from "./problems.ts";
+import { leaderIn, replicasIn, reportsOn, type Report } from "./report.ts";
+
+/**
+ * The stray server, or why the others can't do without it. Undefined if no side is a single server, or until the
+ * others have reported.
+ */
+export function removableStray(journal: Journal): Result<Stray, Message> | undefined {
+  const side = straySide(journal.case);
+  if (side === undefined || unsavedServers(journal).some((server) => server.side !== side)) return undefined;
+
+  const reports = savedReports(journal);
+  const stays = otherSide(side);
+  const ofStaying = reportsOn(journal.case, reports, stays);
+  const obstacle = dataObstacle(journal, stays) ?? quorumObstacle(journal.case, stays, ofStaying);
+  if (obstacle !== undefined) return fail(msg`Don't stop ${strayName(journal.case, side)}. ${obstacle}`);
+
+  const hasEntries = ofStaying
+    .flatMap(({ peers }) => peers)
+    .some((peer) => journal.case.members[peer.id ?? -1]?.side === side && (peer.voter || peer.hasEntries));
+  const hasMark = reportsOn(journal.case, reports, side)
+    .flatMap(({ files }) => files)
+    .some(({ marks }) => marks.includes(stays));
+  return ok({ side, hasRaftData: hasEntries || hasMark, replicas: replicasIn(ofStaying) });
+}
+
+function dataObstacle(journal: Journal, stays: SideKey): Message | undefined {
+  const name = journal.case.names[stays];
+  const { state } = judgeData(journal.case, savedReports(journal))[stays];
+
+  if (state === "own") return undefined;
+  return state === "unknown"
+    ? msg`The output doesn't show that ${name} holds its own data, and only that. Check the marks and the token.`
+    : msg`It has taken over the Raft of ${name}, and may have the only copy of some writes.`;
+}
+
+function quorumObstacle(
+  { members, names }: RunbookCase,
+  stays: SideKey,
+  ofStaying: readonly Report[],
+): Message | undefined {
+  const [leader, ...others] = new Set(ofStaying.flatMap((report) => leaderIn(report)?.id ?? []));
+  const ofLeader = ofStaying.find((report) => report.agent === leader && leaderIn(report) !== undefined);
+  if (ofLeader === undefined || others.length > 0)
+    return msg`No server of ${names[stays]} is the agreed leader.`;
+  if (ofLeader.peers.some(({ id }) => id === undefined))
+    return msg`Raft has a server that isn't in this runbook.`;
+
+  // Autopilot may give the stray a vote at any moment.
+  const voters = ofLeader.peers.filter(({ id = -1, voter }) => voter || members[id]?.side !== stays);
+  const healthy = voters.filter(({ id }) =>
+    ofStaying.some((report) => report.agent === id && leaderIn(report)?.voter === true),
+  );
+  return healthy.length * 2 > voters.length
+    ? undefined
+    : msg`Without it, only ${healthy.length} of ${voters.length} servers follow the leader and vote, which is no majority.`;
+}
+
+export function strayQuestion(runbookCase: RunbookCase, { side }: Stray): Message {
+  const name = strayName(runbookCase, side);
+  return msg`${runbookCase.names[otherSide(side)]} has its own data, the leader, and a quorum without ${name}. If you don't want the data of ${name}, one more step removes it.`;
+}
+
+export function removeStray(runbookCase: RunbookCase, { side }: Stray): Step {
+  const name = strayName(runbookCase, side);
+  const stays = otherSide(side);
+
+  return {
+    id: "forceLeave",
+    report: "check",
+    title: msg`Remove the stray server`,
+    instruction: msg`Stop ${name}, and whatever restarts it. Keep its data folder. Then copy cure.sh again: it waits until ${name} is gone.`,
+    why: msg`A server that runs comes back at once. The others have a quorum without it.`,
+    doneWhen: msg`Raft no longer lists ${name}, and ${runbookCase.names[stays]} has a leader and all its voters.`,
+    otherwise: msg`Any way to stop it will do, such as turning its host off. If it stays in Raft, remove it with \`operator raft remove-peer\`.`,
+    goBack: msg`Start it, and join it again.`,
+    actions: () => [{ kind: "cure", task: "removeStray" }],
+    check: ({ journal }) => {
+      const reports = checkReportsOn(journal, stays);
+      if (reports.length === 0) return awaiting(runningServers(journal, stays).slice(0, 1));
+
+      const missing = reports.flatMap((report) => [
+        ...serverProblems(journal, { stays }, report),
+        ...sideProblems(journal, stays, report),
+      ]);
+      return missing.length > 0 ? failing(missing) : { isDone: true, progress: msg`it is gone`, missing };
+    },
+  };
+}
+
+export function afterStray(runbookCase: RunbookCase, { side, hasRaftData }: Stray): Remaining {
+  const name = strayName(runbookCase, side);
+  const staying = runbookCase.names[otherSide(side)];
+  const secrets =
+    runbookCase.poolKind === "nomad"
+      ? msg`all ACL tokens, including management tokens, and all jobs and variables`
+      : msg`all ACL tokens, including management tokens, all KV values, and the key of Connect's built-in CA`;
+
+  return {
+    headline: msg`the Raft of ${staying} no longer lists ${name}`,
+    notes: [
+      msg`${name} can rejoin when it starts, even without a join in its config. Before that, rename its data folder, and remove the join. Remove its address from the configs of ${staying} too.`,
+      joinMessages([
+        msg`It has the gossip key of ${staying}, if there is one. Only a new key keeps it out for good.`,
+        rotationText(runbookCase),
+      ]),
+      hasRaftData
+        ? msg`It got the data of ${staying}: ${secrets}. Replace those secrets, and the CA if it signed a server certificate for ${name}.`
+        : msg`Unless TLS kept it out of Raft, as another CA does, assume that it got the data of ${staying}: ${secrets}.`,
+      msg`${staying} keeps anything that was written to it through ${name}. Check that before deleting *.copy-* and lanekeeper-*.`,
+    ],
+  };
+}
+
+function strayName(runbookCase: RunbookCase, side: SideKey): Message {
+  return memberNames(cureMembers(runbookCase, side));
+}

@@ -1,0 +1,128 @@
+/**
+ * Whose data does each side hold? This is judged once, from the reports of `cure.sh save`. The journal keeps the
+ * answer, and every later screen quotes it, whichever runbook follows.
+ */
+import { joinMessages, msg, type Message } from "../../base/message.ts";
+import { isShared } from "../../diagnose/census/raftState.ts";
+import type { SideKey } from "../../diagnose/census/sides.ts";
+import { otherSide, SIDES, type RunbookCase } from "./case.ts";
+import type { DataState, Journal, SideData } from "./journal.ts";
+import { placedReading } from "./raftChecks.ts";
+import { savedReports, unsavedServers } from "./shortCure/members.ts";
+import { currentFile, leaderIn, reportsOn, type LogPosition, type Report } from "./shortCure/report.ts";
+import { newestClean, ownSnapshots } from "./shortCure/snapshots.ts";
+
+export function judgeData(runbookCase: RunbookCase, reports: readonly Report[]): Record<SideKey, SideData> {
+  const judge = (side: SideKey): SideData => {
+    if (marksDoubt(runbookCase, reports) !== undefined) return { state: "unknown" };
+
+    const ofServers = reportsOn(runbookCase, reports, side).map((report) =>
+      dataOn(runbookCase, reports, report),
+    );
+    const cleanFile = newestClean(ownSnapshots(runbookCase, reports, side));
+    return { state: combine(ofServers), ...(cleanFile && { cleanFile }) };
+  };
+  return { a: judge("a"), b: judge("b") };
+}
+
+/** Why the marks prove nothing. */
+export function marksDoubt(runbookCase: RunbookCase, reports: readonly Report[]): Message | undefined {
+  const { names } = runbookCase;
+
+  // A merge can't replace the data of both sides.
+  const looksReplaced = (side: SideKey): boolean =>
+    reportsOn(runbookCase, reports, side).some(({ files }) =>
+      files.some(({ marks, servers }) => isForeign(marks, side) && servers.includes(side)),
+    );
+  if (SIDES.every(looksReplaced))
+    return msg`The marks look swapped. Set MARK_A to a name in the data of ${names.a}, and MARK_B to one of ${names.b}. Then run cure.sh again on every server.`;
+
+  const current = reports.flatMap((report) => currentFile(report) ?? []);
+  return current.length > 0 && current.every(({ marks }) => marks.length === 2)
+    ? msg`Both marks are in the data of every server, so they show nothing. Choose longer ones, which only one side had and nothing has written since the merge.`
+    : undefined;
+}
+
+/** What the server of one of the reports holds. */
+export function dataOn(runbookCase: RunbookCase, reports: readonly Report[], report: Report): DataState {
+  const side = runbookCase.members[report.agent]?.side ?? "apart";
+  if (side === "apart") return "unknown";
+
+  // A refused token may be a typo, so it counts only beside a snapshot of the other side's data.
+  const shown = report.files.filter(({ isCurrent }) => isCurrent || report.isRefused);
+  if (shown.some(({ marks }) => isForeign(marks, side))) return "replaced";
+  if (!hasMark(report, side)) return "unknown";
+  if (isFrozen(runbookCase, reports, report)) return "frozen";
+
+  // A mark is old, so a server can apply the other side's log without ever getting its mark.
+  const other = otherSide(side);
+  const foreignLeader = reportsOn(runbookCase, reports, other).find(
+    ({ agent }) => agent === leaderIn(report)?.id,
+  );
+  return hasMark(report, other) || (foreignLeader && hasMark(foreignLeader, other)) ? "mixed" : "own";
+}
+
+/**
+ * A server never applies an index twice. Under a leader with a shorter log, it votes and acknowledges writes, but
+ * applies none. In one log, a later term always has a higher index, so these two prove it:
+ *
+ *     its data    term 3, index 19105
+ *     the log     term 8, index 17212
+ */
+function isFrozen(runbookCase: RunbookCase, reports: readonly Report[], report: Report): boolean {
+  const { term, index = 0 } = currentFile(report) ?? {};
+  const leader = leaderIn(report);
+
+  const isInSharedRaft = isShared(placedReading(runbookCase, { server: report.agent, peers: report.peers }));
+  const inSameRaft = reports.filter((each) => isInSharedRaft && leaderIn(each)?.id === leader?.id);
+  const isLaterTerm = (other: LogPosition | undefined): boolean =>
+    term !== undefined && other?.term !== undefined && other.term > term && other.index <= index;
+  if (isLaterTerm(report.logEnd) || inSameRaft.map(currentFile).some(isLaterTerm)) return true;
+
+  // In the same term, it takes the leader's entries for its own, and so keeps a list in which the leader has no vote.
+  const ofLeader = inSameRaft.filter(({ agent }) => agent === leader?.id).map(currentFile);
+  return leader?.voter === false && ofLeader.some((file) => file !== undefined && file.index <= index);
+}
+
+/** The state of a side, whose servers may differ. */
+function combine(ofServers: readonly DataState[]): DataState {
+  const has = (state: DataState): boolean => ofServers.includes(state);
+
+  if (has("mixed") || (has("own") && (has("frozen") || has("replaced")))) return "mixed";
+  if (has("frozen")) return "frozen";
+  return has("unknown") ? "unknown" : (ofServers[0] ?? "unknown");
+}
+
+function hasMark(report: Report, side: SideKey): boolean {
+  return currentFile(report)?.marks.includes(side) === true;
+}
+
+function isForeign(marks: readonly SideKey[], side: SideKey): boolean {
+  return marks.includes(otherSide(side)) && !marks.includes(side);
+}
+
+/** Whether a new snapshot of that side could have writes that the first one lacks. */
+export function mayGainFromSaving({ data }: Journal, side: SideKey): boolean {
+  return data?.[side].state !== "frozen" && data?.[side].state !== "replaced";
+}
+
+/** The line that screens quote: `prod: its own; stage: mixed`. "" if the servers haven't all reported. */
+export function dataLine(journal: Journal): Message {
+  const { names, stray } = journal.case;
+  const reports = savedReports(journal);
+  const isAllReported = reports.length > 0 && unsavedServers(journal).length === 0;
+  const data = journal.data ?? (isAllReported ? judgeData(journal.case, reports) : undefined);
+  if (data === undefined) return "";
+
+  const ofSide = (side: SideKey): Message =>
+    msg`${names[side]}: ${side === stray?.side ? msg`not wanted` : STATE_TEXTS[data[side].state]}`;
+  return joinMessages(SIDES.map(ofSide), "; ");
+}
+
+const STATE_TEXTS: Readonly<Record<DataState, Message>> = {
+  own: msg`its own`,
+  mixed: msg`mixed`,
+  frozen: msg`frozen at the merge`,
+  replaced: msg`replaced`,
+  unknown: msg`unknown`,
+};
