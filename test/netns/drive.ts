@@ -202,6 +202,7 @@ export function blocksOf(
     if (names === undefined) return [{ hosts: one === undefined ? all : hostOf(one), lines }];
     const named = names.split(/, | and /).flatMap(hostOf);
     if (when.startsWith(choosesClean ? "either " : "or ")) return [];
+    if (when.startsWith("only if ")) return [];
     if (when.includes("one at a time")) return named.map((host) => ({ hosts: [host], lines }));
     return [{ hosts: /\bone of them\b/.test(when) ? named.slice(0, 1) : named, lines }];
   });

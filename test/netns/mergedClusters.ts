@@ -34,6 +34,8 @@ export interface Scene {
   readonly isSupervised?: boolean;
   /** Further hosts: clients, or with a number from 20 on, a server of the datacenter `dc2`. */
   readonly more?: readonly string[];
+  /** Side B has no client and no writer. */
+  readonly isStray?: boolean;
   /** Nomad servers that run tasks too. */
   readonly alsoClients?: readonly string[];
 }
@@ -68,7 +70,8 @@ export class MergedClusters {
     this.security = { a: this.securityOf("a"), b: this.securityOf("b") };
     this.tokens = { a: this.security.a.managementToken, b: this.security.b.managementToken };
     this.bootstrapExpect = { ...scene.servers };
-    this.hosts = [...SITES.flatMap((site) => [...this.servers(site), `${site}9`]), ...(scene.more ?? [])];
+    const hosts = [...SITES.flatMap((site) => [...this.servers(site), `${site}9`]), ...(scene.more ?? [])];
+    this.hosts = hosts.filter((host) => host !== "b9" || scene.isStray !== true);
     this.units = new Units(this.lab, { start: (host) => this.start(host) }, scene.isSupervised);
   }
 
@@ -146,7 +149,7 @@ export class MergedClusters {
 
   /** Starts the writers, makes the wrong join, and waits until the Rafts have merged as far as TLS lets them. */
   async merge(): Promise<void> {
-    for (const site of SITES) this.startWriter(site);
+    for (const site of SITES) if (this.hosts.includes(`${site}9`)) this.startWriter(site);
     await (this.scene.tls === "caEach" ? this.mergePools() : this.mergeRafts());
   }
 

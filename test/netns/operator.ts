@@ -23,6 +23,10 @@ export class Operator {
   readonly typed: Typed[] = [];
   /** What the commands of the last step printed on the hosts. */
   lastOutput = "";
+  /** The operator has done what the next screen's STOP says, and repeats its commands. */
+  hasMendedStop = false;
+  /** What the operator's shell has exported. */
+  protected variables: Record<string, string> = {};
   private readonly folder: string;
 
   constructor(
@@ -42,7 +46,9 @@ export class Operator {
   async follow(first: string, commandsMax: number, until?: string): Promise<void> {
     for (let command = first; ;) {
       const { stdout } = await this.type(command);
-      if (/^ {2}STOP /m.test(stdout)) throw new Error(`the runbook stopped:\n${stdout}`);
+      if (/^ {2}STOP /m.test(stdout) && !this.hasMendedStop)
+        throw new Error(`the runbook stopped:\n${stdout}`);
+      this.hasMendedStop = false;
       await this.read(stdout);
       if (until !== undefined && stdout.startsWith(until)) return;
       for (const section of stdout.split("\n\n")) {
@@ -56,7 +62,10 @@ export class Operator {
       }
       if (stdout.startsWith("Done: ")) return;
       if (this.typed.length >= commandsMax) throw new Error(`too many commands:\n${this.transcript()}`);
-      const next = /(?:^ {4}|: +|(?:Then|If not) +)(lanekeeper unmix (?:plan|next) .*)$/m.exec(stdout)?.[1];
+      const next =
+        /(?:^ {4}|: +|(?:Then|If not) +)(lanekeeper unmix (?:(?:plan|next) .*|say \S+ unwanted))$/m.exec(
+          stdout,
+        )?.[1];
       if (next === undefined) throw new Error(`no next command:\n${this.transcript()}`);
       command = next;
     }
@@ -84,6 +93,7 @@ export class Operator {
 
   async type(command: string): Promise<Outcome> {
     const env = {
+      ...this.variables,
       PATH: `${this.folder}:${process.env["PATH"] ?? ""}`,
       XDG_STATE_HOME: `${this.folder}/state`,
     };

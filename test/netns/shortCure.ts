@@ -9,6 +9,7 @@ import {
   MergedClusters,
   otherSite,
   siteOf,
+  SITES,
   type Scene,
   type Site,
 } from "./mergedClusters.ts";
@@ -33,6 +34,8 @@ export class CureUser {
   before = { elections: 0, failed: 0 };
   /** The elections that the leaving side has won before its reset. */
   wonByLeavers = 0;
+  /** The key that the user knows of each side; "" for none. */
+  readonly marks = { a: "a/old/1", b: "b/old/1" };
   /** The runbook's letter for each site. */
   private letters = { a: "A", b: "B" };
 
@@ -51,10 +54,9 @@ export class CureUser {
       this.letters = siteNamed(markedA) === "b" ? { a: "B", b: "A" } : { a: "A", b: "B" };
     for (const host of markedA === undefined ? [] : clusters.hosts) {
       const end = clusters.scene.product === "nomad" ? "~" : ".";
-      this.export(host, {
-        [`MARK_${this.letters.a}`]: `a/old/1${end}`,
-        [`MARK_${this.letters.b}`]: `b/old/1${end}`,
-      });
+      for (const site of SITES)
+        if (this.marks[site] !== "")
+          this.export(host, { [`MARK_${this.letters[site]}`]: this.marks[site] + end });
       this.exportToken(host, siteOf(host));
     }
     const [, paused] = /Pause (?:the applications of|whatever .*? in) (\S+),/.exec(said) ?? [];

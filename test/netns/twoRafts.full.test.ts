@@ -2,54 +2,16 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { skip } from "../support/agents/agents.ts";
-import { labObstacle, type Outcome } from "./lab.ts";
-import { AGED_BY_DEFAULT, MergedClusters, otherSite, siteOf, SITES, type Scene } from "./mergedClusters.ts";
+import { labObstacle } from "./lab.ts";
+import { AGED_BY_DEFAULT, MergedClusters, otherSite, siteOf, SITES } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
-import { AGED, CureUser, expectApart, PATIENCE } from "./shortCure.ts";
+import { COMMANDS_MAX, PatientOperator, startMerged } from "./patientOperator.ts";
+import { AGED, expectApart, PATIENCE } from "./shortCure.ts";
 
 const obstacle = labObstacle(["consul", "nomad"], ["curl", "nft", "iptables"]);
 const CA_EACH = { ...AGED, tls: "caEach" } as const;
 const ONE_ON_ONE = { a: 1, b: 1 };
-const COMMANDS_MAX = 40;
 const TIMEOUT_MS = 1_800_000;
-
-/** Also does what the steps ask for in words: waits, and names the file with the gossip key. */
-class PatientOperator extends Operator {
-  constructor(private readonly clusters: MergedClusters) {
-    const user = new CureUser(clusters);
-    const outsiders = clusters.scene.product === "nomad" ? ["a9", "b9"] : ["a20"];
-    const hosts = clusters.hosts.filter((host) => !outsiders.includes(host));
-    super({ ...clusters.driven, hosts }, "rt", async (step) => {
-      await user.read(step);
-      if (step.includes("Wait 2 min,")) await pause(120_000);
-    });
-  }
-
-  override type(command: string): Promise<Outcome> {
-    const key = this.clusters.lab.write("rt", "key.txt", this.clusters.gossipKey);
-    const needsKey = /add\s+--key-file/.test(this.typed.at(-1)?.stdout ?? "") && command.includes("--cidr");
-    return super.type(needsKey ? `${command} --key-file ${key}` : command);
-  }
-
-  async followCheck(): Promise<void> {
-    const { stdout } = await this.type(`lanekeeper check-pool ${this.clusters.laptopFlags("a1")}`);
-    const [next] = /lanekeeper unmix plan .*/.exec(stdout) ?? [];
-    await this.follow(next ?? expect.fail(stdout), COMMANDS_MAX);
-  }
-}
-
-/** Each host's shell has the token of its own side. */
-async function startMerged(prefix: string, scene: Scene): Promise<MergedClusters> {
-  const clusters = new MergedClusters(prefix, scene);
-  onTestFinished(() => clusters.remove());
-  await clusters.startApart();
-  await clusters.merge();
-
-  const variable = scene.product === "nomad" ? "NOMAD_TOKEN" : "CONSUL_HTTP_TOKEN";
-  for (const host of clusters.hosts)
-    clusters.exported.set(host, { [variable]: clusters.tokens[siteOf(host)] });
-  return clusters;
-}
 
 async function expectNoLoss(clusters: MergedClusters): Promise<void> {
   for (const site of SITES) {
@@ -89,7 +51,8 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
 
         expect(operator.shownSteps()[0]).toBe("Copy Raft, now");
         expect(operator.transcript()).not.toContain("systemctl");
-        expect(operator.typed.at(-1)?.stdout).toContain("The two pools are separate");
+        expect(operator.typed.at(-1)?.stdout).toMatch(/two pools are separate.*same gossip key/s);
+        expect(operator.transcript()).not.toMatch(/not trusted|WENT BACK|CACERT=/);
         await expectApart(clusters, []);
         await expectNoLoss(clusters);
         if (product === "consul")
@@ -100,7 +63,9 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
     it("keep the federation that one of them has", async () => {
       const clusters = await startMerged("lk2f", { ...CA_EACH, more: ["a20"] });
       const operator = new PatientOperator(clusters);
-      await expect(operator.followCheck()).rejects.toThrow(/WAN pool with a20\.dc2/);
+      await expect(operator.followCheck(clusters.laptopFlags("a1"))).rejects.toThrow(
+        /WAN pool with a20\.dc2/,
+      );
 
       const advice = operator.typed.at(-1)?.stdout.replace(/\s+/g, " ") ?? "";
       const [plan = ""] = /lanekeeper unmix plan .*? -o unmix-wan/.exec(advice) ?? [];

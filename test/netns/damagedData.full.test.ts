@@ -1,0 +1,111 @@
+/** Merges that have cost data before the runbook begins. Every acknowledged write is kept, or the screens say otherwise. */
+import { readFileSync } from "node:fs";
+import path from "node:path";
+import { describe, expect, it } from "vitest";
+import { eventually, skip } from "../support/agents/agents.ts";
+import { labObstacle } from "./lab.ts";
+import { keysInSnapshot, SITES, type MergedClusters, type Site } from "./mergedClusters.ts";
+import { COMMANDS_MAX, PatientOperator, startMerged } from "./patientOperator.ts";
+import { AGED, expectApart, PATIENCE, untilAllVote, YOUNG } from "./shortCure.ts";
+
+const obstacle = labObstacle(["consul"], ["curl", "nft", "iptables"]);
+
+/** Side B leads with the shorter log. */
+const FROZEN = { ...YOUNG, tls: "oneCa", keys: { a: 3_000, b: 30 }, wins: "b" } as const;
+
+async function setRpcPort({ lab }: MergedClusters, state: "blocked" | "open"): Promise<void> {
+  for (const [from, to] of [SITES, [...SITES].reverse()]) {
+    const between = ["-s", `${lab.ip(`${from}1`)}/24`, "-d", `${lab.ip(`${to}1`)}/24`];
+    const rule = ["FORWARD", ...between, "-p", "tcp", "--dport", "8300", "-j", "REJECT"];
+    expect((await lab.exec("rt", "iptables", [state === "blocked" ? "-I" : "-D", ...rule])).code).toBe(0);
+  }
+}
+
+async function recoverByHand(clusters: MergedClusters, site: Site): Promise<void> {
+  const { lab } = clusters;
+  const servers = clusters.servers(site);
+  const peers = servers.map((host) => ({
+    id: readFileSync(path.join(lab.folder, host, "data/node-id"), "utf8"),
+    address: `${lab.ip(host)}:8300`,
+  }));
+
+  for (const host of servers) await clusters.systemctl(host, "stop");
+  for (const host of servers) lab.write(host, "data/raft/peers.json", JSON.stringify(peers));
+  for (const host of servers) await clusters.systemctl(host, "start");
+  await eventually(
+    () => `a write: ${lab.log(`${site}1`).slice(-3_000)}`,
+    () => clusters.put(site, `${site}1`, "recovered"),
+  );
+}
+
+async function lostWrites(clusters: MergedClusters, site: Site): Promise<string[]> {
+  await clusters.lab.stop(`writer-${site}`);
+  const old = Array.from({ length: clusters.scene.keys[site] }, (_, index) => `${site}/old/${index + 1}.`);
+  const { acknowledged } = clusters.writes(site);
+  const kept = new Set(await clusters.keys(site, await eventually("a leader", () => clusters.leader(site))));
+
+  const lost = [...old, ...acknowledged].filter((key) => !kept.has(key));
+  console.log(
+    `side ${site} lacks ${lost.length} of ${old.length} old and ${acknowledged.length} live writes`,
+  );
+  return lost;
+}
+
+describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
+  "secured Consul",
+  { timeout: 1_800_000 },
+  () => {
+    it.each([false, true])("has a frozen side, and is cut in panic (ACLs: %s)", async (hasAcls) => {
+      const clusters = await startMerged("lkdf", { ...FROZEN, hasAcls });
+      await expect
+        .poll(async () => (await clusters.peers("b", "b1")).filter((peer) => peer.isVoter), PATIENCE)
+        .toHaveLength(6);
+      await setRpcPort(clusters, "blocked");
+      for (const site of SITES) await expect.poll(() => clusters.leader(site), PATIENCE).toBeUndefined();
+
+      const operator = new PatientOperator(clusters);
+      await expect(operator.followCheck()).rejects.toThrow(/port 8300 blocked.*open it again/);
+      const beforeCut = clusters.writes("a").acknowledged.length;
+      await setRpcPort(clusters, "open");
+      await eventually("a write", () => clusters.put("b", "b1", "reopened"));
+      for (const host of clusters.servers("a"))
+        await eventually("a leader", async () =>
+          (await clusters.peers("a", host)).some((peer) => peer.isLeader),
+        );
+      operator.hasMendedStop = true;
+      await operator.follow("lanekeeper unmix next unmix", COMMANDS_MAX);
+
+      expect(operator.user.text).toMatch(/froze at the merge.*all writes from the merge on.*Copy them back/);
+      expect(operator.user.text).not.toContain("save again");
+      expect(await lostWrites(clusters, "b")).toEqual([]);
+
+      const lost = await lostWrites(clusters, "a");
+      expect(lost.filter((key) => key.includes("/old/"))).toEqual([]);
+      expect(lost.filter((key) => !operator.lastOutput.includes(key))).toEqual([]);
+      if (!hasAcls) expect(lost).toContain(clusters.writes("a").acknowledged[beforeCut - 1]);
+      await expectApart(clusters, []);
+    });
+
+    it("had one Raft, until each side was recovered by hand", async () => {
+      const clusters = await startMerged("lkdo", { ...AGED, tls: "oneCa", aged: ["b"] });
+      await untilAllVote(clusters);
+      await setRpcPort(clusters, "blocked");
+      for (const site of SITES) await recoverByHand(clusters, site);
+
+      // Side B applies only the entries that are past its own snapshot.
+      const operator = new PatientOperator(clusters);
+      operator.user.marks.a = `a/old/${AGED.keys.a}`;
+      await operator.followCheck();
+
+      const done = operator.typed.at(-1)?.stdout ?? "";
+      expect(done).toMatch(/dropped its own writes.*other's secrets.*same gossip key/s);
+      expect(await lostWrites(clusters, "a")).toEqual([]);
+      expect((await lostWrites(clusters, "b")).filter((key) => key.includes("/old/"))).toEqual([]);
+
+      const clean = keysInSnapshot(/clean snapshot is `(\S+)`/.exec(done)?.[1] ?? "");
+      expect(clean).toHaveLength(AGED.keys.b);
+      expect(clean.filter((key) => !key.startsWith("b/old/"))).toEqual([]);
+      await expectApart(clusters, []);
+    });
+  },
+);

@@ -1,0 +1,50 @@
+/** An operator of secured clusters, whose shell has side A's address, CA and token in the usual variables. */
+import { setTimeout as pause } from "node:timers/promises";
+import { expect, onTestFinished } from "vitest";
+import type { Outcome } from "./lab.ts";
+import { MergedClusters, siteOf, type Scene } from "./mergedClusters.ts";
+import { Operator } from "./operator.ts";
+import { CureUser } from "./shortCure.ts";
+
+export const COMMANDS_MAX = 40;
+
+/** Also does what the steps ask for in words: waits, and names the file with the gossip key. */
+export class PatientOperator extends Operator {
+  constructor(
+    private readonly clusters: MergedClusters,
+    readonly user = new CureUser(clusters),
+  ) {
+    const outsiders = clusters.scene.product === "nomad" ? ["a9", "b9"] : ["a20"];
+    const hosts = clusters.hosts.filter((host) => !outsiders.includes(host));
+    super({ ...clusters.driven, hosts }, "rt", async (step) => {
+      await user.read(step);
+      if (step.includes("Wait 2 min,")) await pause(120_000);
+    });
+    this.variables = clusters.laptopVariables("a1");
+  }
+
+  override type(command: string): Promise<Outcome> {
+    const key = this.clusters.lab.write("rt", "key.txt", this.clusters.gossipKey);
+    const needsKey = /add\s+--key-file/.test(this.typed.at(-1)?.stdout ?? "") && command.includes("--cidr");
+    return super.type(needsKey ? `${command} --key-file ${key}` : command);
+  }
+
+  async followCheck(flags = ""): Promise<void> {
+    const { stdout, stderr } = await this.type(`lanekeeper check-pool ${flags}`);
+    const [next] = /lanekeeper unmix plan .*/.exec(stdout) ?? [];
+    await this.follow(next ?? expect.fail(stdout + stderr), COMMANDS_MAX);
+  }
+}
+
+/** Each host's shell has the token of its own side. */
+export async function startMerged(prefix: string, scene: Scene): Promise<MergedClusters> {
+  const clusters = new MergedClusters(prefix, scene);
+  onTestFinished(() => clusters.remove());
+  await clusters.startApart();
+  await clusters.merge();
+
+  const variable = scene.product === "nomad" ? "NOMAD_TOKEN" : "CONSUL_HTTP_TOKEN";
+  for (const host of clusters.hosts)
+    clusters.exported.set(host, { [variable]: clusters.tokens[siteOf(host)] });
+  return clusters;
+}
