@@ -12,6 +12,7 @@ import {
   type OutgoingHttpHeaders,
 } from "node:http";
 import { request as tlsRequest, type RequestOptions } from "node:https";
+import { unescape } from "node:querystring";
 import { rootCertificates, type PeerCertificate } from "node:tls";
 import { gunzipSync } from "node:zlib";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -20,7 +21,7 @@ import { apiFailure, throughProxy, type HostFailure } from "../../observe/client
 import { proxyDown } from "../../observe/client/tunnels.ts";
 import type { TlsIdentity } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
-import { agentFor, proxyFor } from "./proxy.ts";
+import { agentFor, proxyFor, VERIFIED } from "./proxy.ts";
 import { agentThrough, silenceThrough, TunnelError, type Tunnel } from "./tunnel.ts";
 
 /** Why there is no answer; `message` is the system's own text, without headers or tokens. */
@@ -167,16 +168,17 @@ export class HttpClient {
     this.traffic.requests += 1;
     this.traffic.bytesOut += path.length;
 
-    const isSocket = this.base.protocol === "unix:";
-    const url = isSocket
-      ? new URL(path, "http://localhost")
-      : new URL(`${this.base.pathname.replace(/\/$/, "")}${path}`, this.base);
+    // Joined as text: resolved against a base, a path that begins with `//` would name another host.
+    const { protocol, origin, pathname, href } = this.base;
+    const isSocket = protocol === "unix:";
+    const url = isSocket ? `http://localhost${path}` : `${origin}${pathname.replace(/\/$/, "")}${path}`;
+
     // Redirects are not followed, so that the token never goes to another server.
     const options = {
       agent,
       headers: { accept: "application/json", "accept-encoding": "gzip", ...headers },
       ...(this.isTls ? tlsOptions(this.tls) : {}),
-      ...(isSocket ? { socketPath: decodeURIComponent(this.base.pathname) } : {}),
+      ...(isSocket ? { socketPath: unescape(href.slice("unix://".length)) } : {}),
     };
     return this.isTls ? tlsRequest(url, options, onResponse) : plainRequest(url, options, onResponse);
   }
@@ -223,6 +225,7 @@ export class HttpClient {
 
 function tlsOptions({ ca, clientCertificate, clientKey, serverName }: TlsIdentity): RequestOptions {
   return {
+    ...VERIFIED,
     // Like Go, trust every certificate of the file, an intermediate one too. Since Node 20.18.
     ...(ca === undefined ? {} : { ca, allowPartialTrustChain: true }),
     ...(clientCertificate === undefined ? {} : { cert: clientCertificate }),

@@ -14,6 +14,9 @@ import { SOCKS_PORT } from "../../base/via.ts";
 import type { Environment } from "./apiAccess.ts";
 import { agentThrough, SocksTunnel } from "./tunnel.ts";
 
+/** For every TLS connection. Node's default follows NODE_TLS_REJECT_UNAUTHORIZED, which any other extension can set. */
+export const VERIFIED = { rejectUnauthorized: true } as const;
+
 /**
  * The agent for requests to `url`. TLS options belong to the request, because the agent would apply them to
  * the proxy. The error is a sentence that names the wrong variable.
@@ -30,7 +33,9 @@ export function agentFor(
   const direct = { ...options, signal: undefined };
   if (proxy.value === undefined) return ok(isTls ? new TlsAgent(direct) : new Agent(direct));
   if (proxy.value.protocol.startsWith("socks")) return ok(agentThrough(socksOf(proxy.value), isTls, options));
-  return ok(isTls ? new HttpsProxyAgent(proxy.value, options) : new HttpProxyAgent(proxy.value, options));
+
+  const toProxy = { ...options, ...VERIFIED };
+  return ok(isTls ? new HttpsProxyAgent(proxy.value, toProxy) : new HttpProxyAgent(proxy.value, toProxy));
 }
 
 /** Undefined if `url` is asked directly. The result may have a password: show only its `host`. */

@@ -5,7 +5,7 @@ import { unescape } from "node:querystring";
 import { jsonText } from "../../base/json.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Environment } from "./apiAccess.ts";
-import { agentFor } from "./proxy.ts";
+import { agentFor, VERIFIED } from "./proxy.ts";
 
 const TIMEOUT_MS = 10_000;
 
@@ -37,7 +37,7 @@ export function postJson({ url, agent }: Webhook, body: unknown): Promise<Result
     "content-type": "application/json",
     ...(hasLogin && { authorization: `Basic ${login}` }),
   };
-  const options = { method: "POST", agent, headers };
+  const options = { method: "POST", agent, headers, ...VERIFIED };
   const target = `${url.origin}${url.pathname}${url.search}`;
 
   return new Promise((resolve) => {

@@ -58,7 +58,8 @@ export function parseApiUrl(
   isTlsAsked = false,
   usual = CONSUL.api.ports,
 ): Result<ApiUrl, string> {
-  const match = /^(?:([a-z]+):\/\/)?([^/?#]+)(\/[^?#]*)?$/i.exec(text.trim());
+  // Node would end the host at a backslash, and ask port 80 of what stands before it.
+  const match = /^(?:([a-z]+):\/\/)?([^/\\?#]+)(\/[^?#]*)?$/i.exec(text.trim());
   if (match === null) return fail(t`"${text}" is no address of an HTTP API, such as http://10.1.0.4:8500`);
 
   const [, scheme = "http", authority = "", path = ""] = match;

@@ -23,3 +23,7 @@ it.each(["", "ftp://x", "unix:///run/consul.sock", "http://a:b@host", "http://ho
     if (!url.ok) expect(url.error.length).toBeGreaterThan(10);
   },
 );
+
+it("refuses a host with a backslash, where Node would end it", () => {
+  expect(parseApiUrl("http://other.example\\.consul.example:8500").ok).toBe(false);
+});
