@@ -54,6 +54,8 @@ export type ApiAccess =
       readonly tls: TlsIdentity;
       /** Credentials per product. The product is detected first, by a request without credentials. */
       readonly logins?: { readonly consul: HttpLogin; readonly nomad: HttpLogin };
+      /** Whose login to use if a proxy refuses every request without one. */
+      readonly likelyProduct?: HttpLogin["product"];
       /**
        * The admin partition of Consul Enterprise whose members are asked for; if absent, that of the agent.
        */

@@ -116,7 +116,7 @@ function apiOf(
   const access = { ...base, kind: api.kind, url, tls: { ...base?.tls, ...tls }, tlsFiles };
   if (token === undefined) return { api: access };
 
-  const { tokenFile: _file, logins: _logins, ...rest } = access;
+  const { tokenFile: _file, logins: _logins, likelyProduct: _likely, ...rest } = access;
   return { api: { ...rest, token } };
 }
 

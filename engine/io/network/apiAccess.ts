@@ -5,6 +5,7 @@
 import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
+import { pathToFileURL } from "node:url";
 import { formatAddress, parseHostPort } from "../../base/address.ts";
 import { CONSUL, NOMAD, RAFT_KINDS, raftProductOf, SERF, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
@@ -106,11 +107,11 @@ async function consulTarget(
   });
   if (!target.ok) return target;
 
-  const { url, seed, owner } = target.value;
+  const { url, seed, owner, exactOwner } = target.value;
   const product = owner ?? (seed.port === NOMAD.api.ports.http ? "nomad" : "consul");
   const tls = await tlsIdentity(flags, environment, product);
   if (!tls.ok) return tls;
-  const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : owner);
+  const login = await readLogin(flags, environment, given === true ? (owner ?? "consul") : exactOwner);
   if (!login.ok) return login;
 
   // A login in an address is for that address only, and overrides the variable. Source: nomad api.go, toHTTP.
@@ -127,6 +128,7 @@ async function consulTarget(
       tls: tls.value,
       ...(url.startsWith("https:") && { tlsFiles: tlsFilesOf(flags, environment, product) }),
       ...login.value,
+      ...(login.value.logins && { likelyProduct: product }),
       ...(ownLogin === "" ? {} : { basicAuth: bytesOf(ownLogin) }),
       ...(partition === "" || owner === "nomad" ? {} : { partition }),
       ...(region === "" ? {} : { region }),
@@ -153,8 +155,10 @@ async function ringTarget(flags: ApiFlags, given: string | true): Promise<Result
 interface HttpTarget {
   readonly url: string;
   readonly seed: AttachRequest["seed"];
-  /** The product whose variable names the address; undefined if none does, or both. */
+  /** The product whose variable names the origin; undefined if none does, or both. */
   readonly owner: RaftKind | undefined;
+  /** The same with the path, since a gateway may have another product at another path. */
+  readonly exactOwner: RaftKind | undefined;
 }
 
 /** Parses an address by the rules of the product whose variable has the same text or origin. */
@@ -168,8 +172,10 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   if (/^unix:\/\//i.test(text)) {
     if (isSsl && !isNomadText)
       return fail("TLS over a unix socket is not supported; set CONSUL_HTTP_SSL=false for it");
-    const url = `unix://${text.slice("unix://".length)}`;
-    return ok({ url, seed: { host: "localhost", port: 0 }, owner: ownerOf(text === consul, text === nomad) });
+    const file = text.slice("unix://".length);
+    const url = `unix://${file.startsWith("/") ? file : pathToFileURL(file).pathname}`;
+    const owner = ownerOf(text === consul, text === nomad);
+    return ok({ url, seed: { host: "localhost", port: 0 }, owner, exactOwner: owner });
   }
 
   const defaultPorts = text === consul || text === nomad ? WEB_PORTS : undefined;
@@ -188,12 +194,20 @@ function httpTarget(text: string, environment: Environment): Result<HttpTarget, 
   const url = parseApiUrl(text, isNamedWithTls || (isSsl && !isNomadText && !isNomadPort), defaultPorts);
   if (!url.ok) return url;
 
-  const isAt = (variable: string, isTls = false): boolean => {
-    const named = variable === "" ? undefined : parseApiUrl(variable, isTls, WEB_PORTS);
-    return named?.ok === true && new URL(named.value.url).origin === new URL(url.value.url).origin;
+  const ownerBy = (part: "origin" | "href"): RaftKind | undefined => {
+    const isAt = (variable: string, isTls = false): boolean => {
+      const named = parseApiUrl(variable, isTls, WEB_PORTS);
+      return named.ok && new URL(named.value.url)[part] === new URL(url.value.url)[part];
+    };
+    return ownerOf(isAt(consul, isSsl), isAt(nomad));
   };
   const { host, port } = url.value;
-  return ok({ url: url.value.url, seed: { host, port }, owner: ownerOf(isAt(consul, isSsl), isAt(nomad)) });
+  return ok({
+    url: url.value.url,
+    seed: { host, port },
+    owner: ownerBy("origin"),
+    exactOwner: ownerBy("href"),
+  });
 }
 
 export function isTlsForced({ CONSUL_HTTP_SSL = "" }: Environment): boolean {

@@ -6,7 +6,7 @@ import { unreachable } from "../../base/assert.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, t } from "../../base/message.ts";
-import { CONSUL, NOMAD, productOfRole, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
+import { CONSUL, productOfRole, RAFT_KINDS, type RaftKind } from "../../base/products.ts";
 import { addressesToDial, addressTowards, freePort, resolveHost } from "./addresses.ts";
 import { NodeAead } from "./aead.ts";
 import { ApiPool, type ApiAgent } from "./apiPool.ts";
@@ -27,6 +27,7 @@ import {
   refusalToJoin,
   type JoinIdentity,
 } from "../../observe/client/admission.ts";
+import { tokenWithheld } from "../../observe/client/apiProblems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/problems.ts";
 import { isRemembered } from "../../observe/client/poolMemory.ts";
@@ -152,23 +153,23 @@ async function attachHttp(
   const page = await ringAgentAt({ ...api, kind: "ringPage" }, tunnel);
   const ring = await startPolling({ ...request, kind: "ring" }, page);
   if (ring.ok) return ring;
-  // A gateway may hide an agent from requests without a token.
-  return login.ok ? agent : attachAgent(request, api, loginOf(api, undefined), tunnel);
+  return login.ok ? agent : fail(tokenWithheld(agent.error));
 }
 
 async function attachAgent(
   request: AttachRequest,
   api: HttpAccess,
-  { token, tokenFile, basicAuth, product }: HttpLogin,
+  login: HttpLogin,
   tunnel: Tunnel | undefined,
 ): Promise<Result<PoolSource, PoolProblem>> {
   const { partition, tlsFiles } = api;
-  const more = { basicAuth: secretOf(basicAuth), tokenOf: product, tokenFile, tlsFiles, partition, tunnel };
-  const open = (region?: string) =>
-    new ConsulHttp(new URL(api.url), secretOf(token), api.tls, { ...more, region });
+  const open = ({ token, tokenFile, basicAuth, product }: HttpLogin, region?: string) => {
+    const more = { basicAuth: secretOf(basicAuth), tokenOf: product, tokenFile, tlsFiles, partition, tunnel };
+    return new ConsulHttp(new URL(api.url), secretOf(token), api.tls, { ...more, region });
+  };
   const serversBeside = (named: ConsulHttp) => request.watch && new OtherServers(named, request);
 
-  const http = open();
+  const http = open(login);
   if (request.watch === "listOnly")
     return startPolling(request, new ConsulAgent(http, request.poolType, "listOnly"));
 
@@ -180,7 +181,8 @@ async function attachAgent(
 
   // Attach again, so that the view has Nomad's commands and timings.
   if (consul.ok) await consul.value.detach();
-  const nomad = open(request.watch && api.region);
+  const { token: _token, tokenFile: _file, ...withoutToken } = login;
+  const nomad = open(login.product === "consul" ? withoutToken : login, request.watch && api.region);
   return startPolling(
     { ...request, kind: "nomad", poolType: "wan" },
     new NomadAgent(nomad, serversBeside(nomad)),
@@ -201,10 +203,11 @@ async function loginFor(
   return product.ok ? ok(loginOf(api, product.value)) : product;
 }
 
-/** The credentials for `product`. An unknown product is guessed from the port. */
-function loginOf({ logins, url, basicAuth }: HttpAccess, product: RaftKind | undefined): HttpLogin {
-  const usual = Number(new URL(url).port) === NOMAD.api.ports.http ? "nomad" : "consul";
-  return { ...logins?.[product ?? usual], ...(basicAuth && { basicAuth }) };
+function loginOf(
+  { logins, likelyProduct = "consul", basicAuth }: HttpAccess,
+  product: RaftKind | undefined,
+): HttpLogin {
+  return { ...logins?.[product ?? likelyProduct], ...(basicAuth && { basicAuth }) };
 }
 
 async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Result<ApiPool, PoolProblem>> {

@@ -193,6 +193,12 @@ export function notConsul(url: string, what: Message): PoolProblem {
   return problem("notAgent", msg`${url} isn't a Consul HTTP API: ${what}.`, CHECK_API_PORT);
 }
 
+/** Adds why an address that didn't answer like an agent got no token. */
+export function tokenWithheld({ advice, ...rest }: PoolProblem): PoolProblem {
+  const way = msg`No token was sent. If a gateway hides the agent without one, put this address in CONSUL_HTTP_ADDR or NOMAD_ADDR.`;
+  return { ...rest, advice: joinMessages([advice, way]) };
+}
+
 /** The list is empty although the agent itself is a member, so ACLs hide all members. */
 export function allHidden(url: string): PoolProblem {
   return problem("forbidden", msg`${url} shows no members, because ACLs hide them.`, GIVE_TOKEN);
