@@ -73,6 +73,12 @@ describe.skipIf(lacksConsul)("two secured datacenters of Consul", () => {
 
   itIsClosed(security, api.ip, 8301);
 
+  it("tell who leads the other datacenter", async () => {
+    expect((await user.run("lanekeeper check-pool", security.variables(api.ip))).out).toContain(
+      "led by far.dc2",
+    );
+  });
+
   it("have no plain API, and take no write with the reading token", async () => {
     expect((await curl(`http://${api.ip}:8500/v1/status/leader`, {})).status).toBe(0);
     const write = await security.ask(api, "/v1/kv/key", { token: security.readingToken, body: {} });

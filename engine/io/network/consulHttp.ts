@@ -102,6 +102,7 @@ export class ConsulHttp {
   private readonly kept = new Map<string, Kept>();
   /** Whether a request has failed with the present token and certificates. */
   private wasRefused = false;
+  private statusNeedsToken = false;
 
   constructor(
     private readonly base: URL,
@@ -221,10 +222,16 @@ export class ConsulHttp {
     return this.readStatus(this.inRegion("?stale&"), timeoutMs);
   }
 
-  /** The same of another datacenter or region. */
-  statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
-    const parameter = product === "nomad" ? "region" : "dc";
-    return this.readStatus(`?stale&${parameter}=${encodeURIComponent(cluster)}`, FORWARDED_TIMEOUT_MS);
+  /** The same of another datacenter or region. The agent would forward a token there, and it may be a stranger's. */
+  async statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
+    const query = `?stale&${product === "nomad" ? "region" : "dc"}=${encodeURIComponent(cluster)}`;
+    if (!this.statusNeedsToken) {
+      const status = await this.readStatus(query, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+      if (!isTurnedAway(status) || !(await this.ownStatusNeedsToken())) return status;
+      this.statusNeedsToken = true;
+    }
+
+    return this.readStatus(query, FORWARDED_TIMEOUT_MS);
   }
 
   /** What the leader knows of each server. */
@@ -270,10 +277,22 @@ export class ConsulHttp {
     return running.every(({ tags }) => isAtLeast(buildOf(tags), FILTERED_HEADER_SINCE)) ? false : undefined;
   }
 
-  private async readStatus(query: string, timeoutMs?: number): Promise<Result<RaftStatus, PoolProblem>> {
-    const leader = await this.read(`/v1/status/leader${query}`, readLeader, timeoutMs);
+  /** Whether a proxy demands the token. Only a request that isn't forwarded shows it: a stranger can refuse any other. */
+  private async ownStatusNeedsToken(): Promise<boolean> {
+    if (this.token === undefined) return false;
+
+    const without = await this.readStatus("?stale", ASIDE_TIMEOUT_MS, this.proxyHeaders());
+    return isTurnedAway(without) && (await this.readStatus("?stale", ASIDE_TIMEOUT_MS)).ok;
+  }
+
+  private async readStatus(
+    query: string,
+    timeoutMs?: number,
+    login?: Record<string, string>,
+  ): Promise<Result<RaftStatus, PoolProblem>> {
+    const leader = await this.read(`/v1/status/leader${query}`, readLeader, timeoutMs, login);
     if (!leader.ok) return leader;
-    const peers = await this.read(`/v1/status/peers${query}`, readPeers, timeoutMs);
+    const peers = await this.read(`/v1/status/peers${query}`, readPeers, timeoutMs, login);
     if (!peers.ok) return peers;
 
     const status = { leader: leader.value, peers: peers.value };
@@ -307,14 +326,19 @@ export class ConsulHttp {
     path: string,
     reader: (text: string) => Result<T, string>,
     timeoutMs?: number,
+    login?: Record<string, string>,
   ): Promise<Result<T, PoolProblem>> {
-    const answer = await this.ask(path, timeoutMs);
+    const answer = await this.ask(path, timeoutMs, login);
     if (!answer.ok) return answer;
     return this.parse(path, answer.value, reader);
   }
 
-  private async ask(path: string, timeoutMs?: number): Promise<Result<HttpAnswer, PoolProblem>> {
-    const answer = await this.client.get(path, this.loginHeaders(), timeoutMs);
+  private async ask(
+    path: string,
+    timeoutMs?: number,
+    login = this.loginHeaders(),
+  ): Promise<Result<HttpAnswer, PoolProblem>> {
+    const answer = await this.client.get(path, login, timeoutMs);
     this.wasRefused ||= !answer.ok;
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers } = answer.value;
@@ -344,15 +368,19 @@ export class ConsulHttp {
 
   /** The authentication headers. A token that isn't tied to one product goes in both Consul's and Nomad's header. */
   private loginHeaders(): Record<string, string> {
-    const { basicAuth, tokenOf } = this.more;
+    const { tokenOf } = this.more;
     const token = this.token === undefined ? undefined : headerText(this.token);
     return {
       ...(token === undefined || tokenOf === "nomad" ? {} : { "x-consul-token": token }),
       ...(token === undefined || tokenOf === "consul" ? {} : { "x-nomad-token": token }),
-      ...(basicAuth === undefined
-        ? {}
-        : { authorization: `Basic ${Buffer.from(basicAuth.reveal()).toString("base64")}` }),
+      ...this.proxyHeaders(),
     };
+  }
+
+  /** The login for a proxy in front of the agent, which doesn't forward it. */
+  private proxyHeaders(): Record<string, string> {
+    const login = this.more.basicAuth?.reveal();
+    return login === undefined ? {} : { authorization: `Basic ${Buffer.from(login).toString("base64")}` };
   }
 
   private parse<T>(
@@ -367,6 +395,11 @@ export class ConsulHttp {
     this.kept.set(path, { body, value: value.value });
     return value;
   }
+}
+
+/** A proxy may refuse a request, hide the agent, or redirect to its login page. */
+function isTurnedAway(answer: Result<unknown, PoolProblem>): boolean {
+  return !answer.ok && ["forbidden", "notAgent", "refused"].includes(answer.error.kind);
 }
 
 /** A server has a tag for each segment's listener. Source: consul metadata/server.go, IsConsulServer. */
