@@ -29,7 +29,7 @@ export async function grantAccess(services: Services, id: string, kind: string):
 
 /**
  * Asks for the port, the certificates if it is HTTPS, and each side's token once a server has refused to
- * answer.
+ * answer. An observed pool's token isn't reused: it was given for one address, and these come from gossip.
  */
 async function askForApi({ runbooks, sessions, secrets }: Services, runbook: OpenRunbook): Promise<void> {
   const runbookCase = runbook.journal.case;
@@ -71,12 +71,7 @@ async function askForApi({ runbooks, sessions, secrets }: Services, runbook: Ope
     ...(runbook.isRefused ? [askToken("a"), askToken("b")] : []),
   ];
   if (!(await runSteps(t`Read Raft over HTTP`, steps)) || endpoint === undefined) return;
-  // Reuse the token of an already observed API, but only for that API's side.
-  const knownSide = runbookCase.members.find(({ ip }) => ip === known?.host)?.side ?? "apart";
-  const knownToken = known && (await secrets.token(known.id));
-  const isSameScheme = endpoint.scheme === endpointOf(known)?.scheme;
-  if (knownSide !== "apart" && knownToken !== undefined && isSameScheme && runbook.api === undefined)
-    tokens.set(knownSide, new TextDecoder().decode(knownToken));
+
   for (const [side, token] of tokens) await secrets.storeToken(tokenId(runbookCase, side), token);
   const { scheme, port } = endpoint;
   await runbooks.setApi(runbookCase.id, { scheme, port, tls: scheme === "https" ? tls : {} });

@@ -33,7 +33,7 @@ const RUNBOOKS_MAX = 20;
 /** Runbooks are checked on a timer, not on updates of the pool, because some steps only wait. */
 const CHECK_INTERVAL_MS = 3_000;
 /** The kinds of problem that a token can fix. */
-const REFUSALS: readonly string[] = ["forbidden", "partial"];
+const REFUSALS: readonly string[] = ["forbidden", "partial", "votersRefused"];
 
 interface Entry {
   readonly poolId: string;
