@@ -7,7 +7,8 @@ const WINDOWS_PATH = /^[\p{L}\w ./:~()-]*(?:\\[\p{L}\w ./~()-]+)+$/u;
 
 /** For a command that is printed to be copied: quoted only if the shell needs it. */
 export function quoteIfNeeded(text: string): string {
-  if (/^[\w./:@%+=,-]+$/.test(text)) return text;
+  // zsh replaces `=ls` by the path of that program.
+  if (/^(?!=)[\w./:@%+=,-]+$/.test(text)) return text;
 
   // cmd.exe knows only double quotes.
   return WINDOWS_PATH.test(text) && escapeControlChars(text) === text ? `"${text}"` : shellWord(text);

@@ -7,7 +7,7 @@ import type { Cidr } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { coverAddresses, EXACT, familyOf } from "./cidrs.ts";
 import type { Roster } from "./roster.ts";
-import { fingerprint, lineText, slug } from "./plainText.ts";
+import { commentText, fingerprint, lineText, slug } from "./plainText.ts";
 import { GOSSIP_ONLY, portGroups, type PortChoice } from "./ports.ts";
 import { isRaftUndecided, refusalOf, type PolicyRefusal } from "./refusal.ts";
 import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
@@ -37,7 +37,7 @@ export function buildPolicy(
     const foreign = known.filter((ip) => !own.has(ip));
     return {
       key,
-      name: lineText(rule[key].name, 40),
+      name: commentText(rule[key].name, 40),
       members,
       ips,
       ranges: coverAddresses(ips, foreign, options.widening),
@@ -53,7 +53,7 @@ export function buildPolicy(
   return ok({
     id: policyId(roster, rule),
     revision: fingerprint(JSON.stringify(statements)),
-    pool: lineText(roster.name),
+    pool: commentText(roster.name, 80),
     kind: roster.kind,
     poolType: roster.poolType,
     a,

@@ -4,15 +4,24 @@ import { escapeControlChars } from "../../base/controlChars.ts";
 
 /** Columns of a comment line. */
 const WIDTH = 110;
+const LOOK_ALIKES: Readonly<Record<string, string>> = { "'": "’", "`": "’", ";": ",", "(": "[", ")": "]" };
 
-/** One printable line, for a person or a comment in a shell script. Longer text is truncated with "…". */
+/** One printable line, for a person. Longer text is truncated with "…". */
 export function lineText(text: Message, lengthMax = 80): string {
   const line = escapeControlChars(textOf(text));
   // Don't leave half of a surrogate pair at the end.
   return line.length <= lengthMax ? line : `${line.slice(0, lengthMax - 1).replace(/[\ud800-\udbff]$/, "")}…`;
 }
 
-/** Comment lines of a readable width. The rest of a long line is indented by two more columns. */
+/**
+ * One line for a comment that may be pasted. Interactive zsh has no comments, and takes `#` for a command. So nothing
+ * is left that starts another command, redirects, or opens a quote, which would unquote the names in later lines.
+ */
+export function commentText(text: Message, lengthMax = Infinity): string {
+  return lineText(text, lengthMax).replace(/[!"$&'();<>\\`{|}]/g, (sign) => LOOK_ALIKES[sign] ?? "\ufffd");
+}
+
+/** Comment lines of a readable width, with the rest of a long line indented. Names in them need `commentText`. */
 export function comments(lines: readonly Message[]): string[] {
   return lines.flatMap((line) =>
     line === "" ? ["#"] : wrapped(lineText(line, 1_000)).map((part) => `# ${part}`),

@@ -6,7 +6,7 @@ import { isAlertmanager } from "../../view/ring.ts";
 import type { Roster } from "./roster.ts";
 import type { RosterMember } from "../../diagnose/evidence/member.ts";
 import { hasWanPool, PRODUCTS } from "../../base/products.ts";
-import { lineText } from "./plainText.ts";
+import { commentText } from "./plainText.ts";
 import { portsOf } from "./ports.ts";
 import type { PolicyOptions, Side } from "./policy.ts";
 import { isFederation, NAME_OTHER_ADDRESSES, namesText } from "./refusal.ts";
@@ -99,7 +99,7 @@ function sharedAddresses({ members, name }: Side): string[] {
     .slice(0, 10)
     .map(
       ([ip, sharing]) =>
-        t`${sharing.length} members of ${name} share ${ip} (${namesText(sharing, 3)}). If that is NAT, packets may come from other addresses than the advertised one. Verify isolation, or apply the rules before the translation.`,
+        t`${sharing.length} members of ${name} share ${ip} (${commentText(namesText(sharing, 3))}). If that is NAT, packets may come from other addresses than the advertised one. Verify isolation, or apply the rules before the translation.`,
     );
 }
 
@@ -118,7 +118,7 @@ function movedMembers({ members, name }: Side): string[] {
     .slice(0, 10)
     .map(
       ([key, ips]) =>
-        t`${lineText(key.slice(2), 40)} of ${name} is listed at ${listed([...ips], Infinity)}, probably because it moved. If two machines have this name, rename one of them first: no list shows both.`,
+        t`${commentText(key.slice(2), 40)} of ${name} is listed at ${listed([...ips], Infinity)}, probably because it moved. If two machines have this name, rename one of them first: no list shows both.`,
     );
 }
 
@@ -126,7 +126,7 @@ function addressless({ members, name }: Side): string[] {
   const silent = members.filter(({ ip }) => ip === "");
   if (silent.length === 0) return [];
   return [
-    t`These rules don't block ${namesText(silent)} of ${name}, because no address is known. They may keep the pools connected.`,
+    t`These rules don't block ${commentText(namesText(silent))} of ${name}, because no address is known. They may keep the pools connected.`,
   ];
 }
 
@@ -137,7 +137,7 @@ function wanPortInGossip({ poolType }: Roster, side: Side, { ports }: PolicyOpti
   const both = side.members.filter(({ agent }) => closed.has(agent.wanJoinPort));
   if (both.length === 0) return [];
   return [
-    t`These rules also block WAN gossip to ${namesText(both)}, because other members of ${side.name} use the same port for LAN gossip.`,
+    t`These rules also block WAN gossip to ${commentText(namesText(both))}, because other members of ${side.name} use the same port for LAN gossip.`,
   ];
 }
 
@@ -160,10 +160,13 @@ function tooManyRanges({ ranges, name }: Side): string[] {
 function apart({ apart: left }: Split, a: Side, b: Side): string[] {
   if (left.length === 0) return [];
   const covered = left.filter(({ ip }) => ip !== "" && [...a.ips, ...b.ips].includes(ip));
-  const first = t`${namesText(left)} ${left.length}{is|are} on neither side, as you chose. A member that gossips with both sides keeps them connected.`;
+  const first = t`${commentText(namesText(left))} ${left.length}{is|are} on neither side, as you chose. A member that gossips with both sides keeps them connected.`;
   return covered.length === 0
     ? [first]
-    : [first, t`${lineText(namesText(covered))} shares an address with a side and is blocked with it.`];
+    : [
+        first,
+        t`${commentText(namesText(covered), 80)} shares an address with a side and is blocked with it.`,
+      ];
 }
 
 /** Warns of gossip between IPv4-only and IPv6-only members: it comes from addresses that nobody advertises. */
@@ -171,7 +174,7 @@ function otherFamilies(a: Side, b: Side): string[] {
   const odd = [...withoutFamilyOf(a, b), ...withoutFamilyOf(b, a)];
   if (odd.length === 0) return [];
   return [
-    t`These rules don't block gossip between members that advertise only IPv4 and members that advertise only IPv6 (${namesText(odd)}): it comes from addresses that the pool doesn't show. ${NAME_OTHER_ADDRESSES}`,
+    t`These rules don't block gossip between members that advertise only IPv4 and members that advertise only IPv6 (${commentText(namesText(odd))}): it comes from addresses that the pool doesn't show. ${NAME_OTHER_ADDRESSES}`,
   ];
 }
 

@@ -3,7 +3,7 @@
  */
 import { joinMessages, listed, msg, t, textOf } from "../../base/message.ts";
 import { agentProductOf, raftProductOf } from "../../base/products.ts";
-import { lineText } from "../firewall/plainText.ts";
+import { commentText, lineText } from "../firewall/plainText.ts";
 import type { PoolKind } from "../../view/view.ts";
 import type { CaseMember } from "./case.ts";
 
@@ -24,7 +24,7 @@ export function startLine(kind: PoolKind): string {
 /** A comment that says on whose machine the next lines are run. */
 export function onEach(members: readonly Pick<CaseMember, "name">[], when = ""): string[] {
   const where = members.length === 0 ? t`on no host` : t`on ${hostNames(members)}`;
-  return [`# ${lineText(joinMessages([when, where], ": "), Infinity)}`];
+  return [`# ${commentText(joinMessages([when, where], ": "))}`];
 }
 
 /** Lists all names, however many, because one forgotten host can undo the whole step. */

@@ -9,7 +9,7 @@ import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { isGone } from "../../view/memberStates.ts";
 import { agentCount, type Roster } from "../firewall/roster.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { lineText } from "../firewall/plainText.ts";
+import { commentText, lineText } from "../firewall/plainText.ts";
 import { listPeers } from "../../diagnose/verdict/checks.ts";
 import { copyIfSo, copyFirst, RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { mayShareRaft } from "../../diagnose/evidence/raft.ts";
@@ -173,7 +173,7 @@ const SEVERAL_PARTITIONS = {
 };
 
 function partitionNote(partition: string): string {
-  return t`This is the pool of the admin partition ${lineText(partition, 64)}: the commands name it, because a server looks in the default one. This follows from Consul's source code and was not tested with Consul Enterprise.`;
+  return t`This is the pool of the admin partition ${commentText(partition, 64)}: the commands name it, because a server looks in the default one. This follows from Consul's source code and was not tested with Consul Enterprise.`;
 }
 
 type Refusal = Pick<RefusedTarget, "reason" | "advice">;
@@ -325,7 +325,7 @@ function serversNote({ kind }: Roster): string {
 }
 
 function unreadNote(side: string): string {
-  return t`No agent of ${side} was read when this was generated, so only the script itself checks the names for that side.`;
+  return t`No agent of ${commentText(side)} was read when this was generated, so only the script itself checks the names for that side.`;
 }
 
 function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete }: LeaveOptions): string[] {
@@ -345,7 +345,7 @@ function notesOf({ kind, poolType, members }: Roster, { prune, listsAreComplete 
   if (hasWanPool(kind) && poolType === "lan" && servers.length > 0) {
     const wanNames = servers.map(({ name, agent }) => lineText(wanName(name, agent.datacenter), 60));
     notes.push(
-      t`WAN names (${series(wanNames, 10)}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,
+      t`WAN names (${commentText(series(wanNames, 10))}) stay in the WAN pool, except those of the server's own datacenter, which it removes there too. To force-leave the others, read the WAN pool. That ends their federation.`,
     );
   }
 

@@ -7,7 +7,7 @@
 import { textOf } from "../../base/message.ts";
 import { shellWord } from "../../base/shell.ts";
 import type { RuleFile } from "../firewall/format.ts";
-import { comments, lineText } from "../firewall/plainText.ts";
+import { comments, commentText, lineText } from "../firewall/plainText.ts";
 import type { LeavePlan, LeaveSet, LeaveTarget } from "./forceLeave.ts";
 import { defaultStyle, forceLeaveLine, styleFunctions, type LeaveStyle } from "./leaveStyles.ts";
 import { failureLimitMs, failureWindow, quietLimitMs, waitText } from "./windows.ts";
@@ -41,7 +41,7 @@ export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): st
     ...comments([
       plan.isCleanUp
         ? CLEAN_UP
-        : `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}. Run them on one of its agents, once it shows each name as failed or left.`,
+        : `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${commentText(set.sideName)}. Run them on one of its agents, once it shows each name as failed or left.`,
     ]),
     ...set.targets.map(({ name, prune }) =>
       forceLeaveLine({ ...plan, kind: set.kind }, name).replace(" force-leave", prune ? "$& -prune" : "$&"),
@@ -52,10 +52,11 @@ export function bareForceLeave(plan: Omit<LeavePlan, "sets">, set: LeaveSet): st
 function header(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
   return [
     ...(plan.isCleanUp ? [CLEAN_UP] : aboutSides(plan, set)),
-    ...plan.notes,
+    // Pasted into zsh, an apostrophe would unquote the names below.
+    ...plan.notes.map((note) => note.replaceAll("'", "’")),
     ...(set.refused.length === 0 ? [] : ["", "Left out:"]),
-    ...set.refused.map(
-      ({ name, reason, advice }) => `  ${lineText(name, 60)}: ${textOf(reason)}. ${textOf(advice)}`,
+    ...set.refused.map(({ name, reason, advice }) =>
+      commentText(`  ${lineText(name, 60)}: ${textOf(reason)}. ${textOf(advice)}`),
     ),
   ];
 }
@@ -66,8 +67,8 @@ const CLEAN_UP =
 function aboutSides(plan: Omit<LeavePlan, "sets">, set: LeaveSet): string[] {
   const count = set.targets.length === 1 ? "one name" : `${set.targets.length} names`;
   return [
-    `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${set.sideName}: ${count} of the other side.`,
-    `Run on ONE agent of ${set.sideName} that shows another member of its own side as alive, while the firewall rules are in place.`,
+    `Lanekeeper force-leave commands for side ${set.on.toUpperCase()}, ${commentText(set.sideName)}: ${count} of the other side.`,
+    `Run on ONE agent of ${commentText(set.sideName)} that shows another member of its own side as alive, while the firewall rules are in place.`,
     "Read ALL agents of both sides first: each must show every member of the other side as failed and its own side as alive.",
     plan.settleSeconds === 0
       ? "The script waits until this agent shows every name as failed or left."

@@ -2,7 +2,7 @@
 import { t } from "../../base/message.ts";
 import { ALERTMANAGER_NOTES, CHARTS, labelsOf } from "../firewall/formats/clusterLabels.ts";
 import { shellWord } from "../../base/shell.ts";
-import { lineText } from "../firewall/plainText.ts";
+import { commentText, lineText } from "../firewall/plainText.ts";
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import { isAlertmanager, RING_PAGES } from "../../view/ring.ts";
 import { otherSide, type RunbookCase } from "./case.ts";
@@ -30,7 +30,7 @@ export function restartCommands({ names, members }: RunbookCase, round: RestartR
     const chart = CHARTS[system];
     if (chart === undefined) return [];
     return [
-      `# ${t`or, in the Helm values of ${names[key]} (chart ${chart})`}`,
+      `# ${t`or, in the Helm values of ${commentText(names[key])} (chart ${chart})`}`,
       `${system}:`,
       "  structuredConfig:",
       ...settings(key).map((line) => `    ${line}`),
@@ -42,7 +42,7 @@ export function restartCommands({ names, members }: RunbookCase, round: RestartR
     where: t`Add them to the settings that each member has.`,
     files: [],
     lines: (["a", "b"] as const).flatMap((key) => [
-      `# ${t`every member of ${names[key]}`}`,
+      `# ${t`every member of ${commentText(names[key])}`}`,
       ...settings(key),
       ...chartValues(key),
     ]),

@@ -1,7 +1,7 @@
 /** The header of every generated file: what it does, where it runs, what stays open, what to know. */
 import { formatCidr, type Cidr } from "../../../base/address.ts";
 import { chunks } from "../../../base/collections.ts";
-import { comments, lineText } from "../plainText.ts";
+import { comments, commentText } from "../plainText.ts";
 import type { Policy, Side } from "../policy.ts";
 import { trafficText } from "../ports.ts";
 
@@ -21,7 +21,7 @@ export interface HeaderParts {
   readonly notes: readonly string[];
 }
 
-/** The header as comment lines. Control characters in names are escaped. */
+/** The header as comment lines. */
 export function header(
   policy: Policy,
   { title, isTested, tried = NOTHING_TRIED, runsOn, notes }: HeaderParts,
@@ -82,7 +82,7 @@ function sideLines({ key, name, members }: Side): string[] {
     .slice(0, NAMED_MAX)
     .map(
       ({ name, ip, system = "", roles = "" }) =>
-        `    ${[lineText(name, 60), ip === "" ? "no address" : ip, lineText(system, 20), roles].filter((word) => word !== "").join("  ")}`,
+        `    ${[commentText(name, 60), ip === "" ? "no address" : ip, commentText(system, 20), commentText(roles)].filter((word) => word !== "").join("  ")}`,
     );
   const more = members.length > NAMED_MAX ? [`    and ${members.length - NAMED_MAX} more`] : [];
   const count = members.length === 1 ? "one member" : `${members.length} members`;
