@@ -165,6 +165,15 @@ function* reasonsOf(view: PoolView, circumstances: Circumstances): Generator<Rea
       sentence: msg`${name} is the same pool. If they should be two, they have merged.`,
     };
 
+  for (const { kind, message, advice } of view.problems)
+    if (kind === "severalAgents")
+      yield {
+        kind: "gap",
+        sentence: message,
+        effect: { check: "servers", status: "warning" },
+        step: [{ text: advice }],
+      };
+
   if (isIncomplete(view))
     yield {
       kind: "incomplete",

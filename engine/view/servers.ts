@@ -34,6 +34,8 @@ export interface RaftAnswer {
   readonly health?: readonly PeerHealth[] | undefined;
   /** The host whose API gave this answer. */
   readonly apiHost?: string | undefined;
+  /** Its URL answers as several agents, so its parts may come from different servers. */
+  readonly isOfSeveral?: boolean | undefined;
   /** The other datacenter or region that the agent asked for us. Its peers may have addresses that we don't know. */
   readonly forwardedTo?: string | undefined;
 }

@@ -167,6 +167,8 @@ export interface PoolProblem {
     | "votersRefused"
     /** The API gives no member list, but servers still say who leads. */
     | "raftOnly"
+    /** One URL answers as several agents, which don't all follow one leader. */
+    | "severalAgents"
     | "kubectl"
     | "rights"
     | "unlistedPods"

@@ -9,9 +9,11 @@ export async function openRecovery(
   datacenter: string,
 ): Promise<void> {
   const { recoveryPage } = await loadTools();
-  const pool = statuses.clusterOf(poolId)?.whole?.pools.find(({ view }) => view.info.id === poolId);
+  const pools = statuses.clusterOf(poolId)?.whole?.pools ?? [];
+  const pool = pools.find(({ view }) => view.info.id === poolId);
   if (pool === undefined || pool.isStale)
     throw new Error(t`A recovery needs a current member list. Add the gossip address of a server that runs.`);
 
-  await reports.open(t`Recovery`, recoveryPage(pool.view, datacenter));
+  const current = pools.filter(({ isStale }) => !isStale).map(({ view }) => view);
+  await reports.open(t`Recovery`, recoveryPage(pool.view, datacenter, current));
 }

@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import type { ClusterAccess } from "../../io/network/clusterAccess.ts";
 import type { PoolView } from "../../view/view.ts";
-import { serversToRecover } from "../../remediate/runbook/lostQuorum.ts";
+import { serversToRecover, withLeadersOf } from "../../remediate/runbook/lostQuorum.ts";
 import { planRecovery, recoveryDocument } from "../../remediate/runbook/peersJson.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
@@ -40,8 +40,8 @@ async function printRecovery(options: RosterOptions): Promise<number> {
   const found = serversToRecover(source.value, region);
   if (!found.ok) return exitWith(2, textOf(found.error));
 
-  const { kind, servers } = found.value;
-  const recovery = planRecovery(kind, servers);
+  const { kind, servers, leaders } = found.value;
+  const recovery = planRecovery(kind, servers, leaders);
   if (!recovery.ok) return exitWith(1, t`no peers.json. ${recovery.error}`);
   const { stdout } = streams();
   stdout.write(toTerminal(recoveryDocument(kind, recovery.value), terminalOf(stdout)));
@@ -52,6 +52,7 @@ async function printRecovery(options: RosterOptions): Promise<number> {
 async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], string>> {
   const cluster = await WatchedCluster.open(access);
   const parts = cluster.named.flatMap((named) => cluster.partsOf(named));
+  const apis = [...parts, ...cluster.raftReaders()].flatMap(({ view }) => view ?? []);
   await cluster.end();
   for (const note of cluster.notes) warn(note);
 
@@ -61,7 +62,7 @@ async function readTogether(access: ClusterAccess): Promise<Result<PoolView[], s
     // Its guest has its answers.
     if (parts.includes(session) && view?.count === 0) continue;
     if (problem !== undefined) return fail(problemText(problem));
-    if (view !== undefined) views.push(view);
+    if (view !== undefined) views.push(withLeadersOf(apis, view));
   }
   return ok(views);
 }

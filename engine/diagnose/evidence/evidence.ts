@@ -152,6 +152,8 @@ export interface Evidence {
   readonly namedPools: readonly NamedPool[];
   readonly lists: readonly MemberList[];
   readonly raft: readonly RaftConfiguration[];
+  /** The addresses in pasted answers to /v1/status/leader. */
+  readonly leaders: readonly string[];
   readonly logs: readonly AgentLog[];
   readonly warnings: readonly LoggedWarning[];
   /** Only failures with no sign that they have ended. */
@@ -171,6 +173,7 @@ export const NO_EVIDENCE: Evidence = {
   namedPools: [],
   lists: [],
   raft: [],
+  leaders: [],
   logs: [],
   warnings: [],
   failures: [],

@@ -92,8 +92,10 @@ export function distinctRafts<Raft extends Peers>(raft: readonly Raft[]): Raft[]
 
 /** The leader's address, "" if there is none. Undefined for a list without names, which doesn't say who leads. */
 export function leaderOf({ leader, peers }: Pick<RaftAnswer, "leader" | "peers">): string | undefined {
+  // `leader` and `peers` come from separate requests.
+  const named = leader || peers.find((peer) => peer.leader)?.address;
   const isNamed = peers.length > 0 && peers.every(({ node }) => node !== "");
-  return leader ?? peers.find((peer) => peer.leader)?.address ?? (isNamed ? "" : undefined);
+  return named ?? leader ?? (isNamed ? "" : undefined);
 }
 
 /** The answers that list peers, plus older configurations. Those can still show a merge, but belong to no server. */

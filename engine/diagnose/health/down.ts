@@ -116,6 +116,10 @@ export function serversDown(tally: Tally): Found[] {
     const { raft, tolerance, down, size, running } = servers;
     if (!isLasting(servers)) return [];
 
+    // A load balancer passed the request for the list to a server that is cut off from the leader.
+    if (raft?.answers.some(({ isOfSeveral }) => isOfSeveral) && down.some(({ name }) => name === raft.leader))
+      return [];
+
     // The WAN pool has kv-1.dc2, which expects three servers, and has never had the other two.
     if (areOutsideWan(servers)) return outsideWan(tally, servers);
 

@@ -101,7 +101,7 @@ export class Parser {
       leader === undefined || leaderOf(each) !== undefined ? each : { ...each, leader },
     );
     return {
-      evidence: { ...evidence, raft },
+      evidence: { ...evidence, raft, leaders: leader ? [leader] : [] },
       messages: this.counter.end(),
       lines,
       unread: this.unread,

@@ -264,8 +264,35 @@ export class ConsulHttp {
     return { kind: "unknown", reason: hideSecrets(textOf(answer.error.message)) };
   }
 
+  leaderAnew(): Promise<string | undefined> {
+    return this.readAndClose(this.inRegion("/v1/status/leader?stale&"), readLeader);
+  }
+
+  /** The name of the agent that answers. */
+  async nameAnew(product: RaftKind): Promise<string | undefined> {
+    return product === "nomad"
+      ? (await this.readAndClose("/v1/agent/members", readNomadMembers))?.self
+      : (await this.readAndClose("/v1/agent/self", readSelf))?.nodeName;
+  }
+
   end(): void {
     this.client.end();
+  }
+
+  /** Closes the connection afterwards, so that a balancer of TCP chooses again. Undefined on any failure. */
+  private async readAndClose<T>(
+    path: string,
+    reader: (text: string) => Result<T, string>,
+  ): Promise<T | undefined> {
+    const answer = await this.client.get(
+      path,
+      { ...this.loginHeaders(), connection: "close" },
+      ASIDE_TIMEOUT_MS,
+    );
+    if (!answer.ok || answer.value.status !== 200) return undefined;
+
+    const read = reader(answer.value.body.toString("utf8"));
+    return read.ok ? read.value : undefined;
   }
 
   private isFiltered({ headers }: HttpAnswer, members: readonly ListedMember[]): boolean | undefined {

@@ -16,12 +16,16 @@ import type { ListedMember } from "../../protocol/serf/tags.ts";
 import { DATACENTERS_MAX } from "../../view/federation.ts";
 import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import type { FailedRequests } from "./apiPool.ts";
+import { BalancerCheck } from "./balancerCheck.ts";
 import type { Autopilot, ConsulHttp } from "./consulHttp.ts";
 import { SOCKETS_MAX } from "./http.ts";
 import type { OtherServers } from "./otherServers.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
-type RaftFacts = Pick<AgentReading, "raft" | "status" | "health" | "problems" | "otherReports" | "apiHost">;
+type RaftFacts = Pick<
+  AgentReading,
+  "raft" | "status" | "health" | "problems" | "otherReports" | "apiHost" | "isOfSeveral"
+>;
 
 /** What the rest of a round has shown. */
 export interface Round {
@@ -36,6 +40,7 @@ export interface Round {
 
 export class RaftReader {
   private readonly followers = new Followers();
+  private readonly balancer: BalancerCheck;
   private hadLeader = true;
 
   /** Only a watch has `otherServers`. Without it, this reads the agent's own Raft, once. */
@@ -44,7 +49,9 @@ export class RaftReader {
     private readonly failed: FailedRequests,
     private readonly kind: RaftKind,
     private readonly otherServers?: OtherServers,
-  ) {}
+  ) {
+    this.balancer = new BalancerCheck(http, kind);
+  }
 
   /** Begins a round: asks who leads, and beside that for the member list. */
   async begin<List>(
@@ -55,7 +62,8 @@ export class RaftReader {
 
     const isRefusal = ({ kind }: PoolProblem): boolean => kind === "forbidden";
     const readList = () => this.failed.ask("members", now, askForList, isRefusal);
-    const [status, list] = await Promise.all([this.http.status(), readList()]);
+    const [first, list] = await Promise.all([this.http.status(), readList()]);
+    const status = first.ok && this.otherServers ? ok(await this.balancer.confirm(first.value)) : first;
 
     // Without a leader, servers may refuse a good token.
     const hasLeader = status.ok && status.value.leader !== "";
@@ -74,21 +82,24 @@ export class RaftReader {
     if (this.otherServers === undefined) return own;
 
     this.otherServers.learn(round.members, status);
+    const several = this.balancer.problem;
     const [ofServers, federated] = await Promise.all([
-      status?.leader ? [] : this.otherServers.ask(),
+      status?.leader && !several ? [] : this.otherServers.ask(),
       this.readFederated(round),
     ]);
     return {
       ...own,
+      ...(several && { isOfSeveral: true }),
       otherReports: [...ofServers, ...federated.reports],
-      problems: [...own.problems, ...federated.problems],
+      problems: [...(several ? [several] : own.problems), ...federated.problems],
     };
   }
 
   /** Ends a round whose member list failed. A watch goes on for as long as any server says who leads. */
   async readWithoutList(answer: Answer<RaftStatus>, failure: PoolProblem): Promise<Answer<AgentReading>> {
     const status = answer.ok ? answer.value : undefined;
-    const whyNoList = this.causeOf(failure, answer);
+    const several = status && this.balancer.problem;
+    const whyNoList = several ?? this.causeOf(failure, answer);
     if (this.otherServers === undefined || this.http.isNomad) return fail(whyNoList);
 
     this.otherServers.learn([], status);
@@ -99,6 +110,7 @@ export class RaftReader {
       ...NO_LIST,
       reporter: this.http.url,
       apiHost: this.http.host,
+      ...(several && { isOfSeveral: true }),
       whyNoList,
       status,
       otherReports,

@@ -265,6 +265,17 @@ export function votersUnknown({ kind, message, advice }: PoolProblem, leader: st
   return problem(kind === "forbidden" ? "votersRefused" : "partial", unknown, remedy);
 }
 
+/** `leader` is "" if none of them names one. */
+export function severalAgents(url: string, leader: string): PoolProblem {
+  return problem(
+    "severalAgents",
+    leader === ""
+      ? msg`${url} answers as several agents, like a load balancer.`
+      : msg`${url} answers as several agents, and only some name ${leader} as the leader.`,
+    msg`Give each server's own URL in place of the load balancer's.`,
+  );
+}
+
 export function raftOnly(url: string): PoolProblem {
   return problem(
     "raftOnly",

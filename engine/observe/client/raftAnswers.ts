@@ -6,7 +6,7 @@ import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 
 /** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
-export interface RaftReport extends Pick<RaftAnswer, "health" | "apiHost" | "forwardedTo"> {
+export interface RaftReport extends Pick<RaftAnswer, "health" | "apiHost" | "forwardedTo" | "isOfSeveral"> {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
   /** Name of the member that answered; undefined if it does not say. */
@@ -36,32 +36,35 @@ export class RaftAnswers {
     // Peers are never compared with WAN addresses.
     const isWan = servers.some(isWanSelf);
 
-    return reports.flatMap(({ reporter, self = "", raft, status, health, apiHost, forwardedTo }) => {
-      const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
-      if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined)) return [];
+    return reports.flatMap(
+      ({ reporter, self = "", raft, status, health, apiHost, forwardedTo, isOfSeveral }) => {
+        const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
+        if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined)) return [];
 
-      const answer = {
-        from: `Raft (${reporter})`,
-        member: self,
-        peers,
-        leader: status && leaderIn(status),
-        health,
-        apiHost,
-        forwardedTo,
-        hasOnlyAddresses: raft === undefined,
-      };
+        const answer = {
+          from: `Raft (${reporter})`,
+          member: self,
+          peers,
+          leader: status && leaderIn(status),
+          health,
+          apiHost,
+          forwardedTo,
+          isOfSeveral,
+          hasOnlyAddresses: raft === undefined,
+        };
 
-      const hasLeader = leaderOf(answer) !== "";
-      const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
-      let last = this.history.get(reporter);
-      if (last?.gist !== gist) {
-        const leaderlessMs = hasLeader ? undefined : status?.lastContactMs;
-        last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
-        this.history.set(reporter, last);
-      }
+        const hasLeader = leaderOf(answer) !== "";
+        const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
+        let last = this.history.get(reporter);
+        if (last?.gist !== gist) {
+          const leaderlessMs = hasLeader ? undefined : status?.lastContactMs;
+          last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
+          this.history.set(reporter, last);
+        }
 
-      return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
-    });
+        return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
+      },
+    );
   }
 }
 
@@ -73,9 +76,9 @@ export function withShared(
 ): readonly RaftAnswer[] {
   if (shared.length === 0) return own;
 
-  // An API is asked more rarely than the servers, so its leader may be gone.
-  const isLeaderless = own.length > 0 && own.every(({ leader }) => leader === "");
-  const current = shared.filter((answer) => !isLeaderless || !leaderOf(answer) || answer.forwardedTo);
+  // An API is asked more rarely than the servers, so it may still name a leader that they have just lost.
+  const isJustLost = own.every(({ leader }) => leader === "") && own.some(({ isRecent }) => isRecent);
+  const current = shared.filter((answer) => !isJustLost || !leaderOf(answer) || answer.forwardedTo);
   const servers = listMembers().filter(isServer);
   return [...own, ...current.map((answer) => withNames(answer, servers))];
 }
@@ -88,7 +91,7 @@ function withNames(answer: RaftAnswer, allServers: readonly Member[]): RaftAnswe
   );
   return {
     ...answer,
-    member: answer.member || answererOf(answer, servers),
+    member: answer.isOfSeveral ? "" : answer.member || answererOf(answer, servers),
     peers: answer.hasOnlyAddresses ? peers.map(({ address }) => peerAt(address, leader, servers)) : peers,
   };
 }

@@ -5,7 +5,9 @@ import { msg, type Message } from "../../base/message.ts";
 import { hasRaft, isWanPool, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
+import { leaderOf } from "../../diagnose/evidence/raft.ts";
 import { serversIn, type Servers } from "../../diagnose/health/servers.ts";
+import { isApiOf } from "../../view/sameCluster.ts";
 import type { PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
 import { planRecovery, recoveryDocument } from "./peersJson.ts";
@@ -20,7 +22,7 @@ interface Source {
 export function serversToRecover(
   { roster, view, evidence }: Source,
   place = "",
-): Result<{ kind: RaftKind; servers: Servers }, Message> {
+): Result<{ kind: RaftKind; servers: Servers; leaders: readonly string[] }, Message> {
   const { kind, poolType, members, unread, isPartial = false } = roster;
   const isCutShort =
     evidence.lists.some((list) => list.isPartial) ||
@@ -42,11 +44,27 @@ export function serversToRecover(
     return fail(
       msg`${roster.name} lists no running server of Nomad, or of a LAN pool of Consul. Start the servers that are left`,
     );
-  return ok({ kind, servers });
+
+  const forwarded = view?.raftAnswers?.filter(({ forwardedTo }) => forwardedTo === servers.cluster) ?? [];
+  return ok({
+    kind,
+    servers,
+    leaders: [...evidence.leaders, ...forwarded.flatMap(({ leader }) => leader || [])],
+  });
 }
 
-/** The recovery of a live pool in Markdown, or why there is none. */
-export function recoveryPage(view: PoolView, place: string): string {
+/** A guest's view leaves out an API's leader that may be outdated. A recovery has to hear of it. */
+export function withLeadersOf(apis: readonly PoolView[], view: PoolView): PoolView {
+  const named = apis.flatMap(({ raftAnswers = [] }) => raftAnswers.filter(leaderOf));
+  return { ...view, raftAnswers: [...(view.raftAnswers ?? []), ...named] };
+}
+
+/** The recovery of a live pool in Markdown, or why there is none. `others` are the cluster's current views. */
+export function recoveryPage(own: PoolView, place: string, others: readonly PoolView[] = []): string {
+  const view = withLeadersOf(
+    others.filter((other) => isApiOf(own, other)),
+    own,
+  );
   const refuse = (why: Message): string =>
     toMarkdown([pageTitle(msg`Don't write peers.json now`), paragraph(why)]);
   const name = place || view.info.name;
@@ -57,8 +75,8 @@ export function recoveryPage(view: PoolView, place: string): string {
       msg`A recovery needs the member list of a running server of ${name}. Start the servers that are left, and observe one of them.`,
     );
 
-  const { kind, servers } = found.value;
-  const recovery = planRecovery(kind, servers);
+  const { kind, servers, leaders } = found.value;
+  const recovery = planRecovery(kind, servers, leaders);
   if (!recovery.ok) return refuse(recovery.error);
   return toMarkdown([
     pageTitle(msg`Recover ${name} with peers.json`),

@@ -1,7 +1,7 @@
 /** Recovery from a lost quorum: when peers.json may be written, what it lists, and the steps around it. */
 import { formatAddress } from "../../base/address.ts";
 import { paragraph, script, title, type Block, type Document } from "../../base/document.ts";
-import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
+import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { raftProductOf, type PoolKind, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { clusterName, isPresent, isServer, type Member } from "../../diagnose/evidence/member.ts";
@@ -61,16 +61,22 @@ export function ownPeersJson(kind: PoolKind): string {
   return `chown --reference="${folder}/raft" "${folder}/raft/peers.json"`;
 }
 
-/** The error says why peers.json would be wrong or unsafe, and what to do instead. */
-export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery, Message> {
+/** The error says why peers.json would be wrong or unsafe, and what to do instead. `leaders` were named without peers. */
+export function planRecovery(
+  kind: RaftKind,
+  servers: Servers,
+  leaders: readonly string[] = [],
+): Result<Recovery, Message> {
   const { raft, cluster, states } = servers;
   const running = states.members.filter(
     (member) => isServer(member) && isPresent(member) && clusterName(member) === cluster,
   );
-  if (raft?.leader)
-    return fail(
-      msg`${raft.leader} leads ${cluster}, so there is nothing to recover. \`lanekeeper check-pool\` shows what else is wrong.`,
-    );
+
+  const objection = joinMessages([
+    namedLeader(servers, leaders),
+    raft?.answers.some(({ isOfSeveral }) => isOfSeveral) ? OWN_URLS : "",
+  ]);
+  if (textOf(objection) !== "") return fail(objection);
   if (!states.isComplete)
     return fail(msg`This member list may lack servers. Give the whole list, or a gossip address.`);
   const unread = raft === undefined ? running : unreadServers(running, raft);
@@ -85,6 +91,19 @@ export function planRecovery(kind: RaftKind, servers: Servers): Result<Recovery,
   const recovery = { survivors: running.filter((server) => !empty.includes(server)), empty, raft };
   const refusal = wrongCause(kind, servers) ?? wrongSurvivors(kind, servers, recovery);
   return refusal === undefined ? ok(recovery) : fail(refusal);
+}
+
+const OWN_URLS = msg`The URL answers as several agents, like a load balancer. Give each server's own URL.`;
+
+/** Any answer counts, even if the member list has that leader as failed: the list may be of a server that is cut off. */
+function namedLeader({ raft, cluster }: Servers, leaders: readonly string[]): Message {
+  if (raft?.leader)
+    return msg`${raft.leader} leads ${cluster}, so there is nothing to recover. \`lanekeeper check-pool\` shows what else is wrong.`;
+
+  const leader = [...(raft?.answers.map(leaderOf) ?? []), ...leaders].find(Boolean);
+  return leader === undefined
+    ? ""
+    : msg`One answer names ${leader} as the leader, so the servers without one may only be cut off. Ask every server again, and give only the new answers.`;
 }
 
 /** The running servers without an answer. Pasted answers don't name their server, so only their number is checked. */

@@ -155,7 +155,10 @@ function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Messa
       : msg`${down} ${count}{is|are} suspected`;
   }
   if (kind === "split") return msg`Gossip in ${place} is split in two`;
-  return kind === "gap" ? msg`Some members of ${place} don't answer reliably` : sentence;
+  if (kind !== "gap") return sentence;
+  return check === "servers"
+    ? msg`The servers of ${place} give different answers`
+    : msg`Some members of ${place} don't answer reliably`;
 }
 
 function merged(

@@ -14,3 +14,11 @@ it.each([
   const { code, out, err } = await runBuilt(["peers-json", `${FOLDER}/servers.txt`, "-"], { input });
   expect([code, out + err]).toEqual([exitCode, expect.stringContaining(words)]);
 });
+
+it("refuses if another file names a leader, even without its peers", async () => {
+  const input = '$ curl -s 10.62.1.1:8500/v1/status/leader\n"10.62.1.1:8300"\n';
+  const { code, err } = await runBuilt(["peers-json", `${FOLDER}/servers.txt`, `${FOLDER}/status.txt`, "-"], {
+    input,
+  });
+  expect([code, err]).toEqual([1, expect.stringContaining("names 10.62.1.1:8300 as the leader")]);
+});
