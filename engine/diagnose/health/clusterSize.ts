@@ -19,8 +19,7 @@ export function intendedSize(servers: ListedServers): number {
   const running = servers.running.length;
 
   // Three or five run, or just as many as expected. Those that are gone were replaced.
-  const isOdd = running >= 3 && running % 2 === 1;
-  if (isOdd || (expected > 1 && running === expected)) return Math.max(running, expected);
+  if (isUsualSize(running, expected)) return Math.max(running, expected);
 
   // Two run, and one has left: they were three.
   const voters = running + failed;
@@ -30,6 +29,15 @@ export function intendedSize(servers: ListedServers): number {
   if (voters === 1 && left >= 2 && expected === 0) return 3;
 
   return Math.max(expected, voters);
+}
+
+function isUsualSize(count: number, expected: number): boolean {
+  return (count >= 3 && count % 2 === 1) || (expected > 1 && count === expected);
+}
+
+/** Whether this many servers leave no place to fill. */
+export function isFullSet(count: number, expected: number): boolean {
+  return count >= expected && isUsualSize(count, expected);
 }
 
 /** A rolling replacement briefly has one extra server, and all departures predate the newest server. */

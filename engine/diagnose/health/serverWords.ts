@@ -2,7 +2,8 @@
 import { either, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool } from "../../base/products.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { peerName } from "../evidence/raft.ts";
+import { isSameServer, peerName } from "../evidence/raft.ts";
+import type { HealthMember } from "../evidence/signals.ts";
 import { serverOf } from "./raftCluster.ts";
 import { isStillVoter, knownVoters, lacksLeader, peersOf, type Servers } from "./servers.ts";
 import { sortedNames, type Tally } from "./tally.ts";
@@ -11,18 +12,34 @@ export function placeOf({ cluster }: Servers): Message {
   return cluster || msg`the cluster`;
 }
 
-/** Those that have left come last, because they have probably lost their votes. */
+/** Those that a survivor lists as voters come first. Without Raft's word, those that have left have probably lost their votes. */
 export function whomToStart(tally: Tally, servers: Servers): { who: Message; whoCount: number } {
-  const { down, raft, tolerance } = servers;
+  const { down, raft, tolerance, size, running } = servers;
 
   // Autopilot removed kv-1, and then kv-2 failed. Only kv-2 can end the outage.
   const peers = down.filter((server) => peersOf(servers) !== undefined && isStillVoter(server, raft));
   const needed = tolerance < 0 && peers.length >= -tolerance ? peers : down;
 
-  const left = needed.filter(({ state }) => state === "left");
-  const names = [...sortedNames(needed.filter((server) => !left.includes(server))), ...sortedNames(left)];
-  if (names.length === 0) return { who: missingPeers(servers), whoCount: raft?.missing.length ?? 0 };
-  return { who: tally.names(names), whoCount: names.length };
+  if (needed.length === 0) return { who: missingPeers(servers), whoCount: raft?.missing.length ?? 0 };
+
+  const hasVote = (server: HealthMember): boolean =>
+    isStillVoter(server, raft) ||
+    (raft?.answers ?? []).some((answer) =>
+      answer.peers.some((peer) => peer.voter && isSameServer(peer, server)),
+    );
+  const voters = sortedNames(needed.filter(hasVote));
+  const others = sortedNames(needed.filter((server) => !hasVote(server)));
+  const places = size - running.length - voters.length;
+  if (others.length <= Math.max(0, places))
+    return { who: tally.names([...voters, ...others]), whoCount: needed.length };
+  if (places <= 0 && voters.length > 0) return { who: tally.names(voters), whoCount: voters.length };
+
+  // kv-1 and kv-3 are out of Raft, but only one server is missing. Nothing shows which of them is retired.
+  const some = msg`${places}{one|#} of ${tally.names(others)} (not a server that was replaced)`;
+  return {
+    who: voters.length === 0 ? some : msg`${tally.names(voters)}, then ${some}`,
+    whoCount: voters.length + places,
+  };
 }
 
 function missingPeers({ raft }: Servers): Message {

@@ -9,6 +9,7 @@ import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
+import { isRetired } from "./retired.ts";
 
 export interface Servers {
   readonly cluster: string;
@@ -19,7 +20,7 @@ export interface Servers {
   readonly running: readonly HealthMember[];
   /** All that have failed or left, including those that were replaced. */
   readonly gone: readonly HealthMember[];
-  /** Those of the missing servers that are known by name. */
+  /** Those of the missing servers that are known by name. None is known to be retired. */
   readonly down: readonly HealthMember[];
   /** Members that are gone, and of which gossip has only the names. Any of them may have been a server. */
   readonly untagged: readonly HealthMember[];
@@ -139,7 +140,7 @@ function likelyVoters(members: readonly HealthMember[], untagged: readonly Healt
 function countServers(
   cluster: string,
   servers: readonly HealthMember[],
-  untagged: readonly HealthMember[],
+  allUntagged: readonly HealthMember[],
   raft: RaftCluster | undefined,
   states: States,
 ): Servers {
@@ -147,8 +148,11 @@ function countServers(
   const running = servers.filter(isPresent);
   const gone = servers.filter(({ state }) => isGone(state));
   const voters = raft?.peers.filter(({ voter }) => voter) ?? [];
-  const goneVoters = gone.filter((server) => isStillVoter(server, raft));
-  const removed = gone.filter((server) => !goneVoters.includes(server));
+  const retired = gone.filter((server) => isRetired(server, servers, raft));
+  const missed = gone.filter((server) => !retired.includes(server));
+  const untagged = allUntagged.filter((member) => !retired.includes(member));
+  const goneVoters = missed.filter((server) => isStillVoter(server, raft));
+  const removed = missed.filter((server) => !goneVoters.includes(server));
 
   // How many there should be. A filtered list says nothing about that.
   const expected = isComplete ? Math.max(0, ...running.map(expectedServers)) : 0;
@@ -162,9 +166,9 @@ function countServers(
     raft?.leader === "" ? voters.length : 0,
   );
 
-  // Which are missing: the voters that are gone, else all servers that are, else as many members without tags.
+  // Which are missing: the voters that are gone, else all that aren't retired, else as many members without tags.
   const missing = size - running.length;
-  const knownDown = goneVoters.length < missing ? gone : goneVoters;
+  const knownDown = goneVoters.length < missing ? missed : goneVoters;
   const down = knownDown.length === 0 && untagged.length === missing ? untagged : knownDown;
 
   // How many more may fail. A filtered list may lack the servers that run, so it can't show a lost quorum.

@@ -15,6 +15,7 @@ import { listPeers } from "./checks.ts";
 import type { Situation } from "./finding.ts";
 import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
 import { caution, detail, say, type Part, type Parts, type StepWords } from "./stepParts.ts";
+import { namesOf } from "./words.ts";
 
 /** How to replace an agent's gossip key. Restarting with another `encrypt` isn't enough. */
 export function replaceKey(kind: ProductId): Message {
@@ -88,17 +89,17 @@ export const HEALTH_STEPS = {
     ...ifRecovered(situation),
   ],
   startIfLeaderless: (situation) => {
-    const { program, host = "", who = "", members = [] } = situation;
+    const { program, host = "", who = "", members = [], whoCount = members.length } = situation;
     return whileMissing(
       situation,
       say(msg`Ask ${host} who leads:`, listPeers(program)),
-      say(msg`Only if none does, start ${who} with ${members.length}{its|their} data.`),
+      say(msg`Only if none does, start ${who} with ${whoCount}{its|their} data.`),
       detail(msg`If one does, add empty servers instead, without \`bootstrap_expect\`.`),
     );
   },
-  addEmptyServers: ({ who = "" }) => [
+  addEmptyServers: ({ members = [], who = "" }) => [
     say(
-      msg`Raft has gone on without ${who}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`.`,
+      msg`Raft has gone on without ${members.length === 0 ? who : namesOf(members)}. Add servers with empty data directories, and without \`bootstrap\` and \`bootstrap_expect\`.`,
     ),
     caution(NEVER_RETURN),
   ],

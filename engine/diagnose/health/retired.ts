@@ -1,0 +1,45 @@
+/**
+ * A server is retired if Raft's configuration lacks it, and it was replaced. It is not missing, and must not be started
+ * with its data. "Left" alone proves nothing: Autopilot marks a crashed server so too.
+ */
+import { expectedServers, isPresent } from "../evidence/member.ts";
+import { isPeer } from "../evidence/raft.ts";
+import type { HealthMember } from "../evidence/signals.ts";
+import { isFullSet } from "./clusterSize.ts";
+import type { RaftCluster } from "./raftCluster.ts";
+
+/** `server` is one of `servers` that is gone. */
+export function isRetired(
+  server: HealthMember,
+  servers: readonly HealthMember[],
+  raft: RaftCluster | undefined,
+): boolean {
+  if (raft === undefined || !isOutOfRaft(server, raft)) return false;
+
+  const expected = Math.max(0, ...servers.map(expectedServers));
+  const voters = raft.answers.map(({ peers }) => peers.filter(({ voter }) => voter).length);
+  return [...voters, ...countsSince(server, servers)].some((count) => isFullSet(count, expected));
+}
+
+function isOutOfRaft(server: HealthMember, { answers, peers, leader, unlisted }: RaftCluster): boolean {
+  // Gossip has forgotten its address, so it may be a peer that matches no member.
+  if (peers.length === 0 || (server.ip === "" && unlisted.length > 0)) return false;
+
+  // The survivors may not have heard that it was added.
+  if (!leader && server.state !== "left") return false;
+
+  return !answers.some((answer) => isPeer(server, answer));
+}
+
+/** How many servers ran just before each later departure. Only a watch has these times. */
+function countsSince(server: HealthMember, servers: readonly HealthMember[]): number[] {
+  const goneForMs = (each: HealthMember): number => (isPresent(each) ? 0 : (each.forMs ?? Infinity));
+
+  return servers
+    .filter((each) => !isPresent(each) && goneForMs(each) < goneForMs(server))
+    .map(goneForMs)
+    .map(
+      (agoMs) =>
+        servers.filter((each) => goneForMs(each) <= agoMs && (each.ageMs ?? Infinity) > agoMs).length,
+    );
+}
