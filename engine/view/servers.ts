@@ -68,6 +68,10 @@ export interface ServerSummary {
   readonly leader: string | undefined;
   /** `leader` is "", but enough servers didn't answer that they could have elected a leader among themselves. */
   readonly mayHaveLeader?: boolean;
+  /** `leader` is "", and not just since a moment ago. */
+  readonly isPastElection?: boolean;
+  /** The RPC port, if a majority of the voters runs and still has no leader. */
+  readonly suspectPort?: number | undefined;
   /** How many more servers may fail. Undefined without a leader, or if the voters weren't read. */
   readonly mayFail: number | undefined;
   /** True if we know for every running server whether it follows the leader. */

@@ -6,7 +6,7 @@
  */
 import { joinMessages, listed, msg, type Message } from "../base/message.ts";
 import { CERTAINTIES, isMerge, isOutage, severityOf } from "./findingKinds.ts";
-import { leaderSentences } from "./servers.ts";
+import { leaderSentences, type Leadership } from "./servers.ts";
 import { uncheckedBy, type Unchecked } from "./unchecked.ts";
 import type { FindingRow } from "./view.ts";
 import type { CensusQuestion } from "./census.ts";
@@ -44,7 +44,7 @@ const OUTCOME_OF = {
   incomplete: "unknown",
   /** Anything else that wasn't read, asked or explained. */
   gap: "unknown",
-  /** The servers have no leader, but an election may still be under way. */
+  /** The servers have no leader, and no finding says so: an election may be under way, or a merge hides it. */
   election: "unknown",
   /** A server has just left and may be restarting. Autopilot also marks a crashed server as left. */
   serverLeft: "unknown",
@@ -140,8 +140,19 @@ function elections({ findings, seen }: Pick<VerdictFacts<Finding>, "findings" | 
   const leaderless = findings.some(isOutage)
     ? []
     : (seen?.servers ?? []).filter(({ leader }) => leader === "");
-  const sentence = joinMessages([...leaderSentences(leaderless), msg`An election may be under way.`]);
+  const sentence = joinMessages([...leaderSentences(leaderless), whyLeaderless(leaderless, findings)]);
   return leaderless.length === 0 ? [] : [{ kind: "election", sentence }];
+}
+
+function whyLeaderless(leaderless: readonly Leadership[], findings: readonly Finding[]): Message {
+  const lasting = leaderless.find(({ isPastElection }) => isPastElection);
+  if (lasting === undefined) return msg`An election may be under way.`;
+
+  const { suspectPort } = lasting;
+  if (suspectPort === undefined) return "";
+  return findings.some(({ kind }) => kind === "raft")
+    ? msg`Is TCP port ${String(suspectPort)} blocked between the sides? Then waiting won't help. Copy Raft's folder and start the runbook before you open it.`
+    : msg`Is TCP port ${String(suspectPort)} blocked between the servers?`;
 }
 
 function weigh<Found extends Finding>(finding: Found, isOver: (merge: Found) => boolean): ReasonKind {

@@ -30,7 +30,11 @@ export function peerName({ node, address }: RaftPeer): string {
 
 /** The address at which Raft reaches a server: that of its gossip, with the port from its tags or the usual one. */
 export function rpcAddressOf({ ip, agent }: Pick<Member, "ip" | "agent">): string {
-  return formatAddress({ ip, port: agent.rpcPort || raftProductOf(agent.product).raft.port });
+  return formatAddress({ ip, port: rpcPortOf({ agent }) });
+}
+
+export function rpcPortOf({ agent }: Pick<Member, "agent">): number {
+  return agent.rpcPort || raftProductOf(agent.product).raft.port;
 }
 
 /** Node IDs decide where both have one, because two sites may use the same private addresses. */

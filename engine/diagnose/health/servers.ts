@@ -5,7 +5,7 @@ import type { Facts } from "../../view/findingKinds.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { RaftPeer, ServerSummary } from "../../view/servers.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
-import { isSameServer } from "../evidence/raft.ts";
+import { isSameServer, rpcPortOf } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
@@ -56,7 +56,10 @@ export function lacksLeader({ raft, states }: Servers): boolean {
   return raft?.leader === undefined ? states.isLeaderMissed === true : raft.leader === "";
 }
 
-export function summaryOf({ cluster, size, running, gone, down, tolerance, raft }: Servers): ServerSummary {
+export function summaryOf(servers: Servers): ServerSummary {
+  const { cluster, size, running, gone, down, tolerance, raft } = servers;
+  const [server] = whyNoLeader(servers) === "portBlocked" ? running : [];
+
   return {
     cluster,
     size,
@@ -64,6 +67,8 @@ export function summaryOf({ cluster, size, running, gone, down, tolerance, raft 
     gone: [...new Set([...gone, ...down])].map(({ name }) => name),
     leader: raft?.leader,
     mayHaveLeader: raft?.mayHaveLeader === true,
+    ...(raft?.leader === "" &&
+      !raft.isRecent && { isPastElection: true, suspectPort: server && rpcPortOf(server) }),
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
     areFollowersRead: running.length > 0 && raft?.unheard.length === 0,
     isNoneBehind:

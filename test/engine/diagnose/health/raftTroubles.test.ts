@@ -7,7 +7,7 @@ import { memberByName, type Member } from "../../../../engine/diagnose/evidence/
 import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
 import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
 import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
-import { RaftAnswers } from "../../../../engine/observe/client/raftAnswers.ts";
+import { RaftAnswers, withShared } from "../../../../engine/observe/client/raftAnswers.ts";
 import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/peersJson.ts";
 import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
@@ -287,4 +287,37 @@ it("can't tell if the leader was asked just before its election, and the others 
   const { findings, verdict } = ask("aaa", "1::123 2:1:123 3:1:123");
   expect(findings).toMatchObject([{ kind: "notFollowing", certainty: "possible" }]);
   expect(verdict("").outcome).toBe("unknown");
+});
+
+describe("a leader that only another source names", () => {
+  const ofLeader = ask("aaa", "2:2:123").states.raft;
+
+  it("rules out a recovery, although the pasted list has it as failed", () => {
+    const { states } = ask("aff", "1::123");
+    const raft = [...states.raft, ...ofLeader].map(({ from, peers }) => ({ from, peers }));
+    expect(serversIn({ ...states, raft }).map((each) => planRecovery("consul", each).ok)).toEqual([false]);
+  });
+
+  it.each([
+    [5_000, 1],
+    [60_000, 2],
+  ])("is outdated only just after the servers lost theirs: %i ms", (sinceMs, answers) => {
+    const { states, members } = ask("aaa", "1::123", sinceMs);
+    expect(withShared(states.raft, ofLeader, () => members)).toHaveLength(answers);
+  });
+});
+
+it.each([
+  [5_000, /An election may be under way/],
+  [60_000, /port 8300 blocked between the sides.*Copy Raft's folder and start the runbook/],
+])("explains a shared Raft that has had no leader for %i ms", (sinceMs, words) => {
+  const asked = ask("aaaaaa", "1::123456", sinceMs);
+  const members = asked.members.map((each, at) => ({ ...each, name: `${at < 3 ? "prod" : "stage"}-${at}` }));
+  const signals = [
+    { kind: "consul", poolType: "lan", members, signals: [{ ...asked.states, members }] },
+  ] as const;
+
+  const { reasons } = examine(evidence([members], { raft: asked.raft, signals })).verdict("");
+  expect(reasons.map(({ kind }) => kind)).toEqual(["merge", "election"]);
+  expect(textOf(reasons[1]?.sentence ?? "")).toMatch(words);
 });
