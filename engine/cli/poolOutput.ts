@@ -29,6 +29,7 @@ import {
 } from "../view/view.ts";
 import { preflightReport } from "../io/network/attach.ts";
 import { censusJson, toAssessment, toPublicFields, toPublicKind } from "../view/publicNames.ts";
+import { namesOfSelected } from "../diagnose/census/sides.ts";
 import { assignFailed, likelySides } from "../remediate/firewall/sideChoices.ts";
 import type { Hints } from "../view/report/report.ts";
 import type { PoolWords } from "./input/accessArguments.ts";
@@ -151,7 +152,7 @@ export function censusPart({ census, info }: PoolView): Block[] {
   return census === undefined ? [] : censusBlocks(census, info.name);
 }
 
-/** The two sides, and the command that starts their runbook, if they are known. */
+/** The names of the two sides, and the command that starts their runbook, if they are known. */
 export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides" | "separate"> {
   const merge = view.findings.find(isMerge);
   const choice = likelySides(view);
@@ -164,7 +165,10 @@ export function separation(view: PoolView, words: PoolWords): Pick<Hints, "sides
 
   const kind = merge !== undefined && choice?.by.includes("origin") === true ? `--kind ${merge.kind}` : "";
   const failed = choice?.a.selector === a && choice.b.selector === b ? assignFailed(choice) : [];
-  return { sides: [a, b], separate: words.separating([a, b], view, [...failed, kind]) };
+  return {
+    sides: namesOfSelected([a, b], rosterOfView(view).members),
+    separate: words.separating([a, b], view, [...failed, kind]),
+  };
 }
 
 /** One row for each member, in the order of `consul members`. Role and build are left out if no member has them. */

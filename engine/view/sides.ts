@@ -1,7 +1,7 @@
 /** The sides that a pool is shown in: those of a merge, the halves of a split, or the groups of an open question. */
 import { t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
-import { groupNames } from "./groupNames.ts";
+import { groupNames, nameSides } from "./groupNames.ts";
 import { isActive } from "./memberStates.ts";
 import { opposingReporters } from "./poolVerdict.ts";
 import { memberDatacenter, memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
@@ -24,10 +24,17 @@ export function sidesIn(view: PoolView, datacenter: string, meant: readonly stri
   const question = view.census?.question;
   const ofMerge = proposedSides(view);
   const edge = view.edges.find(({ from, to }) => from === datacenter && to === datacenter);
-  if (edge !== undefined) return ofMerge ?? endsOf(view, edge);
+  if (edge !== undefined) return named(view, ofMerge ?? endsOf(view, edge));
   const halves = halvesOf(view);
   if (halves.length > 0 || question === undefined || meant.includes(question.id)) return halves;
-  return ofMerge ?? censusGroups(view);
+  return named(view, ofMerge ?? censusGroups(view));
+}
+
+function named(view: PoolView, sides: readonly ShownSide[]): ShownSide[] {
+  const names = nameSides(
+    sides.map(({ title, ids }) => ({ selector: title, members: ids.map((id) => memberName(view, id)) })),
+  );
+  return sides.map((side, at) => ({ ...side, title: names[at] ?? side.title }));
 }
 
 /** The side of the member that was asked comes first, whichever side a finding names. */

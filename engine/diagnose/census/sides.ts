@@ -8,8 +8,10 @@ import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { splitList, wildcardPattern } from "../../base/shell.ts";
 import { NO_FACTS } from "../../protocol/products/agentFacts.ts";
+import { nameSides } from "../../view/groupNames.ts";
+import { hasLeft } from "../../view/memberStates.ts";
 import { hostOf } from "../../view/ring.ts";
-import type { RaftPeer } from "../../view/view.ts";
+import type { PoolKind, RaftPeer } from "../../view/view.ts";
 import { clusterName, type Member, type RosterMember } from "../evidence/member.ts";
 import { ipOf } from "../evidence/raft.ts";
 
@@ -235,6 +237,31 @@ export function splitMembers(members: readonly RosterMember[], rule: SidesRule):
     split[places.length > 1 ? "contested" : (places[0] ?? rule.rest ?? "unassigned")].push(member);
   }
   return split;
+}
+
+/** What to call the sides that these selectors stand for. */
+export function namesOfSelected(selectors: readonly string[], members: readonly Member[]): string[] {
+  return nameSides(
+    selectors.map((selector) => {
+      const parsed = parseLane(selector);
+      const lane = parsed.ok ? laneAmong(parsed.value, members) : undefined;
+      return { selector, members: namesToGoBy(members.filter((member) => lane && isInLane(lane, member))) };
+    }),
+  );
+}
+
+/** The same for a runbook. A ring's cluster labels follow from these names, and must match those of its rule sets. */
+export function namesOfSplit(rule: SidesRule, split: Split, kind: PoolKind): Record<SideKey, string> {
+  const sides = (["a", "b"] as const).map((key) => ({
+    selector: rule[key].name,
+    members: namesToGoBy(split[key]),
+  }));
+  const [a = rule.a.name, b = rule.b.name] = kind === "ring" ? [] : nameSides(sides);
+  return { a, b };
+}
+
+function namesToGoBy(members: readonly Member[]): string[] {
+  return members.filter(({ state }) => !hasLeft(state)).map(({ name }) => name);
 }
 
 export type Named = Pick<Member, "name" | "ip" | "port">;

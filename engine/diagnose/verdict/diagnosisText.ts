@@ -31,6 +31,7 @@ import type { Diagnosis } from "./diagnosis.ts";
 import { wordsOf } from "./effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "./finding.ts";
 import { gapsToShow } from "./gaps.ts";
+import { namesOfSelected } from "../census/sides.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
 
 export function findingTitle({
@@ -87,7 +88,11 @@ interface Answer {
 /** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
 function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
   const { verdict, findings, gaps } = diagnosis;
-  const sides = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides;
+  const selectors = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides ?? [];
+  const sides = namesOfSelected(
+    selectors,
+    diagnosis.censuses.flatMap(({ pool }) => pool.members),
+  );
   const report = reportOf(verdict, { sides, source: files.map(quoteIfNeeded).join(" ") });
 
   const [first] = report.reasons;

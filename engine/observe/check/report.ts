@@ -1,7 +1,7 @@
 /** The result of a check as data: who reaches whom, the findings, and what stays open. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { EVERYBODY } from "../../diagnose/census/sides.ts";
+import { EVERYBODY, namesOfSelected } from "../../diagnose/census/sides.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { toPlain, type Finding, type PlainFinding } from "../../diagnose/verdict/finding.ts";
 import { CLI } from "../../view/commandWords.ts";
@@ -34,9 +34,10 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
 }
 
 export interface CheckReport {
-  /** What the text is made from. JSON has neither of these two. */
+  /** What the text is made from. JSON has none of these three. */
   readonly judged: Verdict;
   readonly sides?: readonly string[] | undefined;
+  readonly sideNames?: readonly string[] | undefined;
   readonly verdict: ReturnType<typeof toCheckVerdict>;
   readonly assessment: Assessment;
   readonly summary: Message;
@@ -96,9 +97,11 @@ export function buildReport(
 
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
+  const sides = sidesOf(results, found, judged);
   return {
     ...answer,
-    sides: sidesOf(results, found, judged),
+    sides,
+    sideNames: sides && namesOfSelected(sides, results.members),
     scope,
     poolSize,
     members,
@@ -153,7 +156,12 @@ export function answerOf(
   };
 }
 
-export function checkJson({ judged: _judged, sides: _sides, ...published }: CheckReport): object {
+export function checkJson({
+  judged: _judged,
+  sides: _sides,
+  sideNames: _names,
+  ...published
+}: CheckReport): object {
   return { version: 1, ...published };
 }
 

@@ -71,11 +71,11 @@ export function checkResult(report: CheckReport, atMs: number): CheckResult {
 /** A larger matrix would push the headline off the screen. */
 const MATRIX_ROWS_MAX = 5;
 
-function summaryOf({ judged, sides, members }: CheckReport, hints: Hints): Report {
+function summaryOf({ judged, sideNames, members }: CheckReport, hints: Hints): Report {
   const afterPings = members.length > 0 && {
     network: t`some pings were lost; check again after the step below`,
   };
-  return reportOf(judged, { sides, ...hints, ...afterPings });
+  return reportOf(judged, { sides: sideNames, ...hints, ...afterPings });
 }
 
 function documentOf(report: CheckReport, shown: Report, isVerbose: boolean): Document {

@@ -23,7 +23,13 @@ import {
   sharedRaftText,
   unreadRows,
 } from "../firewall/refusal.ts";
-import { splitMembers, type SideKey, type SidesRule, type Split } from "../../diagnose/census/sides.ts";
+import {
+  namesOfSplit,
+  splitMembers,
+  type SideKey,
+  type SidesRule,
+  type Split,
+} from "../../diagnose/census/sides.ts";
 import type { Certainty, MergeKind } from "../../view/findingKinds.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
@@ -129,13 +135,14 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
     if (torn !== undefined) return fail(t`${torn.message} ${torn.advice}`);
   }
 
+  const names = namesOfSplit(rule, split, roster.kind);
   const runbookCase: RunbookCase = {
     id: `${idPrefix(rule)}_${fingerprint(`${roster.name}\n${options.nowMs}`).slice(0, 4)}`,
     ...detected,
     pool: lineText(roster.name),
     poolKind: roster.kind,
     poolType: roster.poolType,
-    names: { a: lineText(rule.a.name, 40), b: lineText(rule.b.name, 40) },
+    names: { a: lineText(names.a, 40), b: lineText(names.b, 40) },
     members: caseMembers(roster, split, detected.kind),
     firewallFormat: options.firewallFormat,
     findings: options.findings.map(({ sentence }) => lineText(sentence, 400)).slice(0, 20),

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { groupNames } from "../../../engine/view/groupNames.ts";
+import { groupNames, nameSides } from "../../../engine/view/groupNames.ts";
 
 const namesOf = (text: string) => groupNames(text.split(" | ").map((group) => group.split(" ")))?.join(" | ");
 
@@ -23,4 +23,18 @@ it.each([
   "prod-1 prod-2",
 ])("has no names for %s", (groups) => {
   expect(namesOf(groups)).toBeUndefined();
+});
+
+it.each([
+  ["10.1.0.0/24 prod-s1 prod-c1 | 10.2.0.0/24 stage-s1 stage-c1", "prod | stage"],
+  ["prod-* prod-s1 prod-c1 | fd00::/64 laptop", "prod | laptop"],
+  ["10.1.0.0/24 srv-1 web-1 | 10.9.0.7 laptop", "10.1.0.0/24 | laptop"],
+  ["dc1 prod-s1 prod-c1 | dc2 stage-s1", "dc1 | dc2"],
+  ["b-* b-1 b-2 | a-* a-1 a-2", "b-* | a-*"],
+  ["10.1.0.1 consul | 10.2.0.1 consul", "10.1.0.1 | 10.2.0.1"],
+])("calls the sides with the selectors and members %s: %s", (text, names) => {
+  const sides = text.split(" | ").map((side) => side.split(" "));
+  expect(nameSides(sides.map(([selector = "", ...members]) => ({ selector, members }))).join(" | ")).toBe(
+    names,
+  );
 });

@@ -223,7 +223,7 @@ describe("a merge", () => {
 
   it("of two clusters with one name has the census's groups as its sides", () => {
     const { headline, picture } = read(withFinding(asked, "raft", /-s1/));
-    expect(headline).toBe("merge: Pools prod-* and stage-* have probably merged; Raft's data is at risk");
+    expect(headline).toBe("merge: Pools prod and stage have probably merged; Raft's data is at risk");
     expect(picture.links.map(sidesOf)).toEqual([{ members: [2, 3] }]);
   });
 
@@ -270,7 +270,7 @@ describe("a merge", () => {
   });
 
   it("is only a question without a finding, until the user has answered it", () => {
-    expect(read(asked).links).toEqual(["prod-* stage-* question"]);
+    expect(read(asked).links).toEqual(["prod stage question"]);
     expect(read({ view: asked, meant: [{ finding: "q" }] }).cards).toEqual([
       "dc1: 2 of 2 servers · 2 clients",
     ]);
