@@ -2,6 +2,7 @@
 import { joinMessages, listed, msg, type Message } from "../base/message.ts";
 import { hasWanPool } from "../base/products.ts";
 import { ownDatacenter } from "./datacenters.ts";
+import { serversOf } from "./federation.ts";
 import { isMerge, isOutage } from "./findingKinds.ts";
 import { isInPool } from "./memberStates.ts";
 import { isRaftOnly, poolVerdict, seenIn, leadershipIn, type PoolVerdict } from "./poolVerdict.ts";
@@ -16,6 +17,7 @@ import {
   memberDatacenter,
   memberName,
   stateOf,
+  tagRecord,
   type FindingRow,
   type MemberId,
   type PoolView,
@@ -90,10 +92,40 @@ function reasonsOfPool(pool: JudgedPool, pools: readonly JudgedPool[]): ClusterR
       const { kind, finding } = reason;
       if (kind === "silent" && isAnyCurrent)
         return { view, kind: "unheard", sentence: unheardSentence(view), ...unread };
+      const stray = kind === "question" && isWanBeside ? strayThatLeft(view, pools) : undefined;
+      if (stray !== undefined) return { view, ...stillInWan(stray) };
       if (kind === "incomplete" || kind === "unheard") return { ...reason, view, isOutage: false, ...unread };
       const isCurrent = kind === "problem" && !isSilent(pool);
       return { ...reason, view, isOutage: isCurrent && finding !== undefined && isOutage(finding) };
     });
+}
+
+/** The one server that a WAN pool's question is about, if it has left its LAN pool. */
+function strayThatLeft(wan: PoolView, pools: readonly JudgedPool[]): string | undefined {
+  const { groups = [], question } = wan.census ?? {};
+  if (question?.sides.length !== 2) return undefined;
+
+  const nodeIds = groups
+    .filter(({ selector, members }) => members === 1 && question.sides.includes(selector))
+    .flatMap(({ ids = [] }) => ids.filter((id) => stateOf(wan.columns.state[id]) !== "left"))
+    .flatMap((id) => tagRecord(wan, id)["id"] ?? []);
+  return pools
+    .filter(({ view, isStale }) => view.info.poolType === "lan" && !isStale)
+    .flatMap(({ view }) => serversOf(view))
+    .find(({ state, tags }) => state === "left" && nodeIds.includes(tags["id"] ?? ""))?.name;
+}
+
+function stillInWan(name: string): Reason<never> {
+  return {
+    kind: "gap",
+    sentence: msg`${name} has left the LAN pool, but is still in the WAN pool.`,
+    effect: { check: "wan", status: "warning" },
+    step: [
+      {
+        text: msg`If ${name} was stopped, check again in two minutes: the WAN pool is slower to notice. If this lasts, it still runs.`,
+      },
+    ],
+  };
 }
 
 function isSilent({ verdict }: JudgedPool): boolean {

@@ -155,7 +155,7 @@ function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Messa
       : msg`${down} ${count}{is|are} suspected`;
   }
   if (kind === "split") return msg`Gossip in ${place} is split in two`;
-  if (kind !== "gap") return sentence;
+  if (kind !== "gap" || check === "wan") return sentence;
   return check === "servers"
     ? msg`The servers of ${place} give different answers`
     : msg`Some members of ${place} don't answer reliably`;

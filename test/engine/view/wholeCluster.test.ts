@@ -183,3 +183,23 @@ it.each([
     expect(wholeOf(lan, wan).view.findings).toHaveLength(count);
   },
 );
+
+it.each([
+  ["east-s1 stray-s1:left", "stray-s1 has left the LAN pool, but is still in the WAN pool."],
+  ["east-s1", "One pool?"],
+])("asks the WAN pool's question about one server, unless that has left: %s", (lan, sentence) => {
+  const sides = ["east-*", "stray-*"];
+  const groups = sides.map((selector, id) => ({
+    selector,
+    label: "",
+    members: 1,
+    ids: [id],
+    description: "",
+  }));
+  const census = { by: ["name"], groups, question: { id: "q", sentence: "One pool?", sides, caution: "" } };
+  const wan = { ...poolOf("wan", { east: "east-s1 stray-s1" }), census };
+
+  const { outcome, reasons } = wholeOf(poolOf("lan", { east: lan }), wan).verdict;
+  expect(outcome).toBe("unknown");
+  expect(reasons.map((reason) => textOf(reason.sentence))).toContain(sentence);
+});
