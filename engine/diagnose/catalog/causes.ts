@@ -284,7 +284,7 @@ export const CAUSES: readonly Cause[] = [
     example: "agent: No node found with name 'web-3'",
     isPassing: true,
     means: "The pool that was asked has no member {name}.",
-    todo: "Look for the name in `consul members` and `consul members -wan`. In the WAN pool a server's name ends with its datacenter: `consul force-leave -wan {name}.DATACENTER`.",
+    todo: "Look for the name in `consul members` and `consul members -wan`. In the WAN pool a server's name ends with its datacenter: `consul force-leave -wan NAME.DATACENTER`.",
     source: "consul agent/agent.go, ForceLeave",
   },
   {

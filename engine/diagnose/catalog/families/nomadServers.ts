@@ -74,7 +74,7 @@ export const NOMAD_SERVERS = family("Nomad", [
     example: "request complete: method=PUT path=/v1/agent/join?address=10.2.0.1%3A4648 duration=4.894933ms",
     weight: "watch",
     means:
-      "This server received a request to join another one, from `nomad server join {urlAddress}` or through its API.",
+      "This server received a request to join {urlAddress}, from `nomad server join` or through its API.",
     todo: "If {urlAddress} belonged to another cluster, the two have been one pool since then. If both have the same region name, they also share one Raft cluster. {copyRaft}",
     source: "nomad command/agent/http.go, wrap; agent_endpoint.go, AgentJoinRequest",
   },
