@@ -37,9 +37,9 @@ export type {
   RecordingReply,
   RecordingRequest,
 } from "./observe/recording/recordingProtocol.ts";
-export { MEMBER_NAME, refusalOfPool } from "./observe/client/admission.ts";
-export { coveringRanges, missingRanges } from "./observe/client/ranges.ts";
-export { memoryOf, memoryOfApi } from "./observe/client/poolMemory.ts";
+export { MEMBER_NAME, refusalOfPool } from "./observe/client/connection/admission.ts";
+export { coveringRanges, missingRanges } from "./observe/client/connection/ranges.ts";
+export { memoryOf, memoryOfApi } from "./observe/client/connection/poolMemory.ts";
 export type { Diagnosis } from "./diagnose/verdict/diagnosis.ts";
 export type { RunbookCase } from "./remediate/runbook/case.ts";
 export type { IsolationPlan, RoundResult } from "./remediate/runbook/isolation.ts";

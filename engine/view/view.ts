@@ -185,7 +185,7 @@ export interface PoolProblem {
   readonly verifiedNames?: readonly string[];
 }
 
-/** A finding about the pool, and how certain it is. Made by `observe/client/liveFindings.ts`. */
+/** A finding about the pool, and how certain it is. Made by `observe/client/findings/liveFindings.ts`. */
 export interface FindingRow {
   readonly id: string;
   /** A `FindingKind`, unless a later release has recorded it. */

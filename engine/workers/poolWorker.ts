@@ -4,8 +4,8 @@ import { unreachable } from "../base/assert.ts";
 import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
 import type { PoolSource } from "../observe/client/poolSource.ts";
-import { isTransient } from "../observe/client/problems.ts";
-import { contactable } from "../observe/client/ranges.ts";
+import { isTransient } from "../observe/client/connection/problems.ts";
+import { contactable } from "../observe/client/connection/ranges.ts";
 import type { PoolProblem } from "../view/view.ts";
 import type { AttachRequest, PoolQuestions, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
 import {

@@ -2,7 +2,7 @@
 import { afterAll, expect, it } from "vitest";
 import { namedFinding } from "../../engine/cli/poolOutput.ts";
 import { attachPool } from "../../engine/io/network/attach.ts";
-import { memoryOf } from "../../engine/observe/client/poolMemory.ts";
+import { memoryOf } from "../../engine/observe/client/connection/poolMemory.ts";
 import type { PoolMemory } from "../../engine/view/poolProtocol.ts";
 import type { PoolView } from "../../engine/view/view.ts";
 import { createAttachRequest } from "../../extension/pools/pool.ts";

@@ -3,9 +3,9 @@ import { createServer, type AddressInfo, type Server, type Socket } from "node:n
 import { afterAll, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { Driver } from "../../engine/io/network/driver.ts";
-import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
-import { Guest, type GuestEvent } from "../../engine/observe/client/guest.ts";
+import { guestBudget } from "../../engine/observe/client/guest/budget.ts";
+import { GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
+import { Guest, type GuestEvent } from "../../engine/observe/client/guest/guest.ts";
 
 const servers: Server[] = [];
 const sockets = new Set<Socket>();

@@ -21,12 +21,12 @@ import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolChe
 import { buildReport } from "../../engine/observe/check/report.ts";
 import type { Exchange, Peer, Request } from "../../engine/observe/check/requests.ts";
 import { Results } from "../../engine/observe/check/results.ts";
-import { PendingAnswer, type AgentReading } from "../../engine/observe/client/answer.ts";
-import { Endpoint, GuestTransport } from "../../engine/observe/client/guestTransport.ts";
+import { PendingAnswer, type AgentReading } from "../../engine/observe/client/members/answer.ts";
+import { Endpoint, GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
-import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raftAnswers.ts";
-import { validCidrs } from "../../engine/observe/client/ranges.ts";
-import { summarizeRings } from "../../engine/observe/client/ringSummary.ts";
+import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raft/raftAnswers.ts";
+import { validCidrs } from "../../engine/observe/client/connection/ranges.ts";
+import { summarizeRings } from "../../engine/observe/client/rings/ringSummary.ts";
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";

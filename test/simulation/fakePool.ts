@@ -7,7 +7,7 @@ import type { Address } from "../../engine/base/address.ts";
 import { concatBytes } from "../../engine/base/bytes.ts";
 import type { Outbox, StreamEnd, StreamId } from "../../engine/base/machine.ts";
 import type { Random } from "../../engine/base/random.ts";
-import type { Guest, GuestCommand, GuestEvent } from "../../engine/observe/client/guest.ts";
+import type { Guest, GuestCommand, GuestEvent } from "../../engine/observe/client/guest/guest.ts";
 import { encodeMessage } from "../../engine/protocol/wire/messageCodec.ts";
 import type {
   IndirectPing,

@@ -1,9 +1,9 @@
 /** What a guest costs a very large pool, and one that is never at rest, in virtual time. */
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
-import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
-import { Guest } from "../../engine/observe/client/guest.ts";
+import { guestBudget } from "../../engine/observe/client/guest/budget.ts";
+import { GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
+import { Guest } from "../../engine/observe/client/guest/guest.ts";
 import { memberAddress } from "../../engine/simulate/world/swimPool.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";
 

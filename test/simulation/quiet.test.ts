@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../engine/base/random.ts";
 import { textOf } from "../../engine/base/message.ts";
-import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
-import { Guest } from "../../engine/observe/client/guest.ts";
-import { handleGuestEvent } from "../../engine/observe/client/guestEvents.ts";
+import { guestBudget } from "../../engine/observe/client/guest/budget.ts";
+import { GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
+import { Guest } from "../../engine/observe/client/guest/guest.ts";
+import { handleGuestEvent } from "../../engine/observe/client/guest/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "./fakePool.ts";

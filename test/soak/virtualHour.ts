@@ -1,9 +1,9 @@
 /** An hour of a pool's life in virtual time, watched by a guest: members fail, come back and are renamed all the while. */
 import { SeededRandom } from "../../engine/base/random.ts";
-import { guestBudget } from "../../engine/observe/client/budget.ts";
-import { GuestTransport } from "../../engine/observe/client/guestTransport.ts";
-import { Guest } from "../../engine/observe/client/guest.ts";
-import { handleGuestEvent } from "../../engine/observe/client/guestEvents.ts";
+import { guestBudget } from "../../engine/observe/client/guest/budget.ts";
+import { GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
+import { Guest } from "../../engine/observe/client/guest/guest.ts";
+import { handleGuestEvent } from "../../engine/observe/client/guest/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { memberRow, type PoolInfo } from "../../engine/view/view.ts";
 import { FakeNetwork, type FakeMember } from "../simulation/fakePool.ts";

@@ -32,7 +32,7 @@ const OTHERS_FLAGS = /--(cluster\.|extra-vars|now|confirm-within|backup)/g;
 const FOR_TERMINAL = [
   "engine/diagnose/explain/explainText.ts --all",
   "engine/diagnose/verdict/diagnosisText.ts --verbose",
-  "engine/observe/client/problems.ts --via",
+  "engine/observe/client/connection/problems.ts --via",
   "engine/remediate/runbook/practiceCommands.ts --name",
   "engine/remediate/runbook/stepText.ts --why",
 ];

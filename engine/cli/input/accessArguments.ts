@@ -11,7 +11,7 @@ import type { PoolAccess } from "../../io/network/clusterAccess.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { formatAddress } from "../../base/address.ts";
 import { t } from "../../base/message.ts";
-import { rangesToType } from "../../observe/client/ranges.ts";
+import { rangesToType } from "../../observe/client/connection/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
 import type { Hints } from "../../view/report/report.ts";

@@ -1,7 +1,7 @@
 /** One pool that a command reads, in the command's own thread. */
 import type { Result } from "../../base/result.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import { isTransient } from "../../observe/client/problems.ts";
+import { isTransient } from "../../observe/client/connection/problems.ts";
 import type { PoolAddress, Session } from "../../observe/cluster/session.ts";
 import { WatchedSource, type UpdateSink } from "../../observe/recording/updateSink.ts";
 import { PoolMirror } from "../../view/poolMirror.ts";

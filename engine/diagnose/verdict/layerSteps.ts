@@ -97,7 +97,10 @@ function readPeers(program: ProductId): Part {
 
 export const LAYER_STEPS = {
   describePod: ({ host = "", namespace = "NAMESPACE" }) => [
-    say(msg`Read the pod's events:`, `kubectl -n ${quoteIfNeeded(namespace)} describe pod ${quoteIfNeeded(host)}`),
+    say(
+      msg`Read the pod's events:`,
+      `kubectl -n ${quoteIfNeeded(namespace)} describe pod ${quoteIfNeeded(host)}`,
+    ),
     detail(msg`A pod that is pending lacks a node or a volume; one that crashes says why in its log.`),
   ],
   checkName,

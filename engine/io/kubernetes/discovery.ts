@@ -1,8 +1,8 @@
 /** Finds the pools in a namespace, or in a whole cluster. */
 import { groupBy } from "../../base/collections.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { kubeProblem, noPools } from "../../observe/client/kubeProblems.ts";
-import { findPools, parseKubeTarget, type KubePool } from "../../observe/client/kubeTarget.ts";
+import { kubeProblem, noPools } from "../../observe/client/kubernetes/kubeProblems.ts";
+import { findPools, parseKubeTarget, type KubePool } from "../../observe/client/kubernetes/kubeTarget.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { Kubectl } from "./kubectl.ts";
 

@@ -5,8 +5,8 @@ import { Secret } from "../../base/secret.ts";
 import type { Instant } from "../../base/time.ts";
 import { membersPath, podName, proxyPath, type Pod, type RingPage } from "../../diagnose/evidence/pods.ts";
 import { readEndpointSlices, type EndpointSlice } from "../../diagnose/input/podJson.ts";
-import type { AgentReading } from "../../observe/client/answer.ts";
-import { joinServices } from "../../observe/client/joinServices.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
+import { joinServices } from "../../observe/client/kubernetes/joinServices.ts";
 import {
   endpointsUnseen,
   kubectlFailed,
@@ -14,8 +14,13 @@ import {
   podsNotListed,
   podsSilent,
   severalPools,
-} from "../../observe/client/kubeProblems.ts";
-import { alwaysMembers, findPools, unlistedPods, type KubePool } from "../../observe/client/kubeTarget.ts";
+} from "../../observe/client/kubernetes/kubeProblems.ts";
+import {
+  alwaysMembers,
+  findPools,
+  unlistedPods,
+  type KubePool,
+} from "../../observe/client/kubernetes/kubeTarget.ts";
 import type { KubeAccess } from "../../view/poolProtocol.ts";
 import { ALERTMANAGER, retriesMs, RING_SYSTEMS } from "../../view/ring.ts";
 import type { PoolKind, PoolProblem, PoolType } from "../../view/view.ts";

@@ -1,6 +1,6 @@
 /** Turns `--kube` and its companions into what is needed to attach. */
 import { ok, fail, type Result } from "../../base/result.ts";
-import { parseKubeTarget } from "../../observe/client/kubeTarget.ts";
+import { parseKubeTarget } from "../../observe/client/kubernetes/kubeTarget.ts";
 import { login, type ApiFlags, type ApiTarget } from "../network/apiAccess.ts";
 import { readTokenFile } from "../files/secretFiles.ts";
 

@@ -4,7 +4,7 @@ import { parseJson } from "../../base/foreignJson.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Pod } from "../../diagnose/evidence/pods.ts";
 import { readPods } from "../../diagnose/input/podJson.ts";
-import { kubectlEnded, notPods } from "../../observe/client/kubeProblems.ts";
+import { kubectlEnded, notPods } from "../../observe/client/kubernetes/kubeProblems.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { HttpAnswer } from "../network/http.ts";
 import { kubectlCall, runKubectl } from "./kubectlRuns.ts";

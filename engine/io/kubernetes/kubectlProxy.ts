@@ -9,7 +9,12 @@ import { stripVTControlCharacters } from "node:util";
 import { escapeLines } from "../../base/controlChars.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { fail, type Result } from "../../base/result.ts";
-import { clusterRefusal, kubectlFailed, kubectlEnded, noAnswer } from "../../observe/client/kubeProblems.ts";
+import {
+  clusterRefusal,
+  kubectlFailed,
+  kubectlEnded,
+  noAnswer,
+} from "../../observe/client/kubernetes/kubeProblems.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { HttpClient, type HttpAnswer } from "../network/http.ts";
 import { PrivateSocket } from "../privateSocket.ts";

@@ -7,7 +7,7 @@ import {
   noAnswer,
   pathIsDropped,
   tokenNeedsProxy,
-} from "../../observe/client/kubeProblems.ts";
+} from "../../observe/client/kubernetes/kubeProblems.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { HttpAnswer, HttpLimits } from "../network/http.ts";
 import { runProgram, type Invocation, type ProgramOutput } from "../programs.ts";

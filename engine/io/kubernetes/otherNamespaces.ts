@@ -4,7 +4,7 @@
  */
 import type { Instant } from "../../base/time.ts";
 import type { Pod, PodList } from "../../diagnose/evidence/pods.ts";
-import { addressesUnseen } from "../../observe/client/kubeProblems.ts";
+import { addressesUnseen } from "../../observe/client/kubernetes/kubeProblems.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { Kubectl } from "./kubectl.ts";

@@ -3,9 +3,9 @@ import { setTimeout } from "node:timers/promises";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { podName, type Pod } from "../../diagnose/evidence/pods.ts";
-import type { AgentReading, AgentView } from "../../observe/client/answer.ts";
-import { noPools, podIsSlow } from "../../observe/client/kubeProblems.ts";
-import { podsToCompare, type KubePool } from "../../observe/client/kubeTarget.ts";
+import type { AgentReading, AgentView } from "../../observe/client/members/answer.ts";
+import { noPools, podIsSlow } from "../../observe/client/kubernetes/kubeProblems.ts";
+import { podsToCompare, type KubePool } from "../../observe/client/kubernetes/kubeTarget.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { ApiAgent } from "../network/apiPool.ts";
 

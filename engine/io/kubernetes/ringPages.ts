@@ -2,7 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import type { Member } from "../../diagnose/evidence/member.ts";
 import { isOutOfRing, proxyPath, type Pod, type RingPage } from "../../diagnose/evidence/pods.ts";
-import { readInstances, readReplicas, ringNotRead } from "../../observe/client/membersPage.ts";
+import { readInstances, readReplicas, ringNotRead } from "../../observe/client/rings/membersPage.ts";
 import { ringsOfKeys } from "../../view/ring.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { Kubectl } from "./kubectl.ts";

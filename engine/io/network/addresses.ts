@@ -7,7 +7,7 @@ import { networkInterfaces } from "node:os";
 import { formatAddress, parseIp, type Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Via } from "../../base/via.ts";
-import { unresolved, waitsForUser } from "../../observe/client/problems.ts";
+import { unresolved, waitsForUser } from "../../observe/client/connection/problems.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { listen } from "./listen.ts";
 

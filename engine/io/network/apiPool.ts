@@ -2,9 +2,9 @@
 import { fail, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
 import type { Instant } from "../../base/time.ts";
-import type { AgentReading } from "../../observe/client/answer.ts";
-import { raftOnly } from "../../observe/client/apiProblems.ts";
-import { readScale } from "../../observe/client/budget.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
+import { raftOnly } from "../../observe/client/connection/apiProblems.ts";
+import { readScale } from "../../observe/client/guest/budget.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
 import type { AgentMetrics, AgentMetricsAnswer } from "../../view/vitals.ts";

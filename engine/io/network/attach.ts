@@ -26,13 +26,13 @@ import {
   refusalOfPool,
   refusalToJoin,
   type JoinIdentity,
-} from "../../observe/client/admission.ts";
-import { tokenWithheld } from "../../observe/client/apiProblems.ts";
+} from "../../observe/client/connection/admission.ts";
+import { tokenWithheld } from "../../observe/client/connection/apiProblems.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/problems.ts";
-import { isRemembered } from "../../observe/client/poolMemory.ts";
-import { contactable, coveringRanges, validCidrs } from "../../observe/client/ranges.ts";
-import { needsUdp, notThatMember } from "../../observe/client/tunnels.ts";
+import { isAboutKey, isTransient, withTriedKeys } from "../../observe/client/connection/problems.ts";
+import { isRemembered } from "../../observe/client/connection/poolMemory.ts";
+import { contactable, coveringRanges, validCidrs } from "../../observe/client/connection/ranges.ts";
+import { needsUdp, notThatMember } from "../../observe/client/connection/tunnels.ts";
 import type { ApiAccess, AttachRequest, HttpLogin, PreflightReport } from "../../view/poolProtocol.ts";
 import {
   memberRow,

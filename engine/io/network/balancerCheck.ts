@@ -4,7 +4,7 @@
  */
 import type { RaftKind } from "../../base/products.ts";
 import { ipOf } from "../../diagnose/evidence/raft.ts";
-import { severalAgents } from "../../observe/client/apiProblems.ts";
+import { severalAgents } from "../../observe/client/connection/apiProblems.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import type { ConsulHttp } from "./consulHttp.ts";

@@ -2,8 +2,8 @@
 import { parseHostPort } from "../../base/address.ts";
 import { gossipPortOf, RAFT_KINDS, raftProductOf, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { READ_INTERVAL_MS_DEFAULT } from "../../observe/client/budget.ts";
-import { splitMember } from "../../observe/client/tunnels.ts";
+import { READ_INTERVAL_MS_DEFAULT } from "../../observe/client/guest/budget.ts";
+import { splitMember } from "../../observe/client/connection/tunnels.ts";
 import { parseVia, type Via } from "../../base/via.ts";
 import { kubeTarget } from "../kubernetes/kubeFlags.ts";
 import { readKeyFile } from "../files/secretFiles.ts";

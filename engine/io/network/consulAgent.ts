@@ -5,7 +5,7 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import { readPrintedPeers } from "../../diagnose/evidence/raft.ts";
 import type { ConsulSelf } from "../../protocol/products/agentJson.ts";
-import type { AgentReading } from "../../observe/client/answer.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
 import {
   allHidden,
   fewerThanCounted,
@@ -13,7 +13,7 @@ import {
   notInWan,
   onePartition,
   wholenessUnknown,
-} from "../../observe/client/apiProblems.ts";
+} from "../../observe/client/connection/apiProblems.ts";
 import { tagValue, type ListedMember } from "../../protocol/serf/tags.ts";
 import type { AgentMetrics } from "../../view/vitals.ts";
 import type { KeyringAnswer } from "../../view/keyring.ts";

@@ -28,8 +28,8 @@ import {
 } from "../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
-import { httpRefusal, notConsul } from "../../observe/client/apiProblems.ts";
-import { readKeyrings } from "../../observe/client/keyringJson.ts";
+import { httpRefusal, notConsul } from "../../observe/client/connection/apiProblems.ts";
+import { readKeyrings } from "../../observe/client/connection/keyringJson.ts";
 import { isWellFormed, type RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";

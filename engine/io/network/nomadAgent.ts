@@ -5,7 +5,7 @@ import { ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import type { NomadMembers } from "../../protocol/products/agentJson.ts";
 import { tagValue } from "../../protocol/serf/tags.ts";
-import type { AgentReading } from "../../observe/client/answer.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { FailedRequests, type ApiAgent } from "./apiPool.ts";
 import type { ConsulHttp } from "./consulHttp.ts";

@@ -7,8 +7,8 @@
 import { formatAddress } from "../../base/address.ts";
 import { clusterName, isServer } from "../../diagnose/evidence/member.ts";
 import { ipOf } from "../../diagnose/evidence/raft.ts";
-import type { RaftReport } from "../../observe/client/raftAnswers.ts";
-import { contactable } from "../../observe/client/ranges.ts";
+import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
+import { contactable } from "../../observe/client/connection/ranges.ts";
 import { agentFacts } from "../../protocol/products/agentFacts.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";

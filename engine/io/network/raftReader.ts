@@ -7,10 +7,14 @@ import { chunks } from "../../base/collections.ts";
 import type { RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
-import type { AgentReading } from "../../observe/client/answer.ts";
-import { leaderUnknown, refusedWithoutLeader, votersUnknown } from "../../observe/client/apiProblems.ts";
-import { Followers, SECOND_READING_MS } from "../../observe/client/followers.ts";
-import type { RaftReport } from "../../observe/client/raftAnswers.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
+import {
+  leaderUnknown,
+  refusedWithoutLeader,
+  votersUnknown,
+} from "../../observe/client/connection/apiProblems.ts";
+import { Followers, SECOND_READING_MS } from "../../observe/client/raft/followers.ts";
+import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import { DATACENTERS_MAX } from "../../view/federation.ts";

@@ -3,7 +3,7 @@ import { formatAddress } from "../../base/address.ts";
 import type { Result } from "../../base/result.ts";
 import { sideFinder } from "../../diagnose/census/sides.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import { missingRanges } from "../../observe/client/ranges.ts";
+import { missingRanges } from "../../observe/client/connection/ranges.ts";
 import { labelsOf } from "../../remediate/firewall/formats/clusterLabels.ts";
 import { hasSharedRaft, isLabelRunbook, wanCaseOf } from "../../remediate/runbook/case.ts";
 import { agentsToRead } from "../../remediate/runbook/checks.ts";

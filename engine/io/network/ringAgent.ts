@@ -1,8 +1,8 @@
 /** Polls the page on which a member of Loki, Tempo, Mimir or Alertmanager lists its pool. */
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersPath } from "../../diagnose/evidence/pods.ts";
-import type { AgentReading } from "../../observe/client/answer.ts";
-import { noRingPage, problemsInMetrics, readMembersPage } from "../../observe/client/membersPage.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
+import { noRingPage, problemsInMetrics, readMembersPage } from "../../observe/client/rings/membersPage.ts";
 import type { ApiAccess } from "../../view/poolProtocol.ts";
 import { ALERTMANAGER } from "../../view/ring.ts";
 import type { PoolProblem } from "../../view/view.ts";

@@ -5,7 +5,12 @@ import { formatAddress, type Address } from "../../base/address.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import type { Secret } from "../../base/secret.ts";
 import { t } from "../../base/message.ts";
-import { apiFailure, notSerfRpc, rpcRefusal, type HostFailure } from "../../observe/client/apiProblems.ts";
+import {
+  apiFailure,
+  notSerfRpc,
+  rpcRefusal,
+  type HostFailure,
+} from "../../observe/client/connection/apiProblems.ts";
 import { encodeRpcRequest, type RpcRequest } from "../../protocol/serf/rpcMessages.ts";
 import { RpcReplies, type RpcReply } from "../../protocol/serf/rpcReplies.ts";
 import type { PoolProblem } from "../../view/view.ts";

@@ -5,7 +5,7 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { Duplex } from "node:stream";
 import { formatAddress, type Address } from "../../base/address.ts";
-import { sshFailure, sshMissing } from "../../observe/client/tunnels.ts";
+import { sshFailure, sshMissing } from "../../observe/client/connection/tunnels.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { now } from "../clock.ts";
 import { collectStderr, startProgram } from "../programs.ts";

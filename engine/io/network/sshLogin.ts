@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { Via } from "../../base/via.ts";
-import { ASKS, sshFailure, sshMissing } from "../../observe/client/tunnels.ts";
+import { ASKS, sshFailure, sshMissing } from "../../observe/client/connection/tunnels.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { writeFiles } from "../files/writeFiles.ts";
 import { HAS_SOCKETS, PrivateSocket } from "../privateSocket.ts";

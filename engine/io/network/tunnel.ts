@@ -8,7 +8,7 @@ import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { formatAddress, type Address } from "../../base/address.ts";
 import { textOf } from "../../base/message.ts";
 import { formatVia, type Via } from "../../base/via.ts";
-import { notReachedVia, proxyDown } from "../../observe/client/tunnels.ts";
+import { notReachedVia, proxyDown } from "../../observe/client/connection/tunnels.ts";
 import type { PoolProblem } from "../../view/view.ts";
 
 export interface Tunnel {

@@ -2,8 +2,8 @@
 import { listed, msg, type Message } from "../../base/message.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
-import { adviceWithFlags } from "../client/problems.ts";
-import { rangesToType } from "../client/ranges.ts";
+import { adviceWithFlags } from "../client/connection/problems.ts";
+import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "./memberList.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";

@@ -11,8 +11,8 @@ import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
 import { isActive } from "../../view/memberStates.ts";
 import { ringRoles, systemOfRings } from "../../view/ring.ts";
 import type { PoolKind } from "../../view/view.ts";
-import { stateOfRow } from "../client/answer.ts";
-import { summarizeRings, type RingSummary } from "../client/ringSummary.ts";
+import { stateOfRow } from "../client/members/answer.ts";
+import { summarizeRings, type RingSummary } from "../client/rings/ringSummary.ts";
 
 /** Most failed members have no address: after half a minute, gossip has only their names. */
 export interface KnownMember extends Member {

@@ -5,7 +5,7 @@ import type { Probe } from "../../diagnose/evidence/signals.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { timingsOf } from "../../view/timings.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
-import { Endpoint, type GuestTransport } from "../client/guestTransport.ts";
+import { Endpoint, type GuestTransport } from "../client/guest/guestTransport.ts";
 import {
   combineLists,
   doListsDiffer,

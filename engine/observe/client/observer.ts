@@ -19,19 +19,32 @@ import type { PoolMemory } from "../../view/poolProtocol.ts";
 import type { Coordinate, MemberId, MemberState, PoolInfo, PoolProblem } from "../../view/view.ts";
 import type { Dead, ReceivedAlive, Suspect } from "../../protocol/wire/messages.ts";
 import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
-import { ListedStates, answerOfKnown, memberAt, stateOfRow, stateIn, type AgentReading } from "./answer.ts";
-import { supersedes, transition, type Belief, type MemberEvent, type MemberReport } from "./belief.ts";
-import { Absences, Accusations, PartitionSide } from "./stateRules.ts";
-import { datacenterOf } from "./viewTable.ts";
-import { SeenIdentities } from "./seenIdentities.ts";
-import { MemberLimit } from "./memberLimit.ts";
-import { ViewBuilder } from "./viewBuilder.ts";
-import { LiveFindings } from "./liveFindings.ts";
-import { KnownRaft } from "./knownRaft.ts";
-import { Origins } from "./origins.ts";
-import type { RingSummary } from "./ringSummary.ts";
-import { Contact } from "./contact.ts";
-import { Reporters } from "./reporters.ts";
+import {
+  ListedStates,
+  answerOfKnown,
+  memberAt,
+  stateOfRow,
+  stateIn,
+  type AgentReading,
+} from "./members/answer.ts";
+import {
+  supersedes,
+  transition,
+  type Belief,
+  type MemberEvent,
+  type MemberReport,
+} from "./members/belief.ts";
+import { Absences, Accusations, PartitionSide } from "./members/stateRules.ts";
+import { datacenterOf } from "./members/viewTable.ts";
+import { SeenIdentities } from "./members/seenIdentities.ts";
+import { MemberLimit } from "./members/memberLimit.ts";
+import { ViewBuilder } from "./members/viewBuilder.ts";
+import { LiveFindings } from "./findings/liveFindings.ts";
+import { KnownRaft } from "./raft/knownRaft.ts";
+import { Origins } from "./origins/origins.ts";
+import type { RingSummary } from "./rings/ringSummary.ts";
+import { Contact } from "./connection/contact.ts";
+import { Reporters } from "./members/reporters.ts";
 
 interface OwnProbe extends Pick<Probe, "over" | "outcome" | "rttMs"> {
   /** How long ago the request was sent, ms. */

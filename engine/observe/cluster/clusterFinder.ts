@@ -5,7 +5,7 @@ import { areLinked } from "../../view/federation.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
 import { isTest } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
-import { missingRanges } from "../client/ranges.ts";
+import { missingRanges } from "../client/connection/ranges.ts";
 import { isNamed, isReachedAlike, namedId, type PoolAddress, type Session } from "./session.ts";
 
 export interface ObservedCluster<Own extends Session> {

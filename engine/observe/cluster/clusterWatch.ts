@@ -3,7 +3,7 @@ import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
 import { raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
-import { missingRanges } from "../client/ranges.ts";
+import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, type ObservedCluster } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
 import { isNamed, isReachedAlike, type Session, type SessionHost } from "./session.ts";

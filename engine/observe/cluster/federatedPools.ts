@@ -7,9 +7,9 @@ import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked, lanAddressesOf, wanAddressesOf } from "../../view/federation.ts";
 import { roleOf } from "../../view/role.ts";
 import type { PoolProblem, PoolType, PoolView } from "../../view/view.ts";
-import { isRemembered } from "../client/poolMemory.ts";
-import { waitsForUser } from "../client/problems.ts";
-import { contactable, missingRanges } from "../client/ranges.ts";
+import { isRemembered } from "../client/connection/poolMemory.ts";
+import { waitsForUser } from "../client/connection/problems.ts";
+import { contactable, missingRanges } from "../client/connection/ranges.ts";
 import {
   isNamed,
   isReachedAlike,

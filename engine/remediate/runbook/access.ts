@@ -5,8 +5,8 @@ import { formatAddress, isLoopback, parseHostPort } from "../../base/address.ts"
 import { t } from "../../base/message.ts";
 import { raftProductOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { coveringRanges, missingRanges } from "../../observe/client/ranges.ts";
-import { looksLikeTunnel, splitMember } from "../../observe/client/tunnels.ts";
+import { coveringRanges, missingRanges } from "../../observe/client/connection/ranges.ts";
+import { looksLikeTunnel, splitMember } from "../../observe/client/connection/tunnels.ts";
 import { parseApiUrl } from "../../protocol/products/apiUrl.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
 import { NO_POD } from "../../diagnose/evidence/pods.ts";

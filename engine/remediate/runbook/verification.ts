@@ -2,7 +2,7 @@
 import type { Document } from "../../base/document.ts";
 import { t } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { readScale } from "../../observe/client/budget.ts";
+import { readScale } from "../../observe/client/guest/budget.ts";
 import type { PoolType, PoolView } from "../../view/view.ts";
 import type { Split } from "../../diagnose/census/sides.ts";
 import { caseSplit } from "./case.ts";

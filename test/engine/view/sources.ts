@@ -8,7 +8,7 @@ import { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import type { KnownMember } from "../../../engine/observe/check/memberList.ts";
 import { buildReport, type CheckReport } from "../../../engine/observe/check/report.ts";
 import { Results } from "../../../engine/observe/check/results.ts";
-import { Endpoint, GuestTransport } from "../../../engine/observe/client/guestTransport.ts";
+import { Endpoint, GuestTransport } from "../../../engine/observe/client/guest/guestTransport.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import { agentFacts } from "../../../engine/protocol/products/agentFacts.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";

@@ -6,7 +6,11 @@ import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
 import { PoolAlarm } from "../../../engine/cli/commands/observe/poolAlarm.ts";
 import { poolJson } from "../../../engine/cli/poolOutput.ts";
-import { allHidden, filteredByHeader, leaderUnknown } from "../../../engine/observe/client/apiProblems.ts";
+import {
+  allHidden,
+  filteredByHeader,
+  leaderUnknown,
+} from "../../../engine/observe/client/connection/apiProblems.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";

@@ -7,7 +7,7 @@ import path from "node:path";
 import { t } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { reasonOf } from "../../../io/files/fileReason.ts";
-import { splitMember } from "../../../observe/client/tunnels.ts";
+import { splitMember } from "../../../observe/client/connection/tunnels.ts";
 import { namesText } from "../../../remediate/firewall/refusal.ts";
 import { isLabelRunbook, isShortCure, type RunbookCase } from "../../../remediate/runbook/case.ts";
 import type { Pasted } from "../../../remediate/runbook/driver.ts";

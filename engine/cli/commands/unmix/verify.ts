@@ -7,7 +7,7 @@ import { ok } from "../../../base/result.ts";
 import { t, type Message } from "../../../base/message.ts";
 import { quoteIfNeeded } from "../../../base/shell.ts";
 import { formatVia, type Via } from "../../../base/via.ts";
-import { needsUdp } from "../../../observe/client/tunnels.ts";
+import { needsUdp } from "../../../observe/client/connection/tunnels.ts";
 import { agentsToRead } from "../../../remediate/runbook/checks.ts";
 import { ruleFileName } from "../../../remediate/runbook/ruleSet.ts";
 import { hasRuleScripts } from "../../../remediate/runbook/steps/productText.ts";

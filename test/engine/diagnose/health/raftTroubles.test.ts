@@ -7,7 +7,7 @@ import { memberByName, type Member } from "../../../../engine/diagnose/evidence/
 import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
 import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
 import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
-import { RaftAnswers, withShared } from "../../../../engine/observe/client/raftAnswers.ts";
+import { RaftAnswers, withShared } from "../../../../engine/observe/client/raft/raftAnswers.ts";
 import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/peersJson.ts";
 import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.ts";
 import { runInProcess } from "../../../support/inProcess.ts";

@@ -5,8 +5,8 @@ import type { Pod } from "../../../../engine/diagnose/evidence/pods.ts";
 import { readPods } from "../../../../engine/diagnose/input/podJson.ts";
 import { KubeAgent } from "../../../../engine/io/kubernetes/kubeAgent.ts";
 import type { PodQuery } from "../../../../engine/io/kubernetes/kubectl.ts";
-import { missingRight, noAnswer } from "../../../../engine/observe/client/kubeProblems.ts";
-import { findPools } from "../../../../engine/observe/client/kubeTarget.ts";
+import { missingRight, noAnswer } from "../../../../engine/observe/client/kubernetes/kubeProblems.ts";
+import { findPools } from "../../../../engine/observe/client/kubernetes/kubeTarget.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { memberlistPage, pod, ringPage } from "../../../support/pods.ts";
 

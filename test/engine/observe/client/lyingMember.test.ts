@@ -1,9 +1,9 @@
 /** A lying member, hour after hour, cannot make an observer keep more than a real pool could. */
 import { expect, it } from "vitest";
 import { SeededRandom } from "../../../../engine/base/random.ts";
-import { guestBudget } from "../../../../engine/observe/client/budget.ts";
-import { GuestTransport } from "../../../../engine/observe/client/guestTransport.ts";
-import { Guest, type GuestEvent } from "../../../../engine/observe/client/guest.ts";
+import { guestBudget } from "../../../../engine/observe/client/guest/budget.ts";
+import { GuestTransport } from "../../../../engine/observe/client/guest/guestTransport.ts";
+import { Guest, type GuestEvent } from "../../../../engine/observe/client/guest/guest.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { encodeTags } from "../../../../engine/protocol/serf/tags.ts";
 import { memberRow, type PoolInfo } from "../../../../engine/view/view.ts";

@@ -1,6 +1,6 @@
 /** What members once said does not count for ever. */
 import { expect, it } from "vitest";
-import { Absences } from "../../../../engine/observe/client/stateRules.ts";
+import { Absences } from "../../../../engine/observe/client/members/stateRules.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { memberRow, type MemberState, type PoolInfo } from "../../../../engine/view/view.ts";
 import type { PushPullNode } from "../../../../engine/protocol/wire/messages.ts";

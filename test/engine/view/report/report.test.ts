@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { toTerminal } from "../../../../engine/base/terminal.ts";
-import { rangesToType } from "../../../../engine/observe/client/ranges.ts";
+import { rangesToType } from "../../../../engine/observe/client/connection/ranges.ts";
 import { reportDocument, reportOf, type Report } from "../../../../engine/view/report/report.ts";
 import { NOTHING_SEEN, type DownMember, type Seen } from "../../../../engine/view/seen.ts";
 import { judge, type Reason } from "../../../../engine/view/verdict.ts";

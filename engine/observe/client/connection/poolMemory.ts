@@ -1,0 +1,73 @@
+/** What a watch keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
+import { ipOf } from "../../../diagnose/evidence/raft.ts";
+import { ORIGINS } from "../../../view/columns.ts";
+import type { PoolMemory } from "../../../view/poolProtocol.ts";
+import { isForeign, roleOf } from "../../../view/role.ts";
+import {
+  addressOf,
+  findMember,
+  idsWith,
+  memberDatacenter,
+  memberName,
+  memberRow,
+  stateCode,
+  type MemberId,
+  type PoolView,
+} from "../../../view/view.ts";
+import { contactable } from "./ranges.ts";
+
+/** The most groups to keep, and the most members per group. One datacenter's servers tend to fail together. */
+const EACH_MAX = 3;
+const HOUR_MS = 3_600_000;
+/** After a longer pause, members may have been moved to the other side on purpose. */
+const SIDES_KEPT_MS = 24 * HOUR_MS;
+
+export function memoryOf(view: PoolView, seedHost: string, confirmed: readonly string[]): PoolMemory {
+  const mayContact = contactable(seedHost, confirmed);
+  const kept = new Map<string, PoolMemory["members"]>();
+  for (const id of idsWith(view, view.columns.state, stateCode("alive"))) {
+    const group = roleOf(view, id) === "server" ? memberDatacenter(view, id) : "";
+    const before = kept.get(group) ?? [];
+    if (before.length === EACH_MAX || isForeign(view, id)) continue;
+    const { name, ip, port, tags } = memberRow(view, id);
+    if (mayContact({ ip, port })) kept.set(group, [...before, { name, ip, port, nodeId: tags["id"] ?? "" }]);
+  }
+  const members = [...kept.values()].slice(0, EACH_MAX).flat();
+
+  if (view.edges.every(({ expected }) => expected)) return { members };
+
+  const entryOf = (id: MemberId) =>
+    [
+      originKey(memberName(view, id), addressOf(view, id)),
+      ORIGINS[view.columns.origin[id] ?? 0] ?? "unknown",
+    ] as const;
+  // Rounded down to the hour, so that the memory rarely changes and needs saving.
+  const untilMs = view.atMs - (view.atMs % HOUR_MS) + SIDES_KEPT_MS;
+  return { members, sides: { untilMs, origins: [...Array(view.count).keys()].map(entryOf) } };
+}
+
+/** Undefined while no server of the agent's own datacenter names its peers. */
+export function memoryOfApi({ raftAnswers = [] }: PoolView): PoolMemory | undefined {
+  const peers = raftAnswers.flatMap(({ peers, forwardedTo }) => (forwardedTo === undefined ? peers : []));
+  const peerIps = [...new Set(peers.map(({ address }) => ipOf(address)))].sort();
+  return peerIps.length === 0 ? undefined : { members: [], peerIps };
+}
+
+export function originKey(name: string, address: string): string {
+  return `${name} ${address}`;
+}
+
+/**
+ * Whether the view shows the remembered pool. Addresses are reused and agents move, so the agent that answered must be
+ * a remembered member, and must list most of the remembered members.
+ */
+export function isRemembered({ members }: PoolMemory, view: PoolView): boolean {
+  const asked = view.reporters[0]?.member;
+  if (asked === undefined) return false;
+  const { name, ip, tags } = memberRow(view, asked);
+  const isSame = members.some(
+    (each) => each.name === name && each.ip === ip && each.nodeId === (tags["id"] ?? ""),
+  );
+  const listed = members.filter((each) => findMember(view, each.name) !== undefined);
+  return isSame && 2 * listed.length > members.length;
+}

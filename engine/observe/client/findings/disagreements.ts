@@ -1,0 +1,101 @@
+/** Turns disagreements between reporters' member lists into signals, because the view shows only one side. */
+import type { Member } from "../../../diagnose/evidence/member.ts";
+import type { Listing, Signal } from "../../../diagnose/evidence/signals.ts";
+import { isGone } from "../../../view/memberStates.ts";
+import { opposingReporters } from "../../../view/poolVerdict.ts";
+import { SETTLED_MS } from "../../../view/timings.ts";
+import { stateOf, type MemberState, type PoolInfo, type Reporter } from "../../../view/view.ts";
+import type { ViewBuilder } from "../members/viewBuilder.ts";
+
+/** Only the latest answers are compared with each other. */
+const REPORTERS_MAX = 16;
+
+export class Disagreements {
+  /** By address: since when most other members have listed it as gone. */
+  private goneSinceMs: ReadonlyMap<string, number> = new Map();
+  /** Since when the pods of an installation have listed different members. */
+  private differSinceMs: number | undefined;
+  private beganAtMs: number | undefined;
+
+  constructor(private readonly viewBuilder: ViewBuilder) {}
+
+  signals(nowMs: number): Signal[] {
+    const reporters = this.viewBuilder.get("reporters");
+    const sides = opposingReporters({ reporters, columns: this.viewBuilder.table.columns }, nowMs) ?? [];
+    const latest = reporters
+      .filter(
+        ({ problem, answeredAtMs, member }) =>
+          problem === undefined && answeredAtMs > 0 && member !== undefined,
+      )
+      .sort((a, b) => b.answeredAtMs - a.answeredAtMs)
+      .slice(0, REPORTERS_MAX);
+    const lists = this.ofPods(reporters, nowMs) ?? sides.map((side) => this.listOf(side));
+    return [...lists, ...this.excluded(latest, nowMs)];
+  }
+
+  /** Signals for pods whose lists differ. A difference that appears during observation must last `SETTLED_MS`. */
+  private ofPods(reporters: readonly Reporter[], nowMs: number): Signal[] | undefined {
+    const lists = podReporters(this.viewBuilder.get("info"), reporters).map((each) => this.listOf(each));
+    const differ = new Set(lists.map(({ alive }) => alive.join("\n"))).size > 1;
+    this.beganAtMs ??= nowMs;
+    this.differSinceMs = differ ? (this.differSinceMs ?? nowMs) : undefined;
+    const forMs = nowMs - (this.differSinceMs ?? nowMs);
+    return forMs >= SETTLED_MS || this.differSinceMs === this.beganAtMs
+      ? [...lists, { kind: "onePool" }, { kind: "differing", forMs }]
+      : undefined;
+  }
+
+  private excluded(reporters: readonly Reporter[], nowMs: number): Signal[] {
+    const isGoneForMost = (one: Reporter, sinceMs: number): boolean => {
+      const others = reporters.filter((other) => other !== one && other.answeredAtMs >= sinceMs);
+      return 2 * others.filter((other) => listsAsGone(other, one)).length > others.length;
+    };
+    const doubted = reporters.filter((one) => !listsAsGone(one, one) && isGoneForMost(one, 0));
+    this.goneSinceMs = new Map(
+      doubted.map(({ address }) => [address, this.goneSinceMs.get(address) ?? nowMs]),
+    );
+    return doubted.flatMap((one): Signal[] => {
+      // A member that has restarted answers before it has joined again.
+      const lastingAtMs = (this.goneSinceMs.get(one.address) ?? nowMs) + SETTLED_MS;
+      const isLasting = one.answeredAtMs >= lastingAtMs && isGoneForMost(one, lastingAtMs);
+      return isLasting ? [{ kind: "excluded", member: this.viewBuilder.table.name(one.member ?? 0) }] : [];
+    });
+  }
+
+  private listOf({ member, address, states }: Reporter): Listing {
+    const { table } = this.viewBuilder;
+    const named = (state: MemberState): string[] =>
+      [...states].flatMap((code, id) => (stateOf(code) === state ? [table.name(id)] : []));
+    return {
+      kind: "list",
+      reporter: member === undefined ? address : table.name(member),
+      alive: named("alive"),
+      failed: named("failed"),
+    };
+  }
+}
+
+/** The pods of one installation that were asked together. Only in Kubernetes is more than one API asked. */
+export function podReporters({ attach }: PoolInfo, reporters: readonly Reporter[]): Reporter[] {
+  const complete = reporters.filter(({ problem, partial }) => problem === undefined && partial === undefined);
+  return attach === "api" && complete.length > 1 ? complete : [];
+}
+
+/** Splits `all` into the reporters' separate pools. The first reporter's pool gets all remaining members. */
+export function separatePools([first, ...others]: readonly Reporter[], all: readonly Member[]): Member[][] {
+  const pools: Member[][] = [];
+  let rest = all;
+  for (const { states } of others) {
+    const own = all.filter(({ id = 0 }) => (states[id] ?? 0) !== 0);
+    const isApart = own.every(({ id = 0 }) => (first?.states[id] ?? 0) === 0);
+    const remaining = isApart ? rest.filter(({ id = 0 }) => (states[id] ?? 0) === 0) : rest;
+    if (remaining.length < rest.length) pools.push(own);
+    rest = remaining;
+  }
+  return [[...rest], ...pools];
+}
+
+/** Whether the first reporter lists the second as gone. That includes left: Autopilot marks unreachable servers so. */
+function listsAsGone({ states }: Reporter, { member = 0 }: Reporter): boolean {
+  return isGone(stateOf(states[member]));
+}

@@ -1,0 +1,217 @@
+/** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
+import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
+import { proposeSides, summarizeCensus } from "../../../diagnose/verdict/censusSummary.ts";
+import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
+import type { Member } from "../../../diagnose/evidence/member.ts";
+import type { PodList } from "../../../diagnose/evidence/pods.ts";
+import { configurationsOf } from "../../../diagnose/evidence/raft.ts";
+import type { PoolSignals } from "../../../diagnose/evidence/signals.ts";
+import { outagesAfter } from "../../../diagnose/health/outages.ts";
+import { examine } from "../../../diagnose/verdict/examine.ts";
+import { poolsOf } from "../../../diagnose/verdict/pools.ts";
+import { hasTwoSides } from "../../../view/findingKinds.ts";
+import type { MemberId, PoolView } from "../../../view/view.ts";
+import { LiveSignals } from "./liveSignals.ts";
+import { ShownFindings } from "./shownFindings.ts";
+import type { ViewBuilder } from "../members/viewBuilder.ts";
+import { RingTracker, type RingSummary } from "../rings/ringSummary.ts";
+import type { AgentReading } from "../members/answer.ts";
+import { Claims } from "./addressClaims.ts";
+import { podReporters, separatePools } from "./disagreements.ts";
+import { edgesOf, withMemberIds } from "./edges.ts";
+import type { Contact } from "../connection/contact.ts";
+import { Returns } from "./returningNames.ts";
+
+/** The minimum time between two evaluations, ms. One takes about a microsecond per member. */
+function pauseMs(count: number): number {
+  return Math.min(1_000, count / 10);
+}
+
+/** While some evidence depends on its age, the pool is evaluated at this interval (ms) even without changes. */
+const LASTING_MS = 10_000;
+
+export class LiveFindings {
+  readonly claims = new Claims();
+  readonly returns = new Returns();
+  readonly signals: LiveSignals;
+  private examinedSignals: readonly PoolSignals[] = [];
+  private readonly shown: ShownFindings;
+  private reader = new ViewReader();
+  /** `ViewBuilder.renumbered` at the time when `reader` was created. */
+  private renumbered = 0;
+  private isStale = false;
+  /**
+   * Whether some evidence depends on its age: names that came back, or reporters that don't list each other.
+   */
+  private isTimed = false;
+  private evaluatedAtMs = -Infinity;
+  /** When the pool was last heard from, with news or without. */
+  private heardAtMs = 0;
+  /** When the census may run again. It costs about 20 microseconds per member, so large pools wait longer. */
+  private censusDueAtMs = -Infinity;
+  private isCensusStale = false;
+  private gaps: Gaps = new Map();
+  private readonly ringTracker: RingTracker;
+  private stores: readonly SeenStore[] = [];
+  private pods: readonly PodList[] = [];
+
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    private readonly contact: Contact,
+  ) {
+    this.ringTracker = new RingTracker(viewBuilder);
+    this.signals = new LiveSignals(viewBuilder, contact, () => this.members());
+    this.shown = new ShownFindings(viewBuilder);
+  }
+
+  /** Takes the rings of an answer. Heartbeats age, so every answer counts as a change. */
+  handleRings(nowMs: number, summary: RingSummary): void {
+    const { keys, strays } = summary;
+    this.ringTracker.handleAnswer(nowMs, summary);
+    this.stores = [{ from: this.viewBuilder.get("info").name, system: "", keys, strays }];
+    this.touch();
+  }
+
+  /** Takes what an API's answer has besides members and Raft. */
+  handleReading(
+    nowMs: number,
+    { rings, stores, pods }: Pick<AgentReading, "rings" | "stores" | "pods">,
+  ): void {
+    if (rings !== undefined) this.handleRings(nowMs, rings);
+    this.stores = stores ?? this.stores;
+    if (pods === undefined) return;
+    this.pods = [pods];
+    this.touch();
+  }
+
+  /** Marks the findings as outdated, after a change of a member's state, address or tags. */
+  touch(): void {
+    this.isStale = true;
+  }
+
+  /** Has the next evaluation skip its pause, as a lost leader can't wait. */
+  hurry(): void {
+    this.touch();
+    this.evaluatedAtMs = -Infinity;
+    this.signals.hurry();
+  }
+
+  /** A new leader has announced itself by gossip. */
+  handleElection(leader: MemberId): void {
+    const { datacenter } = this.members().find(({ id }) => id === leader)?.agent ?? {};
+    this.signals.outages = this.signals.outages.filter(({ cluster }) => cluster !== datacenter);
+    this.hurry();
+  }
+
+  members(): readonly Member[] {
+    this.followRenumbering();
+    return this.reader.members(this.rows);
+  }
+
+  /** Drops the address claims of a reporter that no longer answers. */
+  forget(reporter: string): void {
+    if (this.claims.forget(reporter)) this.touch();
+  }
+
+  /** Evaluates the pool if something has changed and the minimum pause has passed. */
+  evaluate(nowMs: number): void {
+    this.followRenumbering();
+    const { count } = this.viewBuilder.table;
+    const sinceMs = nowMs - this.evaluatedAtMs;
+    const isCensusDue = this.isCensusStale && nowMs >= this.censusDueAtMs;
+    const signals = this.signals.gather(nowMs);
+    const hasAged = (this.isTimed && sinceMs >= LASTING_MS) || this.shown.isDue(nowMs);
+    const isDue = this.isStale || isCensusDue || hasAged || signals !== this.examinedSignals;
+    if (isDue && sinceMs >= pauseMs(count)) this.examine(nowMs, signals);
+    this.heardAtMs = nowMs;
+  }
+
+  private followRenumbering(): void {
+    if (this.renumbered === this.viewBuilder.renumbered) return;
+    this.renumbered = this.viewBuilder.renumbered;
+    this.reader = new ViewReader();
+    this.gaps = new Map();
+    this.touch();
+  }
+
+  private examine(nowMs: number, signals: readonly PoolSignals[]): void {
+    const { count } = this.viewBuilder.table;
+    this.examinedSignals = signals;
+    const haveMembersChanged = this.isStale;
+    this.isCensusStale ||= haveMembersChanged;
+    this.isStale = false;
+    this.evaluatedAtMs = nowMs;
+
+    const { rows } = this;
+    const reporters = this.viewBuilder.get("reporters");
+    const isPartial = reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
+    const list = { ...this.reader.list(rows), isPartial, atMs: nowMs, pauses: this.contact.pauses };
+    const { pairs, gaps } = oneSided(rows, reporters, this.reader, this.gaps);
+    this.gaps = gaps;
+    const evidence = {
+      ...NO_EVIDENCE,
+      signals,
+      lists: this.pods.length === 0 ? [list] : this.listsOfPods(list, nowMs),
+      pods: this.pods,
+      raft: configurationsOf({
+        raftAnswers: this.viewBuilder.get("raftAnswers"),
+        raft: this.viewBuilder.get("raft"),
+      }),
+      stores: this.stores,
+      oneSided: pairs,
+      claims: this.claims.lasting(this.nameOf, this.addressOf),
+      returns: this.returns.list(this.nameOf, nowMs),
+    };
+    this.isTimed = reporters.length > 1 || evidence.returns.length > 0;
+
+    const { all, findings, servers } = examine(evidence);
+    this.signals.outages = outagesAfter(this.signals.outages, findings, servers);
+
+    // The census and the edges cover the whole view, even if its members are in several pools.
+    const [pool] = (all.pools.length > 1 ? poolsOf({ ...evidence, lists: [list] }, []) : all).pools;
+    const podMembers = this.pods.length === 0 ? [] : all.pools.flatMap(({ members }) => members);
+    for (const { id, release = "", pod = "" } of podMembers)
+      if (id !== undefined && this.viewBuilder.setRelease(id, release, pod)) this.censusDueAtMs = nowMs;
+
+    this.show("findings", this.shown.update(nowMs, findings, this.heardAtMs));
+    this.show("servers", servers);
+    if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
+
+    if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
+      const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
+      const merge = this.viewBuilder.get("findings").find(hasTwoSides);
+      const sides = merge && proposeSides(pool, evidence.raft, new Set(merge.members));
+      this.show("census", { ...census, ...sides });
+      this.isCensusStale = false;
+      this.censusDueAtMs = nowMs + 2 * count;
+    }
+  }
+
+  /** One list for each pool that the installation's pods are in. A combined list would look like a merge. */
+  private listsOfPods(list: MemberList, nowMs: number): MemberList[] {
+    const reporters = podReporters(this.viewBuilder.get("info"), this.viewBuilder.get("reporters"));
+    const dropped = this.reader.dropped(this.rows, nowMs);
+    return separatePools(reporters, list.members).map((members, at) => ({
+      ...list,
+      members,
+      dropped: at === 0 ? dropped : [],
+    }));
+  }
+
+  private get rows(): ViewRows {
+    const { count, columns, strings, tagSets } = this.viewBuilder.table;
+    return { info: this.viewBuilder.get("info"), count, columns, strings: strings.strings, tagSets };
+  }
+
+  private readonly nameOf = (id: MemberId): string => this.viewBuilder.table.name(id);
+
+  private readonly addressOf = (id: MemberId): string => this.viewBuilder.address(id);
+
+  private show<Part extends "findings" | "servers" | "edges" | "census">(
+    part: Part,
+    value: Required<PoolView>[Part],
+  ): void {
+    if (JSON.stringify(value) !== JSON.stringify(this.viewBuilder.get(part)))
+      this.viewBuilder.set(part, value);
+  }
+}

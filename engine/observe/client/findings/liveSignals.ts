@@ -1,0 +1,247 @@
+/** Gathers the signals of an observed pool's health. Old ones age out, and their findings end with them. */
+import { formatAddress } from "../../../base/address.ts";
+import { areSame } from "../../../base/collections.ts";
+import { hasRaft } from "../../../base/products.ts";
+import { placedByName, type Member } from "../../../diagnose/evidence/member.ts";
+import {
+  THIS_MACHINE,
+  type HealthMember,
+  type Outage,
+  type PoolSignals,
+  type Probe,
+  type Signal,
+} from "../../../diagnose/evidence/signals.ts";
+import type { PoolEvent } from "../../../view/event.ts";
+import { isIncomplete, isRaftOnly } from "../../../view/poolVerdict.ts";
+import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";
+import { SETTLED_MS, timingsOf } from "../../../view/timings.ts";
+import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";
+import type { Contact } from "../connection/contact.ts";
+import { Disagreements, podReporters } from "./disagreements.ts";
+import { isAboutKey } from "../connection/problems.ts";
+import type { ViewBuilder } from "../members/viewBuilder.ts";
+
+/** How long signals count, ms. Members fail far more rarely than they are pinged. */
+const PROBES_COUNT_MS = 180_000;
+const CHANGES_COUNT_MS = 600_000;
+const REFUTATIONS_MIN = 3;
+const SIGNALS_MAX = 3_000;
+/** The pause between two gatherings, ms. In a large pool, it is one millisecond per member. */
+const PAUSE_MS = 2_000;
+
+interface Recorded {
+  readonly atMs: number;
+  readonly member: string;
+  readonly signal: Signal;
+}
+
+interface Gathered {
+  readonly listed: readonly Member[];
+  readonly recorded: readonly Signal[];
+  /** All other input, as JSON. */
+  readonly input: string;
+  readonly pools: readonly PoolSignals[];
+}
+
+export class LiveSignals {
+  outages: readonly Outage[] = [];
+  private recorded: Recorded[] = [];
+  private gatheredAtMs = -Infinity;
+  private readonly disagreements: Disagreements;
+  private last: Gathered = { listed: [], recorded: [], input: "", pools: [] };
+
+  constructor(
+    private readonly viewBuilder: ViewBuilder,
+    private readonly contact: Contact,
+    private readonly listMembers: () => readonly Member[],
+  ) {
+    this.disagreements = new Disagreements(viewBuilder);
+  }
+
+  hurry(): void {
+    this.gatheredAtMs = -Infinity;
+  }
+
+  forget(): void {
+    this.recorded = [];
+    this.outages = [];
+  }
+
+  /** Records how a request of this machine ended. A late ack replaces the record of its missed ping. */
+  recordProbe(
+    atMs: number,
+    to: string,
+    over: Probe["over"],
+    outcome: Probe["outcome"],
+    rttMs?: number,
+  ): void {
+    const signal: Probe = { kind: "probe", atMs, from: THIS_MACHINE, to, over, outcome, rttMs };
+    if (over !== "udp" || outcome !== "late") return this.record(atMs, to, signal);
+
+    const isMissed = ({ member, signal: old }: Recorded): boolean =>
+      member === to && old.kind === "probe" && old.over === "udp" && old.outcome === "silent";
+    const at = this.recorded.map(isMissed).lastIndexOf(true);
+    const missed = this.recorded[at];
+    if (missed === undefined) return;
+
+    const { probeTimeoutMs } = timingsOf(this.viewBuilder.get("info"), 1);
+    this.recorded[at] = {
+      atMs,
+      member: to,
+      signal: { ...signal, rttMs: probeTimeoutMs + atMs - missed.atMs },
+    };
+  }
+
+  recordRise(atMs: number, member: string): void {
+    // While a member of ours is away, it accuses the others and they accuse it.
+    const isOurDoing = this.viewBuilder.get("info").attach === "member" && !this.contact.hasLastedSince(atMs);
+    if (!isOurDoing) this.record(atMs, member, { kind: "rise", member });
+  }
+
+  /** Records an event about a member that was in the state `before`. */
+  recordEvent({ atMs, kind, member, by, isAccusation }: PoolEvent, before: MemberState): void {
+    if (before !== "failed" && (kind === "memberJoined" || before === "unknown"))
+      this.recordStart(atMs, member);
+
+    // The state in which a member is first seen is no change that we have watched.
+    if (before === "unknown") return;
+
+    // Every failure begins with a suspicion (SWIM §4.2), but a short one can fall between two requests.
+    if (kind === "memberFailed" && before === "alive")
+      this.record(atMs, member, { kind: "suspected", from: "", to: member });
+    if (kind === "memberSuspected")
+      this.record(atMs, member, { kind: "suspected", from: isAccusation === true ? by : "", to: member });
+    else if (kind === "memberRefuted") this.recordRise(atMs, member);
+    else if (kind === "memberFailed") this.record(atMs, member, { kind: "failed", member });
+    else if (kind === "memberReaped" && before === "failed")
+      this.record(atMs, member, { kind: "forgotten", member, address: this.addressOf(member) });
+    else if (kind === "memberJoined" && before === "failed")
+      this.record(atMs, member, { kind: "returned", member });
+    else if (kind === "memberLeft" || kind === "memberJoined")
+      this.recorded = this.recorded.filter((each) => each.member !== member);
+  }
+
+  /** The current signals. Returns the same array until a refresh is due and something has changed. */
+  gather(nowMs: number): readonly PoolSignals[] {
+    const { count } = this.viewBuilder.table;
+    const hasEvidence = count > 0 || this.viewBuilder.get("raftAnswers") !== undefined;
+    if (hasEvidence && nowMs - this.gatheredAtMs >= Math.max(PAUSE_MS, count)) this.renew(nowMs);
+    return this.last.pools;
+  }
+
+  private renew(nowMs: number): void {
+    this.gatheredAtMs = nowMs;
+    this.recorded = this.recorded.filter(
+      ({ atMs, signal }) => nowMs - atMs < (signal.kind === "probe" ? PROBES_COUNT_MS : CHANGES_COUNT_MS),
+    );
+
+    const listed = this.listMembers();
+    const recorded = this.recordedSignals();
+    const signals = [
+      ...this.keyRefusals(listed),
+      ...this.alwaysSuspected(nowMs, listed),
+      ...this.disagreements.signals(nowMs),
+    ];
+
+    const raft = this.viewBuilder.get("raftAnswers") ?? [];
+    const reporters = this.viewBuilder.get("reporters");
+    const problems = this.viewBuilder.get("problems");
+    const isComplete = !isIncomplete({ reporters, problems }) && !isRaftOnly({ problems });
+    const info = this.viewBuilder.get("info");
+    const pods = podReporters(info, reporters).map(({ member, address }) => [member, address] as const);
+
+    // The members' ages matter only in relation to each other, once the latest change has settled.
+    const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
+    const knownUntilMs = this.contact.knownUntilMs(nowMs);
+    const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, SETTLED_MS)];
+    const { last, outages } = this;
+    const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages]);
+
+    // A new array would have the pool examined again.
+    if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
+
+    // A gossip address doesn't say which product is there.
+    const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
+    const members = this.withAges(knownUntilMs, listed, kind, new Map(pods));
+    const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft, outages }];
+    this.last = {
+      listed,
+      recorded,
+      input,
+      pools: [{ kind, poolType: info.poolType, members, signals: all }],
+    };
+  }
+
+  private withAges(
+    nowMs: number,
+    listed: readonly Member[],
+    kind: PoolKind,
+    pods: ReadonlyMap<MemberId | undefined, string>,
+  ): HealthMember[] {
+    const { poolType } = this.viewBuilder.get("info");
+    const { stateSinceMs, firstSeenMs: firstSeen } = this.viewBuilder.table.columns;
+    const [beganMs = 0] = firstSeen;
+
+    return listed.map((member) => {
+      const sinceMs = stateSinceMs[member.id ?? 0] ?? 0;
+      // An Alertmanager's own name is random.
+      const label = member.system === ALERTMANAGER ? pods.get(member.id) : undefined;
+      const named = placedByName(member, kind, poolType);
+      const placed = label === undefined ? named : { ...named, label };
+
+      const { firstSeenMs = beganMs } = member;
+      const ageMs = firstSeenMs > beganMs ? nowMs - firstSeenMs : undefined;
+      return sinceMs === 0 ? placed : { forMs: nowMs - sinceMs, ageMs, ...placed };
+    });
+  }
+
+  /** The recorded signals, or none if they are all answered probes. */
+  private recordedSignals(): Signal[] {
+    const recorded = this.recorded.map(({ signal }) => signal);
+    return recorded.every((signal) => signal.kind === "probe" && signal.outcome === "answered")
+      ? []
+      : recorded;
+  }
+
+  private keyRefusals(members: readonly Member[]): Signal[] {
+    const refusing = this.viewBuilder
+      .get("reporters")
+      .flatMap(({ problem, address }) => (problem !== undefined && isAboutKey(problem) ? [address] : []));
+    if (refusing.length === 0) return [];
+    return members
+      .filter((member) => member.state !== "left" && refusing.includes(formatAddress(member)))
+      .map(({ name }) => ({ kind: "keyRefused", member: name }));
+  }
+
+  /**
+   * Finds Alertmanagers that were suspected at least once a minute on average. An Alertmanager's name encodes its start
+   * time, and only a suspicion raises its incarnation.
+   */
+  private alwaysSuspected(nowMs: number, members: readonly Member[]): Signal[] {
+    if (!isAlertmanager(members)) return [];
+    return members.flatMap(({ name, id = 0 }) => {
+      const times = this.viewBuilder.incarnation(id) - 1;
+      const minutes = (nowMs - (startOfPeer(name) ?? 0)) / 60_000;
+      return times >= Math.max(REFUTATIONS_MIN, minutes)
+        ? [{ kind: "alwaysSuspected", member: name, times }]
+        : [];
+    });
+  }
+
+  /** Records that a member started. The record isn't tied to the member, which may restart under another name. */
+  private recordStart(atMs: number, name: string): void {
+    const { table } = this.viewBuilder;
+    const id = table.find(name);
+    const isOld = id === undefined || table.columns.stateSinceMs[id] === 0 || table.columns.port[id] === 0;
+    if (!isOld) this.record(atMs, "", { kind: "started", address: this.viewBuilder.address(id), name });
+  }
+
+  private addressOf(name: string): string {
+    return this.viewBuilder.address(this.viewBuilder.table.find(name) ?? 0);
+  }
+
+  private record(atMs: number, member: string, signal: Signal): void {
+    this.recorded.push({ atMs, member, signal: { atMs, ...signal } });
+    if (this.recorded.length > SIGNALS_MAX) this.recorded = this.recorded.slice(SIGNALS_MAX / 4);
+  }
+}

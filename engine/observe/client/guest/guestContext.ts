@@ -1,0 +1,54 @@
+/** What a guest's pings and push/pulls share: a missed ping brings a read forward, and a list names the members to ping. */
+import type { Address } from "../../../base/address.ts";
+import type { Random } from "../../../base/random.ts";
+import type { Via } from "../../../base/via.ts";
+import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
+import type { GuestBudget } from "./budget.ts";
+import type { GuestTransport } from "./guestTransport.ts";
+import { PoolProblems } from "../connection/problems.ts";
+import { ReadSchedule } from "./readSchedule.ts";
+import { Rounds } from "./rounds.ts";
+import { Reach } from "../connection/tunnels.ts";
+
+export interface GuestOptions {
+  readonly seed: Address;
+  readonly security: PacketSecurity;
+  readonly budget: GuestBudget;
+  /** How long a ping may take: the pool's probe timeout, and some extra time for the network. */
+  readonly pingTimeoutMs: number;
+  /** How long a push/pull may take in all. Source: memberlist config.go, TCPTimeout. */
+  readonly streamTimeoutMs: number;
+  /** The tunnel or proxy for TCP streams. If it is set, no UDP is sent. */
+  readonly via?: Via | undefined;
+  /** This machine's addresses, if the seed may be a tunnel that the user made. */
+  readonly ownIps?: readonly string[] | undefined;
+}
+
+/** A member didn't answer a request in time. A ping that was `silent` is `late` if its ack still comes. */
+export interface Missed {
+  readonly kind: "missed";
+  readonly name: string;
+  readonly over: "udp" | "tcp";
+  readonly outcome: "late" | "silent" | "refused";
+  readonly waitedMs?: number;
+}
+
+export class GuestContext {
+  readonly hasKey: boolean;
+  readonly reads: ReadSchedule;
+  readonly rounds: Rounds;
+  readonly reach: Reach;
+  readonly poolProblems: PoolProblems;
+
+  constructor(
+    readonly transport: GuestTransport,
+    readonly options: GuestOptions,
+    readonly random: Random,
+  ) {
+    this.hasKey = options.security.keyring !== undefined;
+    this.reads = new ReadSchedule(options.budget);
+    this.rounds = new Rounds(transport, this.reads, options.seed, random);
+    this.reach = new Reach(options.seed, options.via, options.ownIps);
+    this.poolProblems = new PoolProblems(this.hasKey, this.reach);
+  }
+}

@@ -1,0 +1,210 @@
+/** A guest's pings, over UDP: one member a second. An ack shows that the member answers, and carries its gossip. */
+import type { Outbox } from "../../../base/machine.ts";
+import { earliest, NEVER, type Instant } from "../../../base/time.ts";
+import { decodeCoordinate, type VivaldiCoordinate } from "../../../protocol/serf/coordinate.ts";
+import { decodeLeaveIntent, type LeaveIntent } from "../../../protocol/serf/messages.ts";
+import type {
+  AckResp,
+  Dead,
+  PacketMessage,
+  ReceivedAlive,
+  Suspect,
+} from "../../../protocol/wire/messages.ts";
+import type { MemberPaces } from "./budget.ts";
+import type { Target } from "../findings/followUps.ts";
+import type { GuestContext, Missed } from "./guestContext.ts";
+import type { Endpoint } from "./guestTransport.ts";
+import type { PoolProblemsChanged } from "../connection/problems.ts";
+
+export type PingEvent =
+  | { readonly kind: "gossip"; readonly from: string; readonly message: Suspect | ReceivedAlive | Dead }
+  | { readonly kind: "leave"; readonly from: string; readonly intent: LeaveIntent }
+  | {
+      readonly kind: "pong";
+      readonly name: string;
+      readonly rttMs: number;
+      readonly coordinate: VivaldiCoordinate | undefined;
+    }
+  | Missed
+  | PoolProblemsChanged;
+
+interface OpenPing {
+  readonly target: Target;
+  readonly sentAt: Instant;
+}
+
+/** After this many unanswered pings we report that UDP is blocked, if TCP answers. */
+const SILENT_PINGS_MAX = 4;
+/** The same limit if UDP has worked before. It is higher, because members may only be down or busy. */
+const LOST_PINGS_MAX = 20;
+/** While UDP is blocked, pings are this much rarer. They go on, to notice when it passes again. */
+const BLOCKED_SLOWDOWN = 10;
+/** How many of the latest requests are remembered, to recognize late answers. */
+const ASKED_LATELY_MAX = 256;
+
+export class GuestPings {
+  private readonly open = new Map<number, OpenPing>();
+  /** The sequence numbers of the latest requests; for a ping that was missed, with the name of its member. */
+  private readonly askedLately = new Map<number, string | undefined>();
+  private nextAt: Instant = 0;
+  private silentPings = 0;
+  private hasUdpWorked = false;
+
+  constructor(
+    private readonly context: GuestContext,
+    private readonly paces: MemberPaces,
+  ) {}
+
+  get deadline(): Instant {
+    let at = this.nextAt;
+    for (const { sentAt } of this.open.values())
+      at = earliest(at, sentAt + this.context.options.pingTimeoutMs);
+    return at;
+  }
+
+  sendNext(now: Instant, out: Outbox<PingEvent>): void {
+    if (now < this.nextAt) return;
+
+    // Members of a ring gossip over TCP, and a tunnel carries nothing else.
+    const { options, poolProblems, reach, rounds, transport } = this.context;
+    if (transport.isRing || !reach.mayPing) return this.stop();
+
+    const slowdown = poolProblems.isUdpBlocked ? BLOCKED_SLOWDOWN : 1;
+    this.nextAt = now + options.budget.pingIntervalMs * slowdown;
+
+    // A probe of the user may just have gone to this member, and counts against the same limit.
+    const target = rounds.nextToPing();
+    if (target === undefined || !this.paces.take(target.endpoint.text, now)) return;
+
+    const seqNo = this.nextSeqNo();
+    this.open.set(seqNo, { target, sentAt: now });
+    transport.send({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
+  }
+
+  stop(): void {
+    this.nextAt = NEVER;
+  }
+
+  /** Sequence numbers are random because they alone identify an answer, so they must not be guessable. */
+  nextSeqNo(): number {
+    const seqNo = this.context.random.uint32();
+    this.askedLately.set(seqNo, undefined);
+    for (const oldest of this.askedLately.keys()) {
+      if (this.askedLately.size <= ASKED_LATELY_MAX) break;
+      this.askedLately.delete(oldest);
+    }
+    return seqNo;
+  }
+
+  expire(now: Instant, out: Outbox<PingEvent>): void {
+    const { options, poolProblems, reach, rounds } = this.context;
+    for (const [seqNo, { target, sentAt }] of this.open) {
+      if (now < sentAt + options.pingTimeoutMs) continue;
+      this.open.delete(seqNo);
+      this.askedLately.set(seqNo, target.name);
+
+      // Behind a tunnel, this machine may have no route to a healthy member.
+      if (!reach.mayBlameMembers) continue;
+
+      // Until UDP has worked once, other members are tried first.
+      if (this.hasUdpWorked) rounds.missedPing(now, target);
+      out.event({
+        kind: "missed",
+        name: target.name,
+        over: "udp",
+        outcome: "silent",
+        waitedMs: now - sentAt,
+      });
+
+      this.silentPings += 1;
+      if (!this.hasUdpWorked && this.silentPings === SILENT_PINGS_MAX)
+        poolProblems.udpFails(target.endpoint.text, out);
+    }
+  }
+
+  /** A member has answered over TCP, so if pings get no answer, UDP is to blame. */
+  tcpAnswered({ text }: Endpoint, wasTcpFailing: boolean, out: Outbox<PoolProblemsChanged>): void {
+    // Pings that were lost together with the reads say nothing about UDP.
+    if (this.hasUdpWorked && wasTcpFailing) this.silentPings = 0;
+
+    if (this.silentPings >= LOST_PINGS_MAX) this.hasUdpWorked = false;
+    if (!this.hasUdpWorked && this.silentPings >= SILENT_PINGS_MAX)
+      this.context.poolProblems.udpFails(text, out);
+  }
+
+  /** Takes the messages of one packet. Returns whether it answers a request of ours, even too late. */
+  handle(now: Instant, messages: readonly PacketMessage[], out: Outbox<PingEvent>): boolean {
+    // Anybody can send us gossip. Only the ack to an open ping shows that it comes from this pool.
+    const ack = messages.find(
+      (message): message is AckResp => message.kind === "ackResp" && this.open.has(message.seqNo),
+    );
+    const ping = ack && this.open.get(ack.seqNo);
+    if (ack === undefined || ping === undefined) return this.handleLate(messages, out);
+
+    this.handleAck(now, ping, ack, out);
+    for (const message of messages) this.handleGossip(now, ping.target.endpoint.text, message, out);
+    return true;
+  }
+
+  private handleLate(messages: readonly PacketMessage[], out: Outbox<PingEvent>): boolean {
+    const late = messages
+      .filter((message) => message.kind === "ackResp" || message.kind === "nackResp")
+      .find(({ seqNo }) => this.askedLately.has(seqNo));
+    if (late === undefined) return false;
+
+    // UDP may deliver a packet twice, but a ping is late only once.
+    const name = this.askedLately.get(late.seqNo);
+    this.askedLately.set(late.seqNo, undefined);
+    if (name !== undefined) out.event({ kind: "missed", name, over: "udp", outcome: "late" });
+    return true;
+  }
+
+  private handleAck(now: Instant, { target, sentAt }: OpenPing, ack: AckResp, out: Outbox<PingEvent>): void {
+    const { poolProblems, reach, reads } = this.context;
+    this.open.delete(ack.seqNo);
+    if (reach.answered(target.endpoint.text)) poolProblems.notify(out);
+
+    // The first ack shows that UDP works, so the members that missed earlier pings may be down.
+    if (!this.hasUdpWorked && this.silentPings > 0) reads.hint(now);
+    this.silentPings = 0;
+    this.hasUdpWorked = true;
+    poolProblems.udpPasses(out);
+
+    reads.pinged(now, target.endpoint, true);
+    const coordinate = decodeCoordinate(ack.payload);
+    out.event({
+      kind: "pong",
+      name: target.name,
+      rttMs: now - sentAt,
+      coordinate: coordinate.ok ? coordinate.value : undefined,
+    });
+  }
+
+  private handleGossip(now: Instant, from: string, message: PacketMessage, out: Outbox<PingEvent>): void {
+    const { reads, rounds } = this.context;
+
+    switch (message.kind) {
+      case "alive":
+        rounds.addNewcomer(message);
+        rounds.followUp(message);
+        return out.event({ kind: "gossip", from, message });
+      case "suspect":
+        reads.hint(now, rounds.isServer(message.node));
+        rounds.followUp(message);
+        return out.event({ kind: "gossip", from, message });
+      case "dead":
+        rounds.followUps.keepOnly(({ name }, isFresh) => name !== message.node || isFresh);
+        return out.event({ kind: "gossip", from, message });
+      case "user": {
+        const intent = decodeLeaveIntent(message.payload);
+        if (intent.ok && intent.value !== undefined) out.event({ kind: "leave", from, intent: intent.value });
+        return;
+      }
+      case "ping":
+      case "indirectPing":
+      case "ackResp":
+      case "nackResp":
+        return;
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * What an observer remembers besides its beliefs: which side of a partition is shown, who accuses a member, and how
+ * long a member has been missing from all lists.
+ */
+import { isGone } from "../../../view/memberStates.ts";
+import type { MemberId, MemberState } from "../../../view/view.ts";
+import type { ViewBuilder } from "./viewBuilder.ts";
+import type { Reporters } from "./reporters.ts";
+
+/**
+ * Chooses which side of a partitioned pool is shown. A guest may reach both sides, each of which reports the
+ * other as failed, and one table can't hold both opinions. The table follows the side that answered first;
+ * answers from the other side are kept only with their reporters.
+ */
+export class PartitionSide {
+  /**
+   * `ip:port` of the member whose side is shown. If it stops answering, the next one that answers takes over.
+   */
+  private home = "";
+  /** A member on the other side has answered. */
+  private isPartitioned = false;
+
+  constructor(private readonly reporters: Reporters) {}
+
+  /** Whether `reporter` is on the other side. `stateOf` gives the state of a member in its latest answer. */
+  isAcross(
+    reporter: string,
+    stateOf: (id: MemberId) => MemberState = (id) => this.reporters.stateOf(reporter, id),
+  ): boolean {
+    if (!this.reporters.isAnswering(this.home)) this.home = reporter;
+    if (reporter === this.home) return false;
+    const own = this.reporters.memberAt(this.home);
+    const other = this.reporters.memberAt(reporter);
+    const isHeldGone = other !== undefined && isGone(this.reporters.stateOf(this.home, other));
+    const isAcross = isHeldGone || (own !== undefined && isGone(stateOf(own)));
+    this.isPartitioned ||= isAcross;
+    return isAcross;
+  }
+
+  /** Stops following a suspect that we can't reach either: reports that it failed don't indicate a partition. */
+  lose(address: string): void {
+    if (address === this.home) this.home = "";
+  }
+
+  /** Whether the pool is partitioned and `reporter` is the member whose side is shown. */
+  isHome(reporter: string): boolean {
+    return this.isPartitioned && reporter === this.home;
+  }
+}
+
+/** Limit on open accusations. One packet can carry thousands, and each is compared with all open ones. */
+const ACCUSATIONS_MAX = 1_000;
+
+/** Tracks who suspects whom. An accusation ends when the accused member refutes it or is gone. */
+export class Accusations {
+  constructor(private readonly viewBuilder: ViewBuilder) {}
+
+  /** Adds an accusation by the member called `from`, unless it is open already. */
+  add(accused: MemberId, from: string, incarnation: number, nowMs: number): void {
+    const accuser = this.viewBuilder.table.find(from);
+    const open = this.viewBuilder.get("accusations");
+    const isKnown = open.some((each) => each.accused === accused && each.accuser === accuser);
+    if (accuser === undefined || isKnown || open.length >= ACCUSATIONS_MAX) return;
+    this.viewBuilder.set("accusations", [...open, { accused, accuser, sinceMs: nowMs, incarnation }]);
+  }
+
+  /** Ends all accusations of a member that is no longer suspect. */
+  drop(accused: MemberId): void {
+    const open = this.viewBuilder.get("accusations");
+    const left = open.filter((each) => each.accused !== accused);
+    if (left.length < open.length) this.viewBuilder.set("accusations", left);
+  }
+}
+
+/** A shorter absence, ms, proves nothing: a list may lack a new member, and a starting agent knows few. */
+const ABSENT_MS = 90_000;
+
+/**
+ * Finds members that disappeared from all lists without being reported as failed or left. Either it happened
+ * during a pause in observing, or the pool dropped them within its 30 s. Source: memberlist config.go,
+ * GossipToTheDeadTime.
+ */
+export class Absences {
+  private readonly sinceMs = new Map<MemberId, number>();
+
+  /** Records whether any list has the member now. Returns true once it has been absent for `ABSENT_MS`. */
+  isForgotten(id: MemberId, isNamed: boolean, nowMs: number): boolean {
+    const sinceMs = this.sinceMs.get(id) ?? nowMs;
+    const isForgotten = !isNamed && nowMs - sinceMs >= ABSENT_MS;
+    if (isNamed || isForgotten) this.sinceMs.delete(id);
+    else this.sinceMs.set(id, sinceMs);
+    return isForgotten;
+  }
+}

@@ -1,0 +1,128 @@
+/** Turns what servers and APIs report about Raft into evidence: names the peers, and tells which answers are new. */
+import {
+  clusterName,
+  isPresent,
+  isServer,
+  isWanSelf,
+  type Member,
+} from "../../../diagnose/evidence/member.ts";
+import { leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../../../diagnose/evidence/raft.ts";
+import type { RaftStatus } from "../../../protocol/products/statusCalls.ts";
+import type { RaftAnswer, RaftPeer } from "../../../view/servers.ts";
+import { SETTLED_MS } from "../../../view/timings.ts";
+
+/** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
+export interface RaftReport extends Pick<RaftAnswer, "health" | "apiHost" | "forwardedTo" | "isOfSeveral"> {
+  /** The address that was asked, as users see it. */
+  readonly reporter: string;
+  /** Name of the member that answered; undefined if it does not say. */
+  readonly self: string | undefined;
+  /** Raft's configuration, which needs a token. */
+  readonly raft?: readonly RaftPeer[] | undefined;
+  readonly status?: RaftStatus | undefined;
+}
+
+/**
+ * A leader that has been silent for longer counts as lost. A follower keeps naming a dead leader until its own timer
+ * fires, while a live leader makes contact at least every 2 s.
+ */
+const CONTACT_MS_MAX = 4_500;
+const REPORTERS_MAX = 1_000;
+
+export class RaftAnswers {
+  /** By reporter: the gist of its last answer, and since when it has answered so. */
+  private readonly history = new Map<string, { readonly gist: string; readonly sinceMs: number }>();
+
+  update(nowMs: number, reports: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
+    const isFirstLook = this.history.size === 0;
+    if (this.history.size > REPORTERS_MAX) this.history.clear();
+
+    const needsNames = reports.some(({ raft, self }) => raft === undefined || self === undefined);
+    const servers = needsNames ? listMembers().filter(isServer) : [];
+    // Peers are never compared with WAN addresses.
+    const isWan = servers.some(isWanSelf);
+
+    return reports.flatMap(
+      ({ reporter, self = "", raft, status, health, apiHost, forwardedTo, isOfSeveral }) => {
+        const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
+        if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined)) return [];
+
+        const answer = {
+          from: `Raft (${reporter})`,
+          member: self,
+          peers,
+          leader: status && leaderIn(status),
+          health,
+          apiHost,
+          forwardedTo,
+          isOfSeveral,
+          hasOnlyAddresses: raft === undefined,
+        };
+
+        const hasLeader = leaderOf(answer) !== "";
+        const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
+        let last = this.history.get(reporter);
+        if (last?.gist !== gist) {
+          const leaderlessMs = hasLeader ? undefined : status?.lastContactMs;
+          last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
+          this.history.set(reporter, last);
+        }
+
+        return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
+      },
+    );
+  }
+}
+
+/** Adds the answers of a cluster's APIs to those that its servers gave a guest. */
+export function withShared(
+  own: readonly RaftAnswer[],
+  shared: readonly RaftAnswer[],
+  listMembers: () => readonly Member[],
+): readonly RaftAnswer[] {
+  if (shared.length === 0) return own;
+
+  // An API is asked more rarely than the servers, so it may still name a leader that they have just lost.
+  const isJustLost = own.every(({ leader }) => leader === "") && own.some(({ isRecent }) => isRecent);
+  const current = shared.filter((answer) => !isJustLost || !leaderOf(answer) || answer.forwardedTo);
+  const servers = listMembers().filter(isServer);
+  return [...own, ...current.map((answer) => withNames(answer, servers))];
+}
+
+/** Fills in from a member list what an answer leaves open: whose it is, and who is at the peers' addresses. */
+function withNames(answer: RaftAnswer, allServers: readonly Member[]): RaftAnswer {
+  const { peers, leader = "", forwardedTo } = answer;
+  const servers = allServers.filter(
+    (server) => forwardedTo === undefined || clusterName(server) === forwardedTo,
+  );
+  return {
+    ...answer,
+    member: answer.isOfSeveral ? "" : answer.member || answererOf(answer, servers),
+    peers: answer.hasOnlyAddresses ? peers.map(({ address }) => peerAt(address, leader, servers)) : peers,
+  };
+}
+
+/** The server at the API's host, or the only one that runs: a client passes the question on. "" if unknown. */
+function answererOf({ apiHost }: RaftAnswer, servers: readonly Member[]): string {
+  if (apiHost === undefined) return "";
+  const atHost = servers.filter(({ ip }) => ip === apiHost);
+  const [server, another] = (atHost.length > 0 ? atHost : servers).filter(isPresent);
+  return server === undefined || another !== undefined ? "" : server.name;
+}
+
+function leaderIn({ leader, lastContactMs = 0 }: RaftStatus): string {
+  return lastContactMs > CONTACT_MS_MAX ? "" : leader;
+}
+
+/** A server that was replaced may still be listed at its successor's address. */
+function peerAt(address: string, leader: string, servers: readonly Member[]): RaftPeer {
+  const there = servers.filter((server) => rpcAddressOf(server) === address);
+  const server = there.find(isPresent) ?? there[0];
+  return {
+    id: server?.agent.nodeId || address,
+    node: server?.name ?? (servers.length === 0 ? "" : UNKNOWN_NODE),
+    address,
+    voter: server?.agent.isNonVoter !== true,
+    leader: address === leader,
+  };
+}

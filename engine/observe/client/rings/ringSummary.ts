@@ -1,0 +1,157 @@
+/**
+ * Reads the ring store in an answer from Loki, Tempo, Mimir or Alertmanager: each member's product and roles,
+ * and which members were running long before they appeared. Keys alone don't prove a merge, because pools
+ * keep each other's keys after they are separated.
+ */
+import { parseHostPort, parseIp } from "../../../base/address.ts";
+import { addTo } from "../../../base/collections.ts";
+import type { Origin } from "../../../view/columns.ts";
+import { hostOf, ringBit, startOfPeer, systemOfRings } from "../../../view/ring.ts";
+import type { MemberId, OwnedPartition, StrayInstance } from "../../../view/view.ts";
+import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
+import type { RingInstance, RingStore } from "../../../protocol/wire/ringStore.ts";
+import type { ViewBuilder } from "../members/viewBuilder.ts";
+
+/** A ring calls an instance unhealthy after this time without a heartbeat, ms. Source: dskit ring/ring.go. */
+const HEARTBEAT_TIMEOUT_MS = 60_000;
+/** A member is listed within this time after its start, ms. */
+const JOIN_MS = 20_000;
+/** All members of a merged pool appear within this time, ms. */
+const TOGETHER_MS = 30_000;
+const STRAYS_MAX = 1_000;
+
+/** A ring store, matched with the running members of the same answer. */
+export interface RingSummary {
+  readonly isAlertmanager: boolean;
+  /** By member name: its rings as bits of `view/ring.ts`, and how long ago it entered its first ring, ms. */
+  readonly members: ReadonlyMap<string, { readonly rings: number; readonly ageMs: number }>;
+  /** Keys under which a running member has a fresh heartbeat. */
+  readonly keys: readonly string[];
+  /** Only entries under `keys`, because no member reads the other keys. */
+  readonly strays: readonly StrayInstance[];
+  readonly partitions: readonly OwnedPartition[];
+}
+
+export function summarizeRings({ of, instances, partitions }: RingStore, rows: PushPullColumns): RingSummary {
+  const isAlertmanager = of === "alertmanager";
+  const members = new Map<string, { rings: number; ageMs: number }>();
+  const namesAtIp = new Map<string, string[]>();
+  const namesOnHost = new Map<string, string[]>();
+  for (const [row, name] of rows.names.entries()) {
+    if (rows.state(row) === "dead" || rows.state(row) === "left") continue;
+    members.set(name, { rings: isAlertmanager ? ringBit("sil") : 0, ageMs: 0 });
+    addTo(namesAtIp, rows.ip(row), name);
+    addTo(namesOnHost, hostOf(name), name);
+  }
+
+  const located = instances
+    .filter(({ state }) => state !== "left")
+    .map((instance) => ({ ...instance, ip: ipOf(instance) }));
+  // Where ids are host names, addresses aren't matched: a pod may reuse the address of an old instance.
+  const keysWithHostIds = new Set(located.flatMap(({ key, id }) => (namesOnHost.has(id) ? [key] : [])));
+  const ownersOf = ({ key, id, ip }: (typeof located)[number]): readonly string[] =>
+    namesOnHost.get(id) ?? (keysWithHostIds.has(key) ? undefined : namesAtIp.get(ip)) ?? [];
+
+  // Take the current time from the upper quartile of the heartbeats, because any single clock may be wrong.
+  const beats = located.flatMap((each) => (ownersOf(each).length > 0 ? [each.heartbeatMs] : []));
+  const nowMs = beats.sort((a, b) => a - b)[Math.floor(beats.length * 0.75)] ?? 0;
+
+  const keys = new Set<string>();
+  const running = new Map<string, readonly string[]>();
+  const strays: StrayInstance[] = [];
+  for (const instance of located) {
+    const { key, id, ip, state, heartbeatMs, registeredMs } = instance;
+    const owners = ownersOf(instance);
+    const isFresh = nowMs - heartbeatMs <= HEARTBEAT_TIMEOUT_MS;
+    if (owners.length === 0 || (!isFresh && !namesOnHost.has(id)))
+      strays.push({ key, id, ip, isUnhealthy: !isFresh && state !== "leaving" });
+
+    if (owners.length === 0 || !isFresh) continue;
+    keys.add(key);
+    running.set(id, owners);
+
+    // If several members may own the instance, its address has to decide.
+    const candidates = owners.length === 1 ? owners : (namesAtIp.get(ip) ?? []);
+    const member = candidates.length === 1 ? members.get(candidates[0] ?? "") : undefined;
+    if (member === undefined) continue;
+    member.rings |= ringBit(key);
+    if (registeredMs > 0) member.ageMs = Math.max(member.ageMs, heartbeatMs - registeredMs);
+  }
+
+  const used = strays.filter(({ key }) => keys.has(key)).slice(0, STRAYS_MAX);
+  const owned = partitions.slice(0, STRAYS_MAX).map(({ key, number, owners }) => ({
+    key,
+    number,
+    members: owners.flatMap((id) => running.get(id) ?? []),
+  }));
+  return { isAlertmanager, members, keys: [...keys].sort(), strays: used, partitions: owned };
+}
+
+function ipOf({ address }: RingInstance): string {
+  const parsed = parseHostPort(address, 0);
+  const ip = parseIp(parsed.ok ? parsed.value.host : address.replace(/:0$/, "").replace(/^\[|\]$/g, ""));
+  return ip.ok ? ip.value : "";
+}
+
+/** A member across its restarts, each of which gives it a new name. */
+interface Resident {
+  /**
+   * Time of the last answer without this member, ms since 1970; 0 if it was there from the start. `appearedAtMs` is the
+   * time of the first answer with it.
+   */
+  readonly absentAtMs: number;
+  readonly appearedAtMs: number;
+  /** It was already running before it appeared in the pool. */
+  ranBefore: boolean;
+  origin: Origin;
+}
+
+export class RingTracker {
+  /** By host, or for Alertmanager by address. */
+  private readonly residents = new Map<string, Resident>();
+  private answeredAtMs = 0;
+
+  constructor(private readonly viewBuilder: ViewBuilder) {}
+
+  /** Writes products, roles and origins to the view. */
+  handleAnswer(nowMs: number, { isAlertmanager, members, strays }: RingSummary): void {
+    // An ingester that is restarting just now keeps its old entry.
+    if (this.answeredAtMs === 0) for (const { id } of strays) this.resident(id, nowMs);
+
+    const present = new Map<MemberId, Resident>();
+    for (const [name, { rings, ageMs }] of members) {
+      const id = this.viewBuilder.table.find(name);
+      if (id === undefined) continue;
+      this.viewBuilder.setRings(id, rings, systemOfRings(rings, name));
+
+      const startMs = isAlertmanager ? startOfPeer(name) : nowMs - ageMs;
+      if (startMs === undefined) continue;
+      const resident = this.resident(isAlertmanager ? this.viewBuilder.address(id) : hostOf(name), nowMs);
+      resident.ranBefore ||= startMs < resident.absentAtMs - JOIN_MS;
+      present.set(id, resident);
+    }
+
+    const newcomers = [...new Set(present.values())].filter(
+      ({ absentAtMs, appearedAtMs }) => absentAtMs > 0 && appearedAtMs >= this.answeredAtMs - TOGETHER_MS,
+    );
+    // If only one newcomer was already running, it may just have been slow to join.
+    if (newcomers.filter(({ ranBefore }) => ranBefore).length > 1)
+      for (const resident of newcomers) resident.origin = resident.ranBefore ? "elsewhere" : "either";
+    const isMerged = [...present.values()].some(({ origin }) => origin === "elsewhere");
+    for (const resident of newcomers) if (isMerged && resident.origin === "here") resident.origin = "either";
+
+    for (const [id, { origin }] of present) this.viewBuilder.setOrigin(id, origin);
+    this.answeredAtMs = nowMs;
+  }
+
+  private resident(key: string, appearedAtMs: number): Resident {
+    const resident = this.residents.get(key) ?? {
+      absentAtMs: this.answeredAtMs,
+      appearedAtMs,
+      ranBefore: false,
+      origin: "here",
+    };
+    this.residents.set(key, resident);
+    return resident;
+  }
+}

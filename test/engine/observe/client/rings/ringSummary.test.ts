@@ -1,0 +1,181 @@
+/** Captured answers of Loki 3.7.6, Tempo 3.0.3, and Alertmanager 0.25 and 0.28, as an observer reads them. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { toTerminal } from "../../../../../engine/base/terminal.ts";
+import { membersPart, poolJson } from "../../../../../engine/cli/poolOutput.ts";
+import { diagnose } from "../../../../../engine/diagnose/verdict/diagnosis.ts";
+import { onePool } from "../../../../../engine/diagnose/verdict/twoPools.ts";
+import { inFull } from "../../../../../engine/diagnose/verdict/stepParts.ts";
+import { FIRST } from "../../../../../engine/diagnose/verdict/steps.ts";
+import { Observer } from "../../../../../engine/observe/client/observer.ts";
+import { summarizeRings } from "../../../../../engine/observe/client/rings/ringSummary.ts";
+import { LineEncoder } from "../../../../../engine/observe/recording/writer.ts";
+import type { PoolView } from "../../../../../engine/view/view.ts";
+import { decodeToJson } from "../../../../../engine/protocol/wire/describe.ts";
+import {
+  decodePushPullColumns,
+  type PushPullColumns,
+} from "../../../../../engine/protocol/wire/pushPullColumns.ts";
+import { decodeRingStore, type RingStore } from "../../../../../engine/protocol/wire/ringStore.ts";
+import { sealStream, StreamOpener } from "../../../../../engine/protocol/wire/stream.ts";
+import { worded } from "../../../../support/worded.ts";
+
+const NOW = 1_800_000_000_000;
+type Answer = readonly [rows: PushPullColumns, store: RingStore | undefined];
+
+function bytesOf(name: string): Uint8Array {
+  return Buffer.from(readFileSync(`test/fixtures/rings/${name}.hex`, "utf8").replace(/\s/g, ""), "hex");
+}
+
+function rowsOf(bytes: Uint8Array): PushPullColumns {
+  const plain = new StreamOpener({ label: "", dialed: true }).push(bytes);
+  const rows = plain?.ok === true ? decodePushPullColumns(plain.value) : undefined;
+  if (rows?.ok !== true) throw new Error("no push/pull");
+  return rows.value;
+}
+
+function captured(name: string): Answer {
+  const rows = rowsOf(bytesOf(name));
+  return [rows, decodeRingStore(rows.userState)];
+}
+
+/** The answers come five seconds apart. */
+function viewOf(...answers: readonly Answer[]): PoolView {
+  const info = { id: "p", name: "p", kind: "ring", poolType: "lan", attach: "shadow" } as const;
+  const observer = new Observer({ ...info, environment: "unknown", encrypted: false });
+  for (const [at, [rows, store]] of answers.entries())
+    observer.handleState(
+      NOW + at * 5_000,
+      `${rows.ip(0)}:7946`,
+      rows,
+      undefined,
+      store && summarizeRings(store, rows),
+    );
+  return observer.viewBuilder.snapshot(NOW);
+}
+
+function found({ findings }: PoolView): string[] {
+  return findings.map(({ id, certainty }) => `${id} ${certainty}`);
+}
+
+it.each([
+  ["healthy-loki-0", []],
+  ["healthy-tempo-live-store-0", []],
+  ["healthy-alertmanager-a-0", []],
+  ["am28-a-0", []],
+  ["mixed-loki-0", ["mix/P/loki/tempo certain"]],
+  ["mixed-tempo-live-store-0", ["mix/P/loki/tempo certain"]],
+  ["mixed-neutral-names", ["mix/P/loki/tempo certain"]],
+  ["cured-loki-0", []],
+  // Its ring of distributors still has those of Loki.
+  ["cured-tempo-live-store-0", ["strayInstance certain"]],
+  ["two-lokis-cured-prod-0", ["strayInstance certain"]],
+])("finds in %s: %j", (name, findings) => {
+  expect(captured(name)[1]).toBeDefined();
+  expect(found(viewOf(captured(name)))).toEqual(findings);
+});
+
+it("knows which running member owns a partition", () => {
+  const [reporter] = viewOf(captured("healthy-tempo-live-store-0")).reporters;
+  expect(reporter?.partitions).toEqual([
+    {
+      key: "collectors/livestore-partitions",
+      number: 0,
+      members: [expect.stringMatching(/^tempo-live-store-0-/)],
+    },
+  ]);
+});
+
+it("shows product and roles where a key has them, and reads that output again", () => {
+  const view = viewOf(captured("mixed-neutral-names"));
+  const text = toTerminal(membersPart(view));
+  expect(text).toMatch(/node-0-.* live-store +tempo/);
+  expect(text).toMatch(/node-1-.* ingester,distributor,compactor,scheduler +loki/);
+  expect(text).toMatch(/node-4-.* distributor +-/);
+  expect(view.edges).toMatchObject([{ from: "loki", to: "tempo", expected: false }]);
+  for (const saved of [text, JSON.stringify(poolJson(view))])
+    expect(diagnose([{ name: "saved", text: saved }]).findings).toMatchObject([
+      { certainty: "certain", step: "labelRings" },
+    ]);
+});
+
+it("gives two named pools that are one the first step for rings", () => {
+  const view = viewOf(captured("mixed-loki-0"));
+  expect(worded(onePool({ name: "a", view }, { name: "b", view })?.firstStep)).toContain(
+    worded(inFull(FIRST.labelRings)),
+  );
+});
+
+it("keeps instances out of recordings, where they would get no pseudonyms", () => {
+  const view = viewOf(captured("two-lokis-cured-prod-0"));
+  expect(JSON.stringify(view.reporters)).toContain("loki-dev-0");
+  expect(
+    JSON.stringify(
+      new LineEncoder().lines({ kind: "view", view }).map((line) => line.kind === "view" && line.vantages),
+    ),
+  ).not.toContain("loki-dev-0");
+});
+
+it("decodes a store for people", () => {
+  expect(decodeToJson(bytesOf("healthy-loki-0"), { stream: true, label: "" })).toMatchObject({
+    messages: [{ user: { store: "ring", keys: { length: 4 } } }],
+  });
+});
+
+it("refuses a store that is cut, and survives every damaged byte", () => {
+  const { userState } = rowsOf(bytesOf("healthy-loki-0"));
+  expect(decodeRingStore(userState.subarray(0, -1))).toBeUndefined();
+  for (const at of userState.keys())
+    expect(() =>
+      decodeRingStore(userState.map((byte, index) => (index === at ? ~byte : byte))),
+    ).not.toThrow();
+});
+
+type Ingester = readonly [name: string, ip: string, ageMs: number];
+
+/** Their clocks are an hour behind the observer's. */
+function answerOf(ingesters: readonly Ingester[]): Answer {
+  const rest = {
+    port: 7946,
+    state: "alive",
+    incarnation: 1,
+    meta: new Uint8Array(0),
+    versions: [1, 5, 2, 0, 0, 0],
+  } as const;
+  const nodes = ingesters.map(([name, ip]) => ({ name, ip, ...rest }));
+  const bytes = sealStream(
+    { kind: "pushPull", join: false, nodes, userState: new Uint8Array(0) },
+    { label: "", dialed: false, compress: false },
+  );
+  const heartbeatMs = NOW - 3_600_000;
+  const instances = ingesters.map(([name, ip, ageMs]) => ({
+    key: "ring",
+    id: name.slice(0, -9),
+    address: `${ip}:9095`,
+    state: "active" as const,
+    heartbeatMs,
+    registeredMs: heartbeatMs - ageMs,
+  }));
+  return [rowsOf(bytes), { of: "ring", keys: ["ring"], instances, partitions: [] }];
+}
+
+const DAY = 86_400_000;
+const zone = (host: string, subnet: number, ageMs: number, suffix = "00000000"): Ingester[] =>
+  [1, 2].map((n) => [`${host}-${n}-${suffix}`, `10.1.${subnet}.${n}`, ageMs]);
+const steady = (ingesters: readonly Ingester[]): Answer[] => new Array<Answer>(30).fill(answerOf(ingesters));
+const OWN = zone("a", 1, DAY);
+
+it("finds a second cluster of the same product by its age, also after it has restarted", () => {
+  const merged = [...steady(OWN), ...steady([...OWN, ...zone("b", 2, DAY)])];
+  expect(found(viewOf(...merged))).toEqual(["mix/P/ likely"]);
+  expect(found(viewOf(...merged, ...steady([...OWN, ...zone("b", 3, 0, "11111111")])))).toEqual([
+    "mix/P/ likely",
+  ]);
+});
+
+it("is quiet when a new zone starts, and when a zone restarts elsewhere with its old entries", () => {
+  const grown = [...steady(OWN), ...steady([...OWN, ...zone("b", 2, 0)])];
+  expect(found(viewOf(...grown))).toEqual([]);
+  const rolled = [[...OWN, ...zone("b", 2, DAY)], OWN, [...OWN, ...zone("b", 3, DAY, "11111111")]];
+  expect(found(viewOf(...rolled.flatMap(steady)))).toEqual([]);
+});
