@@ -31,11 +31,11 @@ function damageText({ case: { names }, data }: Journal, side: SideKey): Message 
     case "own":
       return undefined;
     case "mixed":
-      return msg`The merge gave ${own} data of ${other}, and may have overwritten or dropped its own writes, also earlier ones.`;
+      return msg`The merge gave ${own} data of ${other}, and may have overwritten or dropped its own writes, also earlier ones. ${other} may have writes of ${own} too.`;
     case "frozen":
       return msg`The data of ${own} froze at the merge. Its later writes are only in ${other}.`;
     case "replaced":
-      return msg`The merge replaced all data of ${own} with that of ${other}.`;
+      return msg`The merge replaced all data of ${own} with that of ${other}. ${other} may have writes of ${own} too.`;
     case "unknown":
       return msg`The marks didn't show whose data ${own} holds. It may have data of ${other}, and lack its own.`;
   }
@@ -45,8 +45,9 @@ function cleanFileText(journal: Journal, side: SideKey): Message {
   const file = journal.data?.[side].cleanFile;
   if (file === undefined) return msg`No snapshot from before the merge was found: look for a backup.`;
 
+  const restore = `${raftProductOf(journal.case.poolKind).raft.snapshot} restore`;
   const host = memberNames(holderOf(journal, file));
-  return msg`Its clean snapshot is \`${quoteIfNeeded(file.path)}\` on ${host}. Restoring that loses all writes after ${dataTime(file)}.`;
+  return msg`Its clean snapshot is \`${quoteIfNeeded(file.path)}\` on ${host}. \`${restore}\` of that file loses all writes after ${dataTime(file)}.`;
 }
 
 /** Lists the data on one server of each side. `more` is run there too. */
