@@ -61,7 +61,7 @@ it.each([
   const request = `request complete: method=PUT path=/v1/agent/join?address=${logged} duration=4ms`;
   const { answer } = only(`2026-11-23T01:54:36.935Z [DEBUG] http: ${request}`);
   expect(worded(answer.kind === "known" && answer.explanation.means)).toContain(
-    `\`nomad server join ${typed}\``,
+    `to join ${typed}, from \`nomad server join\``,
   );
 });
 
