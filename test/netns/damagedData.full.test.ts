@@ -13,12 +13,20 @@ const obstacle = labObstacle(["consul"], ["curl", "nft", "iptables"]);
 /** Side B leads with the shorter log. */
 const FROZEN = { ...YOUNG, tls: "oneCa", keys: { a: 3_000, b: 30 }, wins: "b" } as const;
 
-async function setRpcPort({ lab }: MergedClusters, state: "blocked" | "open"): Promise<void> {
+const PLAN = "lanekeeper unmix plan --http --a 'a*' --b 'b*' -o unmix";
+const RPC_PORT = ["-p", "tcp", "--dport", "8300"];
+
+async function setLink({ lab }: MergedClusters, state: "blocked" | "open", only = RPC_PORT): Promise<void> {
   for (const [from, to] of [SITES, [...SITES].reverse()]) {
     const between = ["-s", `${lab.ip(`${from}1`)}/24`, "-d", `${lab.ip(`${to}1`)}/24`];
-    const rule = ["FORWARD", ...between, "-p", "tcp", "--dport", "8300", "-j", "REJECT"];
+    const rule = ["FORWARD", ...between, ...only, "-j", "REJECT"];
     expect((await lab.exec("rt", "iptables", [state === "blocked" ? "-I" : "-D", ...rule])).code).toBe(0);
   }
+}
+
+async function untilVoters(clusters: MergedClusters, count: number): Promise<void> {
+  const voters = async () => (await clusters.peers("b", "b1")).filter(({ isVoter }) => isVoter);
+  await expect.poll(voters, PATIENCE).toHaveLength(count);
 }
 
 async function recoverByHand(clusters: MergedClusters, site: Site): Promise<void> {
@@ -57,23 +65,20 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
   () => {
     it.each([false, true])("has a frozen side, and is cut in panic (ACLs: %s)", async (hasAcls) => {
       const clusters = await startMerged("lkdf", { ...FROZEN, hasAcls });
-      await expect
-        .poll(async () => (await clusters.peers("b", "b1")).filter((peer) => peer.isVoter), PATIENCE)
-        .toHaveLength(6);
-      await setRpcPort(clusters, "blocked");
+      await untilVoters(clusters, 6);
+      await setLink(clusters, "blocked");
       for (const site of SITES) await expect.poll(() => clusters.leader(site), PATIENCE).toBeUndefined();
 
       const operator = new PatientOperator(clusters);
       await expect(operator.followCheck()).rejects.toThrow(/port 8300 blocked.*open it again/);
       const beforeCut = clusters.writes("a").acknowledged.length;
-      await setRpcPort(clusters, "open");
+      await setLink(clusters, "open");
       await eventually("a write", () => clusters.put("b", "b1", "reopened"));
       for (const host of clusters.servers("a"))
         await eventually("a leader", async () =>
           (await clusters.peers("a", host)).some((peer) => peer.isLeader),
         );
-      operator.hasMendedStop = true;
-      await operator.follow("lanekeeper unmix next unmix", COMMANDS_MAX);
+      await operator.saveEverywhere();
 
       expect(operator.user.text).toMatch(/froze at the merge.*all writes from the merge on.*Copy them back/);
       expect(operator.user.text).not.toContain("save again");
@@ -86,10 +91,50 @@ describe.skipIf(skip("netns", obstacle === undefined, obstacle ?? ""))(
       await expectApart(clusters, []);
     });
 
+    it("was cut on all ports, so that each side has the other as failed", async () => {
+      const clusters = await startMerged("lkda", { ...AGED, tls: "oneCa" });
+      await untilAllVote(clusters);
+      await setLink(clusters, "blocked", []);
+      await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual(["a1", "a2", "a3", "a9"]);
+
+      const operator = new PatientOperator(clusters);
+      await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(/run cure.sh on them too/);
+      await expect(operator.saveEverywhere()).rejects.toThrow(/open it again, and any gossip port/);
+      await setLink(clusters, "open", []);
+      await eventually("a write", () => clusters.put("a", "a1", "reopened"));
+      for (const host of clusters.servers("a"))
+        await expect.poll(() => clusters.alive("a", host), PATIENCE).toHaveLength(clusters.hosts.length);
+      await operator.saveEverywhere();
+
+      expect(operator.user.text).toMatch(
+        /loses everything that it wrote after its snapshot.*run step 6 there: b9/,
+      );
+      expect(await lostWrites(clusters, "a")).toEqual([]);
+      expect((await lostWrites(clusters, "b")).filter((key) => key.includes("/old/"))).toEqual([]);
+      await expectApart(clusters, ["b9"]);
+    });
+
+    it("was frozen by a stray server, which was then stopped", async () => {
+      const clusters = await startMerged("lkds", { ...FROZEN, servers: { a: 3, b: 1 }, isStray: true });
+      await untilVoters(clusters, 4);
+      await clusters.systemctl("b1", "stop");
+      await expect.poll(() => clusters.alive("a", "a1"), PATIENCE).toEqual(["a1", "a2", "a3", "a9"]);
+
+      const operator = new PatientOperator(clusters);
+      await expect(operator.follow(PLAN, COMMANDS_MAX)).rejects.toThrow(/b1 has taken over.*start it/);
+      await clusters.systemctl("b1", "start");
+      await eventually("a write", () => clusters.put("b", "b1", "restarted"));
+      await operator.saveEverywhere();
+
+      const lost = await lostWrites(clusters, "a");
+      expect(lost.filter((key) => key.includes("/old/") || !operator.lastOutput.includes(key))).toEqual([]);
+      await expectApart(clusters, []);
+    });
+
     it("had one Raft, until each side was recovered by hand", async () => {
       const clusters = await startMerged("lkdo", { ...AGED, tls: "oneCa", aged: ["b"] });
       await untilAllVote(clusters);
-      await setRpcPort(clusters, "blocked");
+      await setLink(clusters, "blocked");
       for (const site of SITES) await recoverByHand(clusters, site);
 
       // Side B applies only the entries that are past its own snapshot.

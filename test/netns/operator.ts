@@ -23,8 +23,6 @@ export class Operator {
   readonly typed: Typed[] = [];
   /** What the commands of the last step printed on the hosts. */
   lastOutput = "";
-  /** The operator has done what the next screen's STOP says, and repeats its commands. */
-  hasMendedStop = false;
   /** What the operator's shell has exported. */
   protected variables: Record<string, string> = {};
   private readonly folder: string;
@@ -46,9 +44,7 @@ export class Operator {
   async follow(first: string, commandsMax: number, until?: string): Promise<void> {
     for (let command = first; ;) {
       const { stdout } = await this.type(command);
-      if (/^ {2}STOP /m.test(stdout) && !this.hasMendedStop)
-        throw new Error(`the runbook stopped:\n${stdout}`);
-      this.hasMendedStop = false;
+      if (/^ {2}STOP /m.test(stdout)) throw new Error(`the runbook stopped:\n${stdout}`);
       await this.read(stdout);
       if (until !== undefined && stdout.startsWith(until)) return;
       for (const section of stdout.split("\n\n")) {

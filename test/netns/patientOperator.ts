@@ -2,7 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, onTestFinished } from "vitest";
 import type { Outcome } from "./lab.ts";
-import { MergedClusters, siteOf, type Scene } from "./mergedClusters.ts";
+import { MergedClusters, siteOf, SITES, type Scene } from "./mergedClusters.ts";
 import { Operator } from "./operator.ts";
 import { CureUser } from "./shortCure.ts";
 
@@ -27,6 +27,17 @@ export class PatientOperator extends Operator {
     const key = this.clusters.lab.write("rt", "key.txt", this.clusters.gossipKey);
     const needsKey = /add\s+--key-file/.test(this.typed.at(-1)?.stdout ?? "") && command.includes("--cidr");
     return super.type(needsKey ? `${command} --key-file ${key}` : command);
+  }
+
+  /** Runs step 2 on every server, also on those that the runbook takes for stopped, and goes on from there. */
+  async saveEverywhere(): Promise<void> {
+    const { lab, env } = this.clusters.driven;
+    const save = `sh ${lab.folder}/rt/unmix/cure.sh save "$MARK_A" "$MARK_B"`;
+    const servers = SITES.flatMap((site) => this.clusters.servers(site));
+    const outcomes = await Promise.all(servers.map((host) => lab.exec(host, "sh", ["-c", save], env(host))));
+
+    const file = lab.write("rt", "saved.txt", outcomes.map(({ stdout }) => stdout).join(""));
+    await this.follow(`lanekeeper unmix next unmix --from ${file}`, COMMANDS_MAX);
   }
 
   async followCheck(flags = ""): Promise<void> {

@@ -28,7 +28,7 @@
     done: t`Mark as Done`,
     kept: t`Keep the Rules Permanently`,
     firewall: t`Use a Firewall Instead`,
-    unwanted: t`I Don't Want Its Data`,
+    unwanted: t`I Don't Want the Stray Server's Data`,
   };
 
   let card: HTMLElement | undefined;

@@ -2,6 +2,7 @@
 import { t } from "../../base/message.ts";
 import { hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
+import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
@@ -27,18 +28,8 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
     const hint = longer.length === 0 ? failedText(roster) : t`Did you mean ${namesText(longer)}?`;
     return exitWith(1, t`${roster.name} lists no member named ${name}. ${hint}`);
   }
-  if (member.state === "left")
-    return exitWith(
-      1,
-      t`${name} has already left, and needs no force-leave. It can still rejoin when it starts. To prevent that,
-        remove its join and set its data folder aside, or rotate the gossip key.`,
-    );
-  if (member.state !== "failed")
-    return exitWith(
-      1,
-      t`${name} is ${member.state}, not failed, and a member that runs comes back at once. Stop its agent, and run
-        this again when it is listed as failed. ${failedText(roster)}`,
-    );
+  if (member.state !== "failed") return exitWith(1, notFailedText(roster, member));
+
   const leave =
     view === undefined
       ? leavePasted(source.value, member, examine(evidence).findings)
@@ -54,6 +45,24 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
   warn(leave.value.advice);
   process.stdout.write(verbatim(`${leave.value.line}\n`));
   return 0;
+}
+
+/** A stray server may have taken over Raft, so only a runbook can say that it is safe to stop. */
+function notFailedText(roster: Roster, member: RosterMember): string {
+  const { name, state } = member;
+  const plan = `lanekeeper unmix plan --from URL --a OTHER_MEMBERS --b ${quoteIfNeeded(name)} -o unmix`;
+
+  if (state === "left") {
+    const left = t`${name} has already left, and needs no force-leave. It can still rejoin when it starts.`;
+    return isServer(member)
+      ? t`${left} If it had joined by mistake, it may have changed or copied Raft's data. A runbook checks that: \`${plan}\``
+      : t`${left} To prevent that, remove its join and set its data folder aside, or rotate the gossip key.`;
+  }
+
+  const runs = t`${name} is ${state}, not failed, and a member that runs comes back at once.`;
+  return isServer(member)
+    ? t`${runs} It is a server, so stopping it can cost the quorum or data: first run \`lanekeeper check-pool\`. If it joined by mistake, a runbook removes it: \`${plan}\`. ${failedText(roster)}`
+    : t`${runs} Stop its agent, and run this again when it is listed as failed. ${failedText(roster)}`;
 }
 
 /** A server's API has the WAN pool's list too, in which names end with the datacenter. */

@@ -183,7 +183,7 @@ function emptySide({ a, b }: Split, rule: SidesRule): PolicyRefusal | undefined 
   return {
     kind: "noAddress",
     message: msg`No member of one side has a known address.`,
-    advice: msg`Read the pool itself (HOST:PORT) or a list that shows addresses.`,
+    advice: msg`Give the URL of an agent's API, or a list that shows addresses. Gossip has only those of members that run.`,
     members: silent,
   };
 }

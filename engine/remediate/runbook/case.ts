@@ -31,6 +31,7 @@ import {
   type Split,
 } from "../../diagnose/census/sides.ts";
 import type { Certainty, MergeKind } from "../../view/findingKinds.ts";
+import { isGone } from "../../view/memberStates.ts";
 import { ambiguousNames } from "./forceLeave.ts";
 import type { PoolType, PoolKind } from "../../view/view.ts";
 
@@ -150,8 +151,11 @@ export function openCase(roster: Roster, rule: SidesRule, options: CaseOptions):
   };
 
   // While Raft is unread, the `raft` runbook is the safe choice: it saves the data first, then checks for a merge.
-  const isRaftUnread = options.kind === undefined && (roster.raft ?? []).length === 0;
-  const mayBeRaft = detected.kind === "pools" && isRaftUnread && hasSharedRaft(runbookCase);
+  // Raft soon drops a stray server that was stopped, which may have changed the data before.
+  const stray = straySide(runbookCase);
+  const isStrayGone = stray !== undefined && split[stray].every(({ state }) => isGone(state));
+  const isRaftUnknown = options.kind === undefined && ((roster.raft ?? []).length === 0 || isStrayGone);
+  const mayBeRaft = detected.kind === "pools" && isRaftUnknown && hasSharedRaft(runbookCase);
   return ok(mayBeRaft ? { ...withKind(runbookCase, "raft"), certainty: "possible" } : withKind(runbookCase));
 }
 
@@ -207,6 +211,14 @@ export function isLabelRunbook({ poolKind }: RunbookCase): boolean {
 
 export function isShortCure({ kind, edition, firewallReason }: RunbookCase): boolean {
   return kind === "raft" && edition === 3 && firewallReason === undefined;
+}
+
+/** The side that is only one server, in a pool with a larger cluster. */
+export function straySide(runbookCase: RunbookCase): SideKey | undefined {
+  const split = caseSplit(runbookCase);
+  return SIDES.find(
+    (side) => split[side].length === 1 && split[side].every(isServer) && split[otherSide(side)].length > 1,
+  );
 }
 
 /** The roster of a case, for the modules that generate commands. */

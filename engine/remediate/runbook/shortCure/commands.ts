@@ -4,7 +4,7 @@ import { quoteIfNeeded } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import { copyRaft } from "../../../diagnose/verdict/steps.ts";
 import { copyKeystore, onEach, startLine, stopLine } from "../agentText.ts";
-import { otherSide, type CaseMember } from "../case.ts";
+import { otherSide, straySide, type CaseMember } from "../case.ts";
 import type { Decision, Journal, Snapshot } from "../journal.ts";
 import type { ActionCommands, CureTask } from "../step.ts";
 import {
@@ -14,7 +14,6 @@ import {
   runningServers,
   serversToCheck,
   stoppedMembers,
-  straySide,
   unsavedServers,
 } from "./members.ts";
 import { cureFiles } from "./script.ts";
@@ -68,10 +67,16 @@ function savingBlocks(journal: Journal, task: CureTask): Block[] {
   const { id, names, poolKind } = journal.case;
   const lines = task === "copy" ? [copyRaft(poolKind), ...copyKeystore(poolKind)] : [SAVE_LINE];
   const stray = straySide(journal.case);
-  if (stray === undefined || task === "saveAll") return [[runningServers(journal), "", ...lines]];
+  if (stray === undefined || task === "saveAll") {
+    const ifPossible = task === "copy" ? t`if you can reach the host` : t`only if the agent runs`;
+    return [
+      [runningServers(journal), "", ...lines],
+      [stoppedMembers(journal).filter(isServer), ifPossible, ...lines],
+    ];
+  }
 
   const ifWanted = t`only if you want the data of ${names[stray]}`;
-  if (unsavedServers(journal).every(({ side }) => side === stray))
+  if (task === "save" && unsavedServers(journal).every(({ side }) => side === stray))
     return [[runningServers(journal), ifWanted, ...lines]];
 
   // The user may know nothing about a stray server, so its mark defaults to a word that no data has.
@@ -182,9 +187,13 @@ function curingBlocks(
     case "stop": {
       // A server that is down still counts for the quorum, until it is forced out.
       const isAnyDown = stoppedMembers(journal, leaves).some(isServer);
+      const failedClients = stoppedMembers(journal, leaves).filter(
+        (each) => !isServer(each) && each.state === "failed",
+      );
       return [
         [isAnyDown ? oneStaying : [], "", `sh cure.sh drop ${leaves}`],
         [clients, "", stopLine(poolKind)],
+        [failedClients, t`if you can reach the host`, stopLine(poolKind)],
         [servers, t`one at a time, in this order`, leaveLine(journal, decision)],
       ];
     }

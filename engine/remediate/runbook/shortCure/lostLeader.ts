@@ -24,7 +24,7 @@ export function lostLeaderText(journal: Journal, reports: readonly Report[]): Me
   const missing = silent.flatMap(({ id = -1 }) => journal.case.members[id] ?? []);
   return missing.length === 0
     ? undefined
-    : msg`There is no leader, because Raft needs the votes of ${memberNames(missing)}. Copy Raft there, as in step 1. Then start them, or remove the firewall rules that cut them off, and start a new runbook.`;
+    : msg`There is no leader, because Raft needs the votes of ${memberNames(missing)}. Copy Raft there, as in step 1. Start any that are stopped. Then run cure.sh on them too, before you change a firewall rule.`;
 }
 
 /** What to do if some servers have no leader, although there is one. They couldn't leave Raft. */
@@ -53,7 +53,7 @@ function reopenText(journal: Journal, reports: readonly Report[]): Message {
   return joinMessages([
     msg`Is TCP port ${listed([...ports])} blocked between ${names.a} and ${names.b}?`,
     unsaved.length === 0
-      ? msg`Then open it again: each side has a snapshot now, and this runbook separates them without a firewall.`
+      ? msg`Then open it again, and any gossip port too: each side has a snapshot now, and this runbook separates them without a firewall.`
       : msg`It must be open to go on, but no snapshot has the mark of ${listed(unsaved.map((side) => names[side]))}, and a leader may overwrite what is left. Check the marks and look for a backup before you open it.`,
     msg`Restart nothing, and write no peers.json. A minute later, run cure.sh again on every server.`,
   ]);

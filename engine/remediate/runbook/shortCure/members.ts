@@ -1,6 +1,6 @@
 /** Who takes part in the short cure. */
 import type { SideKey } from "../../../diagnose/census/sides.ts";
-import { caseSplit, otherSide, SIDES, type CaseMember, type RunbookCase } from "../case.ts";
+import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import { downMembers, type Decision, type Journal, type Snapshot } from "../journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
@@ -37,14 +37,6 @@ export function runningVoters(
   return runningServers(journal, side).filter(({ id }) => !replicas.includes(id));
 }
 
-/** The side that is only one server, in a pool with a larger cluster. */
-export function straySide(runbookCase: RunbookCase): SideKey | undefined {
-  const split = caseSplit(runbookCase);
-  return SIDES.find(
-    (side) => split[side].length === 1 && split[side].every(isServer) && split[otherSide(side)].length > 1,
-  );
-}
-
 /** Undefined until that is decided. */
 export function stayingSide({ decision, case: { stray } }: Journal): SideKey | undefined {
   return stray === undefined ? decision?.stays : otherSide(stray.side);
@@ -65,6 +57,28 @@ export function reportsOf({ reports = [] }: Journal, task: Report["task"]): Repo
 export function savedReports(journal: Journal): Report[] {
   const down = downMembers(journal);
   return reportsOf(journal, "save").filter(({ agent }) => !down.has(agent));
+}
+
+/** A server that sends a new report runs, whatever gossip or the user said before. A firewall may have hidden it. */
+export function withReturnedServers(journal: Journal, added: readonly Report[], savedAtMs: number): Journal {
+  const known = new Set((journal.reports ?? []).map(filesOf));
+  const stoppedSince = journal.said.filter(({ atMs }) => atMs > savedAtMs).map(({ member }) => member);
+  const running = runningServers(journal).map(({ id }) => id);
+  const returned = added
+    .filter((report) => !known.has(filesOf(report)))
+    .map(({ agent }) => agent)
+    .filter((id) => !running.includes(id) && !stoppedSince.includes(id));
+  if (returned.length === 0) return journal;
+
+  const members = journal.case.members.map((member) =>
+    returned.includes(member.id) ? { ...member, state: "alive" as const } : member,
+  );
+  const said = journal.said.filter(({ member = -1 }) => !returned.includes(member));
+  return { ...journal, case: { ...journal.case, members }, said };
+}
+
+function filesOf({ agent, files }: Report): string {
+  return [agent, ...files.map(({ path }) => path)].join("\n");
 }
 
 export function checkReportsOn(journal: Journal, side: SideKey): Report[] {
@@ -94,7 +108,7 @@ export function holderOf(journal: Journal, { agent }: Snapshot): CaseMember[] {
  * Members that are down and may restart with the other side in their files. Includes members that have left, because
  * Autopilot marks a crashed server as left.
  */
-export function stoppedMembers(journal: Journal, side: SideKey): CaseMember[] {
+export function stoppedMembers(journal: Journal, side?: SideKey): CaseMember[] {
   const running = new Set(runningMembers(journal, side));
   return cureMembers(journal.case, side).filter((member) => !running.has(member));
 }

@@ -1,14 +1,14 @@
 /** Step 2 of the short cure: the servers save and report their data, and that decides how the runbook goes on. */
 import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import { raftProductOf } from "../../../base/products.ts";
-import { otherSide, type RunbookCase } from "../case.ts";
+import { otherSide, straySide, type RunbookCase } from "../case.ts";
 import { hasStatement, type Decision, type Journal } from "../journal.ts";
 import { judgeData } from "../sideData.ts";
 import { confirmationCheck, type Check, type Context, type Step } from "../step.ts";
 import { mayBeTwoRafts, secondReading } from "../twoRafts.ts";
 import { decide } from "./decision.ts";
 import { cutOffText, lostLeaderText } from "./lostLeader.ts";
-import { runningServers, savedReports, straySide, unsavedServers } from "./members.ts";
+import { runningServers, savedReports, unsavedServers } from "./members.ts";
 import { awaiting, failing } from "./problems.ts";
 import { removableStray, strayQuestion } from "./stray.ts";
 
@@ -23,18 +23,22 @@ export const save = (runbookCase: RunbookCase): Step => ({
   otherwise: msg`Any name in the data will do as a mark, such as that of a policy. A side whose token is refused is already down. To offer a backup, add its path to the command on a server of its side. If the API needs TLS or has another port, export ${raftProductOf(runbookCase.poolKind).api.addressVariable} and the certificates, as for any command on that host.`,
   goBack: msg`Delete the folder lanekeeper-* that the script made beside \`raft\`.`,
   actions: ({ journal }) => {
-    if (isStrayGone(journal)) return [];
-    return [{ kind: "cure", task: removableStray(journal)?.ok === false ? "saveAll" : "save" }];
+    const isRemovable = removableStray(journal)?.ok;
+    if (isRemovable === true && isStrayStopped(journal)) return [];
+    return [{ kind: "cure", task: isRemovable === false ? "saveAll" : "save" }];
   },
   check: (context) => {
     const { journal } = context;
     const check = checkReports(context);
     const stray = removableStray(journal);
     if (stray === undefined || check.isDone) return check;
-    if (!stray.ok) return { ...check, missing: [...check.missing, stray.error] };
+    if (!stray.ok)
+      return isStrayStopped(journal)
+        ? failing([stray.error])
+        : { ...check, missing: [...check.missing, stray.error] };
 
     const question = strayQuestion(journal.case, stray.value);
-    return { ...(isStrayGone(journal) ? STRAY_IS_GONE : check), strayQuestion: question };
+    return { ...(isStrayStopped(journal) ? STRAY_IS_STOPPED : check), strayQuestion: question };
   },
   record: ({ journal }) => {
     const reports = savedReports(journal);
@@ -46,15 +50,15 @@ export const save = (runbookCase: RunbookCase): Step => ({
   },
 });
 
-const STRAY_IS_GONE: Check = {
+const STRAY_IS_STOPPED: Check = {
   isDone: false,
   progress: msg`it is stopped; if you want its data, copy its data folder first`,
   missing: [],
 };
 
-function isStrayGone(journal: Journal): boolean {
-  const stray = removableStray(journal);
-  return stray?.ok === true && runningServers(journal, stray.value.side).length === 0;
+function isStrayStopped(journal: Journal): boolean {
+  const side = straySide(journal.case);
+  return side !== undefined && runningServers(journal, side).length === 0;
 }
 
 function marksInstruction(journal: Journal): Message {
@@ -79,7 +83,8 @@ function marksInstruction(journal: Journal): Message {
 function checkReports(context: Context): Check {
   const { journal } = context;
   const unsaved = unsavedServers(journal);
-  if (unsaved.length > 0) return awaiting(unsaved);
+  const withoutStray = unsaved.filter(({ side }) => side !== straySide(journal.case));
+  if (unsaved.length > 0) return awaiting(withoutStray.length > 0 ? withoutStray : unsaved);
 
   const second = secondReading(context);
   if (second?.isDone === false) return second;

@@ -32,6 +32,7 @@ import {
   runningVoters,
   serversToCheck,
   stoppedMembers,
+  withReturnedServers,
 } from "./members.ts";
 import { awaiting, failing, notRestoredText, serverProblems, sideProblems } from "./problems.ts";
 import type { Report } from "./report.ts";
@@ -46,7 +47,7 @@ export function shortCure(runbookCase: RunbookCase): Runbook {
     return {
       steps: [copy, save(runbookCase), removeStray(runbookCase, stray)],
       relapse: () => undefined,
-      remaining: () => afterStray(runbookCase, stray),
+      remaining: (journal) => afterStray(journal, stray),
     };
 
   return {
@@ -123,7 +124,8 @@ export function withReports(
   }
 
   const newest = new Map([...reportsOf(journal, task), ...fitting].map((report) => [report.agent, report]));
-  return ok({ ...journal, reports: [...newest.values()] });
+  const updated = task === "save" ? withReturnedServers(journal, fitting, savedAtMs) : journal;
+  return ok({ ...updated, reports: [...newest.values()] });
 }
 
 // Stays English: it is a command. With -x, it skips what is mounted into the tasks' folders.

@@ -4,9 +4,11 @@
  */
 import { joinMessages, msg, type Message } from "../../../base/message.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
+import { quoteIfNeeded } from "../../../base/shell.ts";
+import { utcText } from "../../../base/time.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { rotationText } from "../aftermath.ts";
-import { otherSide, type RunbookCase, type Stray } from "../case.ts";
+import { otherSide, straySide, type RunbookCase, type Stray } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Journal } from "../journal.ts";
 import { judgeData } from "../sideData.ts";
@@ -14,13 +16,14 @@ import type { Remaining, Step } from "../step.ts";
 import {
   checkReportsOn,
   cureMembers,
+  holderOf,
   runningServers,
   savedReports,
-  straySide,
   unsavedServers,
 } from "./members.ts";
 import { awaiting, failing, serverProblems, sideProblems } from "./problems.ts";
 import { leaderIn, replicasIn, reportsOn, type Report } from "./report.ts";
+import { choiceAmong, dataTime, ownSnapshots } from "./snapshots.ts";
 
 /**
  * The stray server, or why the others can't do without it. Undefined if no side is a single server, or until the
@@ -34,7 +37,12 @@ export function removableStray(journal: Journal): Result<Stray, Message> | undef
   const stays = otherSide(side);
   const ofStaying = reportsOn(journal.case, reports, stays);
   const obstacle = dataObstacle(journal, stays) ?? quorumObstacle(journal.case, stays, ofStaying);
-  if (obstacle !== undefined) return fail(msg`Don't stop ${strayName(journal.case, side)}. ${obstacle}`);
+  if (obstacle !== undefined)
+    return fail(
+      runningServers(journal, side).length > 0
+        ? msg`Don't stop ${strayName(journal.case, side)}. ${obstacle}`
+        : joinMessages([obstacle, startAgainText(journal, side)]),
+    );
 
   const hasEntries = ofStaying
     .flatMap(({ peers }) => peers)
@@ -52,7 +60,27 @@ function dataObstacle(journal: Journal, stays: SideKey): Message | undefined {
   if (state === "own") return undefined;
   return state === "unknown"
     ? msg`The output doesn't show that ${name} holds its own data, and only that. Check the marks and the token.`
-    : msg`It has taken over the Raft of ${name}, and may have the only copy of some writes.`;
+    : msg`${journal.case.names[otherSide(stays)]} has taken over the Raft of ${name}, and may have the only copy of some writes.`;
+}
+
+/** The way on if the stray is stopped, and the others may have lost their data. */
+function startAgainText(journal: Journal, side: SideKey): Message {
+  const reports = savedReports(journal);
+  const stays = otherSide(side);
+  const name = strayName(journal.case, side);
+  const staying = journal.case.names[stays];
+  const { state } = judgeData(journal.case, reports)[stays];
+  if (state === "own")
+    return msg`Start the servers of ${staying} that are down, and run cure.sh again in a minute.`;
+
+  const file = choiceAmong(ownSnapshots(journal.case, reports, stays))?.file;
+  return joinMessages([
+    state === "unknown" ? msg`Only if they are right, ${name} has probably replaced the data. Then:` : "",
+    msg`Copy the data folder of ${name}, start it, and run cure.sh on every server: this runbook then restores ${staying}.`,
+    file === undefined
+      ? msg`No snapshot has the mark of ${staying}, so look for a backup.`
+      : msg`If it is gone for good, restore ${staying} yourself. Its newest snapshot is \`${quoteIfNeeded(file.path)}\` on ${memberNames(holderOf(journal, file))}, whose data ends at ${dataTime(file)} or earlier.`,
+  ]);
 }
 
 function quorumObstacle(
@@ -109,7 +137,10 @@ export function removeStray(runbookCase: RunbookCase, { side }: Stray): Step {
   };
 }
 
-export function afterStray(runbookCase: RunbookCase, { side, hasRaftData }: Stray): Remaining {
+export function afterStray(
+  { case: runbookCase, verified }: Journal,
+  { side, hasRaftData }: Stray,
+): Remaining {
   const name = strayName(runbookCase, side);
   const staying = runbookCase.names[otherSide(side)];
   const secrets =
@@ -118,9 +149,9 @@ export function afterStray(runbookCase: RunbookCase, { side, hasRaftData }: Stra
       : msg`all ACL tokens, including management tokens, all KV values, and the key of Connect's built-in CA`;
 
   return {
-    headline: msg`the Raft of ${staying} no longer lists ${name}`,
+    headline: msg`the Raft of ${staying} no longer lists ${name}, as of ${utcText(verified.forceLeave ?? 0)}`,
     notes: [
-      msg`${name} can rejoin when it starts, even without a join in its config. Before that, rename its data folder, and remove the join. Remove its address from the configs of ${staying} too.`,
+      msg`${name} can rejoin when it starts, even without a join in its config. Before that, rename its data folder, and remove the join. Remove its address from the configs of ${staying} too. \`lanekeeper check-pool\` shows whether it is back.`,
       joinMessages([
         msg`It has the gossip key of ${staying}, if there is one. Only a new key keeps it out for good.`,
         rotationText(runbookCase),

@@ -29,6 +29,15 @@ it.each([
   expect(await forceLeave(name)).toEqual({ code: 1, out: "", err: expect.stringContaining(reason) });
 });
 
+it.each([
+  ["alive", /^(?!.*Stop its agent).*can cost the quorum or data/s],
+  ["left", /may have changed or copied Raft's data/],
+])("sends the user to a runbook for a server that is %s", async (state, warning) => {
+  const { err } = await forceLeave("s3", LIST.replace("failed", state));
+  expect(err).toMatch(warning);
+  expect(err).toContain("--b s3");
+});
+
 it("refuses a name that a running agent has too", async () => {
   const input = `${LIST}\n${LIST.replace("10.1.0.4:8301  failed", "10.1.0.9:8301  alive ")}`;
   expect(await forceLeave("c1", input)).toMatchObject({ code: 1, out: "" });

@@ -25,7 +25,7 @@ server_names() { members | awk -v side="$1" '$1 == side && $5 != "-" { printf "%
 
 from_step() {
   [ "$step" -ge "$1" ] || refuse "this copy of the script is from before step $1." \
-    "Follow the runbook up to step $1, then copy cure.sh here again."
+    "When the runbook asks for $task, copy cure.sh here again."
 }
 
 on_server() { [ "$rpc" != - ] || refuse "$name is not a server." "Run $task on the servers that the runbook names."; }

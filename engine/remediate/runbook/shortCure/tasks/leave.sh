@@ -52,7 +52,8 @@ is_removal_over() {
   find_leader || return 0
   rest=$(drop_failed) || return 1
   if [ -n "$rest" ]; then
-    not_yet "$(echo "$rest" | cut -d ' ' -f 1 | uniq | head -n 10 | paste -s -d ' ' -) to be gone. If one still runs, do step 4 there"
+    if $is_lone; then remedy='stop it'; else remedy='do step 4 there'; fi
+    not_yet "$(echo "$rest" | cut -d ' ' -f 1 | uniq | head -n 10 | paste -s -d ' ' -) to be gone. If one still runs, $remedy"
   else
     for address in $(servers_of "$leaves"); do ! in_peers "$address" || not_yet "Raft to drop $address" || return; done
   fi

@@ -86,7 +86,9 @@ export class Hosts {
       script = files[0]?.text ?? script;
       let output = "";
       const blocks = commandBlocks([...lines, ...(afterwards?.lines ?? [])]);
-      for (const block of blocks.filter(({ hosts }) => !this.leavesOut.test(hosts)))
+      for (const block of blocks.filter(
+        ({ hosts }) => !this.leavesOut.test(hosts) && !hosts.startsWith("only if "),
+      ))
         for (const host of block.hosts.replace(/^.*\bon /, "").split(/, | and /)) {
           const { code, said } = run({ host, line: block.lines.join("\n"), script });
           if (code !== 0) throw new Error(`${host}: ${said}`);

@@ -2,9 +2,10 @@
 import { expect, it } from "vitest";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { cureCommands } from "../../../../../engine/remediate/runbook/shortCure/commands.ts";
 import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
 import { captured } from "./captured.ts";
-import { A, B, caseOf, NOW, saveOutputs, SERVERS, WINNER, type Saved } from "./outputs.ts";
+import { A, B, caseOf, NOW, saveOutput, saveOutputs, SERVERS, WINNER, type Saved } from "./outputs.ts";
 
 const CUT = { raft: { peers: SERVERS, leader: "" } };
 
@@ -43,4 +44,14 @@ it("has Raft copied first on servers that gossip has lost too", () => {
 
 it("stops no side that the leader doesn't reach", () => {
   expect(screenFor(WINNER, { holds: "b", ...CUT })).toMatch(/STOP.*doesn't reach b1, b2 and b3.*port 8300/);
+});
+
+it("takes servers that report for running, although gossip had lost them", () => {
+  const runbookCase = caseOf([...A, ...[...B, "b9"].map((name) => `${name}=failed`)]);
+  const reports = SERVERS.map((name) => saveOutput(runbookCase, name, { holds: name.charAt(0) })).join("");
+  const { journal } = after({ ...openJournal(runbookCase, NOW), verified: { copy: NOW } }, reports);
+
+  expect(cureCommands(journal, "stop").lines.join(" ")).toMatch(
+    /on b9 systemctl stop.*on b1, b2 and b3 sh cure\.sh leave/,
+  );
 });

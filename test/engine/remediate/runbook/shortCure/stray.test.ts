@@ -2,11 +2,22 @@
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { RunbookDriver } from "../../../../../engine/remediate/runbook/driver.ts";
 import { openJournal, type Journal } from "../../../../../engine/remediate/runbook/journal.ts";
+import { stepText } from "../../../../../engine/remediate/runbook/stepText.ts";
 import { cureFiles } from "../../../../../engine/remediate/runbook/shortCure/script.ts";
 import { FRONT_ENDS, type FrontEnd } from "../frontEnds.ts";
 import { captured } from "./captured.ts";
 import { Hosts } from "./hosts.ts";
-import { A, caseOf, checkOutput, NOW, saveOutput, type Saved } from "./outputs.ts";
+import {
+  A,
+  caseOf,
+  caseOfList,
+  checkOutput,
+  membersTable,
+  NOW,
+  peersTable,
+  saveOutput,
+  type Saved,
+} from "./outputs.ts";
 
 const peers = [...A, "b1"];
 const runbookCase = caseOf(peers);
@@ -95,6 +106,23 @@ it("forgets the report of a stray that was stopped afterwards", () => {
   expect(driver.state().status.check.missing).toEqual([]);
   expect(driver.answer("survivor", "unwanted")).toBe(true);
   expect(driver.journal.case.stray?.hasRaftData).toBe(false);
+});
+
+it("checks the data although Raft has already dropped the stray", () => {
+  expect(caseOfList(membersTable([...A, "b1=left"]) + peersTable({ peers: A, leader: "a1" })).kind).toBe(
+    "raft",
+  );
+});
+
+it("has a stopped stray started again if it took over, and believes its new report", () => {
+  const driver = reported({ at: "2-5000", logEnd: "3-900", raft: { peers, leader: "b1" } });
+  driver.markStopped(peers.indexOf("b1"));
+  expect(stepText(driver, driver.state().status)).toMatch(/b1 has taken over.*start it.*a1-now\.snap` on a1/);
+
+  const text = saveOutput(runbookCase, "b1", { holds: "b", raft: { peers, leader: "b1" }, wan: peers });
+  driver.paste({ text, name: "b1", agent: "", atMs: NOW + 2 });
+  driver.advance();
+  expect(driver.journal.decision?.stays).toBe("b");
 });
 
 it.skipIf(process.platform !== "linux")("comes with a script that resets no server, on any host", () => {
