@@ -22,6 +22,8 @@ const ear = createServer((socket) => {
     heard += bytes.toString("latin1");
     // Serf's clients send their key only after an answer to their first words: {"Seq": 1, "Error": ""} in MessagePack.
     if (heard.endsWith("Version\x01")) socket.write(Buffer.from("82a353657101a54572726f72a0", "hex"));
+    // A typed address gets a token only once it has answered like an API.
+    else if (bytes.includes("GET /v1/")) socket.end("HTTP/1.1 403 Forbidden\r\nConnection: close\r\n\r\n");
     else socket.destroy();
   });
 });
