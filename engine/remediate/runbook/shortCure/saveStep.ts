@@ -129,7 +129,5 @@ function questionsBeforeLeaving(
     questions.push(
       msg`${leaving} has to leave, and its new gossip key will cut it off from ${listed(datacenters)}. Confirm that only ${names[stays]} is meant to be federated there. If not, use the firewall.`,
     );
-  if (removableStray(context.journal)?.ok === true)
-    questions.push(msg`Confirm that ${leaving} is to be reset, and restored from its snapshot.`);
   return questions;
 }

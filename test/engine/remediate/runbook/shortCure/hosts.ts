@@ -87,7 +87,7 @@ export class Hosts {
       let output = "";
       const blocks = commandBlocks([...lines, ...(afterwards?.lines ?? [])]);
       for (const block of blocks.filter(
-        ({ hosts }) => !this.leavesOut.test(hosts) && !hosts.startsWith("only if "),
+        ({ hosts }) => !this.leavesOut.test(hosts) && !hosts.startsWith("only if the agent runs"),
       ))
         for (const host of block.hosts.replace(/^.*\bon /, "").split(/, | and /)) {
           const { code, said } = run({ host, line: block.lines.join("\n"), script });
