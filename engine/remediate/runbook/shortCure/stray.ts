@@ -71,11 +71,13 @@ function startAgainText(journal: Journal, side: SideKey): Message {
   const staying = journal.case.names[stays];
   const { state } = judgeData(journal.case, reports)[stays];
   if (state === "own")
-    return msg`Start the servers of ${staying} that are down, and run cure.sh again in a minute.`;
+    return msg`Start the servers of ${staying} that are down. If Raft still needs the vote of ${name} for a leader, start it too. Run cure.sh again in a minute.`;
 
   const file = choiceAmong(ownSnapshots(journal.case, reports, stays))?.file;
   return joinMessages([
-    state === "unknown" ? msg`Only if they are right, ${name} has probably replaced the data. Then:` : "",
+    state === "unknown"
+      ? msg`Keep ${name} stopped, unless you have seen for yourself that ${staying} lacks its data. In that case:`
+      : "",
     msg`Copy the data folder of ${name}, start it, and run cure.sh on every server: this runbook then restores ${staying}.`,
     file === undefined
       ? msg`No snapshot has the mark of ${staying}, so look for a backup.`
@@ -118,7 +120,7 @@ export function removeStray(runbookCase: RunbookCase, { side }: Stray): Step {
     id: "forceLeave",
     report: "check",
     title: msg`Remove the stray server`,
-    instruction: msg`Stop ${name}, and whatever restarts it. Keep its data folder. Then copy cure.sh again: it waits until ${name} is gone.`,
+    instruction: msg`Stop ${name}, and whatever restarts it. Keep its data folder. Copy cure.sh again. The script waits until ${name} is gone.`,
     why: msg`A server that runs comes back at once. The others have a quorum without it.`,
     doneWhen: msg`Raft no longer lists ${name}, and ${runbookCase.names[stays]} has a leader and all its voters.`,
     otherwise: msg`Any way to stop it will do, such as turning its host off. If it stays in Raft, remove it with \`operator raft remove-peer\`.`,
