@@ -9,6 +9,7 @@ import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
 import type { RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
+import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
 import type { Brief } from "./report/parts.ts";
 
@@ -201,6 +202,8 @@ export interface FindingRow {
   readonly mayCut?: true;
   /** The first safe step. */
   readonly firstStep: Message;
+  /** Absent in older recordings. */
+  readonly subject?: Subject;
   /** Absent in recordings. */
   readonly brief?: Brief;
   readonly members: readonly MemberId[];

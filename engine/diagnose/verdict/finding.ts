@@ -13,6 +13,7 @@ import {
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { Brief } from "../../view/report/parts.ts";
+import type { Subject } from "../../view/subject.ts";
 import type { FindingRow, RaftPeer } from "../../view/view.ts";
 import type { LoggedWarning, RaftConfiguration } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
@@ -35,6 +36,7 @@ export interface Finding extends Pick<Facts, "isEffect"> {
   /** The first safe step, and its words for this case. */
   readonly step: FirstStep;
   readonly firstStep: Message;
+  readonly subject: Subject;
   readonly brief: Brief;
   /** The members concerned: the foreign ones, the bridge, or those that are listed twice. */
   readonly members: readonly Member[];
@@ -73,7 +75,7 @@ export interface Situation extends Facts {
 }
 
 /** A finding before its step is chosen. */
-export type Report = Omit<Finding, "step" | "firstStep" | "brief"> & Situation;
+export type Report = Omit<Finding, "step" | "firstStep" | "brief" | "subject"> & Situation;
 
 type Optional = "checks" | "members" | "sinceMs" | "program";
 
@@ -107,6 +109,7 @@ export function toPlain(finding: Finding): PlainFinding {
     evidence: finding.evidence.map(escape),
     toBeCertain: escape(checksText(checks, finding.program)),
     firstStep: escape(finding.firstStep),
+    subject: finding.subject,
     brief: finding.brief,
     members: finding.members.map(({ name }) => name),
   };

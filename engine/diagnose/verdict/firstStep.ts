@@ -3,6 +3,7 @@ import { msg, type Message } from "../../base/message.ts";
 import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
 import {
   forbidsCut,
+  isMerge,
   KINDS,
   type FindingKind,
   type FirstStep,
@@ -10,6 +11,7 @@ import {
 } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Brief } from "../../view/report/parts.ts";
+import { distinctDatacenters, type Subject } from "../../view/subject.ts";
 import { SUPERSEDES } from "../../view/supersedes.ts";
 import { clusterName } from "../evidence/member.ts";
 import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
@@ -37,8 +39,23 @@ export function withFirstSteps(reports: readonly Report[]): Finding[] {
       const { step, parts: own } = chooseStep(reason);
       const mayBeMeant = SEPARATING.includes(step) && report.checks.includes("lanes");
       const parts = mayBeMeant ? [UNLESS_MEANT, ...own] : own;
-      return { ...report, step, firstStep: inFull(parts), brief: briefOf(report, parts) };
+      return {
+        ...report,
+        step,
+        firstStep: inFull(parts),
+        subject: subjectOf(report),
+        brief: briefOf(report, parts),
+      };
     });
+}
+
+function subjectOf(report: Report): Subject {
+  const { members, outageIn } = report;
+  if (outageIn !== undefined) return { kind: "datacenter", name: outageIn };
+
+  const datacenters = distinctDatacenters(members.map(clusterName));
+  if (isMerge(report)) return { kind: "sides", datacenters };
+  return { kind: "members", names: members.map(({ name }) => name), datacenters };
 }
 
 function briefOf({ members, outageIn }: Report, parts: Parts): Brief {

@@ -143,7 +143,7 @@ export function answerOf(
     verdict: toCheckVerdict(verdict),
     assessment: toAssessment(verdict),
     summary: summaryOf(verdict, symptoms),
-    findings: findings.map(({ brief: _notInJson, ...finding }) => ({
+    findings: findings.map(({ brief: _brief, subject: _subject, ...finding }) => ({
       ...finding,
       kind: toPublicKind(finding.kind),
       ...(mayBeOnePool(finding) && {

@@ -1,0 +1,34 @@
+/**
+ * What a finding or a problem is about. Its detector knows that; it is never taken from where the evidence was read.
+ * A "datacenter" is also a region of Nomad. A ring or a plain pool has the name "".
+ */
+export type Subject =
+  /** web-7 has failed. `datacenters` are theirs, as far as known. */
+  | { readonly kind: "members"; readonly names: readonly string[]; readonly datacenters: readonly string[] }
+  /** ams has no leader, or is cut off from all others. */
+  | { readonly kind: "datacenter"; readonly name: string }
+  /** fra doesn't reach ams, and nothing shows which is at fault. The end that misses the other comes first. */
+  | { readonly kind: "link"; readonly between: readonly [string, string] }
+  /** A merge or a split, in or between these datacenters. */
+  | { readonly kind: "sides"; readonly datacenters: readonly string[] }
+  /** Our own way in: a key, a token, a route. `address` is "" if it is about this machine. */
+  | { readonly kind: "source"; readonly address: string };
+
+/** The datacenters in which the trouble is. A link blames neither of its ends. */
+export function datacentersIn(subject: Subject): readonly string[] {
+  switch (subject.kind) {
+    case "members":
+    case "sides":
+      return subject.datacenters;
+    case "datacenter":
+      return subject.name === "" ? [] : [subject.name];
+    case "link":
+    case "source":
+      return [];
+  }
+}
+
+/** Each name once, sorted, and without the "" of members that have no datacenter. */
+export function distinctDatacenters(names: Iterable<string>): string[] {
+  return [...new Set(names)].filter((name) => name !== "").sort();
+}
