@@ -30,6 +30,7 @@ import { summarizeRings } from "../../engine/observe/client/rings/ringSummary.ts
 import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
+import type { PoolView } from "../../engine/view/view.ts";
 import { withCapturedApi, type CapturedApi } from "../support/agents/captured.ts";
 import type { Answer } from "./answer.ts";
 import { pasteQuestions, readCapture, type Capture } from "./capture.ts";
@@ -140,8 +141,8 @@ async function readSerf(address: Address): Promise<AgentReading> {
 export async function replay(folder: string): Promise<Answer[]> {
   const capture = readCapture(folder);
   const answers: Answer[] = [
-    { sources: ["gossip"], json: replayGuest(capture.gathered) },
-    { sources: ["api"], json: await replayApi(capture) },
+    { sources: ["gossip"], json: jsonOf(viewByGossip(capture.gathered)) },
+    { sources: ["api"], json: jsonOf(await viewByApi(capture)) },
     { sources: ["check"], json: replayCheck(capture.gathered) },
   ];
   for (const { sources, files } of pasteQuestions(capture)) {
@@ -154,7 +155,11 @@ export async function replay(folder: string): Promise<Answer[]> {
   return answers;
 }
 
-function replayGuest(gathered: Gathered): string {
+function jsonOf(view: PoolView | undefined): string {
+  return view === undefined ? "" : jsonText(poolJson(view));
+}
+
+export function viewByGossip(gathered: Gathered): PoolView {
   const { atMs, seed } = gathered;
   const rows = listOf(gathered, seed);
   const serf = decodeSerfState(rows.userState);
@@ -163,15 +168,16 @@ function replayGuest(gathered: Gathered): string {
   const observer = newObserver(gathered, "shadow");
   observer.handleState(atMs, formatAddress(seed), rows, serf.ok ? serf.value : undefined, rings);
   observer.raft.handleServers(atMs, gathered.servers ?? []);
-  return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
+  return observer.viewBuilder.snapshot(atMs);
 }
 
-async function replayApi({ gathered, http }: Capture): Promise<string> {
+/** Undefined if the API gave no answer. */
+export async function viewByApi({ gathered, http }: Capture): Promise<PoolView | undefined> {
   const { atMs, seed, serfReading } = gathered;
   if (serfReading !== undefined) {
     const observer = newObserver(gathered, "api");
     observer.handleReading(atMs, serfReading);
-    return jsonText(poolJson(observer.viewBuilder.snapshot(atMs)));
+    return observer.viewBuilder.snapshot(atMs);
   }
   return withCapturedApi({ ...forwardedToWest(http), ...http[seed.ip] }, observeHttp);
 }
@@ -184,14 +190,14 @@ function forwardedToWest(http: Capture["http"]): CapturedApi {
   );
 }
 
-async function observeHttp(url: string): Promise<string> {
+async function observeHttp(url: string): Promise<PoolView | undefined> {
   const request = await attachRequest(undefined, { http: url, poolType: "lan", cidr: [] }, {});
   assert(request.ok);
   const pool = await attachPool({ ...request.value, watch: "alone" });
-  if (!pool.ok) return "";
+  if (!pool.ok) return undefined;
   const view = pool.value.snapshot();
   await pool.value.detach();
-  return jsonText(poolJson(view));
+  return view;
 }
 
 function replayCheck(gathered: Gathered): string {

@@ -1,0 +1,61 @@
+/** Reads one pool of a simulated agent, as its API would list it. */
+import assert from "node:assert";
+import type { AgentReading } from "../../engine/observe/client/members/answer.ts";
+import { Observer } from "../../engine/observe/client/observer.ts";
+import type { SerfMember } from "../../engine/protocol/serf/members.ts";
+import { decodeTags, type ListedMember } from "../../engine/protocol/serf/tags.ts";
+import type { ClusterAgent } from "../../engine/simulate/testCluster/agent.ts";
+import type { PoolType, PoolView } from "../../engine/view/view.ts";
+
+export const READ_EVERY_MS = 10_000;
+
+export class AgentApi {
+  private readonly observer: Observer;
+
+  constructor(
+    private readonly agent: ClusterAgent,
+    private readonly poolType: PoolType,
+  ) {
+    const { datacenter, product: kind } = agent.plan;
+    const name = poolType === "wan" ? "WAN" : `${datacenter} LAN`;
+    this.observer = new Observer({
+      id: name,
+      name,
+      kind,
+      poolType,
+      environment: "unknown",
+      attach: "api",
+      encrypted: true,
+    });
+    this.observer.contact.intervalMs = READ_EVERY_MS;
+  }
+
+  read(nowMs: number, raft: Partial<AgentReading> = {}): void {
+    const node = this.agent.nodes.get(this.poolType)?.node;
+    assert(node);
+    this.observer.handleReading(nowMs, {
+      reporter: urlOf(this.agent),
+      self: node.name,
+      members: [...node.members.all()].map(listed),
+      partial: undefined,
+      isEncrypted: true,
+      problems: [],
+      coordinates: [],
+      ...raft,
+    });
+  }
+
+  view(nowMs: number): PoolView {
+    return this.observer.viewBuilder.snapshot(nowMs);
+  }
+}
+
+export function urlOf({ plan }: ClusterAgent): string {
+  return `http://${plan.lan.ip}:8500`;
+}
+
+function listed({ name, ip, port, status, meta }: SerfMember): ListedMember {
+  const tags = decodeTags(meta);
+  assert(tags.ok);
+  return { name, ip, port, status, tags: tags.value, versions: [1, 5, 2, 2, 5, 4] };
+}

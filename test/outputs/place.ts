@@ -1,0 +1,79 @@
+/** Whether all outputs blame the victim, or a link that ends there, and never a bystander. */
+import type { Truth } from "./case.ts";
+import { isAlarming, type Outputs } from "./said.ts";
+
+export function placeFailures(outputs: Outputs, truth: Truth): string[] {
+  const failures = {
+    bystander: blamingBystanders(outputs, truth),
+    "victim missing": missingVictim(outputs, truth),
+  };
+  return Object.entries(failures).flatMap(([rule, found]) =>
+    found.length === 0 ? [] : `${rule}: ${found.join(", ")}`,
+  );
+}
+
+function blamingBystanders(outputs: Outputs, { victims, bystanders, nearEnd }: Truth): string[] {
+  const { boxes, links, datacenterRows, wanRow } = outputs;
+  const isBystander = (name: string): boolean => bystanders.includes(name);
+  const blames = (text: string): boolean =>
+    namedIn(text, bystanders).some((name) => name !== nearEnd || namedIn(text, victims).length === 0);
+  const texts = { ...complaintsOf(outputs), "WAN row": wanRow && isAlarming(wanRow) ? wanRow.text : "" };
+
+  return [
+    ...quoted(texts, blames),
+    ...boxes
+      .filter(({ datacenter, isRed, hasWarnings }) => isBystander(datacenter) && (isRed || hasWarnings))
+      .map(({ datacenter, isRed }) => (isRed ? `red box ${datacenter}` : `warning in box ${datacenter}`)),
+    ...links
+      .filter((link) => isAlarming(link) && link.ends.every(isBystander))
+      .map(({ ends }) => `link ${ends.join("-")}`),
+    ...datacenterRows
+      .filter((row) => isAlarming(row) && isBystander(row.datacenter))
+      .map(({ datacenter }) => `row ${datacenter}`),
+  ];
+}
+
+/** Where there is a choice of datacenters, a settled fault has its place in every output. */
+function missingVictim(outputs: Outputs, { victims, bystanders, shows, isOneClient }: Truth): string[] {
+  if (shows === undefined || victims.length === 0 || bystanders.length === 0) return [];
+  const { boxes, links, datacenterRows, wanRow } = outputs;
+  const namesVictim = (text: string): boolean => namedIn(text, victims).length > 0;
+  const missing = quoted(complaintsOf(outputs), (text) => !namesVictim(text));
+  if (isOneClient === true) return missing;
+
+  const isInPicture =
+    boxes.some(({ datacenter, isRed, hasWarnings }) => namesVictim(datacenter) && (isRed || hasWarnings)) ||
+    links.some((link) => isAlarming(link) && link.ends.some(namesVictim));
+  const isInRows =
+    datacenterRows.some((row) => isAlarming(row) && namesVictim(row.datacenter)) ||
+    (wanRow !== undefined && isAlarming(wanRow) && namesVictim(wanRow.text));
+  return [...missing, ...(isInPicture ? [] : ["picture"]), ...(isInRows ? [] : ["side bar's rows"])];
+}
+
+/** The texts that say what is wrong, by output. An all-clear may name any datacenter. */
+function complaintsOf({ check, json, page, clusterRow, statusBar }: Outputs): Record<string, string> {
+  const { status, headline } = json.cluster.assessment;
+  const isTrouble = status === "error" || status === "warning";
+  const printed = /^\[(?:FAIL|WARN)\] (.*)/.exec(check?.text ?? "")?.[1];
+  return {
+    ...(printed !== undefined && { "check-pool": printed }),
+    ...(isTrouble && { JSON: headline }),
+    ...((isTrouble || isAlarming(page)) && { page: page.text }),
+    ...((isTrouble || isAlarming(clusterRow)) && { "side bar": clusterRow.text }),
+    ...((isTrouble || isAlarming(statusBar)) && { "status bar": statusBar.text }),
+  };
+}
+
+/** A member's name, such as `ams-server-1`, names its datacenter too. */
+function namedIn(text: string, datacenters: readonly string[]): string[] {
+  const words = text.split(/\W+/);
+  return datacenters.filter((name) => words.includes(name));
+}
+
+/** Each wrong text once, after the outputs that have it. */
+function quoted(texts: Record<string, string>, isWrong: (text: string) => boolean): string[] {
+  return [...new Set(Object.values(texts))].filter(isWrong).map((text) => {
+    const outputs = Object.keys(texts).filter((output) => texts[output] === text);
+    return `${outputs.join("+")} "${text}"`;
+  });
+}
