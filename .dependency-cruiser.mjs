@@ -19,6 +19,7 @@ const OUTSIDE_CORE = [...Object.values(OPTIONAL_PARTS), ENTRY_POINTS].map((paths
 const LAYERS = [
   "base",
   "view",
+  "judge",
   "protocol",
   "diagnose",
   "observe",
@@ -59,6 +60,16 @@ const SHARED_TEXTS = "^webview/(l10n|words)\\.ts$";
 /** The table of products is plain data, which every part may read. */
 const PRODUCTS = "^engine/base/products\\.ts$";
 
+/** The one function that makes a report. Its file exports no other. */
+const MAKE_REPORT = "^engine/judge/makeReport\\.ts$";
+/** All else that finds, rates or ranks trouble. */
+const JUDGES = {
+  path: "^engine/(judge/|diagnose/(detectors/|health/|verdict/(allClear|detect|examine|firstStep|supersedes)\\.ts$))",
+  pathNot: MAKE_REPORT,
+};
+/** What only shows a report, and the entry points through which the extension gets at the engine. */
+const OUTPUTS = "^(extension/|webview/|engine/(cli/|observe/metrics/|(index|tools)\\.ts$))";
+
 const forbid = (name, from, to) => ({ name, severity: "error", from, to });
 
 function layerRules(folder, layers) {
@@ -83,7 +94,18 @@ export default {
       { path: "^engine/\\w+/", pathNot: `^engine/(${LAYERS.join("|")})/` },
       {},
     ),
-    forbid("protocol-does-not-know-the-view", { path: "^engine/protocol/" }, { path: "^engine/view/" }),
+    forbid(
+      "protocol-does-not-know-the-view",
+      { path: "^engine/protocol/" },
+      { path: "^engine/(view|judge)/" },
+    ),
+    forbid("outputs-only-show-the-report", { path: OUTPUTS }, JUDGES),
+    forbid("judges-are-not-exported-again", {}, { ...JUDGES, dependencyTypes: ["export"] }),
+    forbid(
+      "judge-has-one-entry",
+      { path: "^engine/", pathNot: "^engine/judge/" },
+      { path: "^engine/judge/", pathNot: MAKE_REPORT },
+    ),
     forbid("pure-code-has-no-node", { path: "^engine/", pathNot: IMPURE }, { dependencyTypes: ["core"] }),
     forbid("pure-code-has-no-io", { path: "^engine/\\w+/", pathNot: IMPURE }, { path: IMPURE }),
     forbid(
@@ -110,7 +132,7 @@ export default {
     forbid(
       "extension-uses-the-entry-points",
       { path: "^extension/" },
-      { path: "^engine/", pathNot: ["^engine/((index|tools)\\.ts$|view/)", PRODUCTS] },
+      { path: "^engine/", pathNot: ["^engine/((index|tools)\\.ts$|view/)", PRODUCTS, MAKE_REPORT] },
     ),
     forbid(
       "tools-are-loaded-late",
@@ -125,7 +147,7 @@ export default {
     forbid(
       "webview-sees-the-view-only",
       { path: "^webview/" },
-      { path: "^(extension|engine)/", pathNot: ["^engine/view/", PRODUCTS] },
+      { path: "^(extension|engine)/", pathNot: ["^engine/view/", PRODUCTS, MAKE_REPORT] },
     ),
     forbid("no-cycles", {}, { circular: true }),
   ],

@@ -67,8 +67,8 @@ export type { PoolEvent } from "./view/event.ts";
 export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
-export { isAnswering } from "./view/poolVerdict.ts";
-export { compareReasons, findingsOf, hasReason, outcomeOf, type Outcome } from "./view/verdict.ts";
+export { distinctProblems, isAnswering, mergedSides } from "./view/poolFacts.ts";
+export * from "./view/meant.ts";
 export type { JoinLine, JoinLines, MergedPool, MissingAccess, Remediation } from "./view/remediation.ts";
 export type { KeyringAnswer } from "./view/keyring.ts";
 
@@ -91,7 +91,6 @@ export {
   type SessionHost,
   type SessionRole,
 } from "./observe/cluster/session.ts";
-export { byProminence, hasOutage } from "./view/clusterVerdict.ts";
 export { WholeCluster, type Place } from "./view/wholeCluster.ts";
 export { isRingView } from "./view/ring.ts";
 

@@ -216,3 +216,10 @@ function readRanges(text: string): string[] {
   }
   return ranges;
 }
+
+export function onePoolOption(): Option {
+  return new Option(
+    "--one-pool",
+    "the groups of members that look like two clusters are meant to share this pool",
+  );
+}

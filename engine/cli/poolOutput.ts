@@ -1,23 +1,26 @@
 /** A pool as `observe` prints it: a table with its findings, or one line of JSON. */
-import { paragraph, rows, table, title, type Block, type Document, type Row } from "../base/document.ts";
-import { jsonText } from "../base/json.ts";
-import { listed, t, textOf, type Message } from "../base/message.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
+import { paragraph, rows, table, type Block } from "../base/document.ts";
+import { jsonText } from "../base/json.ts";
+import { listed, t, textOf } from "../base/message.ts";
 import { PRODUCTS } from "../base/products.ts";
-import { agentFacts } from "../protocol/products/agentFacts.ts";
+import { namesOfSelected } from "../diagnose/census/sides.ts";
 import { sidesByOrigin } from "../diagnose/evidence/member.ts";
+import { censusBlocks } from "../diagnose/verdict/diagnosisText.ts";
+import { preflightReport } from "../io/network/attach.ts";
+import { agentFacts } from "../protocol/products/agentFacts.ts";
 import { rosterOfView } from "../remediate/firewall/roster.ts";
-import { censusBlocks, findingTitle } from "../diagnose/verdict/diagnosisText.ts";
-import { capital } from "../view/formatting.ts";
-import { isSeenWhole, poolVerdict } from "../view/poolVerdict.ts";
+import { assignFailed, likelySides } from "../remediate/firewall/sideChoices.ts";
 import { datacentersOf } from "../view/clusterDatacenters.ts";
 import { datacenterLine } from "../view/datacenters.ts";
-import type { WholeCluster } from "../view/wholeCluster.ts";
-import type { Verdict } from "../view/verdict.ts";
 import type { PoolEvent } from "../view/event.ts";
-import { isAboutHealth, isMerge } from "../view/findingKinds.ts";
+import { isMerge } from "../view/findingKinds.ts";
+import { isSeenWhole } from "../view/poolFacts.ts";
+import { censusJson, publicKindOf, toPublicFields } from "../view/publicNames.ts";
+import type { Hints } from "../view/report/inputs.ts";
+import { verdictJson } from "../view/report/released.ts";
+import { shareOf, type Report } from "../view/report/report.ts";
 import { isRingView } from "../view/ring.ts";
-import { mayBeOnePool } from "../view/poolStatus.ts";
 import { roleOf } from "../view/role.ts";
 import {
   countStates,
@@ -27,21 +30,11 @@ import {
   type MemberRow,
   type PoolView,
 } from "../view/view.ts";
-import { preflightReport } from "../io/network/attach.ts";
-import { censusJson, toAssessment, toPublicFields, toPublicKind } from "../view/publicNames.ts";
-import { namesOfSelected } from "../diagnose/census/sides.ts";
-import { assignFailed, likelySides } from "../remediate/firewall/sideChoices.ts";
-import type { Hints } from "../view/report/report.ts";
+import type { WholeCluster } from "../view/wholeCluster.ts";
 import type { PoolWords } from "./input/accessArguments.ts";
 
 const COLUMNS = ["NAME", "ADDRESS", "STATE", "ROLE", "BUILD", "DC", "INC"] as const;
 const OPTIONAL: ReadonlySet<(typeof COLUMNS)[number]> = new Set(["ROLE", "BUILD"]);
-
-type PrintedFinding = Pick<FindingRow, "kind" | "certainty" | "sentence" | "firstStep"> & {
-  readonly evidence?: readonly Message[];
-  readonly toBeCertain?: Message;
-  readonly needsLanes?: true;
-};
 
 /** A finding with the names of its members. */
 export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
@@ -55,23 +48,23 @@ export type NamedFinding = Omit<FindingRow, "members" | "needsLanes"> & {
 };
 
 /** The published shape; `version` grows when it changes. */
-export function poolJson(view: PoolView, verdict = poolVerdict(view)): unknown {
-  const report = preflightReport(view);
+export function poolJson(view: PoolView, report: Report): unknown {
+  const pool = preflightReport(view);
   const isRing = isRingView(view);
 
   return {
     version: 1,
     pool: {
-      seed: report.answeredBy,
-      kind: report.kind,
-      plane: report.poolType,
-      encrypted: report.encrypted,
-      members: report.members,
-      datacenters: report.datacenters,
+      seed: pool.answeredBy,
+      kind: pool.kind,
+      plane: pool.poolType,
+      encrypted: pool.encrypted,
+      members: pool.members,
+      datacenters: pool.datacenters,
       attach: view.info.attach,
       isWhole: isSeenWhole(view),
     },
-    ...verdictJson(verdict),
+    ...verdictJson(shareOf(report, view)),
     problems: view.problems,
     raft: view.raft?.map(toPublicFields) ?? [],
     findings: view.findings.map((finding) => namedFinding(view, finding)),
@@ -86,26 +79,23 @@ export function poolJson(view: PoolView, verdict = poolVerdict(view)): unknown {
   };
 }
 
-export function clusterJson({ view, verdict }: WholeCluster): unknown {
-  const findings = view.findings.map((finding) => namedFinding(view, finding));
-  return { version: 1, cluster: { states: countStates(view), findings, ...verdictJson(verdict) } };
+export function clusterJson({ view }: WholeCluster, report: Report): unknown {
+  const findings = [...report.problems, ...report.notes].flatMap(({ live }) =>
+    live ? namedFinding(view, live.shown) : [],
+  );
+  return { version: 1, cluster: { states: countStates(view), findings, ...verdictJson(report) } };
 }
 
 export function datacentersPart(whole: WholeCluster): Block[] {
   return [rows(datacentersOf(whole).map((each) => [each.name, datacenterLine(each)]))];
 }
 
-export function verdictJson(verdict: Verdict): object {
-  const reasons = verdict.reasons.map(({ kind, sentence }) => ({ kind, sentence }));
-  return { verdict: { outcome: verdict.outcome, reasons }, assessment: toAssessment(verdict) };
-}
-
 export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding {
-  const { id, kind, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
+  const { id, certainty, sentence, evidence, toBeCertain, firstStep, sinceMs } = finding;
   const members = namesOf(view, finding.members);
   const named = {
     id,
-    kind: toPublicKind(kind),
+    kind: publicKindOf(finding),
     certainty,
     sentence,
     evidence,
@@ -125,26 +115,6 @@ export function namedFinding(view: PoolView, finding: FindingRow): NamedFinding 
 /** Names of members, because row numbers mean nothing outside of this process. */
 function namesOf(view: PoolView, ids: readonly MemberId[]): string[] {
   return ids.map((id) => memberRow(view, id).name);
-}
-
-export function findingParts(findings: readonly PrintedFinding[]): Document {
-  return findings.map((finding) => [title(findingTitle(finding)), rows(stepsOf(finding))]);
-}
-
-function stepsOf(finding: PrintedFinding): Row[] {
-  const { firstStep, evidence = [], toBeCertain = "" } = finding;
-  if (isAboutHealth(finding))
-    return [
-      ["Evidence", ...evidence],
-      ["Do first", firstStep],
-      ["Confirm", toBeCertain],
-    ];
-  // `observe` has no `--lane`.
-  const check = mayBeOnePool(finding) ? "" : textOf(toBeCertain);
-  return [
-    ["Do first", firstStep],
-    ["Confirm", check === "" ? "" : `${capital(check)}.`],
-  ];
 }
 
 /** The groups of the pool, to be printed below the table. */

@@ -7,7 +7,6 @@ import type { Terminal } from "../base/terminal.ts";
 import { escapeControlChars } from "../base/controlChars.ts";
 import { adviceWithFlags } from "../observe/client/connection/problems.ts";
 import type { PoolProblem } from "../view/view.ts";
-import type { Outcome } from "../view/verdict.ts";
 
 export interface Streams {
   readonly stdin: Readable;
@@ -85,16 +84,6 @@ export async function untilStopped(
   // From an interrupted short check, 2 only means "can't tell".
   const hasFailed = code === 2 && !isShortCheck;
   return hasFailed ? code : (stoppedWith ?? code);
-}
-
-/** The last line of `check-pool` and `observe --once` in a pipe, where scripts read it. */
-export function verdictLine(outcome: Outcome): string {
-  return {
-    merged: t`Verdict: merged.`,
-    trouble: t`Verdict: trouble.`,
-    unknown: t`Verdict: can't tell.`,
-    well: t`Verdict: well, as far as checked.`,
-  }[outcome];
 }
 
 /** What to type to solve each kind of problem. */

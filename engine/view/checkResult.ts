@@ -1,7 +1,6 @@
 /** The result of a check as the dashboard shows it: the document of the command line, in plain texts. */
 import {
   markedOf,
-  MARKS,
   SIGNS,
   unbroken,
   type Block,
@@ -9,48 +8,18 @@ import {
   type Document,
   type LineKind,
 } from "../base/document.ts";
-import { joinMessages, listed, t, textOf } from "../base/message.ts";
-import type { Effect } from "./report/parts.ts";
+import { joinMessages, textOf } from "../base/message.ts";
+import type { Examined } from "./report/inputs.ts";
 
 export interface CheckResult {
   /** When the check ended, ms since 1970. */
   readonly atMs: number;
-  /** Set for a health check. An isolation check says nothing about the pool's health. */
-  readonly health?: {
-    readonly summary: string;
-    /** The row of the report that `summary` is about; undefined if all is well. */
-    readonly trouble: Effect | undefined;
-    /** What the pings have proved; "" unless all were answered. */
-    readonly pinged: string;
-  };
   readonly blocks: readonly PageBlock[];
 }
 
-export interface PoolResult extends CheckResult {
-  readonly name: string;
-}
-
-/** One result for the pools of a cluster, the worst first. With `skipped` pools, the pings prove nothing about it. */
-export function joinResults(results: readonly PoolResult[], skipped: readonly string[]): CheckResult {
-  const rank = ({ health }: PoolResult): number => MARKS.indexOf(health?.trouble?.status ?? "ok");
-  const sorted = [...results].sort((a, b) => rank(a) - rank(b));
-  const worst = sorted[0]?.health;
-
-  const isProved = skipped.length === 0 && results.every(({ health }) => health?.pinged);
-  const pinged = isProved
-    ? results.map(({ name, health }) => `${name}: ${health?.pinged ?? ""}`).join("; ")
-    : "";
-
-  const blocks = sorted.flatMap(({ name, blocks }): PageBlock[] => [
-    { kind: "title", texts: [name] },
-    ...blocks,
-  ]);
-  if (skipped.length > 0) blocks.unshift({ kind: "paragraph", texts: [t`Not checked: ${listed(skipped)}.`] });
-  return {
-    atMs: Math.max(...results.map(({ atMs }) => atMs)),
-    ...(worst && { health: { ...worst, pinged } }),
-    blocks,
-  };
+/** The health check of one pool. What it has `examined` becomes an input of the cluster's report. */
+export interface PingResult extends CheckResult {
+  readonly examined: Examined;
 }
 
 /** In all texts, backticks mark code. */

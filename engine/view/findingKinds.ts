@@ -1,10 +1,10 @@
 /**
- * The kinds of finding, one row each: title, severity, and what to do first. A detector
+ * The kinds of finding, one row each: title, row of the report, severity, and what to do first. A detector
  * reports a kind and its `Facts`. `diagnose/verdict/firstStep.ts` looks up the step, and `steps.ts` beside it
  * has its words.
  */
 import { msg, type Message } from "../base/message.ts";
-import type { Certainty, KindRow, Severity } from "./kindRow.ts";
+import type { KindRow } from "./kindRow.ts";
 
 export { CERTAINTIES, type Certainty, type Facts, type KindRow } from "./kindRow.ts";
 
@@ -33,6 +33,7 @@ const FIND_PODS = { isEffect: true, platform: "kubernetes", step: "findPods" } a
 export const KINDS = {
   pools: {
     title: msg`Merged pools`,
+    check: "merges",
     severity: "merge",
     runbook: {
       title: msg`merged pools, Raft separate`,
@@ -55,6 +56,7 @@ export const KINDS = {
   },
   raft: {
     title: msg`Merged pools, with Raft merged or at risk`,
+    check: "merges",
     severity: "merge",
     forbidsCut: true,
     runbook: {
@@ -66,6 +68,7 @@ export const KINDS = {
   },
   federation: {
     title: msg`Federation`,
+    check: "merges",
     severity: "merge",
     // Most new federations are intended, and an alarm that never ends gets turned off.
     severityIfPossible: "information",
@@ -78,6 +81,7 @@ export const KINDS = {
   },
   "lan-wan": {
     title: msg`LAN and WAN pools merged`,
+    check: "merges",
     severity: "merge",
     forbidsCut: true,
     runbook: {
@@ -92,6 +96,7 @@ export const KINDS = {
   },
   "one-sided": {
     title: msg`One-sided merge`,
+    check: "merges",
     severity: "merge",
     runbook: { title: msg`one-sided merge`, detail: msg`Some members list the other side, but most don't.` },
     when: [
@@ -102,6 +107,7 @@ export const KINDS = {
   },
   bridge: {
     title: msg`A member that doesn't belong here`,
+    check: "merges",
     severity: "merge",
     runbook: { title: msg`bridging agent`, detail: msg`One agent is in both pools.` },
     step: "stopBridge",
@@ -109,6 +115,7 @@ export const KINDS = {
 
   nameConflict: {
     title: msg`One name, two agents`,
+    check: "members",
     severity: "trouble",
     when: [
       { program: "ring", step: "renameInRing" },
@@ -117,16 +124,28 @@ export const KINDS = {
     ],
     step: "renameOne",
   },
-  moved: { title: msg`Restarted at a new address`, severity: "information", step: "awaitMove" },
-  deadNameReturns: { title: msg`A removed name comes back`, severity: "trouble", step: "askKeepers" },
+  moved: {
+    title: msg`Restarted at a new address`,
+    check: "members",
+    severity: "information",
+    step: "awaitMove",
+  },
+  deadNameReturns: {
+    title: msg`A removed name comes back`,
+    check: "members",
+    severity: "trouble",
+    step: "askKeepers",
+  },
   splitRaft: {
     title: msg`One cluster, several Raft clusters`,
+    check: "servers",
     severity: "trouble",
     when: [{ program: "nomad", step: "keepOneNomadRaft" }],
     step: "keepOneRaft",
   },
   foreignJoin: {
     title: msg`A refused join or connection`,
+    check: "merges",
     severity: "trouble",
     when: [
       { mayBe: "scraper", step: "findSender" },
@@ -136,45 +155,87 @@ export const KINDS = {
     ],
     step: "removeJoin",
   },
-  sharedAddress: { title: msg`An address that can't be right`, severity: "trouble", step: "ownAddress" },
-  renamed: { title: msg`An old name is left`, severity: "trouble", step: "removeOldName" },
+  sharedAddress: {
+    title: msg`An address that can't be right`,
+    check: "members",
+    severity: "trouble",
+    step: "ownAddress",
+  },
+  renamed: { title: msg`An old name is left`, check: "members", severity: "trouble", step: "removeOldName" },
   reusedAddress: {
     title: msg`A pod address was reused`,
+    check: "merges",
     severity: "trouble",
     when: [{ program: "consul", step: "forgetAddress" }],
     step: "compareLabels",
   },
-  raftStranger: { title: msg`A Raft peer that isn't a member`, severity: "trouble", step: "askRaftPeer" },
-  mixedPeerIds: { title: msg`Mixed Raft protocols`, severity: "information", step: "compareRaftProtocols" },
-  differentData: { title: msg`Servers with different data`, severity: "trouble", step: "saveEachServer" },
-  sharedNodeId: { title: msg`One node ID, two agents`, severity: "trouble", step: "renewNodeId" },
+  raftStranger: {
+    title: msg`A Raft peer that isn't a member`,
+    check: "servers",
+    severity: "trouble",
+    step: "askRaftPeer",
+  },
+  mixedPeerIds: {
+    title: msg`Mixed Raft protocols`,
+    check: "servers",
+    severity: "information",
+    step: "compareRaftProtocols",
+  },
+  differentData: {
+    title: msg`Servers with different data`,
+    check: "servers",
+    severity: "trouble",
+    step: "saveEachServer",
+  },
+  sharedNodeId: {
+    title: msg`One node ID, two agents`,
+    check: "members",
+    severity: "trouble",
+    step: "renewNodeId",
+  },
   foreignEndpoint: {
     title: msg`A Service leads to another pool`,
+    check: "merges",
     severity: "trouble",
     step: "correctSelector",
   },
   wrongEndpoints: {
     title: msg`A Service doesn't match the pods`,
+    check: "members",
     severity: "trouble",
     step: "correctSelector",
   },
   strayInstance: {
     title: msg`Unhealthy instances in a ring`,
+    check: "rings",
     severity: "trouble",
     when: [START_PODS],
     step: "forgetInstances",
   },
-  goneInstance: { title: msg`Ring instances without a pod`, severity: "trouble", step: "startOrForget" },
+  goneInstance: {
+    title: msg`Ring instances without a pod`,
+    check: "rings",
+    severity: "trouble",
+    step: "startOrForget",
+  },
 
   quorumLost: {
     ...HEALTH,
     title: msg`Quorum lost`,
+    check: "servers",
+    isOutage: true,
+    countsServers: true,
+    endsAtOnce: true,
     when: [{ scope: "network", step: "checkZone" }, ...MISSING_SERVERS],
     step: "reopenRpc",
   },
   noLeader: {
     ...HEALTH,
     title: msg`No leader`,
+    check: "leader",
+    isOutage: true,
+    countsServers: true,
+    endsAtOnce: true,
     when: [
       { cause: "neverElected", step: "holdFirstElection" },
       { cause: "oldAddresses", program: "nomad", step: "restoreAddresses" },
@@ -184,106 +245,163 @@ export const KINDS = {
     ],
     step: "readPeers",
   },
-  notFollowing: { ...HEALTH, title: msg`Server doesn't follow`, step: "reachFollower" },
+  notFollowing: {
+    ...HEALTH,
+    title: msg`Server doesn't follow`,
+    check: "servers",
+    endsAtOnce: true,
+    step: "reachFollower",
+  },
   serversDown: {
     ...HEALTH,
     title: msg`Server down`,
+    check: "servers",
+    countsServers: true,
+    endsAtOnce: true,
     when: [{ scope: "datacenter", step: "compareWithLan" }, ...MISSING_SERVERS],
     step: "startUnlessRecovered",
   },
-  networkDown: { ...HEALTH, title: msg`Network down`, step: "checkZone" },
-  clientsDown: { ...HEALTH, title: msg`Clients down`, step: "checkClients" },
-  cutOff: { ...HEALTH, title: msg`Cut off`, step: "reconnectMember" },
-  crashLoop: { ...HEALTH, title: msg`Crash loop`, step: "readLastLog" },
-  vanished: { ...HEALTH, title: msg`Member gone`, step: "startAgain" },
-  missingKey: { ...HEALTH, title: msg`Gossip key missing`, step: "giveKey" },
+  networkDown: { ...HEALTH, title: msg`Network down`, check: "network", endsAtOnce: true, step: "checkZone" },
+  clientsDown: {
+    ...HEALTH,
+    title: msg`Clients down`,
+    check: "members",
+    endsAtOnce: true,
+    step: "checkClients",
+  },
+  cutOff: { ...HEALTH, title: msg`Cut off`, check: "network", step: "reconnectMember" },
+  crashLoop: { ...HEALTH, title: msg`Crash loop`, check: "members", step: "readLastLog" },
+  vanished: { ...HEALTH, title: msg`Member gone`, check: "members", step: "startAgain" },
+  missingKey: { ...HEALTH, title: msg`Gossip key missing`, check: "network", step: "giveKey" },
   unreachableAddress: {
     ...HEALTH,
     title: msg`Unreachable address`,
+    check: "network",
     when: [{ scope: "host", step: "advertiseHost" }],
     step: "correctAddress",
   },
   wanUnreachable: {
     ...HEALTH,
     title: msg`Unreachable over the WAN`,
+    check: "wan",
+    isOutage: true,
     when: [{ scope: "datacenter", step: "checkRoute" }, ...MISSING_SERVERS],
     step: "openWanPort",
   },
-  split: { ...HEALTH, title: msg`Split pool`, step: "reconnectSides" },
-  notJoined: { ...HEALTH, title: msg`Pools not joined`, step: "joinSides" },
-  viewsDiffer: { ...HEALTH, title: msg`Views differ`, step: "compareViews" },
-  slowMember: { ...HEALTH, title: msg`Slow member`, step: "checkLoad" },
-  highLatency: { ...HEALTH, title: msg`High latency`, step: "checkLatency" },
+  split: { ...HEALTH, title: msg`Split pool`, check: "network", step: "reconnectSides" },
+  notJoined: { ...HEALTH, title: msg`Pools not joined`, check: "members", step: "joinSides" },
+  viewsDiffer: { ...HEALTH, title: msg`Views differ`, check: "members", step: "compareViews" },
+  slowMember: { ...HEALTH, title: msg`Slow member`, check: "members", step: "checkLoad" },
+  highLatency: { ...HEALTH, title: msg`High latency`, check: "network", step: "checkLatency" },
   packetLoss: {
     ...HEALTH,
     title: msg`Packet loss`,
+    check: "network",
     when: [{ scope: "paths", step: "findDropsOnPaths" }],
     step: "findDrops",
   },
   udpBlocked: {
     ...HEALTH,
     title: msg`UDP blocked`,
+    check: "network",
     when: [
       { platform: "kubernetes", step: "checkPolicies" },
       { mayBe: "thisMachine", step: "checkUdpAtBothEnds" },
     ],
     step: "openUdp",
   },
-  tcpBlocked: { ...HEALTH, title: msg`TCP blocked`, step: "openTcp" },
-  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped`, step: "checkMtu" },
-  linkCut: { ...HEALTH, title: msg`Broken link`, step: "checkLink" },
-  flapping: { ...HEALTH, title: msg`Flapping`, step: "readUptime" },
+  tcpBlocked: { ...HEALTH, title: msg`TCP blocked`, check: "network", step: "openTcp" },
+  largePacketsDropped: { ...HEALTH, title: msg`Large packets dropped`, check: "network", step: "checkMtu" },
+  linkCut: { ...HEALTH, title: msg`Broken link`, check: "network", step: "checkLink" },
+  flapping: { ...HEALTH, title: msg`Flapping`, check: "members", step: "readUptime" },
   thisMachine: {
     ...HEALTH,
     title: msg`Unreachable from this machine`,
+    check: "network",
     severity: "information",
     step: "checkThisMachine",
   },
-  alone: { title: msg`No peers`, severity: "information", step: "findPeers" },
-  silent: { title: msg`No member answers`, severity: "trouble", step: "checkAgents" },
+  alone: { title: msg`No peers`, check: "members", severity: "information", step: "findPeers" },
+  silent: { title: msg`No member answers`, check: "members", severity: "trouble", step: "checkAgents" },
 
-  podStuck: { title: msg`Pod down`, severity: "trouble", step: "describePod" },
+  podStuck: { title: msg`Pod down`, check: "members", severity: "trouble", step: "describePod" },
   unresolvedName: {
     title: msg`Unresolved name`,
+    check: "network",
     severity: "trouble",
     when: [{ platform: "kubernetes", step: "checkService" }],
     step: "checkName",
   },
   resolverDown: {
     title: msg`No DNS`,
+    check: "network",
     severity: "trouble",
     when: [{ platform: "kubernetes", step: "checkClusterDns" }],
     step: "checkResolver",
   },
-  boundToLoopback: { title: msg`Bound to loopback`, severity: "trouble", step: "bindAddress" },
-  wrongPort: { title: msg`Wrong port`, severity: "trouble", step: "correctPort" },
+  boundToLoopback: {
+    title: msg`Bound to loopback`,
+    check: "network",
+    severity: "trouble",
+    step: "bindAddress",
+  },
+  wrongPort: { title: msg`Wrong port`, check: "network", severity: "trouble", step: "correctPort" },
   otherNetwork: {
     title: msg`Advertised in another network`,
+    check: "network",
     severity: "trouble",
     when: [{ platform: "kubernetes", program: "consul", step: "exposePorts" }],
     step: "ownAddress",
   },
-  cutOffHost: { title: msg`Hosts not reached`, severity: "trouble", when: [FIND_PODS], step: "testPort" },
-  noAnswer: { title: msg`No answer`, severity: "trouble", when: [FIND_PODS], step: "testPort" },
+  cutOffHost: {
+    title: msg`Hosts not reached`,
+    check: "network",
+    severity: "trouble",
+    when: [FIND_PODS],
+    step: "testPort",
+  },
+  noAnswer: {
+    title: msg`No answer`,
+    check: "network",
+    severity: "trouble",
+    when: [FIND_PODS],
+    step: "testPort",
+  },
   nothingListens: {
     title: msg`Connection refused`,
+    check: "network",
     severity: "trouble",
     when: [FIND_PODS, { isEffect: true, step: "testPort" }],
     step: "correctJoin",
   },
-  certificate: { title: msg`TLS fails`, severity: "trouble", step: "checkCertificate" },
+  certificate: { title: msg`TLS fails`, check: "network", severity: "trouble", step: "checkCertificate" },
   loggedError: {
     title: msg`Trouble in the log`,
+    check: "members",
     severity: "trouble",
     when: [LIST_MEMBERS],
     step: "readLogLine",
   },
-  connectionCut: { title: msg`Connections cut`, severity: "trouble", step: "readOtherLog" },
-  joinFailed: { title: msg`Not joined`, severity: "trouble", when: [LIST_MEMBERS], step: "startConsul" },
-  ringUnusable: { title: msg`Ring unusable`, severity: "trouble", when: [START_PODS], step: "readRing" },
-  noPath: { title: msg`Unknown destination`, severity: "trouble", step: "findCaller" },
+  connectionCut: { title: msg`Connections cut`, check: "network", severity: "trouble", step: "readOtherLog" },
+  joinFailed: {
+    title: msg`Not joined`,
+    check: "members",
+    severity: "trouble",
+    when: [LIST_MEMBERS],
+    step: "startConsul",
+  },
+  ringUnusable: {
+    title: msg`Ring unusable`,
+    check: "rings",
+    isOutage: true,
+    severity: "trouble",
+    when: [START_PODS],
+    step: "readRing",
+  },
+  noPath: { title: msg`Unknown destination`, check: "wan", severity: "trouble", step: "findCaller" },
   apiUnreachable: {
     title: msg`API not reached`,
+    check: "members",
     severity: "information",
     when: [
       { program: "nomad", port: 8500, step: "startConsul" },
@@ -321,17 +439,13 @@ export function isAboutHealth<Found extends { readonly kind: string }>(
   return ROWS.get(finding.kind)?.isAboutHealth === true;
 }
 
-/** Kinds that mean a whole datacenter or ring has stopped serving, if the finding is at least likely. */
-const OUTAGES: readonly FindingKind[] = ["quorumLost", "noLeader", "wanUnreachable", "ringUnusable"];
-const SERVER_COUNTS: readonly FindingKind[] = ["quorumLost", "noLeader", "serversDown"];
-
-export function isOutage({ kind }: { readonly kind: string }): boolean {
-  return OUTAGES.some((each) => each === kind);
+export function kindRow(kind: string): KindRow | undefined {
+  return ROWS.get(kind);
 }
 
 /** Whether the finding counts a datacenter's running servers and names the missing ones. */
 export function countsServers({ kind }: { readonly kind: string }): boolean {
-  return SERVER_COUNTS.some((each) => each === kind);
+  return ROWS.get(kind)?.countsServers === true;
 }
 
 export function forbidsCut({ kind }: { readonly kind: string }): boolean {
@@ -344,12 +458,6 @@ export function isOnlyInformation({ kind }: { readonly kind: string }): boolean 
 
 export function titleOf(kind: string): Message {
   return ROWS.get(kind)?.title ?? kind;
-}
-
-export function severityOf(finding: { readonly kind: string; readonly certainty: Certainty }): Severity {
-  const row = ROWS.get(finding.kind);
-  const milder = finding.certainty === "possible" ? row?.severityIfPossible : undefined;
-  return milder ?? row?.severity ?? "trouble";
 }
 
 /** Whether two pools, each with members of its own, became one. Other kinds of merge are about single members. */

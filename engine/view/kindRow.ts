@@ -1,6 +1,7 @@
 /** What a row of `findingKinds.ts` can say, and the facts by which it chooses a first step. */
 import type { Sentence } from "../base/message.ts";
 import type { ProductId } from "../base/products.ts";
+import type { Check } from "./report/parts.ts";
 
 /** The most certain first. */
 export const CERTAINTIES = ["certain", "likely", "possible"] as const;
@@ -57,7 +58,15 @@ export interface Facts {
 
 export interface KindRow<Step extends string = string> {
   readonly title: Sentence;
+  /** Its row in the report. */
+  readonly check: Check;
   readonly severity: Severity;
+  /** A whole datacenter or ring has stopped serving, if the finding is at least likely. */
+  readonly isOutage?: true;
+  /** It counts a datacenter's running servers, and names the missing ones. */
+  readonly countsServers?: true;
+  /** It rests on a count, so a watch needn't wait to see whether it comes back. */
+  readonly endsAtOnce?: true;
   /** Overrides `severity` while the finding's certainty is `possible`. */
   readonly severityIfPossible?: Severity;
   /** Only for merges: the title of the runbook, and what helps a user to choose it. */

@@ -5,13 +5,13 @@
 import type { Address } from "../base/address.ts";
 import type { RaftKind } from "../base/products.ts";
 import type { Via } from "../base/via.ts";
-import type { CheckResult } from "./checkResult.ts";
+import type { PingResult } from "./checkResult.ts";
 import type { Origin } from "./columns.ts";
 import type { ViewDelta } from "./delta.ts";
 import type { PoolEvent } from "./event.ts";
 import type { KeyringAnswer } from "./keyring.ts";
 import type { SharedRaft } from "./sameCluster.ts";
-import type { PoolType, PoolInfo, PoolKind, PoolProblem, PoolView } from "./view.ts";
+import type { PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "./view.ts";
 import type { AgentMetricsAnswer } from "./vitals.ts";
 import type { WireAnswer, WireRequest } from "./wireMessages.ts";
 
@@ -213,7 +213,7 @@ export type WorkerReply =
   /** The thread is ready for commands. */
   | { readonly kind: "ready" }
   | { readonly kind: "preflight"; readonly report: PreflightReport; readonly view: PoolView }
-  | { readonly kind: "checked"; readonly result: CheckResult }
+  | { readonly kind: "checked"; readonly result: PingResult }
   | { readonly kind: "joinPlan"; readonly plan: JoinPlan }
   | { readonly kind: "snapshot"; readonly view: PoolView }
   | { readonly kind: "delta"; readonly delta: ViewDelta }

@@ -2,12 +2,8 @@
  * Maps names in the code to the public names in JSON output, metrics, settings and stored files. Public names are
  * released and never change. All code that reads or writes such data must translate with these functions.
  */
-import type { Message } from "../base/message.ts";
-import { hasReason, type Outcome, type Reason, type Verdict } from "./verdict.ts";
-import { isOnlyInformation, MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
+import { MERGE_KINDS, type MergeKind } from "./findingKinds.ts";
 import type { CensusView } from "./census.ts";
-import type { CheckRow } from "./report/checks.ts";
-import { reportOf, type Report } from "./report/report.ts";
 
 /** Public field names, by the code's. */
 const PUBLIC_FIELDS = {
@@ -58,70 +54,18 @@ export function toPublicKind(kind: string): string {
   return Object.hasOwn(KIND_LETTERS, kind) ? KIND_LETTERS[kind as MergeKind] : kind;
 }
 
+/** Two pools that the user named, and that turn out to be one: the start of that finding's id, and its public kind. */
+export const ONE_POOL = "onePool";
+
+export function publicKindOf({ id, kind }: { readonly id: string; readonly kind: string }): string {
+  return id.startsWith(`${ONE_POOL}/`) ? ONE_POOL : toPublicKind(kind);
+}
+
 export function fromPublicKind(kind: KindLetter): MergeKind;
 export function fromPublicKind(kind: string): string;
 export function fromPublicKind(kind: string): string {
-  // Two pools that the user named, and that turn out to be one.
-  if (kind === "onePool") return "pools";
+  if (kind === ONE_POOL) return "pools";
   return MERGE_KINDS.find((name) => KIND_LETTERS[name] === kind) ?? kind;
-}
-
-/** The verdict as the JSON of every command has it. */
-export interface Assessment {
-  readonly outcome: Outcome;
-  /** Kinds of findings and of other reasons, the most urgent first. */
-  readonly reasons: readonly string[];
-  readonly unchecked: readonly string[];
-  readonly uncheckedText: Message;
-  readonly status: Report["status"];
-  readonly headline: Message;
-  readonly checks: readonly (Omit<CheckRow, "reasons" | "ownFacts"> & Pick<Assessment, "reasons">)[];
-}
-
-export function toAssessment(verdict: Verdict): Assessment {
-  const { outcome, reasons, unchecked } = verdict;
-  const { status, headline, rows } = reportOf(verdict);
-  return {
-    outcome,
-    reasons: kindsOf(reasons),
-    unchecked: unchecked.parts,
-    uncheckedText: unchecked.sentence,
-    status,
-    headline,
-    checks: rows.map((row) => ({
-      check: row.check,
-      status: row.status,
-      facts: row.facts,
-      reasons: kindsOf(row.reasons),
-    })),
-  };
-}
-
-function kindsOf(reasons: readonly Reason[]): string[] {
-  return [...new Set(reasons.map(({ kind, finding }) => toPublicKind(finding?.kind ?? kind)))];
-}
-
-export type DiagnoseVerdict = "mix" | "problem" | "apart" | "unknown";
-
-/**
- * The verdict as `diagnose` has it in JSON and its exit code. Failed members are no problem there, and a finding that
- * rests on names or networks alone is a question.
- */
-export function toDiagnoseVerdict({ reasons, established }: Verdict): DiagnoseVerdict {
-  const shown = reasons.filter(({ finding }) => finding?.isByLooks !== true);
-  if (shown.some(({ kind }) => kind === "merge")) return "mix";
-  if (shown.some(isDiagnosedProblem)) return "problem";
-  return established === undefined ? "unknown" : "apart";
-}
-
-function isDiagnosedProblem({ kind, finding }: Reason): boolean {
-  return kind === "problem" || (finding !== undefined && !isOnlyInformation(finding));
-}
-
-/** The verdict as `check-pool` has it in JSON and its exit code. Only merges and likely findings count as a problem there. */
-export function toCheckVerdict(verdict: Verdict): "healthy" | "problem" | "unknown" {
-  if (verdict.outcome === "well") return "healthy";
-  return hasReason(verdict, "merge", "pastMerge", "problem") ? "problem" : "unknown";
 }
 
 export function censusJson({ by, groups, question }: CensusView): object {

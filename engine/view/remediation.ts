@@ -23,7 +23,7 @@ import {
   type PoolView,
   type Reporter,
 } from "./view.ts";
-import { isIncomplete } from "./poolVerdict.ts";
+import { isIncomplete } from "./poolFacts.ts";
 
 /** The runbooks that separate one pool. */
 export interface Remediation {

@@ -7,7 +7,7 @@ import { memoize } from "../base/collections.ts";
 import { PRODUCTS } from "../base/products.ts";
 import { serversOf } from "./federation.ts";
 import { isActive } from "./memberStates.ts";
-import { isAnswering, isRaftOnly } from "./poolVerdict.ts";
+import { isAnswering, isRaftOnly } from "./poolFacts.ts";
 import type { RaftAnswer } from "./servers.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "./view.ts";
 

@@ -1,8 +1,8 @@
 /** What a source has looked at, and what it has counted there. */
-import type { Message } from "../base/message.ts";
-import { hasForceLeave, type PoolKind, type PoolType } from "../base/products.ts";
+import { listed, msg, type Message } from "../base/message.ts";
+import type { PoolKind, PoolType } from "../base/products.ts";
 import { compareNames } from "./nameOrder.ts";
-import type { Leadership } from "./servers.ts";
+import { isLeaderRead, type Leadership } from "./servers.ts";
 
 export interface Seen {
   readonly kind: PoolKind;
@@ -11,6 +11,8 @@ export interface Seen {
   /** The datacenters or regions whose members it lists, and those of which it knows only servers. */
   readonly clusters: readonly string[];
   readonly remote: readonly string[];
+  /** The datacenters of a watched WAN pool whose LAN pools aren't watched. */
+  readonly withoutClients?: readonly string[] | undefined;
   /** The API that gave no list, and so no name of a datacenter. */
   readonly unlistedAt?: string | undefined;
   readonly alive: number;
@@ -63,10 +65,21 @@ export function placesOf(
   return { clusters: named(listed), remote: named(remote) };
 }
 
-/** Whether those that are down are what autoscaling leaves behind: no server, and less than a third of the pool. */
-export function areFewClientsDown({ kind, alive, down }: Seen): boolean {
-  const areFew = down.length === 1 ? alive > 0 : 2 * down.length < alive;
-  return areFew && hasForceLeave(kind) && !down.some(({ isServer }) => isServer);
+export function placeOf({ clusters, unlistedAt }: Pick<Seen, "clusters" | "unlistedAt">): Message {
+  if (clusters.length > 0) return listed(clusters);
+  return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
+}
+
+export function ownServers(seen: Seen): Leadership[] {
+  return (seen.clusters.length === 0 ? [""] : seen.clusters).map((cluster) => leadershipOf(cluster, seen));
+}
+
+/** One list may have the leader, and another the count. */
+export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
+  const all = servers.filter((each) => each.cluster === cluster);
+  const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
+  const { size = 0, running = 0 } = [best, ...all].find((each) => each?.size) ?? {};
+  return { cluster, leader: undefined, areFollowersRead: false, ...best, size, running };
 }
 
 export function namesIn(down: readonly DownMember[], wanted: DownMember["state"]): string[] {

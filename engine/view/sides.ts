@@ -3,7 +3,7 @@ import { t, textOf } from "../base/message.ts";
 import { ORIGINS } from "./columns.ts";
 import { groupNames, nameSides } from "./groupNames.ts";
 import { isActive } from "./memberStates.ts";
-import { opposingReporters } from "./poolVerdict.ts";
+import { opposingReporters } from "./poolFacts.ts";
 import { memberDatacenter, memberName, stateOf, type EdgeRow, type MemberId, type PoolView } from "./view.ts";
 
 export interface ShownSide {

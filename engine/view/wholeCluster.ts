@@ -1,26 +1,16 @@
 /**
- * The pools of one cluster as one list of members with one verdict, which every screen shows. A member's own LAN
+ * The pools of one cluster as one list of members, which every screen shows. A member's own LAN
  * pool decides its state. Rules, runbooks and commands are made from the view of one pool, which `placeOf` names.
  */
 import { memoize } from "../base/collections.ts";
-import { clusterVerdict, type ClusterVerdict, type JudgedPool } from "./clusterVerdict.ts";
 import { pickRows, textColumns, type MemberColumns } from "./columns.ts";
 import { ownDatacenter, shownDatacenter } from "./datacenters.ts";
 import { applyDelta } from "./delta.ts";
 import type { EventLog } from "./event.ts";
-import {
-  CERTAINTIES,
-  countsServers,
-  forbidsCut,
-  hasTwoSides,
-  isAboutHealth,
-  isMerge,
-} from "./findingKinds.ts";
+import { withoutMeant } from "./meant.ts";
 import { isActive } from "./memberStates.ts";
-import { withoutMeant } from "./poolStatus.ts";
-import { isOver, poolVerdict, type Circumstances } from "./poolVerdict.ts";
+import { isAnswering, isRaftOnly } from "./poolFacts.ts";
 import { isForeign } from "./role.ts";
-import { hasReason } from "./verdict.ts";
 import {
   addressOf,
   memberName,
@@ -33,8 +23,21 @@ import {
   type PoolView,
 } from "./view.ts";
 
-export interface ObservedPool extends Circumstances {
+export interface ObservedPool {
   readonly view: PoolView;
+  /** By default the time of the view. */
+  readonly nowMs?: number;
+  /** The pool is no longer asked, or a problem keeps the observer from asking. */
+  readonly isFailing?: boolean;
+  /** The merges and questions that the user has answered with "they are meant to be one pool". */
+  readonly meant?: readonly { readonly finding: string }[];
+  /** What comparing it with other observed pools has shown, such as that they are one. */
+  readonly compared?: readonly FindingRow[];
+}
+
+export interface ClusterPool extends Required<ObservedPool> {
+  /** Its member list is out of date: it gives none any more, or is no longer observed. */
+  readonly isStale: boolean;
 }
 
 /** A member in the view of one pool. */
@@ -43,9 +46,12 @@ export interface Place {
   readonly id: MemberId;
 }
 
-interface Source {
+/** A finding in the view of one pool. */
+export interface PoolFinding {
   readonly view: PoolView;
   readonly finding: FindingRow;
+  /** The same, with the rows of the combined list as its members. */
+  readonly shown: FindingRow;
 }
 
 /** Ranks pools by how reliably they know a member's state; the lowest rank wins. */
@@ -54,26 +60,39 @@ const RANKS = { ownLan: 0, wan: 1, otherLan: 2, silent: 3 } as const;
 export class WholeCluster {
   readonly own: PoolView;
   /** The first is `own`. */
-  readonly pools: readonly JudgedPool[];
+  readonly pools: readonly ClusterPool[];
   /** The combined member list. Members of `own` keep their ids; members of other pools are appended with new ids. */
   readonly view: PoolView;
-  readonly verdict: ClusterVerdict;
+  /** Those of all pools, so one trouble may have several. The report says which count. */
+  readonly findings: readonly PoolFinding[];
   /** The servers that are alive in their LAN pool, but not in the WAN pool. */
   readonly offWan: readonly MemberId[];
   /** Each row's places in the pools; the first decides its state. No entry for rows that only `own` lists. */
   private readonly places = new Map<MemberId, Place[]>();
   /** For each other pool, by pool id: maps its member ids to rows of the combined list. */
   private readonly rows = new Map<string, readonly (MemberId | undefined)[]>();
-  private readonly sources = new Map<FindingRow, Source>();
 
   constructor(own: ObservedPool, others: readonly ObservedPool[] = []) {
     const isWan = ({ view }: ObservedPool): number => Number(view.info.poolType === "wan");
     this.own = own.view;
-    this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(judged);
-    this.view = others.length === 0 ? own.view : { ...this.joinMembers(), findings: this.joinFindings() };
+    this.pools = [own, ...[...others].sort((a, b) => isWan(a) - isWan(b))].map(toClusterPool);
+
+    const joined = others.length === 0 ? own.view : this.joinMembers();
+    this.findings = this.pools.flatMap((pool) => this.findingsOf(pool));
+    this.view =
+      others.length === 0 ? joined : { ...joined, findings: this.findings.map(({ shown }) => shown) };
     this.offWan = [...this.places.keys()].filter((row) => this.isOffWan(row));
-    const findings = this.view.findings.map((finding) => this.sourceOf(finding).finding);
-    this.verdict = clusterVerdict(this, findings);
+  }
+
+  /** The member in each pool that lists it. The first decides its state. */
+  placesOf(row: MemberId): readonly Place[] {
+    return this.places.get(row) ?? [this.placeOf(row)];
+  }
+
+  /** The same member in the pools that know its state better. */
+  betterPlaces(place: Place): Place[] {
+    const all = this.places.get(this.rowOf(place) ?? -1) ?? [];
+    return all.filter((other) => this.rankOf(other) < this.rankOf(place));
   }
 
   placeOf(row: MemberId): Place {
@@ -98,8 +117,8 @@ export class WholeCluster {
     return view.columns.state.map((code, id) => state[this.rowOf({ view, id }) ?? -1] ?? code);
   }
 
-  sourceOf(finding: FindingRow): Source {
-    return this.sources.get(finding) ?? { view: this.own, finding };
+  sourceOf(shown: FindingRow): PoolFinding {
+    return this.findings.find((each) => each.shown === shown) ?? { view: this.own, finding: shown, shown };
   }
 
   /** Combines the logs, taking each member's events from the pool that decides its state. `logs` is by pool id. */
@@ -191,7 +210,7 @@ export class WholeCluster {
   }
 
   /** Whether the pool is silent while another one answers. */
-  private isOutdated(view: PoolView): boolean {
+  isOutdated(view: PoolView): boolean {
     return (
       this.pools.some((pool) => pool.view === view && pool.isStale) &&
       this.pools.some(({ isStale }) => !isStale)
@@ -214,81 +233,22 @@ export class WholeCluster {
     return others.some(isOff) && place?.view.info.poolType === "lan" && stateAt(place) === "alive";
   }
 
-  private joinFindings(): FindingRow[] {
-    for (const { view, meant } of this.pools) {
-      const known = [...this.sources.keys()];
-      for (const finding of withoutMeant(view, meant).findings) {
-        const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);
-        const shown =
-          view === this.own ? finding : { ...finding, id: `${view.info.id} ${finding.id}`, members };
-        const isRepeated = known.some(
-          (each) => this.repeats(shown, each) || this.followsFrom({ view, finding }, this.sourceOf(each)),
-        );
-        if (!this.isOverruled({ view, finding }) && !isRepeated) this.sources.set(shown, { view, finding });
-      }
-    }
-    return [...this.sources.keys()];
-  }
+  private findingsOf({ view, meant, compared }: ClusterPool): PoolFinding[] {
+    const ids = meant.map(({ finding }) => finding);
+    return [...withoutMeant(view, ids).findings, ...compared].map((finding) => {
+      if (view === this.own) return { view, finding, shown: finding };
 
-  /** Whether to drop a health finding. Only the best-ranked pool may count servers, or say why members are down. */
-  private isOverruled({ view, finding }: Source): boolean {
-    const isKnownBetter = (id: MemberId): boolean =>
-      (this.places.get(this.rowOf({ view, id }) ?? -1) ?? []).some(
-        (other) =>
-          this.rankOf(other) < this.rankOf({ view, id }) &&
-          (countsServers(finding) || stateAt(other) !== "alive"),
-      );
-    if (!isAboutHealth(finding)) return false;
-
-    // No other pool can know better about a finding without members, unless this one has gone silent.
-    if (finding.members.length === 0) return this.isOutdated(view);
-
-    // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
-    const lost = view.findings.flatMap(({ kind, certainty, members }) =>
-      kind === "wanUnreachable" && certainty !== "possible" ? members : [],
-    );
-    return finding.members.every((id) => isKnownBetter(id) || (countsServers(finding) && lost.includes(id)));
-  }
-
-  /**
-   * Servers that meet in a LAN pool join each other over the WAN too, which is the same merge. The WAN pool's finding
-   * stays if it is the only alarm, or the more careful one.
-   */
-  private followsFrom(wan: Source, lan: Source): boolean {
-    const { view, finding } = wan;
-    if (view.info.poolType !== "wan" || lan.view.info.poolType !== "lan") return false;
-    if (!hasTwoSides(lan.finding) || !(hasTwoSides(finding) || finding.kind === "federation")) return false;
-
-    const isAlarm = lan.finding.certainty !== "possible" && !isOver(lan.view, lan.finding);
-    const isAsCareful = forbidsCut(lan.finding) || !forbidsCut(finding);
-    const isInLan = (id: MemberId): boolean =>
-      this.otherPlaces({ view, id }).some((place) => place.view === lan.view);
-    return isAlarm && isAsCareful && finding.members.length > 0 && finding.members.every(isInLan);
-  }
-
-  /** Whether `finding` adds nothing to `known`. The two pools of a merge each name the other's members. */
-  private repeats(finding: FindingRow, known: FindingRow): boolean {
-    const isSurer = CERTAINTIES.indexOf(finding.certainty) < CERTAINTIES.indexOf(known.certainty);
-    if (finding.kind !== known.kind || isSurer) return false;
-    const source = this.sourceOf(known);
-    if (finding.members.length === 0) return finding.id.endsWith(` ${source.finding.id}`);
-    const named = new Set(known.members);
-    return finding.members.every((row) =>
-      isMerge(finding) ? this.places.get(row)?.some(({ view }) => view === source.view) : named.has(row),
-    );
+      const members = finding.members.flatMap((id) => this.rowOf({ view, id }) ?? []);
+      return { view, finding, shown: { ...finding, id: `${view.info.id} ${finding.id}`, members } };
+    });
   }
 }
 
-function judged({ view, ...circumstances }: ObservedPool): JudgedPool {
-  const { meant = [], nowMs = view.atMs } = circumstances;
-  const verdict = poolVerdict(view, circumstances);
-  return {
-    view,
-    verdict,
-    nowMs,
-    isStale: hasReason(verdict, "silent", "unheard"),
-    meant: meant.map(({ finding }) => finding),
-  };
+function toClusterPool(pool: ObservedPool): ClusterPool {
+  const { view, nowMs = view.atMs, isFailing = false, meant = [], compared = [] } = pool;
+  const isStale =
+    isFailing || isRaftOnly(view) || !isAnswering(view) || nowMs >= (view.overdueAtMs ?? Infinity);
+  return { view, nowMs, isFailing, meant, compared, isStale };
 }
 
 /** The members that aren't reaped. Memoized, because an update to one pool usually leaves the others unchanged. */
@@ -318,7 +278,7 @@ function mayBeSame(a: Place, b: Place): boolean {
   return addressA === "" || addressB === "" || addressA === addressB;
 }
 
-function stateAt({ view, id }: Place): MemberState {
+export function stateAt({ view, id }: Place): MemberState {
   return stateOf(view.columns.state[id]);
 }
 

@@ -1,13 +1,8 @@
 /** The worker thread of one pool: it gets commands and sends snapshots and deltas, a limited number each second. */
 import { formatAddress } from "../base/address.ts";
 import { unreachable } from "../base/assert.ts";
-import type { Result } from "../base/result.ts";
 import { t } from "../base/message.ts";
-import type { PoolSource } from "../observe/client/poolSource.ts";
-import { isTransient } from "../observe/client/connection/problems.ts";
-import { contactable } from "../observe/client/connection/ranges.ts";
-import type { PoolProblem } from "../view/view.ts";
-import type { AttachRequest, PoolQuestions, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
+import type { Result } from "../base/result.ts";
 import {
   attachMember,
   attachPool,
@@ -16,10 +11,14 @@ import {
   type MemberPlan,
 } from "../io/network/attach.ts";
 import { checkPool } from "../io/network/checkPool.ts";
-import { checkResult } from "../observe/check/reportText.ts";
+import { pingResult } from "../observe/check/reportText.ts";
+import { isTransient } from "../observe/client/connection/problems.ts";
+import { contactable } from "../observe/client/connection/ranges.ts";
+import type { PoolSource } from "../observe/client/poolSource.ts";
 import { NO_KEYRING } from "../view/keyring.ts";
+import type { AttachRequest, PoolQuestions, WorkerCommand, WorkerReply } from "../view/poolProtocol.ts";
 import { isFromRpcPort } from "../view/servers.ts";
-import { WholeCluster } from "../view/wholeCluster.ts";
+import type { PoolProblem } from "../view/view.ts";
 import { listen, openParentPort } from "./parentPort.ts";
 
 const port = openParentPort();
@@ -114,12 +113,11 @@ async function check({
   isOnePool,
   watched,
 }: Extract<WorkerCommand, { kind: "check" }>): Promise<void> {
-  const raft = watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer)) ?? [];
-  const readBeside = () => watched && { whole: new WholeCluster({ view: watched }), raft, gaps: [] };
+  const readRaft = () => watched?.raftAnswers?.filter((answer) => !isFromRpcPort(answer));
 
-  const report = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool, readBeside });
-  if (!report.ok) return reply({ kind: "problem", problem: report.error });
-  reply({ kind: "checked", result: checkResult(report.value, Date.now()) });
+  const run = await checkPool({ ...request, seeds: [request.seed], lastSeen, isOnePool, readRaft });
+  if (!run.ok) return reply({ kind: "problem", problem: run.error });
+  reply({ kind: "checked", result: pingResult(run.value, Date.now()) });
 }
 
 async function attach(request: AttachRequest): Promise<void> {

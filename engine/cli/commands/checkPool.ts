@@ -6,9 +6,19 @@ import { Option, type Command } from "commander";
 import { hideSecrets } from "../../base/hideSecrets.ts";
 import { jsonText } from "../../base/json.ts";
 import { t } from "../../base/message.ts";
-import type { CheckReport } from "../../observe/check/report.ts";
-import { OUTCOMES, type Outcome } from "../../view/verdict.ts";
-import { reportOf } from "../../view/report/report.ts";
+import type { Hints } from "../../view/report/inputs.ts";
+import {
+  CHECK_CODES,
+  outcomeOf,
+  OUTCOMES,
+  toCheckVerdict,
+  verdictLine,
+  type Outcome,
+} from "../../view/report/released.ts";
+import type { Report } from "../../view/report/report.ts";
+import { PoolWords } from "../input/accessArguments.ts";
+import type { CheckedCluster, CheckPoolOptions } from "../input/checkCluster.ts";
+import { usualApis, type UsualApi } from "../input/poolArguments.ts";
 import {
   apiOptions,
   askServersOption,
@@ -17,17 +27,13 @@ import {
   keyFileOption,
   kubeOptions,
   labelOption,
+  onePoolOption,
   POOL_FORMS,
   poolTypeOption,
   ringOption,
   viaOption,
 } from "../options.ts";
-import { exitWith, terminalOf, untilStopped, warn, streams, verdictLine } from "../terminal.ts";
-import { PoolWords } from "../input/accessArguments.ts";
-import type { CheckedCluster, CheckPoolOptions } from "../input/checkCluster.ts";
-import { usualApis, type UsualApi } from "../input/poolArguments.ts";
-
-const EXIT_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
+import { exitWith, streams, terminalOf, untilStopped, warn } from "../terminal.ts";
 
 export function addCommand(program: Command): void {
   kubeOptions(apiOptions(program.command("check-pool")))
@@ -44,7 +50,7 @@ export function addCommand(program: Command): void {
     .addOption(labelOption())
     .addOption(poolTypeOption())
     .addOption(ringOption())
-    .option("--one-pool", "the groups of members that look like two clusters are meant to share this pool")
+    .addOption(onePoolOption())
     .addOption(
       new Option(
         "--fail-on <level>",
@@ -73,7 +79,7 @@ export async function runCheckPool(
   if (usual.length > 1 && options.tokenFile !== undefined)
     return exitWith(2, t`--token-file is for one cluster, but there are Consul and Nomad. Give its URL`);
 
-  const reports: (CheckReport | undefined)[] = [];
+  const reports: (Report | undefined)[] = [];
   if (usual.length === 0) reports.push(await printCheck(addresses, options, stopped));
   for (const api of usual) {
     announce(api, usual.length > 1 && options.output === "text");
@@ -81,23 +87,15 @@ export async function runCheckPool(
   }
 
   // One line for all, so that no script takes one cluster's verdict for both.
-  const outcomes = reports.map((report): Outcome => report?.assessment.outcome ?? "unknown");
+  const outcomes = reports.map((report): Outcome => (report === undefined ? "unknown" : outcomeOf(report)));
   const worst = OUTCOMES.find((outcome) => outcomes.includes(outcome)) ?? "unknown";
   if (options.output === "text" && streams().stdout.isTTY !== true && reports.some(Boolean))
     streams().stdout.write(`${verdictLine(worst)}\n`);
 
   const codes = reports.map(
-    (report) => EXIT_CODES[report === undefined ? "unknown" : resultOf(report, options)],
+    (report) => CHECK_CODES[report === undefined ? "unknown" : toCheckVerdict(report, options.failOn)],
   );
-  return codes.includes(EXIT_CODES.problem) ? EXIT_CODES.problem : Math.max(...codes);
-}
-
-function resultOf({ verdict, judged }: CheckReport, { failOn }: CheckPoolOptions): keyof typeof EXIT_CODES {
-  if (failOn === undefined) return verdict;
-
-  const { status, isRead } = reportOf(judged);
-  if (status === "error" || status === failOn) return "problem";
-  return isRead ? "healthy" : "unknown";
+  return codes.includes(CHECK_CODES.problem) ? CHECK_CODES.problem : Math.max(...codes);
 }
 
 function announce({ name }: UsualApi, isHeading: boolean): void {
@@ -110,38 +108,42 @@ async function printCheck(
   addresses: readonly string[],
   options: CheckPoolOptions,
   stopped: Promise<void>,
-): Promise<CheckReport | undefined> {
+): Promise<Report | undefined> {
   const { checkCluster } = await import("../input/checkCluster.ts");
-  const { checkJson } = await import("../../observe/check/report.ts");
   const checked = await checkCluster(addresses, options, stopped);
   if (!checked.ok) {
     warn(checked.error);
     return undefined;
   }
 
-  const { report } = checked.value;
-  const text =
-    options.output === "json"
-      ? jsonText(checkJson(report))
-      : await reportText(checked.value, addresses, options);
+  const { makeReport } = await import("../../judge/makeReport.ts");
+  const { checkJson } = await import("../../observe/check/checkJson.ts");
+  const { checkReportText } = await import("../../observe/check/reportText.ts");
+
+  const { run, readings } = checked.value;
+  const isJson = options.output === "json";
+  const report = makeReport(readings, isJson ? {} : await hintsOf(checked.value, addresses, options));
+  const layout = { terminal: terminalOf(streams().stdout), isVerbose: options.verbose === true };
+  const text = isJson ? jsonText(checkJson(run, report)) : hideSecrets(checkReportText(run, report, layout));
   streams().stdout.write(`${text}\n`);
   return report;
 }
 
-async function reportText(
-  { report, view }: CheckedCluster,
+async function hintsOf(
+  { run, readings }: CheckedCluster,
   [address]: readonly string[],
   options: CheckPoolOptions,
-): Promise<string> {
-  const { checkReportText } = await import("../../observe/check/reportText.ts");
+): Promise<Hints> {
+  const { pingHints } = await import("../../observe/check/reportText.ts");
   const { separation } = await import("../poolOutput.ts");
 
   const words = new PoolWords(address, options);
-  const hints = {
-    ...words.hints(view),
-    ...(view ? separation(view, words) : { separate: report.sides && words.separating(report.sides) }),
+  const apiView = readings.examined === undefined ? readings.cluster?.own : undefined;
+  return {
+    ...words.hints(apiView),
+    ...(apiView
+      ? separation(apiView, words)
+      : { ...pingHints(run), separate: run.sides && words.separating(run.sides) }),
     onePool: `lanekeeper check-pool ${words.observing()} --one-pool`,
   };
-  const terminal = terminalOf(streams().stdout);
-  return hideSecrets(checkReportText(report, { terminal, isVerbose: options.verbose === true, hints }));
 }

@@ -2,29 +2,24 @@
  * `lanekeeper diagnose FILE…`: reads pasted output, and prints what is wrong and what to do first. Sends
  * nothing. Exit codes: 0 a proved all-clear, 1 a merge or another problem, 2 can't tell, or wrong use.
  */
-import { jsonText } from "../../base/json.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
+import { jsonText } from "../../base/json.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
-import { toPublicStep } from "../../diagnose/verdict/steps.ts";
-import type { StartFile } from "../../protocol/products/dataFolder.ts";
+import { parseLane, type Lane } from "../../diagnose/census/sides.ts";
+import { checksText, checkText, inWords } from "../../diagnose/verdict/checks.ts";
 import { diagnoseRead, type Diagnosis, type ReadText } from "../../diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../diagnose/verdict/diagnosisText.ts";
 import type { NextStart } from "../../diagnose/verdict/nextStart.ts";
-import { parseLane, type Lane } from "../../diagnose/census/sides.ts";
-import { checksText, checkText, inWords } from "../../diagnose/verdict/checks.ts";
+import { toPublicStep } from "../../diagnose/verdict/steps.ts";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { readStartFiles } from "../../io/files/startFiles.ts";
+import type { StartFile } from "../../protocol/products/dataFolder.ts";
+import { censusJson, toPublicKind } from "../../view/publicNames.ts";
+import { DIAGNOSE_CODES, toAssessment, toDiagnoseVerdict } from "../../view/report/released.ts";
 import { expandLogFolders, readTexts } from "../input/textArguments.ts";
+import { formatOption } from "../options.ts";
 import { terminalOf, type Streams } from "../terminal.ts";
 import type { Command } from "commander";
-import { formatOption } from "../options.ts";
-import {
-  censusJson,
-  toAssessment,
-  toDiagnoseVerdict,
-  toPublicKind,
-  type DiagnoseVerdict,
-} from "../../view/publicNames.ts";
 
 export interface DiagnoseOptions {
   /** What should be one pool, such as `10.1.0.0/16` or `dc1`; may be given several times. */
@@ -32,8 +27,6 @@ export interface DiagnoseOptions {
   readonly output: "json" | "text";
   readonly verbose?: boolean;
 }
-
-const EXIT_CODES: Readonly<Record<DiagnoseVerdict, number>> = { apart: 0, mix: 1, problem: 1, unknown: 2 };
 
 export function addCommand(program: Command): void {
   program
@@ -81,7 +74,7 @@ export async function runDiagnose(
     const text = isOnlyStart ? "" : diagnosisText(diagnosis, textFiles, terminalOf(stdout), verbose);
     stdout.write(inOrder(text, diagnosis.nextStart));
   }
-  return EXIT_CODES[toDiagnoseVerdict(diagnosis.verdict)];
+  return DIAGNOSE_CODES[toDiagnoseVerdict(diagnosis.report)];
 }
 
 function refuse(problem: string, { stderr }: Streams): number {
@@ -125,12 +118,12 @@ function lanesOf(texts: readonly string[]): Result<Lane[], string> {
 
 /** The published shape; `version` grows when it changes. */
 function diagnosisJson(diagnosis: Diagnosis, files: readonly StartFile[]): object {
-  const { verdict, findings, notes, gaps, unknowns, read, unread, unreadCount, cutOff } = diagnosis;
+  const { report, allClear, findings, notes, gaps, unknowns, read, unread, unreadCount, cutOff } = diagnosis;
   return {
     version: 1,
-    verdict: toDiagnoseVerdict(verdict),
-    assessment: toAssessment(verdict),
-    allClear: verdict.established ?? null,
+    verdict: toDiagnoseVerdict(report),
+    assessment: toAssessment(report),
+    allClear: allClear ?? null,
     findings: findings.map(({ members, sinceMs, checks, program, ...finding }) => ({
       id: finding.id,
       kind: toPublicKind(finding.kind),

@@ -6,7 +6,6 @@ import { jsonText } from "../../base/json.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { textOf } from "../../base/message.ts";
 import { ok, type Result } from "../../base/result.ts";
-import { statSync } from "node:fs";
 import { readDebugFolders } from "../../io/files/debugArchive.ts";
 import { joinEvidence } from "../../diagnose/evidence/evidence.ts";
 import { joinSummaries } from "../../diagnose/input/messageGroups.ts";
@@ -19,9 +18,11 @@ import { readPaste } from "../../diagnose/input/paste.ts";
 import { diagnosisText, firstAnswer } from "../../diagnose/verdict/diagnosisText.ts";
 import { tooLong } from "../../diagnose/verdict/gaps.ts";
 import { terminalOf, type Streams } from "../terminal.ts";
-import type { Command } from "commander";
 import { formatOption } from "../options.ts";
-import { toAssessment, toPublicKind } from "../../view/publicNames.ts";
+import { toAssessment } from "../../view/report/released.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
+import { statSync } from "node:fs";
+import type { Command } from "commander";
 
 export interface ExplainOptions {
   readonly output: "json" | "text";
@@ -125,11 +126,11 @@ function isFile(word: string): boolean {
 /** The published shape; `version` grows when it changes. */
 function explainJson(
   { explained, messages, unknown, isCutOff }: ExplainedText,
-  { findings, verdict }: Diagnosis,
+  { findings, report }: Diagnosis,
 ): unknown {
   return {
     version: 1,
-    assessment: toAssessment(verdict),
+    assessment: toAssessment(report),
     /** What the lines show together, as `diagnose` says it. */
     together: findings.map((finding) => ({
       kind: toPublicKind(finding.kind),

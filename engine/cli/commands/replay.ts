@@ -4,15 +4,17 @@
  */
 import { setTimeout as pause } from "node:timers/promises";
 import { jsonText } from "../../base/json.ts";
+import { openRecording } from "../../io/files/recordings.ts";
+import { makeReport } from "../../judge/makeReport.ts";
 import { parseAssertion, type Assertion } from "../../observe/recording/assertion.ts";
 import { Replay } from "../../observe/recording/replay.ts";
+import { verdictJson } from "../../view/report/released.ts";
 import { countStates, type PoolView } from "../../view/view.ts";
-import { openRecording } from "../../io/files/recordings.ts";
-import { eventText, verdictJson } from "../poolOutput.ts";
-import { exitWith, warn, untilStopped } from "../terminal.ts";
-import type { Command } from "commander";
+import { WholeCluster } from "../../view/wholeCluster.ts";
 import { formatOption } from "../options.ts";
-import { poolVerdict } from "../../view/poolVerdict.ts";
+import { eventText } from "../poolOutput.ts";
+import { exitWith, untilStopped, warn } from "../terminal.ts";
+import type { Command } from "commander";
 
 export interface ReplayOptions {
   /** A multiple of real time; "max" never waits. */
@@ -141,7 +143,12 @@ function countsLine(view: PoolView, output: "json" | "text"): string {
     const states = Object.fromEntries(counts);
     return jsonText({
       version: 1,
-      end: { time, states, findings: findings.length, ...verdictJson(poolVerdict(view)) },
+      end: {
+        time,
+        states,
+        findings: findings.length,
+        ...verdictJson(makeReport({ cluster: new WholeCluster({ view }) })),
+      },
     });
   }
   return `${time}  end  ${counts.map(([state, members]) => `${members} ${state}`).join(", ")}`;

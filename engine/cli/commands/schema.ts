@@ -6,8 +6,8 @@ import type { Command } from "commander";
 import { FIRST, FORMER_STEPS, toPublicStep } from "../../diagnose/verdict/steps.ts";
 import { FINDING_KINDS } from "../../view/findingKinds.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
-import { UNCHECKED_PARTS } from "../../view/unchecked.ts";
-import { OUTCOMES } from "../../view/verdict.ts";
+import { UNCHECKED_PARTS } from "../../view/report/unchecked.ts";
+import { OUTCOMES } from "../../view/report/released.ts";
 import { MARKS } from "../../base/document.ts";
 import { CHECKS } from "../../view/report/parts.ts";
 

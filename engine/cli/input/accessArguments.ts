@@ -14,7 +14,7 @@ import { t } from "../../base/message.ts";
 import { rangesToType } from "../../observe/client/connection/ranges.ts";
 import { rosterOfView } from "../../remediate/firewall/roster.ts";
 import { isAlertmanager, isRingView } from "../../view/ring.ts";
-import type { Hints } from "../../view/report/report.ts";
+import type { Hints } from "../../view/report/inputs.ts";
 
 interface Access extends ApiFlags {
   readonly keyFile?: string;

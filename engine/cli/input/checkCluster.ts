@@ -9,17 +9,18 @@ import {
   type ClusterAccess,
   type PoolAccess,
 } from "../../io/network/clusterAccess.ts";
-import { apiReport } from "../../observe/check/apiReport.ts";
-import type { BesideGossip } from "../../observe/check/besideGossip.ts";
-import { CHECKED_MAX } from "../../observe/check/plan.ts";
-import type { CheckReport, FirstLook } from "../../observe/check/report.ts";
-import { asOnePool } from "../../view/poolStatus.ts";
-import { isIncomplete, isRaftOnly } from "../../view/poolVerdict.ts";
-import { WholeCluster } from "../../view/wholeCluster.ts";
-import { problemText, streams, warn } from "../terminal.ts";
+import { makeReport, type Readings } from "../../judge/makeReport.ts";
+import { apiRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { gap, UNLISTED } from "../../observe/check/gaps.ts";
-import type { PoolProblem, PoolView } from "../../view/view.ts";
+import { CHECKED_MAX } from "../../observe/check/plan.ts";
+import { asOnePool } from "../../view/meant.ts";
+import { isIncomplete, isRaftOnly } from "../../view/poolFacts.ts";
+import type { Gap } from "../../view/report/inputs.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
+import type { PoolProblem } from "../../view/view.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
+import { problemText, streams, warn } from "../terminal.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess {
@@ -30,9 +31,15 @@ export interface CheckPoolOptions extends PoolAccess {
 }
 
 export interface CheckedCluster {
-  readonly report: CheckReport;
-  /** Absent if the members were pinged. */
-  readonly view?: PoolView;
+  readonly run: CheckRun;
+  readonly readings: Readings;
+}
+
+/** What the sessions show, apart from any pings. */
+interface SessionReadings {
+  readonly whole: WholeCluster;
+  readonly raft: readonly RaftAnswer[];
+  readonly gaps: readonly Gap[];
 }
 
 export async function checkCluster(
@@ -57,23 +64,26 @@ export async function checkCluster(
 
   const cluster = await openWithApis(access.value);
   try {
-    const readBeside = () => cluster && readingOf(cluster, options);
+    const readBeside = () => cluster && readSessions(cluster, options);
     const reading = readBeside();
     for (const note of cluster === undefined ? [] : notesOn(cluster, reading)) warn(note);
 
     // There is no gossip address, or none answers.
     if (reading?.whole.own.info.attach === "api") {
       const { whole, gaps } = reading;
-      return ok({ report: apiReport(whole, Date.now() - startedAtMs, gaps), view: whole.own });
+      return ok({ run: apiRun(whole, Date.now() - startedAtMs), readings: { cluster: whole, gaps } });
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
-    const report = await checkPool(
-      { ...pings, readBeside, onProgress },
+    const run = await checkPool(
+      { ...pings, readRaft: () => readBeside()?.raft, onProgress },
       stopped,
       options.output === "text" ? firstLookPrinter() : undefined,
     );
-    return report.ok ? ok({ report: report.value }) : fail(problemText(report.error));
+    if (!run.ok) return fail(problemText(run.error));
+
+    const { whole, gaps } = readBeside() ?? {};
+    return ok({ run: run.value, readings: { cluster: whole, examined: run.value.examined, gaps } });
   } finally {
     await cluster?.end();
   }
@@ -90,7 +100,7 @@ function openWithApis(access: ClusterAccess): Promise<WatchedCluster> | undefine
 }
 
 /** What the cluster's sessions show now. Undefined if none has answered. */
-function readingOf(cluster: WatchedCluster, { onePool }: CheckPoolOptions): BesideGossip | undefined {
+function readSessions(cluster: WatchedCluster, { onePool }: CheckPoolOptions): SessionReadings | undefined {
   const answering = cluster.watch.clusters().filter(({ whole }) => whole !== undefined);
   const guests = answering.filter(({ main }) => main.pool.api === undefined);
   const found = guests.find(({ parts }) => parts.length > 0) ?? guests[0] ?? answering[0];
@@ -128,7 +138,7 @@ function failuresIn(cluster: WatchedCluster | undefined, isPinged = false): Pool
 }
 
 /** The APIs' own reasons for what they refused, unless the report has them, or gossip makes up for it. */
-function notesOn({ named, notes, gaps }: WatchedCluster, reading: BesideGossip | undefined): string[] {
+function notesOn({ named, notes, gaps }: WatchedCluster, reading: SessionReadings | undefined): string[] {
   const views = named.flatMap(({ view }) => (view?.info.attach === "api" ? view : []));
   const problems = views.flatMap((view) => {
     if (isRaftOnly(view) && reading?.whole.own.info.attach !== "api") return [];
@@ -145,7 +155,10 @@ function notesOn({ named, notes, gaps }: WatchedCluster, reading: BesideGossip |
 /** Prints each trouble once, as soon as it is known. */
 function firstLookPrinter(): (look: FirstLook) => void {
   const shown = new Set<string>();
-  return ({ poolSize, troubles }) => {
+  return ({ poolSize, examined }) => {
+    const troubles = makeReport({ examined })
+      .problems.filter(({ tone }) => tone !== "doubt")
+      .map(({ sentence }) => sentence);
     const size = streams().stderr.isTTY === true ? [t`${poolSize}{1 member is|# members are} listed.`] : [];
     const news = [...size, ...troubles].map((each) => textOf(each)).filter((text) => !shown.has(text));
     for (const text of news) shown.add(text);

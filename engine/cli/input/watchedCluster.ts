@@ -2,7 +2,8 @@
 import { t } from "../../base/message.ts";
 import { attachPool } from "../../io/network/attach.ts";
 import { requestsOf, spareRequest, type ClusterAccess } from "../../io/network/clusterAccess.ts";
-import { gap, type Gap } from "../../observe/check/gaps.ts";
+import { gap } from "../../observe/check/gaps.ts";
+import type { Gap } from "../../view/report/inputs.ts";
 import { ClusterWatch } from "../../observe/cluster/clusterWatch.ts";
 import { isNamed, type PoolAddress, type SessionHost } from "../../observe/cluster/session.ts";
 import { isProvenApiOf, isServerHost, productBehindTls } from "../../observe/cluster/spareApi.ts";

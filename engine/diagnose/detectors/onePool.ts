@@ -53,10 +53,6 @@ function isRaftAtRisk(pool: Pool, views: readonly PoolView[], all: Pools): boole
   );
 }
 
-export function areOnePool(a: NamedPool, b: NamedPool): boolean {
-  return sightingIn(a, b)?.isCertain === true && sightingIn(b, a)?.isCertain === true;
-}
-
 /** Looks for the member that answered for `sought`. Name and address must match: either alone could be another's. */
 function sightingIn(witness: NamedPool, sought: NamedPool): Sighting | undefined {
   const { name, view } = sought;

@@ -1,5 +1,6 @@
 /** Explains each log line or error of a text. For an unknown one, names the most similar known ones. */
 import type { Message } from "../../base/message.ts";
+import { outcomeOf } from "../../view/report/released.ts";
 import { CATALOG } from "../catalog/catalog.ts";
 import type { CatalogEntry, Cause } from "../catalog/entry.ts";
 import type { LogMessage, MessageGroup, MessageSummary } from "../input/messageGroups.ts";
@@ -49,7 +50,13 @@ export function explainMessages(
 ): ExplainedText {
   const ends = new Map(diagnosis?.warnings.map(({ key, end }) => [key, end]));
   const explained = groups.map((group) => explainGroup(group, ends.get(group.key)));
-  return { explained, messages: count, unknown, isCutOff, isWell: diagnosis?.verdict.outcome === "well" };
+  return {
+    explained,
+    messages: count,
+    unknown,
+    isCutOff,
+    isWell: diagnosis !== undefined && outcomeOf(diagnosis.report) === "well",
+  };
 }
 
 function explainGroup(group: MessageGroup, end: Message | undefined): Explained {

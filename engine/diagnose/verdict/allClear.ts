@@ -1,9 +1,9 @@
-/** The verdict on pasted text: the gaps that prevent an all-clear, and the headline if there are none. */
+/** The gaps that prevent an all-clear for pasted text, and its words if there are none. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { CLI } from "../../view/commandWords.ts";
-import type { Reason, Verdict } from "../../view/verdict.ts";
+import type { Examined, Gap as ReportGap } from "../../view/report/inputs.ts";
 import { counterparts } from "./comparison.ts";
-import { namesIn, type Examination } from "./examine.ts";
+import { namesIn, toExamined, type Examination } from "./examine.ts";
 import {
   gapsToShow,
   idleInstances,
@@ -45,11 +45,13 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   missingList,
 ];
 
-export function judgeText(
+/** `shown` holds only if the report finds nothing. */
+export function examineText(
   given: Case,
-  { findings, verdict }: Examination,
+  examination: Examination,
   start: NextStart | undefined,
-): { verdict: Verdict; gaps: readonly Gap[] } {
+): { examined: Examined; gaps: readonly Gap[]; shown: Message } {
+  const { findings } = examination;
   const questions = openQuestions(given);
   const unproved = CONDITIONS.flatMap((condition) => [...condition(given)]);
   const isOnlyExcerpt =
@@ -63,11 +65,12 @@ export function judgeText(
   const shown = hasText ? headline(given, namesIn(given.evidence, "failed").length) : (start?.lines[0] ?? "");
   return {
     gaps: [...excerpts, ...questions, ...unproved],
-    verdict: verdict(shown, [...open, ...(start?.reasons ?? [])]),
+    shown,
+    examined: toExamined(examination, [...open, ...(start?.reasons ?? [])]),
   };
 }
 
-function toReason({ kind, what, todo = "", check = "members" }: Gap, hasFinding: boolean): Reason<never> {
+function toReason({ kind, what, todo = "", check = "members" }: Gap, hasFinding: boolean): ReportGap {
   const reason = { kind: "gap", sentence: what, step: [{ text: todo }] } as const;
   if (kind !== "warning") return { ...reason, effect: { check, status: "unchecked" } };
 

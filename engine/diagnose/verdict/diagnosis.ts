@@ -1,7 +1,11 @@
 /** Judges pasted text from one side or both. Needs no gossip key and no network. */
+import type { Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
+import { makeReport } from "../../judge/makeReport.ts";
 import type { StartFile } from "../../protocol/products/dataFolder.ts";
-import type { Verdict } from "../../view/verdict.ts";
+import type { Examined } from "../../view/report/inputs.ts";
+import { toDiagnoseVerdict } from "../../view/report/released.ts";
+import type { Report } from "../../view/report/report.ts";
 import { tornBy } from "../census/oneCluster.ts";
 import { sidesOfMerge } from "../census/sidePairs.ts";
 import { isInLane, type Lane } from "../census/sides.ts";
@@ -9,7 +13,7 @@ import { joinEvidence, type Evidence, type LoggedWarning, type TextLine } from "
 import { isPresent } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { readPaste } from "../input/paste.ts";
-import { judgeText } from "./allClear.ts";
+import { examineText } from "./allClear.ts";
 import { memberKey } from "./comparison.ts";
 import { examine } from "./examine.ts";
 import { openFailures } from "./failures.ts";
@@ -29,7 +33,10 @@ export interface PastedText extends Pick<ReadText, "name" | "argument"> {
 }
 
 export interface Diagnosis {
-  readonly verdict: Verdict;
+  readonly examined: Examined;
+  readonly report: Report;
+  /** What was proved about the members that run. It may hold although others are down. */
+  readonly allClear: Message | undefined;
   readonly program: ProductId;
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
@@ -76,8 +83,14 @@ export function diagnoseRead(
   const censuses = censusesOf(pools);
   const lists = pools.pools.filter(isMemberList);
   const start = startFiles.length === 0 ? undefined : nextStart(startFiles, lanes, presentIn(evidence));
+
+  const { examined, gaps, shown } = examineText({ ...pools, texts, censuses, history }, examination, start);
+  const report = makeReport({ examined });
   return {
-    ...judgeText({ ...pools, texts, censuses, history }, examination, start),
+    examined,
+    report,
+    allClear: toDiagnoseVerdict(report) === "apart" ? shown : undefined,
+    gaps,
     nextStart: start,
     program: pools.program,
     findings,

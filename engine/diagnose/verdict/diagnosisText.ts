@@ -17,30 +17,22 @@ import { toMarkdown } from "../../base/markdown.ts";
 import { joinMessages, listed, msg, series, t, textOf, type Message } from "../../base/message.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { PIPE, toTerminal } from "../../base/terminal.ts";
+import { makeReport } from "../../judge/makeReport.ts";
 import type { CensusView } from "../../view/census.ts";
 import { isMerge, titleOf } from "../../view/findingKinds.ts";
-import { capital, CERTAINTY_TEXTS } from "../../view/formatting.ts";
-import { fromPublicKind } from "../../view/publicNames.ts";
-import { placeOf } from "../../view/report/headline.ts";
-import { reportDocument, reportOf, type Report } from "../../view/report/report.ts";
-import { hasReason } from "../../view/verdict.ts";
-import type { FindingRow } from "../../view/view.ts";
+import { CERTAINTY_TEXTS } from "../../view/formatting.ts";
+import { hasProblem, reportDocument, type Report } from "../../view/report/report.ts";
+import { uncheckedBy } from "../../view/report/unchecked.ts";
+import { placeOf } from "../../view/seen.ts";
+import { namesOfSelected } from "../census/sides.ts";
 import { REPEATED_MIN } from "../evidence/logFact.ts";
 import { ASK, CHECKED_BY, checkText, isCollected } from "./checks.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { wordsOf } from "./effects.ts";
 import { quoted, QUOTES_MAX, surestMerge, type Finding } from "./finding.ts";
+import { asSentence, findingBlocks, findingTitle } from "./findingText.ts";
 import { gapsToShow } from "./gaps.ts";
-import { namesOfSelected } from "../census/sides.ts";
 import { askWithLanes, ONE_POOL } from "./groupGaps.ts";
-
-export function findingTitle({
-  kind,
-  certainty,
-  sentence,
-}: Pick<FindingRow, "kind" | "certainty" | "sentence">): Message {
-  return msg`${titleOf(fromPublicKind(kind))} (${CERTAINTY_TEXTS[certainty]}): ${sentence}`;
-}
 
 /** `files` are the command line's arguments. With them, the next commands are ready to paste. */
 export function diagnosisText(
@@ -87,23 +79,23 @@ interface Answer {
 
 /** The lists give the rows. A headline that rests on a log says so, because one agent doesn't speak for the cluster. */
 function ofLists(diagnosis: Diagnosis, files: readonly string[]): Answer {
-  const { verdict, findings, gaps } = diagnosis;
+  const { examined, findings, gaps } = diagnosis;
   const selectors = openQuestion(diagnosis)?.question?.sides ?? diagnosis.sides ?? [];
   const sides = namesOfSelected(
     selectors,
     diagnosis.censuses.flatMap(({ pool }) => pool.members),
   );
-  const report = reportOf(verdict, { sides, source: files.map(quoteIfNeeded).join(" ") });
+  const report = makeReport({ examined }, { sides, source: files.map(quoteIfNeeded).join(" ") });
 
-  const [first] = report.reasons;
+  const [first] = report.problems;
   const logged = findings.find(({ loggedIn }) => loggedIn !== undefined);
   const warning = gaps.find(({ kind }) => kind === "warning");
 
   let { headline } = report;
-  if (logged?.loggedIn !== undefined && first?.finding === logged && !isMerge(logged))
+  if (logged?.loggedIn !== undefined && first?.finding?.id === logged.id && !isMerge(logged))
     headline = msg`${logged.loggedIn}: ${titleOf(logged.kind)} (${CERTAINTY_TEXTS[logged.certainty]})`;
   else if (first?.kind === "gap" && first.status === "warning")
-    headline = msg`Can't tell whether the warnings in the log still apply to ${placeOf(verdict.seen)}`;
+    headline = msg`Can't tell whether the warnings in the log still apply to ${placeOf(report.seen)}`;
 
   return { report: { ...report, headline }, why: logged ? mainEvidence(logged) : (warning?.quotes ?? []) };
 }
@@ -112,20 +104,26 @@ const OTHERS_MAX = 2;
 
 /** A log has no rows, because it doesn't show the cluster. */
 function ofLogs(diagnosis: Diagnosis): Answer {
-  const { verdict, findings, gaps } = diagnosis;
-  const reasons = verdict.reasons.filter(
-    ({ kind }) => findings.length === 0 || (kind !== "failed" && kind !== "gap"),
-  );
-  const report = { ...reportOf({ ...verdict, reasons }), rows: [] };
-  const [first, ...others] = report.reasons;
+  const { examined, allClear = "", findings, gaps } = diagnosis;
+  // Beside a finding, what a log leaves open and whom it saw fail would only distract.
+  const onlyFindings = {
+    ...examined,
+    seen: { ...examined.seen, down: [] },
+    gaps: examined.gaps.filter(({ kind }) => kind !== "failed" && kind !== "gap"),
+  };
+  const report = {
+    ...(findings.length > 0 ? makeReport({ examined: onlyFindings }) : diagnosis.report),
+    rows: [],
+  };
+  const [first, ...others] = report.problems;
 
   // "Nothing wrong in these 80 lines."
   if (first === undefined) {
-    const headline = joinMessages([verdict.established ?? "", verdict.unchecked.sentence]);
+    const headline = joinMessages([allClear, uncheckedBy(report.seen).sentence]);
     return { report: { ...report, status: "unchecked", headline }, why: [] };
   }
 
-  const finding = findings.find((each) => each === first.finding);
+  const finding = findings.find(({ id }) => id === first.finding?.id);
   const isOpen = first.status === "unchecked" || first.kind === "question";
   const withoutFinding = isOpen ? msg`Can't tell: ${first.sentence}` : first.sentence;
   return {
@@ -145,10 +143,8 @@ function mainEvidence({ evidence, isEffect }: Finding): readonly Message[] {
 }
 
 /** The limit of an all-clear for a list that ACLs may have filtered. */
-function mayBeHidden({ verdict, unknowns }: Diagnosis): Message {
-  return verdict.established === undefined
-    ? ""
-    : (unknowns.find(({ check }) => check === "allNames")?.what ?? "");
+function mayBeHidden({ allClear, unknowns }: Diagnosis): Message {
+  return allClear === undefined ? "" : (unknowns.find(({ check }) => check === "allNames")?.what ?? "");
 }
 
 /** Describes the most frequent warning that has ended. Ignores rare ones, since every start logs a few. */
@@ -161,7 +157,18 @@ function pastTrouble({ warnings, findings }: Diagnosis): Message {
 }
 
 function details(diagnosis: Diagnosis, files: readonly string[]): Document {
-  const { verdict, findings, sides, notes, gaps, unknowns, warnings, censuses, program, read } = diagnosis;
+  const {
+    allClear = "",
+    findings,
+    sides,
+    notes,
+    gaps,
+    unknowns,
+    warnings,
+    censuses,
+    program,
+    read,
+  } = diagnosis;
   const confirm = sides === undefined || files.length === 0 ? [] : [withLanes(sides, files)];
   const question = openQuestion(diagnosis)?.question;
 
@@ -174,9 +181,9 @@ function details(diagnosis: Diagnosis, files: readonly string[]): Document {
   });
 
   return [
-    paragraph(read.lists > 0 ? (verdict.established ?? "") : ""),
+    paragraph(read.lists > 0 ? allClear : ""),
     paragraph(findings.some(({ kind }) => kind === "raft") ? "" : (question?.caution ?? "")),
-    ...findings.map((finding) => findingBlocks(finding, finding === surestMerge(findings) ? confirm : [])),
+    ...findings.map((finding) => withChecks(finding, finding === surestMerge(findings) ? confirm : [])),
     ...censusSection(diagnosis),
     ...section(title(t`In the log`), logged),
     ...section(
@@ -257,7 +264,7 @@ function withLanes(lanes: readonly string[], files: readonly string[]): string {
 
 /** The answers to the open question, the runbook for a merge, or what would close the gaps. */
 function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
-  const { verdict, findings, sides, hasReadableList, gaps } = diagnosis;
+  const { report, findings, sides, hasReadableList, gaps } = diagnosis;
   const run = (lead: string, line: string): Block[] => [title(lead), command(line)];
 
   const question = openQuestion(diagnosis)?.question;
@@ -286,7 +293,7 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
   const asks = first?.kind === "warning" ? [first.ask] : gaps.map(({ ask }) => ask);
   const isSeveral = new Set(asks.map((ask) => ask.command)).size > 1;
   const ask = isSeveral && asks.every(isCollected) ? ASK.collect : asks[0];
-  if (hasReason(verdict, "merge", "problem", "doubt") || ask === undefined) return [];
+  if (hasProblem(report, "merge", "problem", "doubt") || ask === undefined) return [];
 
   const { where } = ask;
   return run(
@@ -296,22 +303,15 @@ function nextCommands(diagnosis: Diagnosis, files: readonly string[]): Block[] {
 }
 
 /** `confirm` has the command with the sides of this case, which replaces the general advice to name lanes. */
-function findingBlocks(finding: Finding, confirm: readonly string[]): Block[] {
-  const { certainty, evidence, checks, step, program } = finding;
+function withChecks(finding: Finding, confirm: readonly string[]): Block[] {
+  const { certainty, checks, step, program } = finding;
   const open = checks.filter(
     (check) => check !== CHECKED_BY[step] && !(check === "lanes" && confirm.length > 0),
   );
   const confirmations = [
     ...(certainty === "certain" ? [] : confirm.map(unbroken)),
-    ...open.map((check) => capital(t`${checkText(check, program)}.`).replace(/\.\.$/, ".")),
+    ...open.map((check) => asSentence(checkText(check, program))),
   ];
 
-  return [
-    title(findingTitle(finding)),
-    rows([
-      [t`Why`, ...evidence],
-      [t`Do first`, finding.firstStep],
-      [t`Confirm`, ...confirmations],
-    ]),
-  ];
+  return findingBlocks(finding, confirmations);
 }

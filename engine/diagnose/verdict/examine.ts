@@ -1,9 +1,9 @@
 /** The one examination of a pool. A live pool, a check, Kubernetes and pasted text only gather its evidence. */
-import { msg, type Message } from "../../base/message.ts";
+import { msg } from "../../base/message.ts";
 import { poolKindOf } from "../../base/products.ts";
+import type { Examined, Gap } from "../../view/report/inputs.ts";
 import { placesOf, type Seen } from "../../view/seen.ts";
 import type { ServerSummary } from "../../view/servers.ts";
-import { judge, type Reason, type Verdict } from "../../view/verdict.ts";
 import type { MemberState } from "../../view/view.ts";
 import type { Lane } from "../census/sides.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -12,7 +12,7 @@ import { failedAtEnd } from "../evidence/memberEvents.ts";
 import { statesOf } from "../health/fromEvidence.ts";
 import { allServers, summaryOf } from "../health/servers.ts";
 import { detect } from "./detect.ts";
-import type { Finding } from "./finding.ts";
+import { toPlain, type Finding } from "./finding.ts";
 import { censusesOf } from "./poolCensus.ts";
 import { poolsOf, unlistedFailures, type Pools } from "./pools.ts";
 import { ringProduct } from "./setup.ts";
@@ -22,31 +22,30 @@ export interface Examination {
   /** In the order in which to act on them. */
   readonly findings: readonly Finding[];
   readonly servers: readonly ServerSummary[];
-  /**
-   * `shown`: what the source has proved. `reasons`: what only it knows, such as what it failed to read. A live view's
-   * verdict also depends on its age, so screens take it from their `WholeCluster`.
-   */
-  readonly verdict: (shown: Message, reasons?: readonly Reason<never>[]) => Verdict<Finding>;
 }
 
 /** Each lane is a group that the user declares to be one pool. */
 export function examine(evidence: Evidence, lanes: readonly Lane[] = []): Examination {
   const all = poolsOf(evidence, lanes);
-  const findings = detect(all);
-  const servers = serverSummaries(all);
-
-  const verdict: Examination["verdict"] = (shown, reasons = []) =>
-    judge({
-      findings,
-      questions: censusesOf(all).flatMap(({ question }) => question ?? []),
-      reasons: [...countedAsFailed(all), ...reasons],
-      shown,
-      seen: seenIn(all, servers),
-    });
-  return { all, findings, servers, verdict };
+  return { all, findings: detect(all), servers: serverSummaries(all) };
 }
 
-/** What the evidence covers, so that the verdict can say what wasn't checked. */
+/** The input of a report. `gaps` are what only the source knows, such as what it failed to read. */
+export function toExamined({ all, findings, servers }: Examination, gaps: readonly Gap[] = []): Examined {
+  const seen = seenIn(all, servers);
+  const subject = { kind: "sides", datacenters: seen.clusters } as const;
+  const questions = censusesOf(all)
+    .flatMap(({ question }) => question ?? [])
+    .map(({ sentence, step }): Gap => ({ kind: "question", sentence, step, subject }));
+
+  return {
+    findings: findings.map((finding) => ({ ...toPlain(finding), isByLooks: finding.isByLooks })),
+    seen,
+    gaps: [...questions, ...countedAsFailed(all), ...gaps],
+  };
+}
+
+/** What the evidence covers, so that the report can say what wasn't checked. */
 function seenIn(all: Pools, servers: readonly ServerSummary[]): Seen {
   const { program, pools, lanes, evidence } = all;
   return {
@@ -107,7 +106,7 @@ function headCount(
   };
 }
 
-function countedAsFailed(all: Pools): Reason<never>[] {
+function countedAsFailed(all: Pools): Gap[] {
   const { failed = 0, members = 0 } = unlistedFailures(all) ?? {};
   const sentence = msg`${failed} of ${members} members ${failed}{has|have} failed, by the agent's own count.`;
   return failed === 0 ? [] : [{ kind: "failed", sentence }];

@@ -12,9 +12,10 @@ import {
   type MergeKind,
 } from "../../view/findingKinds.ts";
 import { KIND_LETTERS } from "../../view/publicNames.ts";
+import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { Brief } from "../../view/report/parts.ts";
 import type { Subject } from "../../view/subject.ts";
-import type { FindingRow, RaftPeer } from "../../view/view.ts";
+import type { RaftPeer } from "../../view/view.ts";
 import type { LoggedWarning, RaftConfiguration } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
 import type { AgentLog, RepeatedLine } from "../evidence/logFact.ts";
@@ -92,9 +93,6 @@ export interface Detector {
   readonly inLog?: (log: AgentLog, all: Pools) => Iterable<Detection>;
   readonly inAll?: (all: Pools) => Iterable<Detection>;
 }
-
-/** A finding as views and reports hold it. */
-export type PlainFinding = Omit<FindingRow, "members" | "sinceMs"> & { readonly members: readonly string[] };
 
 export function toPlain(finding: Finding): PlainFinding {
   const { id, kind, certainty, checks, step } = finding;

@@ -54,14 +54,14 @@ function subjectOf(report: Report): Subject {
   if (outageIn !== undefined) return { kind: "datacenter", name: outageIn };
 
   const datacenters = distinctDatacenters(members.map(clusterName));
+  if (report.kind === "wanUnreachable" && report.scope === "datacenter")
+    return { kind: "datacenter", name: report.host ?? "" };
   if (isMerge(report)) return { kind: "sides", datacenters };
   return { kind: "members", names: members.map(({ name }) => name), datacenters };
 }
 
-function briefOf({ members, outageIn }: Report, parts: Parts): Brief {
-  const places = new Set(members.map(clusterName).filter((name) => name !== ""));
+function briefOf({ members }: Report, parts: Parts): Brief {
   return {
-    place: outageIn ?? (places.size === 1 ? [...places].join() : ""),
     names: members.map(({ name, pod }) => pod ?? name).sort(compareNames),
     step: inReport(parts),
   };

@@ -5,10 +5,10 @@
 import { formatAddress } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { listed, t, textOf, type Message } from "../../base/message.ts";
-import { CLI } from "../../view/commandWords.ts";
 import type { StartFile, StartMember } from "../../protocol/products/dataFolder.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
-import type { Reason } from "../../view/verdict.ts";
+import { CLI } from "../../view/commandWords.ts";
+import type { Gap } from "../../view/report/inputs.ts";
 import { isInLane, withOthers, type Lane } from "../census/sides.ts";
 
 export interface NextStart {
@@ -16,7 +16,7 @@ export interface NextStart {
   /** The answer first, then what to do, then each file. */
   readonly lines: readonly string[];
   /** What it adds to the verdict. Empty if the members belong together. */
-  readonly reasons: readonly Reason<never>[];
+  readonly reasons: readonly Gap[];
 }
 
 /** `present`: the names that the given member lists show as alive; empty if there is no list. */

@@ -1,7 +1,7 @@
 /** Warnings that make no finding, but that nothing shows to be harmless or over. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { hasRaft, PRODUCTS } from "../../base/products.ts";
-import { checkOf } from "../../view/report/checks.ts";
+import { kindRow } from "../../view/findingKinds.ts";
 import type { LoggedWarning } from "../evidence/evidence.ts";
 import { roleOf, type Failure } from "../evidence/failure.ts";
 import { peerName } from "../evidence/raft.ts";
@@ -27,7 +27,7 @@ export function openWarnings(given: Case): Gap[] {
     failure.isCurrent ? "" : msg`The log doesn't show whether that is still so.`,
     effects[0]?.kind === "noLeader" ? listedLeader(given) : "",
   ]);
-  const check = checkOf(effects[0]?.kind);
+  const check = kindRow(effects[0]?.kind ?? "")?.check;
   return [
     { kind: "warning", check, what, quotes: quotesBeside(failure, given), ask: askAbout(failure, given) },
   ];

@@ -7,7 +7,7 @@ import { validCidrs } from "../../observe/client/connection/ranges.ts";
 import { needsUdp } from "../../observe/client/connection/tunnels.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { PoolCheck, type CheckOptions } from "../../observe/check/poolCheck.ts";
-import type { CheckReport } from "../../observe/check/report.ts";
+import type { PingRun } from "../../observe/check/checkRun.ts";
 import type { AttachRequest } from "../../view/poolProtocol.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { systemRandom } from "../clock.ts";
@@ -23,7 +23,7 @@ export interface CheckRequest extends Pick<
   /** One or more members of one pool. A host name stands for its first address. */
   readonly seeds: readonly AttachRequest["seed"][];
   readonly isOnePool?: boolean | undefined;
-  readonly readBeside?: CheckOptions["readBeside"];
+  readonly readRaft?: CheckOptions["readRaft"];
   readonly onProgress?: CheckOptions["onProgress"];
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }
@@ -50,7 +50,7 @@ export async function checkPool(
   request: CheckRequest,
   stopped?: Promise<void>,
   onListed?: CheckOptions["onListed"],
-): Promise<Result<CheckReport, PoolProblem>> {
+): Promise<Result<PingRun, PoolProblem>> {
   const { via } = request;
   const refusal = refusalToCheck(request);
   const tunnel = refusal === undefined ? await openTunnel(request) : fail(refusal);
@@ -75,7 +75,7 @@ export async function checkPool(
       confirmed: validCidrs(request.confirmedCidrs),
       onListed,
       onProgress: request.onProgress,
-      readBeside: request.readBeside,
+      readRaft: request.readRaft,
       asksServers: request.asksServers,
       isRing: request.kind === "ring",
     },
@@ -83,12 +83,12 @@ export async function checkPool(
   );
 
   return new Promise((resolve) => {
-    const finish = (result: Result<CheckReport, PoolProblem>): void => {
+    const finish = (result: Result<PingRun, PoolProblem>): void => {
       driver.end();
       resolve(result);
     };
     // If the tunnel is down, the report would blame the members.
-    const judge = (report: CheckReport): void =>
+    const judge = (report: PingRun): void =>
       finish(tunnel.value?.failure === undefined ? ok(report) : fail(tunnel.value.failure));
 
     const driver = new Driver(check, judge, tunnel.value);

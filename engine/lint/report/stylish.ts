@@ -2,7 +2,6 @@
  * `--format stylish`, for a terminal: each file with its findings, and related locations under each finding.
  */
 import { wrapped, type Terminal } from "../../base/terminal.ts";
-import { hasReason } from "../../view/verdict.ts";
 import type { LintFinding, Severity } from "../finding.ts";
 import { excerptRows, type Excerpt } from "./excerpt.ts";
 import { byPath, countOrNothing, findingCounts, type LintReport } from "./report.ts";
@@ -99,8 +98,8 @@ function summary(report: LintReport): string[] {
 
 /** The verdict of a run that shows no finding. */
 function answerOf({ verdict, minor = 0 }: LintReport): string {
-  if (hasReason(verdict, "gap")) return "can't tell whether gossip pools could merge";
-  if (hasReason(verdict, "doubt")) return "nothing new";
+  if (sentencesOf(verdict, "gap").length > 0) return "can't tell whether gossip pools could merge";
+  if (sentencesOf(verdict, "doubt").length > 0) return "nothing new";
   return minor > 0 ? "no errors" : "nothing found that could merge gossip pools";
 }
 

@@ -1,6 +1,9 @@
 /** The verdict of a lint run. It is computed only here; the output formats just display it. */
 import { listed, t, textOf } from "../../base/message.ts";
-import { judge, type Outcome, type ReasonKind } from "../../view/verdict.ts";
+import type { Outcome } from "../../view/report/released.ts";
+
+const OUTCOME_OF = { problem: "trouble", doubt: "unknown", gap: "unknown" } as const;
+type ReasonKind = keyof typeof OUTCOME_OF;
 
 export interface UncheckedPlace {
   readonly path: string;
@@ -33,14 +36,15 @@ export interface LintVerdict {
 }
 
 export function lintVerdict(facts: LintFacts): LintVerdict {
-  const { outcome, reasons } = judge({ findings: [], reasons: [...reasonsOf(facts)], shown: "" });
-  return { outcome, reasons: reasons.map(({ kind, sentence }) => ({ kind, sentence: textOf(sentence) })) };
+  const reasons = [...reasonsOf(facts)];
+  return { outcome: reasons[0] === undefined ? "well" : OUTCOME_OF[reasons[0].kind], reasons };
 }
 
 export function sentencesOf({ reasons }: LintVerdict, kind: ReasonKind): string[] {
   return reasons.filter((reason) => reason.kind === kind).map(({ sentence }) => sentence);
 }
 
+/** The worst first. */
 function* reasonsOf(facts: LintFacts): Iterable<LintVerdict["reasons"][number]> {
   const { problems, known, suppressed } = facts;
   if (problems > 0)

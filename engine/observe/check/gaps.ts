@@ -1,16 +1,16 @@
 /** The reasons why a check can't call a pool healthy, although the detectors may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
-import { CLI, withValues } from "../../view/commandWords.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
+import { isGone } from "../../view/memberStates.ts";
+import type { Gap } from "../../view/report/inputs.ts";
+import type { Effect } from "../../view/report/parts.ts";
+import type { PoolProblem } from "../../view/view.ts";
 import { adviceWithFlags } from "../client/connection/problems.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
 import type { KnownMember } from "./memberList.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
-import { isGone } from "../../view/memberStates.ts";
-import type { Effect } from "../../view/report/parts.ts";
-import type { Reason } from "../../view/verdict.ts";
-import type { PoolProblem } from "../../view/view.ts";
 
 /** A healthy network loses a packet now and then. More than this share of a member's answers is a symptom. */
 const MISSED_SHARE_MAX = 0.1;
@@ -19,8 +19,6 @@ const LOST_PINGS_MAX = 4;
 /** A screened member that missed this many pings has missed its second chance too. */
 const SCREENING_MISSES = 2;
 const NAMES_MAX = 6;
-
-export type Gap = Reason<never> & { readonly effect: Effect };
 
 export const UNPINGED: Effect = { check: "network", status: "unchecked" };
 export const UNLISTED: Effect = { check: "members", status: "unchecked" };

@@ -13,10 +13,9 @@ import type { RaftAnswer } from "../../view/servers.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guest/guestTransport.ts";
 import { RaftAnswers, withShared, type RaftReport } from "../client/raft/raftAnswers.ts";
 import { ServerPoll } from "../client/raft/serverPoll.ts";
-import type { BesideGossip } from "./besideGossip.ts";
+import { firstLook, pingRun, type FirstLook, type PingRun } from "./checkRun.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
-import { buildReport, firstLook, type CheckReport, type FirstLook } from "./report.ts";
-import { REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, Requests, type Peer } from "./requests.ts";
+import { Requests, REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, type Peer } from "./requests.ts";
 import { Results, type CheckTarget } from "./results.ts";
 
 export interface CheckOptions extends CheckTarget {
@@ -25,8 +24,8 @@ export interface CheckOptions extends CheckTarget {
   readonly confirmed: readonly Cidr[];
   readonly isRing: boolean;
   readonly asksServers?: boolean | undefined;
-  /** Called for the first look and for the report. */
-  readonly readBeside?: (() => BesideGossip | undefined) | undefined;
+  /** What the cluster's APIs say about Raft. Called for the first look, and at the end. */
+  readonly readRaft?: (() => readonly RaftAnswer[] | undefined) | undefined;
   /** Called with the number of requests, whenever it has grown. */
   readonly onProgress?: ((sent: number) => void) | undefined;
   /** Called when the first member list has been read, and again when the servers have said who leads. */
@@ -50,7 +49,7 @@ export function describeCheck(kind: PoolKind): Message[] {
   ];
 }
 
-export class PoolCheck implements Machine<"stop", CheckReport> {
+export class PoolCheck implements Machine<"stop", PingRun> {
   private readonly transport: GuestTransport;
   private readonly requests: Requests;
   private readonly checked: Peer[] = [];
@@ -88,7 +87,7 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     );
   }
 
-  step(now: Instant, input: Input<"stop">, out: Outbox<CheckReport>): void {
+  step(now: Instant, input: Input<"stop">, out: Outbox<PingRun>): void {
     if (this.isDone) return;
 
     this.startedAt ??= now;
@@ -131,9 +130,9 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
 
   /** Half of the pings would mislead, so it has only the first list. */
   private showFirstLook(): void {
-    const { onListed, readBeside } = this.options;
+    const { onListed } = this.options;
     if (onListed === undefined) return;
-    const { exchanges, raft } = this.resultsWith(readBeside?.());
+    const { exchanges, raft } = this.resultsWithRaft();
     const first = exchanges.filter(({ result }) => result === "answered").slice(0, 1);
     onListed(firstLook(new Results(this.options, this.transport, first, raft)));
   }
@@ -142,19 +141,19 @@ export class PoolCheck implements Machine<"stop", CheckReport> {
     return new Results(this.options, this.transport, this.requests.exchanges, this.raft);
   }
 
-  private resultsWith(beside: BesideGossip | undefined): Results {
+  private resultsWithRaft(): Results {
     const own = this.results();
-    if (beside === undefined) return own;
-    const raft = withShared(own.raft, beside.raft, () => [...own.members, ...own.left]);
+    const shared = this.options.readRaft?.();
+    if (shared === undefined) return own;
+    const raft = withShared(own.raft, shared, () => [...own.members, ...own.left]);
     return new Results(this.options, this.transport, own.exchanges, raft);
   }
 
-  private finish(durationMs: number, isComplete: boolean, out: Outbox<CheckReport>): void {
+  private finish(durationMs: number, isComplete: boolean, out: Outbox<PingRun>): void {
     this.isDone = true;
     this.requests.abandon(out);
     const { bytesOut: bytes } = this.transport.traffic;
     const cost = { requests: this.requests.sentCount, bytes, durationMs: Math.round(durationMs) };
-    const beside = this.options.readBeside?.();
-    out.event(buildReport(this.resultsWith(beside), this.checked, isComplete, cost, beside));
+    out.event(pingRun(this.resultsWithRaft(), this.checked, isComplete, cost));
   }
 }

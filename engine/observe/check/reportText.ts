@@ -1,23 +1,16 @@
 /** The report of a pool's health check as a document, for the terminal and the dashboard. */
-import {
-  list,
-  paragraph,
-  rows,
-  table,
-  title,
-  unbroken,
-  type Block,
-  type Document,
-} from "../../base/document.ts";
-import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
-import { t, textOf } from "../../base/message.ts";
+import { list, paragraph, table, unbroken, type Block, type Document } from "../../base/document.ts";
 import { hideSecrets } from "../../base/hideSecrets.ts";
-import type { PlainFinding } from "../../diagnose/verdict/finding.ts";
-import { toPage, type CheckResult } from "../../view/checkResult.ts";
-import { capital } from "../../view/formatting.ts";
-import type { CheckReport, PingCount } from "./report.ts";
+import { t } from "../../base/message.ts";
+import { PIPE, toTerminal, type Terminal } from "../../base/terminal.ts";
+import { findingParts } from "../../diagnose/verdict/findingText.ts";
+import { makeReport } from "../../judge/makeReport.ts";
+import { toPage, type PingResult } from "../../view/checkResult.ts";
+import type { Hints } from "../../view/report/inputs.ts";
+import { gapsIn } from "../../view/report/released.ts";
+import { findingsIn, reportDocument, type Report } from "../../view/report/report.ts";
+import type { CheckRun, PingCount, PingRun } from "./checkRun.ts";
 import type { CheckedPair } from "./results.ts";
-import { reportDocument, reportOf, type Hints, type Report } from "../../view/report/report.ts";
 
 const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
   reached: "+",
@@ -28,60 +21,46 @@ const MARKS: Readonly<Record<CheckedPair["result"], string>> = {
 };
 
 export function checkReportText(
-  report: CheckReport,
-  { terminal = PIPE, isVerbose = false, hints = {} }: TextOptions = {},
+  run: CheckRun,
+  report: Report,
+  { terminal = PIPE, isVerbose = false }: TextOptions = {},
 ): string {
-  return toTerminal(documentOf(report, summaryOf(report, hints), isVerbose), terminal);
+  return toTerminal(documentOf(run, report, isVerbose), terminal);
 }
 
 interface TextOptions {
   readonly terminal?: Terminal;
   readonly isVerbose?: boolean;
-  readonly hints?: Hints;
 }
 
-export function checkResult(report: CheckReport, atMs: number): CheckResult {
-  const summary = summaryOf(report, { network: t`no member was pinged` });
-  const {
-    headline,
-    reasons: [first],
-    rows: checks,
-  } = summary;
-  const network = checks.find(({ check, status }) => check === "network" && status === "ok");
+export function pingHints({ sideNames, members }: CheckRun): Hints {
+  const network = members.length > 0 ? t`some pings were lost; check again after the step below` : undefined;
+  return { sides: sideNames, network };
+}
+
+export function pingResult(run: PingRun, atMs: number): PingResult {
+  const { examined } = run;
+  const report = makeReport({ examined }, pingHints(run));
+  const network = report.rows.find(({ check, status }) => check === "network" && status === "ok");
 
   // The page has the whole cluster's report, so this leaves out what the check couldn't see.
   const shown =
-    first === undefined && network !== undefined
-      ? { ...summary, status: network.status, headline: network.facts, rows: [] }
+    report.problems.length === 0 && network !== undefined
+      ? { ...report, status: network.status, headline: network.facts, rows: [] }
       : {
-          ...summary,
-          rows: checks.filter(({ status, reasons }) => status !== "unchecked" || reasons.length > 0),
+          ...report,
+          rows: report.rows.filter(({ status, problems }) => status !== "unchecked" || problems.length > 0),
         };
-  return {
-    atMs,
-    health: {
-      summary: hideSecrets(textOf(headline)),
-      trouble: first && { check: first.check, status: first.status },
-      pinged: textOf(network?.facts ?? ""),
-    },
-    blocks: toPage(documentOf(report, shown, true), hideSecrets),
-  };
+  return { atMs, examined, blocks: toPage(documentOf(run, shown, true), hideSecrets) };
 }
 
 /** A larger matrix would push the headline off the screen. */
 const MATRIX_ROWS_MAX = 5;
 
-function summaryOf({ judged, sideNames, members }: CheckReport, hints: Hints): Report {
-  const afterPings = members.length > 0 && {
-    network: t`some pings were lost; check again after the step below`,
-  };
-  return reportOf(judged, { sides: sideNames, ...hints, ...afterPings });
-}
-
-function documentOf(report: CheckReport, shown: Report, isVerbose: boolean): Document {
-  const { members, pairs } = report;
-  const summary = reportDocument(shown);
-  const matrix = [...memberTable(report), paragraph(...legend(report))];
+function documentOf(run: CheckRun, report: Report, isVerbose: boolean): Document {
+  const { members, pairs } = run;
+  const summary = reportDocument(report);
+  const matrix = [...memberTable(run), paragraph(...legend(run))];
 
   if (!isVerbose) {
     const isAlive = (name: string): boolean =>
@@ -90,32 +69,20 @@ function documentOf(report: CheckReport, shown: Report, isVerbose: boolean): Doc
     return hasFault && members.length <= MATRIX_ROWS_MAX ? [...summary, matrix] : summary;
   }
 
-  const { requests, bytes, durationMs } = report.cost;
+  const { requests, bytes, durationMs } = run.cost;
   const cost = t`Sent ${requests}{1 request|# requests} (${Math.ceil(bytes / 1_000)} kB) in
     ${Math.ceil(durationMs / 1_000)} s.`;
   return [
     ...summary,
-    ...report.findings.map(findingBlocks),
-    list(report.gaps),
+    ...findingParts(findingsIn(report)),
+    list(gapsIn(report).map(({ sentence }) => sentence)),
     matrix,
-    paragraph(...report.scope, cost),
-  ];
-}
-
-function findingBlocks(finding: PlainFinding): Block[] {
-  const certainty = { certain: t`Certain`, likely: t`Likely`, possible: t`Possible` }[finding.certainty];
-  return [
-    title(t`${certainty}: ${finding.sentence}`),
-    rows([
-      [t`Do first`, finding.firstStep],
-      [t`Confirm`, capital(textOf(finding.toBeCertain))],
-      [t`Evidence`, ...finding.evidence],
-    ]),
+    paragraph(...run.scope, cost),
   ];
 }
 
 /** One row for each member: its answers to this machine, then one column for each member that it pinged. */
-function memberTable({ members, pairs }: CheckReport): Block[] {
+function memberTable({ members, pairs }: CheckRun): Block[] {
   if (members.length === 0) return [];
 
   const columns = pairs.length === 0 ? [] : members;
@@ -143,7 +110,7 @@ function countText({ sent, answered, late }: PingCount): string {
   return late === 0 ? `${answered}/${sent}` : t`${answered}/${sent} (${late} late)`;
 }
 
-function legend({ members, pairs }: CheckReport): string[] {
+function legend({ members, pairs }: CheckRun): string[] {
   const meanings = {
     reached: t`reaches it`,
     notReached: t`doesn't reach it`,

@@ -1,19 +1,17 @@
 /** Groups the observed pools by cluster: LAN pools, their WAN pool, and the APIs of their agents. */
-import { areOnePool } from "../../diagnose/detectors/onePool.ts";
 import { ownDatacenter } from "../../view/datacenters.ts";
 import { areLinked } from "../../view/federation.ts";
 import { isApiOf, isStrangerTo, showSamePool } from "../../view/sameCluster.ts";
-import { isTest } from "../../view/view.ts";
+import { isTest, type FindingRow } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
+import { PoolComparison } from "./poolComparison.ts";
 import { isNamed, isReachedAlike, namedId, type PoolAddress, type Session } from "./session.ts";
 
 export interface ObservedCluster<Own extends Session> {
   /** The pool that represents the cluster in lists and on the dashboard. */
   readonly main: Own;
   readonly parts: readonly Own[];
-  /** The main pools of other clusters that have turned out to be this one. */
-  readonly sameAs: readonly Own["pool"][];
   /** Undefined until `main` has answered. */
   readonly whole: WholeCluster | undefined;
 }
@@ -24,6 +22,7 @@ export class ClusterFinder {
    * have merged, and showing them in one row would hide that.
    */
   private readonly strangers = new WeakMap<Session["observation"], Set<string>>();
+  private readonly comparison = new PoolComparison();
 
   constructor(private readonly areStoredAsOne: (a: string, b: string) => boolean = () => false) {}
 
@@ -36,12 +35,17 @@ export class ClusterFinder {
       else cluster.push(session);
     }
     const mains = clusters.flatMap((pools) => pools.slice(0, 1));
+
+    // The pools of a test cluster are known.
+    const real = mains.flatMap(({ pool, view }) =>
+      view === undefined || isTest(view) ? [] : { name: pool.name, view },
+    );
+    const found = this.comparison.update(real, nowMs);
+
     return mains.map((main, at) => {
       const parts = clusters[at]?.slice(1) ?? [];
-      const sameAs = mains
-        .filter((other) => other !== main && isSamePool(main, other))
-        .map(({ pool }) => pool);
-      return { main, parts, sameAs, whole: wholeOf(main, parts, sameAs, nowMs) };
+      const compared = found[real.findIndex(({ view }) => view === main.view)] ?? [];
+      return { main, parts, whole: wholeOf(main, parts, compared, nowMs) };
     });
   }
 
@@ -109,7 +113,7 @@ function isWanOf(wan: Session, lan: Session): boolean {
 function wholeOf(
   main: Session,
   parts: readonly Session[],
-  sameAs: readonly PoolAddress[],
+  compared: readonly FindingRow[],
   nowMs: number,
 ): WholeCluster | undefined {
   const [own, ...others] = [main, ...parts].flatMap((session) => {
@@ -119,7 +123,7 @@ function wholeOf(
       ? []
       : { view, meant: meantIn(session, main), nowMs: nowMs + aheadMs, isFailing };
   });
-  return main.view && own && new WholeCluster({ ...own, sameAs }, others);
+  return main.view && own && new WholeCluster({ ...own, compared }, others);
 }
 
 /** The groups declared to be one pool. APIs and the WAN pool inherit them from `main`, whose members they share. */
@@ -127,12 +131,6 @@ export function meantIn(session: Session, main: Session): Session["meant"] {
   return session !== main && (isApi(session) || session.pool.poolType === "wan")
     ? [...session.meant, ...main.meant]
     : session.meant;
-}
-
-/** Test clusters are skipped, because their pools are known. */
-function isSamePool({ pool, view }: Session, other: Session): boolean {
-  if (view === undefined || other.view === undefined || isTest(view) || isTest(other.view)) return false;
-  return areOnePool({ name: pool.name, view }, { name: other.pool.name, view: other.view });
 }
 
 /** Caches `rangesLeftOut` until the member count changes: parsing every address on each delta is too slow. */

@@ -2,7 +2,7 @@
 import { t } from "../../base/message.ts";
 import { formatVia, type Via } from "../../base/via.ts";
 import type { ApiAccess, PoolMemory } from "../../view/poolProtocol.ts";
-import type { MeantPool } from "../../view/poolStatus.ts";
+import type { MeantPool } from "../../view/meant.ts";
 import type { SharedRaft } from "../../view/sameCluster.ts";
 import type { PoolInfo, PoolKind, PoolProblem, PoolType, PoolView } from "../../view/view.ts";
 

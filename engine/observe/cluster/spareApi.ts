@@ -1,8 +1,8 @@
 /** When a guest may take the leader from an API that the user didn't name for this pool. */
-import { PRODUCTS, productOfRole, type RaftKind } from "../../base/products.ts";
+import { productOfRole, PRODUCTS, type RaftKind } from "../../base/products.ts";
 import { agentFacts } from "../../protocol/products/agentFacts.ts";
 import { serversOf } from "../../view/federation.ts";
-import { leadershipIn } from "../../view/poolVerdict.ts";
+import { leadershipIn } from "../../view/poolFacts.ts";
 import { isApiOf } from "../../view/sameCluster.ts";
 import { isLeaderRead } from "../../view/servers.ts";
 import type { PoolView } from "../../view/view.ts";

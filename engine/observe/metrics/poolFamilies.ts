@@ -4,17 +4,16 @@
  * request.
  */
 import { escapeControlChars } from "../../base/controlChars.ts";
-import { isAnswering, isSeenWhole, poolVerdict, type PoolVerdict } from "../../view/poolVerdict.ts";
-import { isApiOf } from "../../view/sameCluster.ts";
-import { mergesOf, OUTCOMES } from "../../view/verdict.ts";
+import { MARKS } from "../../base/document.ts";
 import { EVENT_KINDS } from "../../view/event.ts";
+import { isAnswering, isSeenWhole } from "../../view/poolFacts.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
+import { outcomeOf, OUTCOMES } from "../../view/report/released.ts";
+import { mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
+import { datacentersIn } from "../../view/subject.ts";
 import { MEMBER_STATES, memberRow, stateOf, type PoolView } from "../../view/view.ts";
 import type { Labels, MetricFamily, Sample } from "./exposition.ts";
 import type { PoolCounters } from "./poolMeter.ts";
-import { toPublicKind } from "../../view/publicNames.ts";
-import { areOnePool } from "../../diagnose/detectors/onePool.ts";
-import { MARKS } from "../../base/document.ts";
-import { reportOf } from "../../view/report/report.ts";
 
 /** One pool at one moment. */
 export interface PoolReading {
@@ -25,8 +24,8 @@ export interface PoolReading {
   /** Undefined before the first view. */
   readonly view: PoolView | undefined;
   readonly counters: PoolCounters;
-  /** By default the time of the view. */
-  readonly nowMs?: number;
+  /** The report of its cluster. */
+  readonly report: Report;
 }
 
 /** At most this many datacenters get their own series. The members of all smaller ones count as `(other)`. */
@@ -41,7 +40,8 @@ const SHOWN_STATES = MEMBER_STATES.filter((state) => state !== "reaped");
 interface Seen {
   readonly labels: Labels;
   readonly view: PoolView;
-  readonly verdict: PoolVerdict;
+  /** Its share of the cluster's report. */
+  readonly report: Report;
 }
 
 /** Families of all pools together, in a fixed order. */
@@ -49,7 +49,7 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   const labelled = readings.map((reading) => ({
     reading,
     labels: { pool: poolLabel(reading, readings) },
-    verdict: verdictOn(reading, readings),
+    report: reading.view === undefined ? reading.report : shareOf(reading.report, reading.view),
   }));
   const seen = labelled.flatMap(({ reading: { view }, ...rest }) =>
     view === undefined ? [] : [{ ...rest, view }],
@@ -71,11 +71,12 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
       "lanekeeper_verdict",
       "gauge",
       "1 for the verdict on the pool: merged, trouble, unknown (can't tell), or well.",
-      labelled.flatMap(({ labels, verdict: { outcome } }) =>
-        OUTCOMES.map((verdict) => gauge({ ...labels, verdict }, Number(verdict === outcome))),
+      labelled.flatMap(({ labels, report }) =>
+        OUTCOMES.map((verdict) => gauge({ ...labels, verdict }, Number(verdict === outcomeOf(report)))),
       ),
     ),
     checkFamily(labelled),
+    problemFamily(labelled),
     infoFamily(seen),
     ...stateFamilies(current),
     ...answerFamilies(seen),
@@ -86,32 +87,33 @@ export function poolFamilies(readings: readonly PoolReading[], withMembers = fal
   ];
 }
 
-/** Such a pair is read as one cluster. */
-function areGuestAndApi(one: PoolView, other: PoolView): boolean {
-  return one.info.attach !== other.info.attach && (isApiOf(one, other) || isApiOf(other, one));
-}
-
-function verdictOn({ id, name, view, nowMs }: PoolReading, all: readonly PoolReading[]): PoolVerdict {
-  if (view === undefined) return poolVerdict(view);
-  const sameAs = all.filter(
-    (other) =>
-      other.id !== id &&
-      other.view !== undefined &&
-      !areGuestAndApi(view, other.view) &&
-      areOnePool({ name, view }, { name: other.name, view: other.view }),
-  );
-  return poolVerdict(view, { nowMs: nowMs ?? view.atMs, sameAs });
-}
-
 function checkFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
   return family(
     "lanekeeper_check",
     "gauge",
     "1 for the status of each row of the report: error, warning, unchecked, or ok.",
-    pools.flatMap(({ labels, verdict }) =>
-      reportOf(verdict).rows.flatMap((row) =>
+    pools.flatMap(({ labels, report }) =>
+      report.rows.flatMap((row) =>
         MARKS.map((status) => gauge({ ...labels, check: row.check, status }, Number(status === row.status))),
       ),
+    ),
+  );
+}
+
+function problemFamily(pools: readonly Omit<Seen, "view">[]): MetricFamily {
+  const samplesOf = ({ check, status, subject }: Problem, labels: Labels): Sample[] => {
+    const places = subject.kind === "link" ? subject.between.slice(1) : datacentersIn(subject);
+    return (places.length === 0 ? [""] : places).map((dc) =>
+      gauge({ ...labels, check, status, subject: subject.kind, dc: labelText(dc) }, 1),
+    );
+  };
+
+  return family(
+    "lanekeeper_problem",
+    "gauge",
+    "1 for each row of the report and datacenter with a problem. For a link, dc is the end that isn't reached.",
+    pools.flatMap(({ labels, report }) =>
+      distinct(report.problems.flatMap((problem) => samplesOf(problem, labels))).slice(0, FINDINGS_MAX),
     ),
   );
 }
@@ -148,7 +150,7 @@ function stateFamilies(seen: readonly Seen[]): MetricFamily[] {
       "lanekeeper_mixed",
       "gauge",
       "1 while a finding, however certain, says that the pool has merged with another one. A new federation may be intended.",
-      seen.map(({ labels, verdict }) => gauge(labels, mergesOf(verdict).length > 0 ? 1 : 0)),
+      seen.map(({ labels, report }) => gauge(labels, mergesIn(report).length > 0 ? 1 : 0)),
     ),
     family(
       "lanekeeper_findings",
@@ -341,9 +343,14 @@ function memberCounts({ labels, view }: Seen): Sample[] {
   );
 }
 
-function findingCounts({ labels, view }: Seen): Sample[] {
+function findingCounts({ labels, view, report }: Seen): Sample[] {
+  // Only the report has what comparing this pool with another has shown.
+  const reported = report.problems.flatMap(({ live }) =>
+    live?.view.info.id === view.info.id ? live.finding : [],
+  );
+
   const counts = new Map<string, Sample>();
-  for (const { kind, certainty } of view.findings) {
+  for (const { kind, certainty } of new Set([...view.findings, ...reported])) {
     const key = `${kind} ${certainty}`;
     if (counts.size >= FINDINGS_MAX && !counts.has(key)) continue;
     counts.set(

@@ -1,7 +1,8 @@
 /** Builds the report of a pool's last merge from its history: a summary and a chart. */
 import { literal, paragraph, subtitle } from "../../base/document.ts";
-import { utcText } from "../../base/time.ts";
 import { msg, t } from "../../base/message.ts";
+import { utcText } from "../../base/time.ts";
+import { makeReport } from "../../judge/makeReport.ts";
 import { applyDelta } from "../../view/delta.ts";
 import {
   countAlive,
@@ -10,10 +11,10 @@ import {
   type Incident,
   type Response,
 } from "../../view/incident.ts";
-import { poolVerdict } from "../../view/poolVerdict.ts";
-import { findingsOf, mergesOf } from "../../view/verdict.ts";
+import { mergesIn } from "../../view/report/report.ts";
 import type { PoolView } from "../../view/view.ts";
-import type { UpdateSink, RecordedUpdate } from "./updateSink.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
+import type { RecordedUpdate, UpdateSink } from "./updateSink.ts";
 
 /** A merge within this time of the last one, ms, belongs to the same incident. */
 const RELAPSE_MS = 3_600_000;
@@ -62,10 +63,10 @@ export class IncidentReport implements UpdateSink {
     this.view = view;
     const { atMs } = view;
 
-    const verdict = poolVerdict(view);
-    const lasting = findingsOf(verdict, "merge");
+    const merges = mergesIn(makeReport({ cluster: new WholeCluster({ view }) }));
+    const lasting = merges.filter(({ kind }) => kind === "merge").map(({ live }) => live?.finding);
     const merge = view.findings.find((each) => lasting.includes(each));
-    const [finding] = mergesOf(verdict);
+    const finding = merge ?? merges[0]?.live?.finding;
     const alive = finding === undefined ? 0 : countAlive(view, finding);
     const last = { atMs, alive, merge };
 

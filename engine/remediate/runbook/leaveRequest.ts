@@ -1,11 +1,13 @@
 /** Force-leave commands outside a runbook, for the command line and for the editor: whom they name, or why not. */
-import { isGone } from "../../view/memberStates.ts";
-import { poolVerdict } from "../../view/poolVerdict.ts";
-import { hasReason } from "../../view/verdict.ts";
-import { forceLeaveObstacle } from "../../view/remediation.ts";
-import type { PoolView } from "../../view/view.ts";
-import type { ReportedList, Roster } from "../firewall/roster.ts";
 import { splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
+import { makeReport } from "../../judge/makeReport.ts";
+import { isGone } from "../../view/memberStates.ts";
+import { opposingReporters } from "../../view/poolFacts.ts";
+import { forceLeaveObstacle } from "../../view/remediation.ts";
+import { hasProblem } from "../../view/report/report.ts";
+import type { PoolView } from "../../view/view.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
+import type { ReportedList, Roster } from "../firewall/roster.ts";
 import {
   LEAVE_DEFAULTS,
   planForceLeave,
@@ -38,8 +40,7 @@ export function requestForceLeave(
 ): LeaveAnswer {
   const split = splitMembers(roster.members, sides);
   const leaving = sides.rest === "b" ? split.a : split.b;
-  const isUnmerged =
-    view !== undefined && !hasReason(poolVerdict(view), "merge", "pastMerge", "question", "split");
+  const isUnmerged = view !== undefined && !mayHaveSides(view);
   const plan = planForceLeave(
     roster,
     split,
@@ -62,4 +63,13 @@ export function requestForceLeave(
     sets,
     obstacle: view === undefined || isScript ? "" : forceLeaveObstacle(view, ids),
   };
+}
+
+/** A guard also minds what the report leaves out, because it is out of date or has a wider cause. */
+function mayHaveSides(view: PoolView): boolean {
+  const { problems, notes } = makeReport({ cluster: new WholeCluster({ view }) });
+  return (
+    hasProblem({ problems: [...problems, ...notes] }, "merge", "pastMerge", "question") ||
+    opposingReporters(view, view.atMs) !== undefined
+  );
 }

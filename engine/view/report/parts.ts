@@ -1,4 +1,4 @@
-/** What findings and other reasons bring along for the report: their row, and their step. */
+/** What findings and gaps bring along for the report: their kind, their row, and their step. */
 import type { Mark } from "../../base/document.ts";
 import type { Message } from "../../base/message.ts";
 
@@ -6,7 +6,45 @@ import type { Message } from "../../base/message.ts";
 export const CHECKS = ["members", "servers", "leader", "wan", "rings", "merges", "network"] as const;
 export type Check = (typeof CHECKS)[number];
 
-/** What a reason means for one row. */
+/** JSON has these names, in this order. Among problems of one status, an earlier kind is more urgent. */
+export const PROBLEM_KINDS = [
+  "merge",
+  /** No member answers any more, so all else is out of date. */
+  "silent",
+  /** Members that run report each other as failed. */
+  "split",
+  /** A finding that is at least likely, or a data folder that would join strangers at the next start. */
+  "problem",
+  /** The two sides no longer gossip, but still list each other's members. */
+  "pastMerge",
+  /** Servers that run, but that the WAN pool has lost. */
+  "offWan",
+  /** A server was seen to fail, and has just been marked as left. */
+  "serverCrashed",
+  "failed",
+  "suspect",
+  /** One pool of the cluster is silent, while others answer. */
+  "unheard",
+  /** A finding that is merely possible, or may be intended, or isn't about the cluster. */
+  "doubt",
+  /** Only the user knows whether some groups of members are meant to be one pool. */
+  "question",
+  /** Members may be missing from the list. */
+  "incomplete",
+  /** Anything else that wasn't read, asked or explained. */
+  "gap",
+  /** The servers have no leader, and no finding says so: an election may be under way, or a merge hides it. */
+  "election",
+  /** A server has just left and may be restarting. Autopilot also marks a crashed server as left. */
+  "serverLeft",
+  /** Members that failed and came back. It takes several rounds to call that flapping. */
+  "returned",
+  /** There has been no answer yet. */
+  "waiting",
+] as const;
+export type ProblemKind = (typeof PROBLEM_KINDS)[number];
+
+/** What a problem means for one row. */
 export interface Effect {
   readonly check: Check;
   readonly status: Mark;
@@ -33,8 +71,6 @@ export function isUrgent({ caution }: StepPart): boolean {
 
 /** A finding as a report has it. */
 export interface Brief {
-  /** Its datacenter or region; "" if that is unknown. */
-  readonly place: string;
   readonly names: readonly string[];
   readonly step: Step;
 }

@@ -1,65 +1,104 @@
 /**
- * A verdict as it is read at a glance: a headline, the same rows every time, and one next step. It is plain data.
+ * What is wrong with a cluster, and where: a headline, the same rows every time, and one next step. `judge/` makes it,
+ * and every output only shows it.
  *
  *     ! Client web-7 of fra has failed; all else is healthy
  *       ! Members   41 alive; web-7 failed
  *       ✔ Leader    fra-server-2
  */
-import { command, marked, MARKS, paragraph, worstMark, type Document } from "../../base/document.ts";
-import { listed, msg, textOf, type Message } from "../../base/message.ts";
-import { hasRaft } from "../../base/products.ts";
-import { CLI } from "../commandWords.ts";
-import { isLeaderRead } from "../servers.ts";
-import { hasReason, type Reason, type Verdict } from "../verdict.ts";
-import {
-  appliesTo,
-  CHECK_TITLES,
-  effectOf,
-  isMergeInDoubt,
-  type CheckRow,
-  type RowReason,
-} from "./checks.ts";
-import { FACTS, notChecked, ownServers, type Facts, type HowToCheck } from "./facts.ts";
-import { headlineOf, type Headline } from "./headline.ts";
-import { nextStep, type Commands } from "./nextStep.ts";
-import { CHECKS, type Check, type Effect, type Step } from "./parts.ts";
+import { command, marked, paragraph, type Document, type Mark } from "../../base/document.ts";
+import { msg, textOf, type Message } from "../../base/message.ts";
+import type { Seen } from "../seen.ts";
+import { datacentersIn, type Subject } from "../subject.ts";
+import type { PoolView } from "../view.ts";
+import type { PoolFinding } from "../wholeCluster.ts";
+import type { PlainFinding } from "./inputs.ts";
+import type { Check, Effect, ProblemKind, Step } from "./parts.ts";
 
-export interface Report extends Headline {
+export interface Report {
+  /** It can be `ok` while the WAN or the network weren't checked. */
+  readonly status: Mark;
+  readonly headline: Message;
   readonly rows: readonly CheckRow[];
-  /** Those of all rows. The headline and the step are about the first. */
-  readonly reasons: readonly RowReason[];
+  /** The worst first. The headline and the step are about that one. */
+  readonly problems: readonly Problem[];
+  /** What marks no row: it is out of date, or only follows from a problem. */
+  readonly notes: readonly Problem[];
   readonly step: Step;
   /** Whether the whole member list was read and, where there is Raft, the leader. */
   readonly isRead: boolean;
+  /** Only a few clients are down, so a list of clusters keeps the mark of a healthy one. */
+  readonly isCalm: boolean;
+  readonly seen: Seen;
+  /** For a cluster of several pools, the part of this report that concerns each, by its id. */
+  readonly shares: ReadonlyMap<string, Report>;
 }
 
-/** What depends on how the user reached the cluster. */
-export interface Hints extends HowToCheck, Commands {
-  /** Checks of what the cluster lacks, such as Raft in a test cluster. */
-  readonly without?: readonly Check[];
+/** The colour and the icon of a problem on every screen, the most urgent first. */
+export const TONES = ["merge", "outage", "silent", "trouble", "doubt", "well"] as const;
+export type Tone = (typeof TONES)[number];
+
+export interface Problem extends Effect {
+  readonly kind: ProblemKind;
+  readonly subject: Subject;
+  readonly tone: Tone;
+  /** A few words, such as `Quorum lost in ams` or `web-7 failed`. */
+  readonly label: Message;
+  readonly sentence: Message;
+  readonly step?: Step | undefined;
+  /** The members that it names, as people know them. */
+  readonly names: readonly string[];
+  readonly finding?: PlainFinding;
+  /** The same finding in the pool that shows it, if that is watched. Buttons and alarms need it. */
+  readonly live?: PoolFinding;
 }
 
-export function reportOf(verdict: Verdict, hints: Hints = {}): Report {
-  const { seen } = verdict;
-  const reasons = currentReasons(verdict)
-    .map((reason) => ({ ...reason, ...effectOf(reason, seen) }))
-    .filter(({ status }) => status !== "ok")
-    .sort(byUrgency);
+export interface CheckRow extends Effect {
+  readonly facts: Message;
+  /** The part of `facts` that is not from a problem; "" if there is none. */
+  readonly ownFacts: Message;
+  /** The worst first. */
+  readonly problems: readonly Problem[];
+}
 
-  const isListed = seen.alive > 0 && !hasReason(verdict, "silent");
-  const rows = CHECKS.flatMap((check) => {
-    const own = reasons.filter((reason) => reason.check === check);
-    if (own.length === 0 && (!appliesTo(check, seen) || hints.without?.includes(check))) return [];
-    const needsNoList = check === "leader" && !hasReason(verdict, "silent");
-    const facts =
-      !isListed && !needsNoList ? notChecked(msg`this needs a member list`) : FACTS[check](seen, hints);
-    return rowOf(check, facts.status === "ok" ? (doubtAbout(check, facts, reasons) ?? facts) : facts, own);
-  });
+export const CHECK_TITLES: Readonly<Record<Check, Message>> = {
+  members: msg`Members`,
+  servers: msg`Servers`,
+  leader: msg`Leader`,
+  wan: msg`WAN`,
+  rings: msg`Rings`,
+  merges: msg`Merges`,
+  network: msg`Network`,
+};
 
-  const isListRead = isListed && !reasons.some(hidesMembers);
-  const isRead = isListRead && (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead));
-  const step = nextStep(reasons, seen, isListRead, hints);
-  return { ...headlineOf(reasons, rows, seen, hints.sides), rows, reasons, step, isRead };
+/** The tone of a report, a row, or any other selection of problems in the report's order. */
+export function toneOf([worst]: readonly Pick<Problem, "tone">[]): Tone {
+  return worst?.tone ?? "well";
+}
+
+export function hasProblem(
+  { problems }: { readonly problems: readonly Pick<Problem, "kind">[] },
+  ...kinds: readonly ProblemKind[]
+): boolean {
+  return problems.some(({ kind }) => kinds.includes(kind));
+}
+
+/** The merges, also those that are over but have left members behind. */
+export function mergesIn({ problems, notes }: Report): Problem[] {
+  return [...problems, ...notes].filter(({ kind }) => kind === "merge" || kind === "pastMerge");
+}
+
+export function problemsIn({ problems }: Report, datacenter: string): Problem[] {
+  return problems.filter(({ subject }) => datacentersIn(subject).includes(datacenter));
+}
+
+/** The findings that count, each once however many pools show it. */
+export function findingsIn({ problems, notes }: Report): PlainFinding[] {
+  return [...problems, ...notes].flatMap(({ finding }) => finding ?? []);
+}
+
+export function shareOf(report: Report, { info }: PoolView): Report {
+  return report.shares.get(info.id) ?? report;
 }
 
 /** The report for a terminal, a pipe, an assistant or a page. */
@@ -72,66 +111,4 @@ export function reportDocument({ status, headline, rows, step }: Report): Docume
       ...commands.map((line) => command(textOf(line))),
     ]),
   ];
-}
-
-/** Once no member answers, only a merge is known to last. */
-function currentReasons(verdict: Verdict): readonly Reason[] {
-  if (!hasReason(verdict, "silent")) return verdict.reasons;
-  return verdict.reasons.filter(({ kind }) => kind === "silent" || kind === "merge");
-}
-
-/** Within a status, a merge comes first, because it makes the usual repairs harmful. Other datacenters come last. */
-function byUrgency(a: RowReason, b: RowReason): number {
-  const isAboutMerge = (reason: Reason): number => Number(reason.kind === "merge" || isMergeInDoubt(reason));
-  return (
-    MARKS.indexOf(a.status) - MARKS.indexOf(b.status) ||
-    isAboutMerge(b) - isAboutMerge(a) ||
-    Number(a.check === "wan") - Number(b.check === "wan")
-  );
-}
-
-function hidesMembers({ check, status }: Effect): boolean {
-  return check === "members" && status === "unchecked";
-}
-
-/** What another row's trouble leaves of facts that look fine. */
-function doubtAbout(check: Check, { facts }: Facts, reasons: readonly RowReason[]): Facts | undefined {
-  const isOfRaft = check === "servers" || check === "leader";
-  const isMerged = reasons.some(({ kind }) => kind === "merge");
-
-  if (isOfRaft && (isMerged || reasons.some(({ finding }) => finding?.kind === "splitRaft")))
-    return { status: "warning", facts: msg`${facts}; each side may see this differently` };
-  if ((check === "merges" || check === "servers") && reasons.some(hidesMembers))
-    return notChecked(msg`this needs the whole member list`);
-  if (check === "rings" && isMerged) return notChecked(msg`open the ring pages of both sides`);
-  return undefined;
-}
-
-function rowOf(check: Check, own: Facts, reasons: readonly RowReason[]): CheckRow {
-  const status = worstMark([own, ...reasons].map((each) => each.status));
-  // The members' own facts name those that are down.
-  const isCounted = ({ kind, names }: Reason): boolean =>
-    check === "members" && names !== undefined && (kind === "failed" || kind === "suspect");
-  const [first, ...others] = reasons.filter((reason) => !isCounted(reason));
-  if (first === undefined) return { check, status, facts: own.facts, ownFacts: own.facts, reasons };
-
-  const text =
-    others.length === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${others.length} more${CLI.verbose})`;
-  const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
-  return {
-    check,
-    status,
-    facts: keepsOwn ? msg`${own.facts}. ${text}` : text,
-    ownFacts: keepsOwn ? own.facts : "",
-    reasons,
-  };
-}
-
-function sentenceOf({ kind, sentence, finding }: Reason): Message {
-  // The sentence of a merge only counts the newcomers.
-  const names = kind === "merge" ? (finding?.brief?.names ?? []) : [];
-  const text = names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
-
-  if (finding === undefined || finding.certainty === "certain") return text;
-  return finding.certainty === "likely" ? msg`Likely: ${text}` : msg`Possible: ${text}`;
 }

@@ -1,5 +1,7 @@
-/** Views as the screens get them. */
+/** Views as the outputs get them. */
+import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { poolStatus, type PoolStatus, type PoolTitle } from "../../../engine/view/poolStatus.ts";
+import type { Report } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { WholeCluster, type ObservedPool } from "../../../engine/view/wholeCluster.ts";
 
@@ -10,11 +12,16 @@ export function wholeOf(own: Pool, ...others: Pool[]): WholeCluster {
   return new WholeCluster(observed(own), others.map(observed));
 }
 
+export function reportOn(own: Pool, ...others: Pool[]): Report {
+  return makeReport({ cluster: wholeOf(own, ...others) });
+}
+
 export function statusAt(
   title: PoolTitle,
   view: PoolView | undefined,
   isFailing: boolean,
   nowMs: number,
 ): PoolStatus {
-  return poolStatus({ ...title, isFailing }, view && wholeOf({ ...title, view, isFailing, nowMs }));
+  const cluster = view && wholeOf({ ...title, view, isFailing, nowMs });
+  return poolStatus({ ...title, isFailing }, cluster, makeReport({ cluster, isFailing }));
 }

@@ -5,11 +5,11 @@ import { rows, title, type Document } from "../../../base/document.ts";
 import { joinMessages, t, textOf } from "../../../base/message.ts";
 import { durationText } from "../../../view/formatting.ts";
 import { isAboutHealth } from "../../../view/findingKinds.ts";
-import { poolVerdict } from "../../../view/poolVerdict.ts";
 import { isRingView } from "../../../view/ring.ts";
 import { memberName, stateOf, type FindingRow, type PoolView } from "../../../view/view.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
-import { findingParts } from "../../poolOutput.ts";
+import { findingParts } from "../../../diagnose/verdict/findingText.ts";
+import type { Report } from "../../../view/report/report.ts";
 
 /** Of a long session, the latest findings are kept. */
 const FINDINGS_MAX = 20;
@@ -36,19 +36,21 @@ export class HealthSummary {
   }
 
   /** `words` give the arguments with which the pool can be checked. */
-  document(last: PoolView, pool: string, words?: PoolWords): Document {
+  document(last: PoolView, { problems }: Report, pool: string, words?: PoolWords): Document {
     const lasting = last.findings.filter(isAboutHealth);
     const ended = [...this.seen.values()].filter(({ id }) => !lasting.some((each) => each.id === id));
     const duration = durationText(last.atMs - this.startedAtMs);
     const count = lasting.length + ended.length;
-    const { outcome, reasons } = poolVerdict(last);
     const sickNames = new Set(lasting.flatMap(({ members }) => members.map((id) => memberName(last, id))));
-    const otherReasons = reasons
+    const otherReasons = problems
       .filter(({ finding }) => !(finding && isAboutHealth(finding)))
-      .filter(({ names }) => !names?.every((name) => sickNames.has(name)))
+      .filter(
+        ({ finding, names }) =>
+          finding !== undefined || names.length === 0 || !names.every((name) => sickNames.has(name)),
+      )
       .map(({ sentence }) => sentence);
     const withoutFindings =
-      outcome === "well" ? t`No unhealthy member found in ${duration}.` : t`After ${duration}:`;
+      problems.length === 0 ? t`No unhealthy member found in ${duration}.` : t`After ${duration}:`;
     const headline =
       count > 0 ? t`${count}{One health finding|# health findings} in ${duration}.` : withoutFindings;
     const answer = textOf(joinMessages([headline, ...otherReasons, count > 0 ? "" : coverage(last, words)]));

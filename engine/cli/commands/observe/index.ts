@@ -1,9 +1,9 @@
 /** The options of `lanekeeper observe`. */
 import { Option, type Command } from "commander";
+import { formatOption, onePoolOption, POOL_FORMS, poolOptions, repeatable } from "../../options.ts";
 import { untilStopped } from "../../terminal.ts";
 import { ALARM_FORMATS } from "./alarmFormats.ts";
 import type { GivenOptions } from "./observe.ts";
-import { formatOption, POOL_FORMS, poolOptions, repeatable } from "../../options.ts";
 
 export function addCommand(program: Command): void {
   repeatable(poolOptions(program.command("observe")), "--http", "--rpc", "--kube")
@@ -20,6 +20,7 @@ export function addCommand(program: Command): void {
     )
     .option("--bind <ip:port>", "with --attach member: address to listen on (default: chosen automatically)")
     .option("--federation", "show all of a Consul federation as one cluster, as far as it is in --cidr")
+    .addOption(onePoolOption())
     .option("--once", "print the members and exit (exit code 3: pools have merged)")
     .addOption(
       new Option(

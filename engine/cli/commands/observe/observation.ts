@@ -1,29 +1,24 @@
 /** One run of `observe`. It gives each pool of the watch its printer, metrics, alarm and recording, once that pool answers. */
 import { t } from "../../../base/message.ts";
-import type { OnePoolFinding } from "../../../diagnose/verdict/twoPools.ts";
 import { record, type RunningRecording } from "../../../io/files/recordings.ts";
 import type { ApiFlags } from "../../../io/network/apiAccess.ts";
 import type { PoolAccess } from "../../../io/network/clusterAccess.ts";
 import { dependenceOf } from "../../../observe/cluster/clusterWatch.ts";
-import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
+import { isNamed } from "../../../observe/cluster/session.ts";
 import { wanAddressesOf } from "../../../view/federation.ts";
-import { isRaftOnly } from "../../../view/poolVerdict.ts";
-import { toCheckVerdict } from "../../../view/publicNames.ts";
-import { mergesOf } from "../../../view/verdict.ts";
-import type { PoolView } from "../../../view/view.ts";
-import { WholeCluster } from "../../../view/wholeCluster.ts";
+import { OBSERVE_CODES, toObserveCode } from "../../../view/report/released.ts";
 import { PoolWords } from "../../input/accessArguments.ts";
 import { RETRY_MS, type LocalSession } from "../../input/localSession.ts";
 import type { WatchedCluster } from "../../input/watchedCluster.ts";
 import { problemText, warn } from "../../terminal.ts";
 import type { AlarmReceiver, WebhookOptions } from "./alarmReceiver.ts";
+import { ClusterReports } from "./clusterReports.ts";
 import { PoolAlarm } from "./poolAlarm.ts";
-import { PoolComparison } from "./poolComparison.ts";
+import { PoolMetrics } from "./poolMetrics.ts";
 import {
+  ComparisonPrinter,
   PoolPrinter,
-  printComparison,
   printFirst,
-  printReport,
   type PrintOptions,
   type ShownPool,
 } from "./poolPrinter.ts";
@@ -39,6 +34,7 @@ export interface ObserveOptions extends PoolAccess, WebhookOptions, PrintOptions
   readonly redact?: boolean;
   /** Address to serve metrics at, as `parseMetricsAddress` reads it. */
   readonly metrics?: string;
+  readonly onePool?: boolean;
   /** Whether to serve series for each member too. */
   readonly metricsMembers?: boolean;
 }
@@ -51,22 +47,24 @@ export interface NamedPool {
 }
 
 export interface Receivers {
-  /** The metrics of the pool with this name. They exist from the first call on, even if the pool never answers. */
-  readonly metricsOf: (name: string) => MeteredPool | undefined;
+  readonly metrics: PoolMetrics | undefined;
   readonly webhook: AlarmReceiver | undefined;
 }
 
-/** The exit codes of `--once`. `TROUBLE_CODES` apply only with `--alarm-on trouble`. */
-const MERGED = 3;
-const TROUBLE_CODES = { healthy: 0, problem: 4, unknown: 5 } as const;
-const WORST_FIRST = [MERGED, TROUBLE_CODES.problem, 2, 1, TROUBLE_CODES.unknown];
+/** 2 is wrong use. */
+const WORST_FIRST = [
+  OBSERVE_CODES.merged,
+  OBSERVE_CODES.problem,
+  2,
+  OBSERVE_CODES.unread,
+  OBSERVE_CODES.unknown,
+];
 
 export class Observation {
   private readonly followed = new WeakSet<LocalSession>();
   private readonly warned = new Set<string>();
-  private readonly comparison = new PoolComparison();
-  /** Pools whose table is printed, and whose report waits until all have been compared. */
-  private readonly unreported: ShownPool[] = [];
+  private readonly reports: ClusterReports;
+  private readonly comparisons: ComparisonPrinter;
   private readonly printers: PoolPrinter[] = [];
   private readonly alarms: PoolAlarm[] = [];
   private recording: RunningRecording | undefined;
@@ -78,7 +76,10 @@ export class Observation {
     private readonly given: readonly NamedPool[],
     private readonly options: ObserveOptions,
     private readonly receivers: Receivers,
-  ) {}
+  ) {
+    this.reports = new ClusterReports(cluster, options.onePool === true);
+    this.comparisons = new ComparisonPrinter(options);
+  }
 
   /** Whether any pool is being printed, or may still answer. */
   get isAlive(): boolean {
@@ -87,16 +88,21 @@ export class Observation {
 
   /** Shows the pools that have answered since the last call, and says why others haven't. */
   renew(): void {
-    for (const session of this.cluster.list()) {
-      this.warnAbout(session);
-      if (session.view === undefined || this.followed.has(session)) continue;
-      this.followed.add(session);
-      this.follow(session, session.view);
-    }
+    const { cluster, reports } = this;
+    for (const session of cluster.list()) this.warnAbout(session);
 
-    // What the comparison has found is the answer: no single pool's report knows of it.
-    for (const pool of this.unreported.splice(0))
-      if (!this.comparison.hasFindings) printReport(pool.whole(), this.options, pool);
+    // All are compared before the first is shown: a pool that looks fine by itself may be the same as the next.
+    const answered = cluster
+      .list()
+      .filter((session) => session.view !== undefined && !this.followed.has(session));
+    for (const session of answered.filter(({ pool }) => isNamed(pool)))
+      reports.add({ session, name: this.nameOf(session), words: this.wordsOf(session) });
+
+    for (const session of answered) this.follow(session);
+    if (cluster.named.length > 1)
+      this.comparisons.printNew(
+        [...reports.all().values()].flatMap(({ whole }) => whole.pools[0]?.compared ?? []),
+      );
   }
 
   /** Returns the worst exit code of all pools. */
@@ -113,28 +119,31 @@ export class Observation {
     return WORST_FIRST.find((code) => this.codes.includes(code)) ?? 0;
   }
 
-  private follow(session: LocalSession, view: PoolView): void {
-    const { cluster, options, receivers } = this;
-    const metrics = receivers.metricsOf(this.nameOf(session));
-    if (metrics !== undefined) session.subscribe(metrics);
+  private follow(session: LocalSession): void {
+    const { options, receivers } = this;
+    this.followed.add(session);
 
-    const parts = cluster.named.flatMap((named) => cluster.partsOf(named));
-    const tables = cluster.named.filter((named) => !parts.includes(named));
-    const pool = this.describe(session, view, tables.length);
-    const isNamed = cluster.named.includes(session);
-    // The guest of its cluster reports the same members and the same Raft.
-    const isApiBesideGuest = isNamed && parts.includes(session);
-    if (isNamed && !isApiBesideGuest && !this.showTable(session, pool)) return;
+    const name = this.nameOf(session);
+    const pool = this.describe(session);
+    const meter = receivers.metrics?.follow(name, () => ({
+      view: pool.view(),
+      report: pool.cluster().report,
+    }));
+    if (meter !== undefined) session.subscribe(meter);
+
+    const isMain = this.reports.mainOf(session) === session;
+    if (isMain && !this.showTable(session, pool)) return;
     if (options.once === true) return;
 
+    // The guest of its cluster reports the same members and the same Raft.
     const printer = new PoolPrinter(pool, options);
-    if (isApiBesideGuest) return session.subscribe(onlySilences(printer));
+    if (isNamed(session.pool) && !isMain) return session.subscribe(onlySilences(printer));
     this.printers.push(printer);
     session.subscribe(printer);
 
     if (receivers.webhook === undefined) return;
-    const others = pool.comparison === undefined ? [] : [...this.alarms];
-    const alarm = new PoolAlarm(receivers.webhook, this.nameOf(session), warn, others);
+    const read = () => ({ view: pool.view(), problems: this.reports.problemsSentBy(session) });
+    const alarm = new PoolAlarm(receivers.webhook, name, warn, read);
     this.alarms.push(alarm);
     session.subscribe(alarm);
   }
@@ -154,36 +163,33 @@ export class Observation {
       this.recording = recording.value;
     }
 
-    const whole = pool.whole();
+    const { whole, report } = pool.cluster();
     if (options.federation === true && wanAddressesOf(whole.own).length === 0)
       warn(t`No alive server of this pool advertises a WAN pool.`);
-    printFirst(whole, options, pool);
-    const compared = printComparison(whole.own, options, pool);
-    if (pool.comparison !== undefined && options.output === "text") this.unreported.push(pool);
-    if (options.once === true) this.codes.push(exitCodeOf(whole, compared, options));
+    printFirst(pool, options);
+    if (options.once === true) this.codes.push(toObserveCode(report, options.alarmOn));
     return true;
   }
 
-  private describe(session: LocalSession, first: PoolView, tables: number): ShownPool {
-    const { cluster, options } = this;
-    const typed = this.given[cluster.named.indexOf(session)];
-    const isApi = session.pool.api !== undefined;
+  private describe(session: LocalSession): ShownPool {
+    const { cluster, reports, options } = this;
+    const tables = cluster.named.filter((named) => reports.mainOf(named) === named).length;
     const isInKubernetes = session.pool.api?.kind === "kubernetes";
-    const api = isApi ? (typed ?? this.given.find((each) => each.api))?.api : undefined;
-    const address = isApi ? undefined : (typed?.address ?? first.reporters[0]?.address);
-
-    const whole = (): WholeCluster => {
-      const others = typed ? cluster.partsOf(session) : cluster.list().filter((each) => each !== session);
-      const views = others.flatMap(({ view }) => (view === undefined ? [] : { view }));
-      return new WholeCluster({ view: session.view ?? first }, views);
-    };
     return {
       title: tables > 1 || isInKubernetes || options.federation === true ? this.nameOf(session) : "",
-      words: new PoolWords(address, { ...options, ...api, poolType: session.pool.poolType }),
-      // In Kubernetes, the pods show whether two pools are one.
-      comparison: typed && tables > 1 && !isInKubernetes ? this.comparison : undefined,
-      whole,
+      words: this.wordsOf(session),
+      isCompared: tables > 1 && !isInKubernetes,
+      view: () => reports.viewOf(session),
+      cluster: () => reports.of(session),
     };
+  }
+
+  private wordsOf(session: LocalSession): PoolWords {
+    const typed = this.given[this.cluster.named.indexOf(session)];
+    const isApi = session.pool.api !== undefined;
+    const api = isApi ? (typed ?? this.given.find((each) => each.api))?.api : undefined;
+    const address = isApi ? undefined : (typed?.address ?? session.view?.reporters[0]?.address);
+    return new PoolWords(address, { ...this.options, ...api, poolType: session.pool.poolType });
   }
 
   /** The pool's name in titles, metrics and alarms. */
@@ -208,7 +214,7 @@ export class Observation {
     const unread = this.cluster.watch.unreadOf(session);
     // Its metrics say that it is down.
     if (unread.some(({ poolType, cause }) => poolType === "wan" && cause === "failed"))
-      this.receivers.metricsOf(this.wanName);
+      this.receivers.metrics?.add(this.wanName);
 
     const isWatchStarting = this.options.once !== true && !this.followed.has(session);
     const dependence = isWatchStarting ? dependenceOf(session) : undefined;
@@ -231,17 +237,4 @@ function onlySilences(printer: PoolPrinter): Pick<PoolPrinter, "handle"> {
       printer.handle({ kind: "events", events });
     },
   };
-}
-
-/** `compared` are the findings about this pool and another one. */
-export function exitCodeOf(
-  { verdict, view }: WholeCluster,
-  compared: readonly OnePoolFinding[],
-  { alarmOn }: ObserveOptions,
-): number {
-  if (compared.some(({ kind }) => kind === "onePool") || mergesOf(verdict).length > 0) return MERGED;
-  // In an outage, an API may say who leads, but give no members.
-  if (alarmOn !== "trouble") return view.count === 0 && isRaftOnly(view) ? 1 : 0;
-  const isSplit = compared.some(({ certainty }) => certainty !== "possible");
-  return TROUBLE_CODES[isSplit ? "problem" : toCheckVerdict(verdict)];
 }

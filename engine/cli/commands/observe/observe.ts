@@ -5,7 +5,6 @@
 import { ok } from "../../../base/result.ts";
 import { apiFlagsOf, apiOf, type ApiFlags, type RepeatedApis } from "../../../io/network/apiAccess.ts";
 import { parseClusterAccess } from "../../../io/network/clusterAccess.ts";
-import type { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
 import { withoutLogin } from "../../../protocol/products/apiUrl.ts";
 import { withDefaultPool } from "../../input/poolArguments.ts";
 import { WatchedCluster } from "../../input/watchedCluster.ts";
@@ -14,7 +13,7 @@ import { alarmReceiver, sendTestAlarm } from "./alarmReceiver.ts";
 import { joinPool } from "./joining.ts";
 import { kubeFlagsOf } from "./kubePools.ts";
 import { Observation, type NamedPool, type ObserveOptions, type Receivers } from "./observation.ts";
-import { PoolMetrics, parseMetricsAddress } from "./poolMetrics.ts";
+import { parseMetricsAddress, PoolMetrics } from "./poolMetrics.ts";
 
 /** The options as they are typed, for all pools. */
 export interface GivenOptions extends Omit<ObserveOptions, "http" | "rpc" | "kube">, RepeatedApis {
@@ -22,7 +21,7 @@ export interface GivenOptions extends Omit<ObserveOptions, "http" | "rpc" | "kub
 }
 
 /**
- * Returns 0 if all pools were read, 1 if not, 2 for wrong use, and with `--once` the codes of `exitCodeOf`. Without
+ * Returns 0 if all pools were read, 1 if not, 2 for wrong use, and with `--once` the codes of `toObserveCode`. Without
  * `--once` it runs until `stopped` resolves.
  */
 export async function runObserve(
@@ -50,13 +49,9 @@ export async function runObserve(
   const problem = await serve(metrics, options.metrics);
   if (problem !== undefined) return exitWith(2, problem);
 
-  const metered = new Map(given.map(({ name }) => [name, metrics?.add(name)]));
-  const metricsOf = (name: string): MeteredPool | undefined => {
-    if (!metered.has(name)) metered.set(name, metrics?.add(name));
-    return metered.get(name);
-  };
+  for (const { name } of given) metrics?.add(name);
   try {
-    return await observe(given, options, { metricsOf, webhook: webhook?.value }, stopped);
+    return await observe(given, options, { metrics, webhook: webhook?.value }, stopped);
   } finally {
     await metrics?.end();
   }

@@ -3,12 +3,10 @@
  * again when that becomes certain. An alarm counts as sent only when the receiver has accepted it.
  */
 import { msg, t, textOf } from "../../../base/message.ts";
-import { onePool } from "../../../diagnose/verdict/twoPools.ts";
 import { FIRST } from "../../../diagnose/verdict/steps.ts";
 import { KINDS } from "../../../view/findingKinds.ts";
-import { PoolMirror, type PoolUpdate } from "../../../view/poolMirror.ts";
-import { isAnswering, isRaftOnly, lastAnswerMs, poolVerdict } from "../../../view/poolVerdict.ts";
-import { findingsOf, mergesOf } from "../../../view/verdict.ts";
+import { isAnswering, isRaftOnly, lastAnswerMs } from "../../../view/poolFacts.ts";
+import type { Problem } from "../../../view/report/report.ts";
 import type { FindingRow, PoolView } from "../../../view/view.ts";
 import { namedFinding, type NamedFinding } from "../../poolOutput.ts";
 import type { AlarmReceiver } from "./alarmReceiver.ts";
@@ -21,7 +19,6 @@ const ALARM_AFTER_MS = 15_000;
 const PAUSES_MS = [1_000, 5_000, 20_000];
 /** The pause after further failures, and between repeats for a receiver that keeps alarms. */
 const REPEAT_MS = 60_000;
-const COMPARE_EVERY_MS = 5_000;
 const RETRY_AFTER_MAX_MS = 3_600_000;
 /** Long, so that an alarm doesn't look resolved just because Lanekeeper has stopped. */
 const LASTS_MS = 24 * 3_600_000;
@@ -35,80 +32,54 @@ interface Raised {
   accepted: { readonly atMs: number; readonly isCertain: boolean } | undefined;
 }
 
-export class PoolAlarm extends PoolMirror {
+export class PoolAlarm {
   private readonly raised = new Map<string, Raised>();
-  /** For each other pool that has turned out to be this one, the finding that says so. */
-  private readonly sameAs = new Map<PoolAlarm, FindingRow>();
-  private readonly timers = [
-    setInterval(() => void this.sendNext(), 1_000).unref(),
-    setInterval(() => this.compare(), COMPARE_EVERY_MS).unref(),
-  ];
+  private readonly timer = setInterval(() => this.handle(), 1_000).unref();
   private isSending = false;
   private failures = { count: 0, reason: "", untilMs: 0 };
 
-  /** `others`: the alarms of the pools that were named before this one. */
+  /** `read` gives the pool as it is now, and the problems of its cluster's report that are to be sent in its name. */
   constructor(
     private readonly receiver: AlarmReceiver,
     private readonly pool: string,
     private readonly warn: (message: string) => void,
-    private readonly others: readonly PoolAlarm[] = [],
-  ) {
-    super();
-  }
+    private readonly read: () => { readonly view: PoolView; readonly problems: readonly Problem[] },
+  ) {}
 
-  override handle(update: PoolUpdate): PoolUpdate | undefined {
-    const passed = super.handle(update);
-    if (this.view !== undefined) this.follow(this.view, Date.now());
+  /** Looks at the report. Any update of the pool may have changed it. */
+  handle(): void {
+    this.follow(Date.now());
     void this.sendNext();
-    return passed;
   }
 
   end(): void {
-    this.timers.forEach(clearInterval);
-  }
-
-  /** Compares this pool with the others. Listing each other may be the only sign of a merge before we attached. */
-  private compare(): void {
-    const { view } = this;
-    if (view === undefined) return;
-
-    for (const other of this.others) {
-      // Only the members that were named are compared, so nothing is known while one of them is down.
-      if (other.view === undefined || [view, other.view].some(isFirstAskedDown)) continue;
-      const id = `onePool/${other.pool}`;
-      const found = onePool({ name: other.pool, view: other.view }, { name: this.pool, view });
-      if (found === undefined) this.sameAs.delete(other);
-      // A merge that a pool shows by itself has an alarm already.
-      else if (this.raised.has(id) || ![view, other.view].some(showsMerge))
-        this.sameAs.set(other, {
-          ...found,
-          id,
-          members: [],
-          sinceMs: this.sameAs.get(other)?.sinceMs ?? view.atMs,
-        });
-    }
-
-    this.follow(view, Date.now());
+    clearInterval(this.timer);
   }
 
   /** A finding that is only "possible" starts no alarm, but doesn't end one either. */
-  private follow(view: PoolView, nowMs: number): void {
-    const verdict = poolVerdict(view, { nowMs });
-    const troubles = [
-      ...findingsOf(verdict, "problem"),
-      ...(!isAnswering(view) && nowMs - lastAnswerMs(view) >= ALARM_AFTER_MS ? [silence(view)] : []),
+  private follow(nowMs: number): void {
+    const { view, problems } = this.read();
+    const { wantsTrouble = false } = this.receiver;
+    const isSilent = !isAnswering(view) && nowMs - lastAnswerMs(view) >= ALARM_AFTER_MS;
+    const found = [
+      ...problems
+        .filter(
+          ({ kind }) => kind === "merge" || kind === "pastMerge" || (wantsTrouble && kind === "problem"),
+        )
+        .flatMap(({ live }) => live ?? []),
+      ...(wantsTrouble && isSilent ? [{ view, finding: silence(view) }] : []),
     ];
-    const found = [...mergesOf(verdict), ...(this.receiver.wantsTrouble === true ? troubles : [])];
-    const rows = [...found, ...this.sameAs.values()];
+
     for (const [id, alarm] of this.raised) {
-      const isMissing = isAnswering(view) && !rows.some((row) => row.id === id);
+      const isMissing = isAnswering(view) && !found.some(({ finding }) => finding.id === id);
       alarm.missingSinceMs = isMissing ? (alarm.missingSinceMs ?? nowMs) : undefined;
     }
-    for (const row of rows) {
+
+    for (const { view: source, finding: row } of found) {
       const known = this.raised.get(row.id);
       if (row.certainty === "possible" || known?.row === row) continue;
       const alarm = known ?? { startsAtMs: nowMs, missingSinceMs: undefined, accepted: undefined };
-      this.raised.set(row.id, Object.assign(alarm, { row, finding: namedFinding(view, row) }));
+      this.raised.set(row.id, Object.assign(alarm, { row, finding: namedFinding(source, row) }));
     }
   }
 
@@ -178,14 +149,6 @@ function silence(view: PoolView): FindingRow {
     members: [],
     sinceMs: lastAnswerMs(view),
   };
-}
-
-function isFirstAskedDown({ reporters }: PoolView): boolean {
-  return reporters[0]?.problem !== undefined;
-}
-
-function showsMerge(view: PoolView): boolean {
-  return mergesOf(poolVerdict(view)).some(({ certainty }) => certainty !== "possible");
 }
 
 function hasEnded({ missingSinceMs }: Raised, nowMs: number): boolean {

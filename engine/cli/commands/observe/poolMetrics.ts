@@ -2,9 +2,10 @@
 import { addressRange, parseHostPort, parseIp } from "../../../base/address.ts";
 import { fail, ok, type Result } from "../../../base/result.ts";
 import { serveMetrics, type MetricsServer } from "../../../io/network/metricsServer.ts";
+import { makeReport } from "../../../judge/makeReport.ts";
 import { expositionText, type MetricFamily } from "../../../observe/metrics/exposition.ts";
-import { poolFamilies } from "../../../observe/metrics/poolFamilies.ts";
-import { MeteredPool } from "../../../observe/metrics/poolMeter.ts";
+import { poolFamilies, type PoolReading } from "../../../observe/metrics/poolFamilies.ts";
+import { PoolMeter } from "../../../observe/metrics/poolMeter.ts";
 
 /** Used for what `--metrics` leaves out. */
 const HOST = "127.0.0.1";
@@ -27,17 +28,27 @@ export function parseMetricsAddress(text: string): Result<MetricsAddress, string
   return ok({ host: ip.value, port: address.value.port, isOpen: addressRange(ip.value) !== "loopback" });
 }
 
+type CurrentPool = Pick<PoolReading, "view" | "report">;
+
 export class PoolMetrics {
-  private readonly pools: { readonly name: string; readonly metered: MeteredPool }[] = [];
+  private readonly pools = new Map<
+    string,
+    { readonly counters: PoolMeter; readonly read: () => CurrentPool }
+  >();
   private server: MetricsServer | undefined;
 
   constructor(private readonly withMembers: boolean) {}
 
-  /** Adds a pool; it counts as down until its first view arrives. */
-  add(name: string): MeteredPool {
-    const metered = new MeteredPool();
-    this.pools.push({ name, metered });
-    return metered;
+  /** Adds a pool, which counts as down until it is followed. */
+  add(name: string): void {
+    if (!this.pools.has(name)) this.follow(name, () => ({ view: undefined, report: makeReport({}) }));
+  }
+
+  /** Returns the pool's counters, which need its updates. They outlast a session. */
+  follow(name: string, read: () => CurrentPool): PoolMeter {
+    const counters = this.pools.get(name)?.counters ?? new PoolMeter();
+    this.pools.set(name, { counters, read });
+    return counters;
   }
 
   /** Returns the address at which metrics are served. */
@@ -53,9 +64,12 @@ export class PoolMetrics {
   }
 
   private families(): MetricFamily[] {
-    const readings = this.pools.map(({ name, metered: { counters, view } }) => {
-      return { name, id: name, counters, view, nowMs: Date.now() };
-    });
+    const readings = [...this.pools].map(([name, { counters, read }]) => ({
+      name,
+      id: name,
+      counters,
+      ...read(),
+    }));
     return [...poolFamilies(readings, this.withMembers), ...processFamilies()];
   }
 }

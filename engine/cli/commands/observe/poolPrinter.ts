@@ -4,16 +4,17 @@ import { list, paragraph, type Document } from "../../../base/document.ts";
 import { jsonText } from "../../../base/json.ts";
 import { t, textOf } from "../../../base/message.ts";
 import { toTerminal } from "../../../base/terminal.ts";
-import type { OnePoolFinding } from "../../../diagnose/verdict/twoPools.ts";
+import { makeReport } from "../../../judge/makeReport.ts";
 import type { RecordedUpdate, UpdateSink } from "../../../observe/recording/updateSink.ts";
 import type { ViewDelta } from "../../../view/delta.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { eventSentence } from "../../../view/eventWords.ts";
 import { isMerge } from "../../../view/findingKinds.ts";
 import { clockText } from "../../../view/formatting.ts";
-import { leadershipIn } from "../../../view/poolVerdict.ts";
-import { reportDocument, reportOf } from "../../../view/report/report.ts";
-import { hasReason } from "../../../view/verdict.ts";
+import { leadershipIn } from "../../../view/poolFacts.ts";
+import { publicKindOf } from "../../../view/publicNames.ts";
+import { outcomeOf, verdictLine } from "../../../view/report/released.ts";
+import { findingsIn, hasProblem, reportDocument, shareOf } from "../../../view/report/report.ts";
 import { isRingView } from "../../../view/ring.ts";
 import { isLastElected } from "../../../view/role.ts";
 import { isLeaderRead, leaderSentences } from "../../../view/servers.ts";
@@ -22,18 +23,18 @@ import type { WholeCluster } from "../../../view/wholeCluster.ts";
 import type { PoolWords } from "../../input/accessArguments.ts";
 import {
   censusPart,
+  clusterJson,
   datacentersPart,
   eventText,
-  findingParts,
-  namedFinding,
-  clusterJson,
-  poolJson,
   membersPart,
+  namedFinding,
+  poolJson,
   separation,
 } from "../../poolOutput.ts";
-import { problemText, streams, terminalOf, verdictLine, warn } from "../../terminal.ts";
+import { findingParts } from "../../../diagnose/verdict/findingText.ts";
+import { problemText, streams, terminalOf, warn } from "../../terminal.ts";
+import type { ReportedCluster } from "./clusterReports.ts";
 import { HealthSummary } from "./healthSummary.ts";
-import type { PoolComparison } from "./poolComparison.ts";
 
 export interface PrintOptions {
   readonly output: "json" | "text";
@@ -48,10 +49,11 @@ export interface ShownPool {
   /** Printed in front of each line; "" if this is the only pool. */
   readonly title: string;
   readonly words: PoolWords;
-  /** Compares this pool with the others; absent if it is the only one. */
-  readonly comparison: PoolComparison | undefined;
-  /** The pool as it is now, with the other pools of its cluster. */
-  readonly whole: () => WholeCluster;
+  /** Whether other pools were named too, which may turn out to be this one. */
+  readonly isCompared: boolean;
+  /** The pool and its cluster, as they are now. */
+  readonly view: () => PoolView;
+  readonly cluster: () => ReportedCluster;
 }
 
 export class PoolPrinter implements UpdateSink {
@@ -76,8 +78,11 @@ export class PoolPrinter implements UpdateSink {
   }
 
   printSummary(): void {
-    const { title, words } = this.pool;
-    if (this.options.output === "text") printBelow(this.summary.document(this.view(), title, words));
+    const { title, words, cluster } = this.pool;
+    if (this.options.output !== "text") return;
+
+    const view = this.view();
+    printBelow(this.summary.document(view, shareOf(cluster().report, view), title, words));
   }
 
   private handleDelta(delta: ViewDelta): void {
@@ -91,7 +96,7 @@ export class PoolPrinter implements UpdateSink {
   }
 
   private printEvents(events: readonly PoolEvent[]): void {
-    const { title, comparison } = this.pool;
+    const { title, isCompared } = this.pool;
     const { output, federation = false } = this.options;
     const view = events.some(({ finding }) => finding !== undefined) ? this.view() : undefined;
 
@@ -105,10 +110,7 @@ export class PoolPrinter implements UpdateSink {
       else print(eventText(event, output, title, view && finding && namedFinding(view, finding)));
     }
 
-    if (comparison !== undefined && events.some(({ kind }) => kind === "memberJoined")) {
-      this.followFindings();
-      printComparison(this.view(), this.options, this.pool);
-    }
+    if (isCompared && events.some(({ kind }) => kind === "memberJoined")) this.followFindings();
   }
 
   private followFindings(): void {
@@ -124,9 +126,12 @@ export class PoolPrinter implements UpdateSink {
 
   /** In text, the view lacks the findings that another pool of its cluster overrules. */
   private view(): PoolView {
-    const { own, view } = this.pool.whole();
-    if (this.options.output === "json") return own;
-    return { ...own, findings: own.findings.filter((finding) => view.findings.includes(finding)) };
+    const view = this.pool.view();
+    if (this.options.output === "json") return view;
+
+    const { problems, notes } = this.pool.cluster().report;
+    const counted = [...problems, ...notes].map(({ live }) => live?.finding);
+    return { ...view, findings: view.findings.filter((finding) => counted.includes(finding)) };
   }
 }
 
@@ -158,65 +163,75 @@ function planCommand(view: PoolView, { words }: ShownPool): string {
   return escapeControlChars(`  ${view.findings.some(isMerge) ? "Then     " : condition} ${separate}`);
 }
 
-/** Prints and returns what comparing this pool with the others shows. */
-export function printComparison(
-  view: PoolView,
-  { output }: PrintOptions,
-  { title, comparison, words }: ShownPool,
-): OnePoolFinding[] {
-  const findings = comparison?.update({ name: title, view, source: words.reading(view) }) ?? [];
-  if (output === "json") for (const finding of findings) print(jsonText({ version: 1, finding }));
-  else if (findings.length > 0) printBelow(findingParts(findings));
-  return findings;
+/** Prints what comparing the pools shows, each finding once. */
+export class ComparisonPrinter {
+  private readonly printed = new Set<string>();
+
+  constructor(private readonly options: PrintOptions) {}
+
+  printNew(findings: readonly FindingRow[]): void {
+    for (const found of findings) {
+      const { id, certainty, sentence, evidence, toBeCertain, firstStep } = found;
+      const key = isMerge(found) ? textOf(sentence) : id;
+      if (this.printed.has(key)) continue;
+      this.printed.add(key);
+
+      const finding = { kind: publicKindOf(found), certainty, sentence, evidence, toBeCertain, firstStep };
+      if (this.options.output === "json") print(jsonText({ version: 1, finding }));
+      else printBelow(findingParts([found]));
+    }
+  }
 }
 
 /** JSON has a line for each pool. In text, the verdict comes last, because a terminal shows the end. */
-export function printFirst(whole: WholeCluster, options: PrintOptions, shown: ShownPool): void {
-  const { own, view, verdict, pools } = whole;
+export function printFirst(shown: ShownPool, options: PrintOptions): void {
+  const { whole, report } = shown.cluster();
+  const { own, view, pools } = whole;
   for (const problem of new Set(pools.flatMap((pool) => pool.view.problems.map(problemText)))) warn(problem);
 
   const leader =
     options.federation === true && own.info.attach !== "api" ? [leaderText(own, options.output)] : [];
   if (options.output === "json") {
-    const [first = "", ...others] = pools.map((pool) => jsonText(poolJson(pool.view, pool.verdict)));
-    const cluster = others.length === 0 ? [] : [jsonText(clusterJson(whole))];
+    const [first = "", ...others] = pools.map((pool) => jsonText(poolJson(pool.view, report)));
+    const cluster = others.length === 0 ? [] : [jsonText(clusterJson(whole, report))];
     // The WAN pool is last in `pools`, but the published format has it as the second pool.
     return [first, ...leader, ...others.reverse(), ...cluster].forEach(print);
   }
   const title = options.federation === true ? "" : shown.title;
   const table = [paragraph(title), ...membersPart(view, options.rowsMax)];
-  // A pool that looks fine by itself may still be the same as the next one, so its report has to wait.
-  const isAlone = shown.comparison === undefined;
+  const isAlone = !shown.isCompared;
   const isVerbose = options.verbose === true || !isAlone;
   const parting = separation(own, shown.words);
   const groups = [
     isVerbose || parting.sides !== undefined ? censusPart(own) : [],
     pools.length > 1 ? datacentersPart(whole) : [],
   ];
-  const document = [table, ...groups, ...(isVerbose ? findingParts(view.findings) : [])];
-  const plan = isAlone && hasReason(verdict, "merge", "pastMerge", "question") ? "" : planCommand(own, shown);
+  const compared = pools[0]?.compared ?? [];
+  const findings = findingsIn(report).filter(({ id }) => !compared.some((each) => each.id === id));
+  const document = [table, ...groups, ...(isVerbose ? findingParts(findings) : [])];
+  const plan = isAlone && hasProblem(report, "merge", "pastMerge", "question") ? "" : planCommand(own, shown);
   print(`${toTerminal(document, terminalOf(streams().stdout))}${plan}`.trimEnd());
   if (!leadershipIn(own).some(isLeaderRead)) leader.forEach(print);
-  if (!isAlone) return;
 
   printReport(whole, options, shown);
-  if (options.once === true && streams().stdout.isTTY !== true)
-    printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(verdict.outcome)}`)]);
+  if (isAlone && options.once === true && streams().stdout.isTTY !== true)
+    printBelow([paragraph(`${title === "" ? "" : `${title}: `}${verdictLine(outcomeOf(report))}`)]);
 }
 
-export function printReport(
-  { own, verdict }: WholeCluster,
+function printReport(
+  cluster: WholeCluster,
   options: PrintOptions,
-  { title, words, comparison }: ShownPool,
+  { title, words, isCompared }: ShownPool,
 ): void {
+  const { own } = cluster;
   const wan = options.federation !== true && {
-    wan: comparison ? t`observe it by itself, with --federation` : t`add --federation`,
+    wan: isCompared ? t`observe it by itself, with --federation` : t`add --federation`,
   };
-  const report = reportOf(verdict, { ...words.hints(own), ...separation(own, words), ...wan });
+  const report = makeReport({ cluster }, { ...words.hints(own), ...separation(own, words), ...wan });
   const others =
-    options.verbose === true ? verdict.reasons.filter(({ finding }) => finding === undefined) : [];
+    options.verbose === true ? report.problems.filter(({ finding }) => finding === undefined) : [];
   printBelow([
-    paragraph(comparison ? title : ""),
+    paragraph(isCompared ? title : ""),
     list(others.map(({ sentence }) => sentence)),
     ...reportDocument(report),
   ]);

@@ -2,7 +2,7 @@
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { Listing, Signal } from "../../../diagnose/evidence/signals.ts";
 import { isGone } from "../../../view/memberStates.ts";
-import { opposingReporters } from "../../../view/poolVerdict.ts";
+import { opposingReporters } from "../../../view/poolFacts.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
 import { stateOf, type MemberState, type PoolInfo, type Reporter } from "../../../view/view.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";

@@ -12,7 +12,7 @@ import {
   type Signal,
 } from "../../../diagnose/evidence/signals.ts";
 import type { PoolEvent } from "../../../view/event.ts";
-import { isIncomplete, isRaftOnly } from "../../../view/poolVerdict.ts";
+import { isIncomplete, isRaftOnly } from "../../../view/poolFacts.ts";
 import { ALERTMANAGER, isAlertmanager, startOfPeer } from "../../../view/ring.ts";
 import { SETTLED_MS, timingsOf } from "../../../view/timings.ts";
 import type { MemberId, MemberState, PoolKind } from "../../../view/view.ts";

@@ -2,21 +2,12 @@
 import { msg } from "../../../base/message.ts";
 import { toPlain, type Finding } from "../../../diagnose/verdict/finding.ts";
 import type { PoolEvent } from "../../../view/event.ts";
-import { isAboutHealth, isMerge, isOnlyInformation, type FindingKind } from "../../../view/findingKinds.ts";
+import { isAboutHealth, isMerge, isOnlyInformation, kindRow } from "../../../view/findingKinds.ts";
 import type { FindingRow } from "../../../view/view.ts";
 import type { ViewBuilder } from "../members/viewBuilder.ts";
 
 /** A finding about health outlasts its signals by this long, ms, so that it doesn't come and go. */
 const LINGER_MS = 30_000;
-/** Findings that don't linger: they are based on member states, which don't flicker. */
-const ENDS_AT_ONCE: readonly FindingKind[] = [
-  "quorumLost",
-  "noLeader",
-  "notFollowing",
-  "serversDown",
-  "networkDown",
-  "clientsDown",
-];
 /** Any other finding is announced again only if it was gone for this long, ms. */
 const UNDONE_MS = 60_000;
 
@@ -97,7 +88,7 @@ function isReplaced(finding: Finding, found: readonly Finding[]): boolean {
 }
 
 function endOf(finding: Finding, heldAtMs: number, goneAtMs: number): number {
-  if (ENDS_AT_ONCE.includes(finding.kind)) return goneAtMs;
+  if (kindRow(finding.kind)?.endsAtOnce) return goneAtMs;
   return isAboutHealth(finding) ? heldAtMs + LINGER_MS : goneAtMs + UNDONE_MS;
 }
 

@@ -1,21 +1,19 @@
 /** What each check shows by itself, before any finding. It is `ok` only for what was read. */
-import { worstMark, type Mark } from "../../base/document.ts";
-import { distinct, joinMessages, listed, msg, series, type Message } from "../../base/message.ts";
-import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
-import { CLI } from "../commandWords.ts";
-import { areFewClientsDown, namesIn, type Seen } from "../seen.ts";
-import { isLeaderRead, type Leadership } from "../servers.ts";
-import type { Check } from "./parts.ts";
+import { worstMark, type Mark } from "../base/document.ts";
+import { distinct, joinMessages, listed, msg, series, type Message } from "../base/message.ts";
+import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../base/products.ts";
+import { CLI } from "../view/commandWords.ts";
+import type { Hints } from "../view/report/inputs.ts";
+import type { Check } from "../view/report/parts.ts";
+import { leadershipOf, namesIn, ownServers, type Seen } from "../view/seen.ts";
+import { isLeaderRead, type Leadership } from "../view/servers.ts";
 
 export interface Facts {
   readonly status: Mark;
   readonly facts: Message;
 }
 
-/** What would check a row, where the caller knows better than the general advice. */
-export type HowToCheck = Readonly<Partial<Record<"leader" | "wan" | "network", Message | undefined>>>;
-
-export const FACTS: Readonly<Record<Check, (seen: Seen, how: HowToCheck) => Facts>> = {
+export const FACTS: Readonly<Record<Check, (seen: Seen, how: Hints) => Facts>> = {
   members,
   servers: (seen) => ofEach(ownServers(seen), (each) => servers(each, seen)),
   leader: (seen, how) => ofEach(ownServers(seen), (each) => leader(each, seen, how)),
@@ -47,9 +45,7 @@ function members(seen: Seen): Facts {
     PRODUCTS[kind].onlyServersGossip ? msg`for the clients, run \`nomad node status\`` : "",
   );
 
-  // For Consul and Nomad, and for rings, a finding says when too many are down.
-  if (down.length > 0)
-    return { status: kind === "serf" && !areFewClientsDown(seen) ? "error" : "warning", facts };
+  if (down.length > 0) return { status: "warning", facts };
   if (hasWanPool(kind) && !seen.poolTypes.includes("lan"))
     return { status: "unchecked", facts: clauses(facts, msg`for the clients, check the LAN pool`) };
   if (hasForceLeave(kind) || rings === "read") return { status: "ok", facts };
@@ -57,18 +53,6 @@ function members(seen: Seen): Facts {
     status: "unchecked",
     facts: clauses(facts, msg`this pool forgets failed members, so check that number`),
   };
-}
-
-export function ownServers(seen: Seen): Leadership[] {
-  return (seen.clusters.length === 0 ? [""] : seen.clusters).map((cluster) => serversOf(cluster, seen));
-}
-
-/** One list may have the leader, and another the count. */
-function serversOf(cluster: string, { servers }: Seen): Leadership {
-  const all = servers.filter((each) => each.cluster === cluster);
-  const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
-  const { size = 0, running = 0 } = [best, ...all].find((each) => each?.size) ?? {};
-  return { cluster, leader: undefined, areFollowersRead: false, ...best, size, running };
 }
 
 /** One row for several datacenters. It has room for a few, so those that aren't ok come first. */
@@ -113,7 +97,7 @@ function mayFailText(count: number): Message {
   return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
 }
 
-function leader({ leader, mayHaveLeader }: Leadership, { kind }: Seen, how: HowToCheck): Facts {
+function leader({ leader, mayHaveLeader }: Leadership, { kind }: Seen, how: Hints): Facts {
   if (leader === undefined)
     return notChecked(how.leader ?? msg`run \`${raftProductOf(kind).raft.listPeers}\``);
   if (leader !== "") return { status: "ok", facts: leader };
@@ -121,10 +105,10 @@ function leader({ leader, mayHaveLeader }: Leadership, { kind }: Seen, how: HowT
 }
 
 /** `ams (3 of 3 servers, led by ams-server-1)` */
-function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: HowToCheck): Facts {
+function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: Hints): Facts {
   const { kind, poolTypes, clusters, remote } = seen;
   const others = ofEach(
-    remote.map((cluster) => serversOf(cluster, seen)),
+    remote.map((cluster) => leadershipOf(cluster, seen)),
     remoteServers,
     true,
   );

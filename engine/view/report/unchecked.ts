@@ -1,8 +1,8 @@
-/** What a source inherently can't see. These parts are released in JSON. People read the rows of `report/`. */
-import { listed, msg, term, type Message } from "../base/message.ts";
-import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../base/products.ts";
-import type { Seen } from "./seen.ts";
-import { isLeaderRead } from "./servers.ts";
+/** What a source inherently can't see. These parts are released in JSON. People read the report's rows. */
+import { joinMessages, listed, msg, term, type Message } from "../../base/message.ts";
+import { hasForceLeave, hasRaft, hasWanPool, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import type { Seen } from "../seen.ts";
+import { isLeaderRead } from "../servers.ts";
 
 function unreadLeaders({ kind, servers }: Seen): Message | false {
   if (!hasRaft(kind)) return false;
@@ -44,18 +44,17 @@ export interface Unchecked {
   readonly sentence: Message;
 }
 
-/** `seen` is undefined before the first answer. */
-export function uncheckedBy(seen: Seen | undefined): Unchecked {
+export function uncheckedBy(seen: Seen): Unchecked {
   const open = Object.entries(PARTS).flatMap(([part, wordsFor]) => {
-    const words = seen !== undefined && wordsFor(seen);
+    const words = wordsFor(seen);
     return words === false ? [] : [{ part, words }];
   });
-  const all = listed(
-    open.map(({ words }) => words),
-    Infinity,
-  );
-  return {
-    parts: open.map(({ part }) => part),
-    sentence: open.length === 0 ? "" : msg`Not checked: ${all}.`,
-  };
+  const parts = open.map(({ part }) => part);
+  const words = open.map((each) => each.words);
+  const sentence = open.length === 0 ? "" : msg`Not checked: ${listed(words, Infinity)}.`;
+
+  const { withoutClients = [] } = seen;
+  if (withoutClients.length === 0) return { parts, sentence };
+  const onlyServers = msg`Of ${listed(withoutClients)}, only the servers are seen.`;
+  return { parts: [...parts, "clients"], sentence: joinMessages([onlyServers, sentence]) };
 }

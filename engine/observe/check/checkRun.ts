@@ -1,23 +1,20 @@
-/** The result of a check as data: who reaches whom, the findings, and what stays open. */
+/** What a check did, and what it found: who reaches whom, and the input of the report. */
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
+import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
 import { EVERYBODY, namesOfSelected } from "../../diagnose/census/sides.ts";
-import { examine } from "../../diagnose/verdict/examine.ts";
-import { toPlain, type Finding, type PlainFinding } from "../../diagnose/verdict/finding.ts";
-import { CLI } from "../../view/commandWords.ts";
+import { examine, toExamined } from "../../diagnose/verdict/examine.ts";
+import type { Finding } from "../../diagnose/verdict/finding.ts";
+import { hasTwoSides } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { mayBeOnePool } from "../../view/poolStatus.ts";
-import { toAssessment, toCheckVerdict, toPublicKind, type Assessment } from "../../view/publicNames.ts";
+import type { Examined } from "../../view/report/inputs.ts";
 import { leaderSentences } from "../../view/servers.ts";
-import { hasReason, outcomeOf, type Verdict } from "../../view/verdict.ts";
-import type { MemberState } from "../../view/view.ts";
-import { withRestOfCluster, type BesideGossip } from "./besideGossip.ts";
+import { countStates, type MemberState } from "../../view/view.ts";
+import { WholeCluster } from "../../view/wholeCluster.ts";
+import { evidenceOf } from "./evidence.ts";
 import { gap, notChecked, unexplained, UNPINGED } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
-import { evidenceOf } from "./evidence.ts";
-import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
-import { hasTwoSides } from "../../view/findingKinds.ts";
 
 export interface PingCount {
   readonly sent: number;
@@ -33,18 +30,10 @@ export interface CheckedMember extends Readonly<Record<"tcp" | "udp" | "paddedUd
   readonly state: MemberState;
 }
 
-export interface CheckReport {
-  /** What the text is made from. JSON has none of these three. */
-  readonly judged: Verdict;
+export interface CheckRun {
+  /** The two sides of a merge or a question: as `--a` and `--b` take them, and as people call them. */
   readonly sides?: readonly string[] | undefined;
   readonly sideNames?: readonly string[] | undefined;
-  readonly verdict: ReturnType<typeof toCheckVerdict>;
-  readonly assessment: Assessment;
-  readonly summary: Message;
-  /** In the order in which to act on them. */
-  readonly findings: readonly PlainFinding[];
-  /** What couldn't be checked or explained. With any of these, the verdict isn't `healthy`. */
-  readonly gaps: readonly Message[];
   /** How much of the pool was checked. */
   readonly scope: readonly Message[];
   /** Members that haven't left. */
@@ -57,49 +46,60 @@ export interface CheckReport {
   readonly cost: { readonly requests: number; readonly bytes: number; readonly durationMs: number };
 }
 
-export function buildReport(
+export interface PingRun extends CheckRun {
+  readonly examined: Examined;
+}
+
+/** A check through an API or Kubernetes, where no member can be pinged. */
+export function apiRun({ own, pools }: WholeCluster, durationMs: number): CheckRun {
+  const { alive, suspect, leaving, failed } = countStates(own);
+  const poolSize = alive + suspect + leaving + failed;
+  const requests = pools.reduce((sum, pool) => sum + pool.view.traffic.packetsOut, 0);
+  const bytes = pools.reduce((sum, pool) => sum + pool.view.traffic.bytesOut, 0);
+
+  const scope = [
+    ...(poolSize === 0 ? [] : [msg`Asked ${own.reporters.length} of ${poolSize}{1 member|# members}.`]),
+    ...leaderSentences(own.servers),
+    msg`No member was pinged.`,
+  ];
+  return { scope, poolSize, members: [], pairs: [], pairsTried: 0, cost: { requests, bytes, durationMs } };
+}
+
+export function pingRun(
   results: Results,
   checked: readonly Peer[],
   isComplete: boolean,
-  cost: CheckReport["cost"],
-  beside?: BesideGossip,
-): CheckReport {
+  cost: CheckRun["cost"],
+): PingRun {
   const peers = [...checked].sort((a, b) => compareNames(a.name, b.name));
   const members = peers.map((peer) => checkedMember(results, peer));
   const pairs = (PRODUCTS[results.kind].isTcpOnly ? [] : peers).flatMap((from) =>
     peers.filter((to) => to !== from).map((to) => results.pairOf(from, to)),
   );
 
-  const { findings: found, servers, verdict } = examineResults(results);
+  const examination = examineResults(results);
+  const { findings: found, servers } = examination;
   const missed = isComplete ? unexplained(results, peers, pairs) : [];
   const symptoms = found.length === 0 ? missed : [];
   const gaps = [
     ...(isComplete ? [] : [gap(msg`The check was stopped before it had sent all its requests.`, UNPINGED)]),
     ...notChecked(results, peers, found),
     ...symptoms,
-    ...(beside?.gaps ?? []),
   ];
 
   const poolSize = results.members.length;
   const pairsTried = pairs.filter(({ pings }) => pings > 0).length;
 
-  const judged = verdict(shownBy(results, members.length), gaps);
-  const pinged = missed.every(({ effect }) => effect.status === "ok")
+  const examined = toExamined(examination, gaps);
+  const pinged = missed.every(({ effect }) => effect?.status === "ok")
     ? pingedText(results, members)
     : undefined;
-  const own = { verdict: { ...judged, seen: { ...judged.seen, pinged } }, findings: found.map(toPlain) };
-  const all = beside === undefined ? own : withRestOfCluster(own, beside);
-  const answer = answerOf(
-    all.verdict,
-    all.findings,
-    symptoms.map(({ sentence }) => sentence),
-  );
 
   const scope =
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
-  const sides = sidesOf(results, found, judged);
+  const sides = sidesOf(results, found, examined);
   return {
-    ...answer,
+    examined: { ...examined, seen: { ...examined.seen, pinged } },
     sides,
     sideNames: sides && namesOfSelected(sides, results.members),
     scope,
@@ -113,62 +113,22 @@ export function buildReport(
 
 /** What the lists show before any ping is answered. It is never an all-clear. */
 export function firstLook(results: Results): FirstLook {
-  const { reasons } = examineResults(results).verdict("");
-  const troubles = reasons
-    .filter((reason) => outcomeOf(reason) !== "unknown")
-    .map(({ sentence }) => sentence);
-  return { poolSize: results.members.length, troubles };
+  return { poolSize: results.members.length, examined: toExamined(examineResults(results)) };
 }
 
 export interface FirstLook {
   readonly poolSize: number;
-  readonly troubles: readonly Message[];
+  readonly examined: Examined;
 }
 
 function examineResults(results: Results): ReturnType<typeof examine> {
   return examine(evidenceOf(results), results.target.isOnePool === true ? [EVERYBODY] : []);
 }
 
-export function answerOf(
-  verdict: Verdict,
-  findings: readonly PlainFinding[],
-  symptoms: readonly Message[] = [],
-): Pick<CheckReport, "judged" | "verdict" | "assessment" | "summary" | "findings" | "gaps"> {
-  const open = verdict.reasons.filter(
-    (reason) => reason.finding === undefined && outcomeOf(reason) === "unknown",
-  );
-
-  return {
-    judged: verdict,
-    verdict: toCheckVerdict(verdict),
-    assessment: toAssessment(verdict),
-    summary: summaryOf(verdict, symptoms),
-    findings: findings.map(({ brief: _brief, subject: _subject, ...finding }) => ({
-      ...finding,
-      kind: toPublicKind(finding.kind),
-      ...(mayBeOnePool(finding) && {
-        toBeCertain: msg`If they are meant to share one pool, say so${CLI.onePool}.`,
-      }),
-    })),
-    gaps: open.map(({ kind, sentence }) =>
-      kind === "question" ? msg`${sentence} If they are, say so${CLI.onePool}.` : sentence,
-    ),
-  };
-}
-
-export function checkJson({
-  judged: _judged,
-  sides: _sides,
-  sideNames: _names,
-  ...published
-}: CheckReport): object {
-  return { version: 1, ...published };
-}
-
 /** The two sides of a merge, or of an open question, as `--a` and `--b` take them. */
-function sidesOf(results: Results, findings: readonly Finding[], verdict: Verdict): string[] | undefined {
+function sidesOf(results: Results, findings: readonly Finding[], { gaps }: Examined): string[] | undefined {
   const merge = findings.find(hasTwoSides);
-  if (merge === undefined && !hasReason(verdict, "question")) return undefined;
+  if (merge === undefined && !gaps.some(({ kind }) => kind === "question")) return undefined;
 
   const named = new Set(merge?.members.map(({ name }) => name));
   const placed = results.members.filter(({ ip }) => ip !== "");
@@ -184,26 +144,6 @@ function pingedText({ kind, members }: Results, checked: readonly CheckedMember[
     ? msg`${count}{1 member answers|# members answer} over TCP; the paths between them weren't tested`
     : msg`${count}{1 member answers|# members answer and reach each other}`;
   return count < members.filter(({ state }) => state === "alive").length ? msg`${facts} (a sample)` : facts;
-}
-
-function shownBy({ kind, members }: Results, checked: number): Message {
-  if (checked < members.length)
-    return msg`No problem found in a sample of ${checked} of the ${members.length} members.`;
-  return PRODUCTS[kind].isTcpOnly
-    ? msg`No problem found: every member answers, and lists all others as alive.`
-    : msg`Gossip is healthy: every member answers, and reaches all others.`;
-}
-
-/** The answer in one sentence. An observed symptom is more informative than a list of failed members, so it wins. */
-function summaryOf({ reasons, established = "" }: Verdict, symptoms: readonly Message[]): Message {
-  const [first] = reasons;
-  const [symptom] = symptoms;
-  if (first === undefined) return established;
-  if (first.finding !== undefined) return first.sentence;
-  if (symptom !== undefined) return symptom;
-  if (outcomeOf(first) === "unknown") return msg`Can't tell whether this pool is healthy.`;
-  if (first.kind !== "failed") return first.sentence;
-  return msg`${first.sentence} Gossip can't tell a crash from a machine that was terminated. No other problem found.`;
 }
 
 function checkedMember(results: Results, peer: Peer): CheckedMember {

@@ -1,19 +1,17 @@
 /** The first line of a report: its worst row in a dozen words, with what is wrong and where. */
-import { worstMark, type Mark } from "../../base/document.ts";
-import { listed, msg, type Message } from "../../base/message.ts";
-import { hasRaft } from "../../base/products.ts";
-import { isMerge, titleOf, type FindingKind } from "../findingKinds.ts";
-import type { Seen } from "../seen.ts";
-import { CHECK_TITLES, isCalm, isMergeInDoubt, type CheckRow, type RowReason } from "./checks.ts";
-import type { Check } from "./parts.ts";
+import { worstMark, type Mark } from "../base/document.ts";
+import { listed, msg, type Message } from "../base/message.ts";
+import { hasRaft } from "../base/products.ts";
+import { titleOf, type FindingKind } from "../view/findingKinds.ts";
+import type { Check } from "../view/report/parts.ts";
+import { CHECK_TITLES, type CheckRow, type Problem, type Report } from "../view/report/report.ts";
+import { placeOf, type Seen } from "../view/seen.ts";
+import { datacentersIn } from "../view/subject.ts";
+import { isCalm, isMergeInDoubt } from "./severity.ts";
 
-export interface Headline {
-  /** It can be `ok` while the WAN or the network weren't checked. */
-  readonly status: Mark;
-  readonly headline: Message;
-}
+type Headline = Pick<Report, "status" | "headline">;
 
-interface Subject {
+interface Words {
   readonly place: Message;
   readonly who: Message;
   readonly count: number;
@@ -23,7 +21,7 @@ interface Subject {
 }
 
 /** Other kinds get their title, with place and names. */
-const FINDINGS: Readonly<Partial<Record<string, (subject: Subject) => Message>>> = {
+const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
   quorumLost: ({ place, who, count, isCertain, isLeaderless }) => {
     const why = count === 0 ? msg`too few servers run` : msg`${who} ${count}{is|are} down`;
     if (isCertain) return msg`${place} has lost its quorum and leader: ${why}`;
@@ -46,35 +44,30 @@ const FINDINGS: Readonly<Partial<Record<string, (subject: Subject) => Message>>>
   tcpBlocked: ({ place, who }) => msg`TCP is blocked at ${who} in ${place}`,
   clientsDown: ({ place, count }) => msg`${count} clients of ${place} have failed`,
   cutOff: ({ place, who }) => msg`${who} runs, but is probably cut off from ${place}`,
-} satisfies Partial<Record<FindingKind, (subject: Subject) => Message>>;
+} satisfies Partial<Record<FindingKind, (words: Words) => Message>>;
 
 const NAMES_MAX = 2;
 
-/** `reasons` has the most urgent first. `sides` are those of a merge. */
+/** `problems` has the most urgent first. `sides` are those of a merge. */
 export function headlineOf(
-  reasons: readonly RowReason[],
+  problems: readonly Problem[],
   rows: readonly CheckRow[],
   seen: Seen,
   sides: readonly string[] = [],
 ): Headline {
   const place = placeOf(seen);
   const status = worstMark(rows.map((row) => row.status));
-  const [first] = reasons;
+  const [first] = problems;
 
   if (first !== undefined && first.status !== "unchecked") {
     const headline = isMergeInDoubt(first) ? question(first, place, sides) : trouble(first, seen, sides);
-    return { status, headline: isCalm(reasons, seen) ? withAllElse(headline, rows) : headline };
+    return { status, headline: isCalm(problems, seen) ? withAllElse(headline, rows) : headline };
   }
 
   const worst = rows.find((row) => row.status === status && isTrouble(status));
   if (worst !== undefined)
     return { status, headline: msg`${CHECK_TITLES[worst.check]} of ${place}: ${worst.facts}` };
-  return withoutTrouble(reasons, rows, seen);
-}
-
-export function placeOf({ clusters, unlistedAt }: Pick<Seen, "clusters" | "unlistedAt">): Message {
-  if (clusters.length > 0) return listed(clusters);
-  return unlistedAt === undefined ? msg`this pool` : msg`the cluster at ${unlistedAt}`;
+  return withoutTrouble(problems, rows, seen);
 }
 
 function isTrouble(status: Mark): boolean {
@@ -85,12 +78,12 @@ function isUnchecked(rows: readonly CheckRow[], ...checks: readonly Check[]): bo
   return rows.some(({ check, status }) => checks.includes(check) && status === "unchecked");
 }
 
-function withoutTrouble(reasons: readonly RowReason[], rows: readonly CheckRow[], seen: Seen): Headline {
+function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[], seen: Seen): Headline {
   const place = placeOf(seen);
   const count = Math.max(1, seen.clusters.length);
   const open = (headline: Message) => ({ status: "unchecked", headline }) as const;
 
-  if (seen.alive === 0 || reasons.some(({ check }) => check !== "leader"))
+  if (seen.alive === 0 || problems.some(({ check }) => check !== "leader"))
     return open(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
   if (isUnchecked(rows, "leader")) return open(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
   if (isUnchecked(rows, "servers"))
@@ -113,7 +106,7 @@ function withAllElse(headline: Message, rows: readonly CheckRow[]): Message {
     : msg`${headline}; all else is healthy`;
 }
 
-function question({ finding, status }: RowReason, place: Message, sides: readonly string[]): Message {
+function question({ finding, status }: Problem, place: Message, sides: readonly string[]): Message {
   if (finding?.kind === "federation") return msg`Is the federation of ${place} intended?`;
   if (status === "error") return msg`Has another cluster joined ${place}? Raft's data may be at risk`;
   return sides.length < 2
@@ -121,9 +114,11 @@ function question({ finding, status }: RowReason, place: Message, sides: readonl
     : msg`Are ${listed(sides)} meant to be one pool?`;
 }
 
-function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Message {
-  const { kind, finding, check, sentence, names = finding?.brief?.names ?? [] } = reason;
-  const place = finding?.brief?.place || placeOf(seen);
+function trouble(problem: Problem, seen: Seen, named: readonly string[]): Message {
+  const { kind, finding, subject, check, sentence, names } = problem;
+  const places = datacentersIn(subject);
+  const place = places.length > 0 ? listed(places) : placeOf(seen);
+  const sides = named.length > 0 ? named : places;
   const count = names.length;
   const who = listed(names, NAMES_MAX);
 
@@ -134,22 +129,23 @@ function trouble(reason: RowReason, seen: Seen, sides: readonly string[]): Messa
   if (finding !== undefined) {
     const { kind, certainty } = finding;
     const isCertain = certainty === "certain";
-    if (kind === "pools" || kind === "raft") return merged(kind, isCertain, placeOf(seen), sides);
+    if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
+    if (kind === "wanUnreachable" && subject.kind !== "members") return sentence;
 
-    const where = isMerge(finding) ? placeOf(seen) : place;
-    const title = count === 0 ? msg`${titleOf(kind)} in ${where}` : msg`${titleOf(kind)} in ${where}: ${who}`;
+    const title = count === 0 ? msg`${titleOf(kind)} in ${place}` : msg`${titleOf(kind)} in ${place}: ${who}`;
     if (certainty === "possible") return msg`${title}?`;
     if (check === "wan" && count > 0 && (kind === "wanUnreachable" || kind === "serversDown"))
       return msg`${who} ${count}{is|are} down, or out of reach over the WAN`;
 
     const isLeaderless = seen.servers.some(
-      ({ cluster, leader, mayHaveLeader }) => cluster === place && leader === "" && mayHaveLeader !== true,
+      ({ cluster, leader, mayHaveLeader }) =>
+        places.includes(cluster) && leader === "" && mayHaveLeader !== true,
     );
     return FINDINGS[kind]?.({ place, who, count, isCertain, isLeaderless }) ?? title;
   }
 
   if ((kind === "failed" || kind === "suspect") && count > 0) {
-    const down = check === "wan" ? who : membersOf(names, seen);
+    const down = check === "wan" ? who : membersOf(names, place, seen);
     return kind === "failed"
       ? msg`${down} ${count}{has|have} failed`
       : msg`${down} ${count}{is|are} suspected`;
@@ -173,12 +169,7 @@ function merged(
 }
 
 /** `Client web-7 of fra`, `2 members of fra` */
-function membersOf(names: readonly string[], seen: Seen): Message {
-  const named = new Set(names);
-  const homes = [...new Set(seen.down.filter(({ name }) => named.has(name)).map(({ cluster }) => cluster))];
-  const areKnown = homes.length > 0 && homes.every((home) => seen.clusters.includes(home));
-  const place = placeOf(areKnown ? { clusters: homes.sort() } : seen);
-
+function membersOf(names: readonly string[], place: Message, seen: Seen): Message {
   const areClients = hasRaft(seen.kind) && !seen.down.some(({ isServer }) => isServer);
   if (names.length > 1)
     return areClients ? msg`${names.length} clients of ${place}` : msg`${names.length} members of ${place}`;

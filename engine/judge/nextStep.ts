@@ -1,41 +1,25 @@
 /** The one step below a report. `diagnose/verdict/steps.ts` has the words of those that findings bring along. */
-import { listed, msg, type Message } from "../../base/message.ts";
-import { PRODUCTS } from "../../base/products.ts";
-import { isMerge } from "../findingKinds.ts";
-import { namesIn, type Seen } from "../seen.ts";
-import { CHECK_TITLES, isMergeInDoubt, type RowReason } from "./checks.ts";
-import { placeOf } from "./headline.ts";
-import { isUrgent, type Step, type StepPart } from "./parts.ts";
+import { listed, msg, type Message } from "../base/message.ts";
+import { PRODUCTS } from "../base/products.ts";
+import { isMerge } from "../view/findingKinds.ts";
+import type { Hints } from "../view/report/inputs.ts";
+import { isUrgent, type Step, type StepPart } from "../view/report/parts.ts";
+import { CHECK_TITLES, type Problem } from "../view/report/report.ts";
+import { namesIn, placeOf, type Seen } from "../view/seen.ts";
+import { isMergeInDoubt } from "./severity.ts";
 
-/** The parts of commands that only the caller knows. */
-export interface Commands {
-  /** The arguments that reach the cluster, or name the pasted files. */
-  readonly source?: string;
-  /** The two sides of a merge or a question, and the command that goes on with them. */
-  readonly sides?: readonly string[] | undefined;
-  readonly separate?: string | undefined;
-  /** The command that declares all members to be one pool. */
-  readonly onePool?: string;
-  /** The command that removes all failed members. */
-  readonly leaveAll?: string | undefined;
-  /** What to do if something couldn't be read. */
-  readonly toSettle?: Step;
-  /** What to do about trouble that may pass by itself. */
-  readonly toWait?: Step;
-}
-
-/** `reasons` has the most urgent first. */
+/** `problems` has the most urgent first. */
 export function nextStep(
-  reasons: readonly RowReason[],
+  problems: readonly Problem[],
   seen: Seen,
   isListRead: boolean,
-  commands: Commands,
+  commands: Hints,
 ): Step {
-  const [first] = reasons;
+  const [first] = problems;
   if (first === undefined) return [];
 
   const own = stepOf(first);
-  const urgent = own.some(isUrgent) ? [] : (reasons.map(stepOf).find((step) => step.some(isUrgent)) ?? []);
+  const urgent = own.some(isUrgent) ? [] : (problems.map(stepOf).find((step) => step.some(isUrgent)) ?? []);
   const step = [...urgent.filter(isUrgent), ...own].map((part) => withSource(part, commands));
 
   if (isMergeInDoubt(first))
@@ -49,19 +33,18 @@ export function nextStep(
 
   const isCleanUp =
     isListRead &&
-    reasons.every(({ kind, status }) => kind === "failed" || kind === "suspect" || status === "unchecked");
+    problems.every(({ kind, status }) => kind === "failed" || kind === "suspect" || status === "unchecked");
   return [
     ...step,
     ...(first.kind === "failed" ? aboutFailed(seen, isCleanUp, commands) : withoutFinding(first, commands)),
   ];
 }
 
-function stepOf({ finding, step }: RowReason): Step {
-  if (step !== undefined) return step;
-  return finding?.brief?.step ?? (finding?.firstStep === undefined ? [] : [{ text: finding.firstStep }]);
+function stepOf({ step = [] }: Problem): Step {
+  return step;
 }
 
-function withSource(part: StepPart, { source = "" }: Commands): StepPart {
+function withSource(part: StepPart, { source = "" }: Hints): StepPart {
   const { needsSource, commands = [] } = part;
   return needsSource && source !== ""
     ? { ...part, commands: commands.map((line) => msg`${line} ${source}`) }
@@ -72,7 +55,7 @@ function run(text: Message, line: string | undefined): Step {
   return line === undefined ? [] : [{ text, commands: [line] }];
 }
 
-function withoutFinding({ kind, check, status, step }: RowReason, { toSettle, toWait }: Commands): Step {
+function withoutFinding({ kind, check, status, step }: Problem, { toSettle, toWait }: Hints): Step {
   if (step !== undefined) return [];
   if (status === "unchecked")
     return toSettle ?? [{ text: msg`Fix what the ${CHECK_TITLES[check]} row names, and check again.` }];
@@ -92,7 +75,7 @@ const COMMANDS_MAX = 3;
 const PLAIN_NAME = /^\w[\w.-]*$/;
 
 /** `isCleanUp`: the whole list was read, and shows no merge and no other trouble. */
-function aboutFailed(seen: Seen, isCleanUp: boolean, { leaveAll }: Commands): Step {
+function aboutFailed(seen: Seen, isCleanUp: boolean, { leaveAll }: Hints): Step {
   const { kind, down, clusters } = seen;
   const names = namesIn(down, "failed");
   const count = names.length;

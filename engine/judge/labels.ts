@@ -1,0 +1,48 @@
+/** A problem in a few words, for the status bar, the side bar and a tab. */
+import { msg, series, type Message } from "../base/message.ts";
+import { titleOf } from "../view/findingKinds.ts";
+import { mergedSides } from "../view/poolFacts.ts";
+import { mergeLabel, NAMED_MAX } from "../view/poolStatus.ts";
+import type { ProblemKind } from "../view/report/parts.ts";
+import type { Problem } from "../view/report/report.ts";
+import { datacentersIn } from "../view/subject.ts";
+
+type Unlabeled = Omit<Problem, "label">;
+
+const LABELS: Readonly<Partial<Record<ProblemKind, (who: Message) => Message>>> = {
+  waiting: () => msg`no answer yet`,
+  silent: () => msg`no answer`,
+  split: () => msg`split in two`,
+  question: () => msg`one pool or two?`,
+  incomplete: () => msg`members may be missing`,
+  offWan: (who) => msg`${who} out of reach over the WAN`,
+  serverCrashed: (who) => msg`${who} failed`,
+  failed: (who) => msg`${who} failed`,
+  suspect: (who) => msg`${who} suspect`,
+  serverLeft: (who) => msg`${who} just left`,
+  returned: (who) => msg`${who} came back`,
+};
+
+export function labelOf(problem: Unlabeled): Message {
+  const { kind, finding, live, names } = problem;
+  if (finding === undefined) return LABELS[kind]?.(series(names, NAMED_MAX)) ?? msg`not fully checked`;
+
+  if (kind === "merge" || kind === "pastMerge") {
+    const others = live === undefined ? [] : mergedSides(live.view).slice(1);
+    return mergeLabel(kind === "merge" ? finding.certainty : undefined, others.join(", "));
+  }
+
+  const label = findingLabel(finding.kind, problem);
+  return finding.certainty === "possible" ? msg`${label}?` : label;
+}
+
+function findingLabel(kind: string, { subject, names, tone }: Unlabeled): Message {
+  const title = titleOf(kind);
+  if (subject.kind === "link") return msg`${subject.between[1]} unreachable from ${subject.between[0]}`;
+  if (subject.kind === "datacenter" && kind === "wanUnreachable") return msg`${subject.name} unreachable`;
+
+  const places = datacentersIn(subject);
+  if (places.length > 0 && (tone === "outage" || names.length === 0))
+    return msg`${title} in ${series(places, NAMED_MAX)}`;
+  return names.length === 0 ? title : msg`${title}: ${series(names, NAMED_MAX)}`;
+}

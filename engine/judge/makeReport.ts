@@ -1,0 +1,84 @@
+/**
+ * The one function that says what is wrong with a cluster, and where. Nothing else of this folder may be imported.
+ *
+ * A report without problems needs proof: a source names all that it couldn't see or explain, and any of that is one.
+ */
+import { msg } from "../base/message.ts";
+import { hasRaft } from "../base/products.ts";
+import type { EarlierPings, Examined, Gap, Hints } from "../view/report/inputs.ts";
+import type { Check } from "../view/report/parts.ts";
+import type { Report } from "../view/report/report.ts";
+import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
+import { isLeaderRead } from "../view/servers.ts";
+import { isTest } from "../view/view.ts";
+import { WholeCluster } from "../view/wholeCluster.ts";
+import { gatherExamined, withEarlierPings, withPings } from "./examined.ts";
+import { headlineOf } from "./headline.ts";
+import { nextStep } from "./nextStep.ts";
+import { NO_ANSWER } from "./poolGaps.ts";
+import type { Gathered } from "./reason.ts";
+import { hidesMembers, rowsOf } from "./rows.ts";
+import { withServers } from "./servers.ts";
+import { isCalm, rate } from "./severity.ts";
+import { shareFor } from "./shares.ts";
+import { gatherWatched } from "./watched.ts";
+
+export interface Readings {
+  /** The watched or recorded pools. Undefined before the first answer. */
+  readonly cluster?: WholeCluster | undefined;
+  /** There has been no answer, and a problem keeps the observer from asking. */
+  readonly isFailing?: boolean | undefined;
+  /** Pasted text, or pings of the cluster's own pool that have just ended. */
+  readonly examined?: Examined | undefined;
+  readonly pings?: EarlierPings | undefined;
+  /** The ways into the cluster that couldn't be read. */
+  readonly gaps?: readonly Gap[] | undefined;
+}
+
+export function makeReport(readings: Readings, hints: Hints = {}): Report {
+  const { cluster, pings, gaps = [] } = readings;
+  const { reasons, seen } = withServers(gather(readings));
+  const current = { reasons: [...reasons, ...gaps], seen };
+  const all = pings === undefined ? current : withEarlierPings(current, pings);
+
+  // A test cluster has no Raft.
+  const without = cluster !== undefined && isTest(cluster.own) ? (["servers", "leader", "wan"] as const) : [];
+  const shares = new Map<string, Report>();
+  if (cluster !== undefined && cluster.pools.length > 1)
+    for (const pool of cluster.pools)
+      shares.set(pool.view.info.id, compose(shareFor(pool, all.reasons, cluster), hints, without));
+
+  return { ...compose(all, hints, without), shares };
+}
+
+function gather({ cluster, examined, isFailing }: Readings): Gathered {
+  if (cluster !== undefined) {
+    const watched = gatherWatched(cluster);
+    return examined === undefined ? watched : withPings(watched, gatherExamined(examined), cluster);
+  }
+  if (examined !== undefined) return gatherExamined(examined);
+
+  const unanswered: Gap = isFailing
+    ? { kind: "silent", sentence: NO_ANSWER }
+    : { kind: "waiting", sentence: msg`No member has answered yet.` };
+  return { reasons: [unanswered], seen: NOTHING_SEEN };
+}
+
+function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): Report {
+  const { seen } = gathered;
+  const { problems, notes } = rate(gathered);
+  const rows = rowsOf(problems, seen, hints, without);
+  const isListRead = seen.alive > 0 && !problems.some(hidesMembers);
+
+  return {
+    ...headlineOf(problems, rows, seen, hints.sides),
+    rows,
+    problems,
+    notes,
+    step: nextStep(problems, seen, isListRead, hints),
+    isRead: isListRead && (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead)),
+    isCalm: isCalm(problems, seen),
+    seen,
+    shares: new Map(),
+  };
+}

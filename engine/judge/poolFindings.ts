@@ -1,0 +1,105 @@
+/** Which findings of a cluster's pools count. Two pools that see one trouble give one problem. */
+import { shownDatacenter } from "../view/datacenters.ts";
+import {
+  countsServers,
+  forbidsCut,
+  hasTwoSides,
+  isAboutHealth,
+  isMerge,
+  kindRow,
+} from "../view/findingKinds.ts";
+import { CERTAINTIES } from "../view/kindRow.ts";
+import { isOver, mergedSides } from "../view/poolFacts.ts";
+import { distinctDatacenters, type Subject } from "../view/subject.ts";
+import { memberName, shownName, type MemberId } from "../view/view.ts";
+import { stateAt, WholeCluster, type PoolFinding } from "../view/wholeCluster.ts";
+import { ofFinding, type Reason } from "./reason.ts";
+
+export function findingsThatCount(cluster: WholeCluster): PoolFinding[] {
+  const kept: PoolFinding[] = [];
+
+  for (const found of cluster.findings) {
+    const isRepeated = kept.some(
+      (known) =>
+        known.view !== found.view && (repeats(found, known, cluster) || followsFrom(found, known, cluster)),
+    );
+    if (!isRepeated && !isOverruled(found, cluster) && !isNeedless(found, cluster)) kept.push(found);
+  }
+  return kept;
+}
+
+/**
+ * Two addresses that are one pool add nothing to a merge that the pool shows by itself, with its sides. Two pools that
+ * only look like halves of one may well be meant to be two.
+ */
+function isNeedless({ finding }: PoolFinding, { pools, findings }: WholeCluster): boolean {
+  const compared = pools.flatMap((pool) => pool.compared);
+  const isOwnMerge = ({ finding: other }: PoolFinding): boolean =>
+    isMerge(other) && other.certainty !== "possible" && !compared.includes(other);
+  return compared.includes(finding) && (finding.certainty === "possible" || findings.some(isOwnMerge));
+}
+
+export function ofPoolFinding(live: PoolFinding, cluster: WholeCluster): Reason {
+  const { view, finding, shown } = live;
+  const members = shown.members.map((row) => memberName(cluster.view, row));
+  const names = finding.brief?.names ?? finding.members.map((id) => shownName(view, id));
+  const subject = finding.subject ?? recordedSubject(live, names);
+  return { ...ofFinding({ ...shown, members }, isOver(view, finding)), subject, names, live, pool: view };
+}
+
+/** An older recording has only the finding's members. */
+function recordedSubject({ view, finding }: PoolFinding, names: readonly string[]): Subject {
+  const homes = finding.members.map((id) => shownDatacenter(view, id));
+  if (isMerge(finding))
+    return { kind: "sides", datacenters: distinctDatacenters([...homes, ...mergedSides(view)]) };
+
+  const datacenters = distinctDatacenters(homes);
+  return kindRow(finding.kind)?.isOutage
+    ? { kind: "datacenter", name: datacenters[0] ?? "" }
+    : { kind: "members", names, datacenters };
+}
+
+/** Whether to drop a health finding. Only the best-ranked pool may count servers, or say why members are down. */
+function isOverruled({ view, finding }: PoolFinding, cluster: WholeCluster): boolean {
+  if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
+
+  const isKnownBetter = (id: MemberId): boolean =>
+    cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive");
+
+  // No other pool can know better about a finding without members, unless this one has gone silent.
+  if (finding.members.length === 0) return cluster.isOutdated(view);
+
+  // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
+  const lost = view.findings.flatMap(({ kind, certainty, members }) =>
+    kind === "wanUnreachable" && certainty !== "possible" ? members : [],
+  );
+  return finding.members.every((id) => isKnownBetter(id) || (countsServers(finding) && lost.includes(id)));
+}
+
+/**
+ * Servers that meet in a LAN pool join each other over the WAN too, which is the same merge. The WAN pool's finding
+ * stays if it is the only alarm, or the more careful one.
+ */
+function followsFrom(wan: PoolFinding, lan: PoolFinding, cluster: WholeCluster): boolean {
+  const { view, finding } = wan;
+  if (view.info.poolType !== "wan" || lan.view.info.poolType !== "lan") return false;
+  if (!hasTwoSides(lan.finding) || !(hasTwoSides(finding) || finding.kind === "federation")) return false;
+
+  const isAlarm = lan.finding.certainty !== "possible" && !isOver(lan.view, lan.finding);
+  const isAsCareful = forbidsCut(lan.finding) || !forbidsCut(finding);
+  const isInLan = (id: MemberId): boolean =>
+    cluster.otherPlaces({ view, id }).some((place) => place.view === lan.view);
+  return isAlarm && isAsCareful && finding.members.length > 0 && finding.members.every(isInLan);
+}
+
+/** Whether a finding adds nothing to `known`. The two pools of a merge each name the other's members. */
+function repeats({ finding, shown }: PoolFinding, known: PoolFinding, cluster: WholeCluster): boolean {
+  const isSurer = CERTAINTIES.indexOf(finding.certainty) < CERTAINTIES.indexOf(known.finding.certainty);
+  if (finding.kind !== known.finding.kind || isSurer) return false;
+  if (shown.members.length === 0) return finding.id === known.finding.id;
+
+  const named = new Set(known.shown.members);
+  return shown.members.every((row) =>
+    isMerge(finding) ? cluster.placesOf(row).some(({ view }) => view === known.view) : named.has(row),
+  );
+}

@@ -1,0 +1,142 @@
+/** What a watched pool leaves open: it is silent, its list isn't whole, or it has a question for the user. */
+import { msg, type Message } from "../base/message.ts";
+import { hasRaft, hasWanPool } from "../base/products.ts";
+import { serversOf } from "../view/federation.ts";
+import { durationText } from "../view/formatting.ts";
+import { isIncomplete, isRaftOnly, lastAnswerMs } from "../view/poolFacts.ts";
+import type { Effect } from "../view/report/parts.ts";
+import { isApiOf } from "../view/sameCluster.ts";
+import { isLeaderRead } from "../view/servers.ts";
+import { stateOf, tagRecord, type PoolView } from "../view/view.ts";
+import { WholeCluster, type ClusterPool } from "../view/wholeCluster.ts";
+import type { Reason } from "./reason.ts";
+import { isSilent, seenIn } from "./seenInPools.ts";
+
+const WAN_UNREAD: Effect = { check: "wan", status: "unchecked" };
+
+export function gapsOf(pool: ClusterPool, cluster: WholeCluster): Reason[] {
+  const { view } = pool;
+  const subject = { kind: "source", address: view.reporters[0]?.address ?? "" } as const;
+  return [...questionsOf(pool, cluster), ...unread(pool, cluster)].map((gap) => ({
+    subject,
+    ...gap,
+    pool: view,
+  }));
+}
+
+function* unread(pool: ClusterPool, cluster: WholeCluster): Generator<Reason> {
+  const { view } = pool;
+  const hasListByGossip = cluster.pools.some(
+    (other) => !other.isStale && other.view.info.attach !== "api" && isApiOf(other.view, view),
+  );
+  // The guest has the members, and gets all that this API says about Raft.
+  if (hasListByGossip && isRaftOnly(view)) return;
+
+  const row = isWanBeside(view, cluster) && { effect: WAN_UNREAD };
+  if (pool.isStale) yield { ...(cluster.pools.every(isSilent) ? silence(pool) : unheard(pool)), ...row };
+
+  if (isIncomplete(view) && !hasListByGossip) {
+    const sentence = msg`Can't tell whether pools have merged, because members may be missing from this list.`;
+    yield { kind: "incomplete", sentence, ...row };
+  }
+
+  for (const { kind, message: sentence, advice } of view.problems) {
+    if (kind === "partial" && !isIncomplete(view)) yield { kind: "gap", sentence, effect: effectOfGap(view) };
+    if (kind === "severalAgents")
+      yield {
+        kind: "gap",
+        sentence,
+        effect: { check: "servers", status: "warning" },
+        step: [{ text: advice }],
+      };
+  }
+
+  const { alive, down } = seenIn(view);
+  if (!isRaftOnly(view) && alive + down.length === 0)
+    yield { kind: "gap", sentence: msg`No member is alive.` };
+}
+
+export const NO_ANSWER = msg`No member answers, so this is the last known state.`;
+
+export function silence({ view, nowMs, isFailing }: ClusterPool): Reason {
+  return {
+    kind: "silent",
+    sentence: (isFailing ? undefined : whyNoList(view)) ?? NO_ANSWER,
+    label: msg`no answer for ${durationText(nowMs - lastAnswerMs(view))}`,
+  };
+}
+
+/** The pool gives no list, while something else about its cluster is current. */
+function unheard(pool: ClusterPool): Reason {
+  const { view } = pool;
+  const sentence = (isSilent(pool) ? undefined : whyNoList(view)) ?? unheardSentence(view);
+  return { kind: "unheard", sentence, label: msg`no answer from ${view.info.name}` };
+}
+
+function whyNoList({ problems }: PoolView): Message | undefined {
+  return problems.find(({ kind }) => kind === "raftOnly")?.message;
+}
+
+function unheardSentence({ info, reporters: [asked] }: PoolView): Message {
+  return info.attach === "api" && asked !== undefined
+    ? msg`${asked.address} gives no list of ${info.name}.`
+    : msg`No member of ${info.name} answers.`;
+}
+
+/** With the whole list read, what an API withholds is about Raft, or about the rings. */
+function effectOfGap(view: PoolView): Effect {
+  const { kind, rings, servers, clusters } = seenIn(view);
+  const status = "unchecked";
+  if (!hasRaft(kind)) return { check: rings === "none" ? "members" : "rings", status };
+
+  const own = servers.filter(({ cluster }) => clusters.includes(cluster));
+  if (own.length === 0 || !own.every(isLeaderRead)) return { check: "leader", status };
+  return {
+    check: own.some(({ mayFail }) => mayFail === undefined) || !hasWanPool(kind) ? "servers" : "wan",
+    status,
+  };
+}
+
+function isWanBeside(view: PoolView, { own }: WholeCluster): boolean {
+  return view.info.poolType === "wan" && view !== own;
+}
+
+function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reason[] {
+  const question = view.census?.question;
+  if (question === undefined || meant.some(({ finding }) => finding === question.id)) return [];
+
+  const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;
+  if (stray !== undefined) return [stillInWan(stray)];
+
+  const { sentence, step } = question;
+  const datacenters = view.info.poolType === "lan" ? seenIn(view).clusters : [];
+  return [{ kind: "question", sentence, step, subject: { kind: "sides", datacenters } }];
+}
+
+/** The one server that a WAN pool's question is about, if it has left its LAN pool. */
+function strayThatLeft(wan: PoolView, pools: readonly ClusterPool[]): string | undefined {
+  const { groups = [], question } = wan.census ?? {};
+  if (question?.sides.length !== 2) return undefined;
+
+  const nodeIds = groups
+    .filter(({ selector, members }) => members === 1 && question.sides.includes(selector))
+    .flatMap(({ ids = [] }) => ids.filter((id) => stateOf(wan.columns.state[id]) !== "left"))
+    .flatMap((id) => tagRecord(wan, id)["id"] ?? []);
+  return pools
+    .filter(({ view, isStale }) => view.info.poolType === "lan" && !isStale)
+    .flatMap(({ view }) => serversOf(view))
+    .find(({ state, tags }) => state === "left" && nodeIds.includes(tags["id"] ?? ""))?.name;
+}
+
+function stillInWan(name: string): Reason {
+  return {
+    kind: "gap",
+    sentence: msg`${name} has left the LAN pool, but is still in the WAN pool.`,
+    effect: { check: "wan", status: "warning" },
+    step: [
+      {
+        text: msg`If ${name} was stopped, check again in two minutes: the WAN pool is slower to notice. If this lasts, it still runs.`,
+      },
+    ],
+  };
+}

@@ -1,0 +1,81 @@
+/** The rows of a report: what each check shows by itself, and the problems that stand in it. */
+import { worstMark } from "../base/document.ts";
+import { listed, msg, type Message } from "../base/message.ts";
+import { hasRaft, hasWanPool } from "../base/products.ts";
+import { CLI } from "../view/commandWords.ts";
+import type { Hints } from "../view/report/inputs.ts";
+import { CHECKS, type Check, type Effect } from "../view/report/parts.ts";
+import { hasProblem, type CheckRow, type Problem } from "../view/report/report.ts";
+import type { Seen } from "../view/seen.ts";
+import { FACTS, notChecked, type Facts } from "./facts.ts";
+
+/** `without` are the checks of what the cluster lacks. They get a row only for a problem. */
+export function rowsOf(
+  problems: readonly Problem[],
+  seen: Seen,
+  hints: Hints,
+  without: readonly Check[],
+): CheckRow[] {
+  const isSilent = hasProblem({ problems }, "silent");
+
+  return CHECKS.flatMap((check) => {
+    const own = problems.filter((problem) => problem.check === check);
+    if (own.length === 0 && (!appliesTo(check, seen) || without.includes(check))) return [];
+
+    const isKnown = !isSilent && (seen.alive > 0 || check === "leader");
+    const facts = isKnown ? FACTS[check](seen, hints) : notChecked(msg`this needs a member list`);
+    return rowOf(check, facts.status === "ok" ? (doubtAbout(check, facts, problems) ?? facts) : facts, own);
+  });
+}
+
+function appliesTo(check: Check, { kind, remote, rings }: Seen): boolean {
+  if (check === "servers" || check === "leader") return hasRaft(kind);
+  if (check === "wan") return hasWanPool(kind) || remote.length > 0;
+  return check !== "rings" || rings !== "none";
+}
+
+export function hidesMembers({ check, status }: Effect): boolean {
+  return check === "members" && status === "unchecked";
+}
+
+/** What another row's trouble leaves of facts that look fine. */
+function doubtAbout(check: Check, { facts }: Facts, problems: readonly Problem[]): Facts | undefined {
+  const isOfRaft = check === "servers" || check === "leader";
+  const isMerged = problems.some(({ kind }) => kind === "merge");
+
+  if (isOfRaft && (isMerged || problems.some(({ finding }) => finding?.kind === "splitRaft")))
+    return { status: "warning", facts: msg`${facts}; each side may see this differently` };
+  if ((check === "merges" || check === "servers") && problems.some(hidesMembers))
+    return notChecked(msg`this needs the whole member list`);
+  if (check === "rings" && isMerged) return notChecked(msg`open the ring pages of both sides`);
+  return undefined;
+}
+
+function rowOf(check: Check, own: Facts, problems: readonly Problem[]): CheckRow {
+  const status = worstMark([own, ...problems].map((each) => each.status));
+  // The members' own facts name those that are down.
+  const isCounted = ({ kind, names }: Problem): boolean =>
+    check === "members" && names.length > 0 && (kind === "failed" || kind === "suspect");
+  const [first, ...others] = problems.filter((problem) => !isCounted(problem));
+  if (first === undefined) return { check, status, facts: own.facts, ownFacts: own.facts, problems };
+
+  const text =
+    others.length === 0 ? sentenceOf(first) : msg`${sentenceOf(first)} (${others.length} more${CLI.verbose})`;
+  const keepsOwn = own.status !== "unchecked" && (check === "members" || first.status !== status);
+  return {
+    check,
+    status,
+    facts: keepsOwn ? msg`${own.facts}. ${text}` : text,
+    ownFacts: keepsOwn ? own.facts : "",
+    problems,
+  };
+}
+
+function sentenceOf({ kind, sentence, finding }: Problem): Message {
+  // The sentence of a merge only counts the newcomers.
+  const names = kind === "merge" ? (finding?.brief?.names ?? []) : [];
+  const text = names.length === 0 ? sentence : msg`${sentence} See ${listed(names)}.`;
+
+  if (finding === undefined || finding.certainty === "certain") return text;
+  return finding.certainty === "likely" ? msg`Likely: ${text}` : msg`Possible: ${text}`;
+}

@@ -1,0 +1,138 @@
+/** What the views of watched pools cover, and what they count. */
+import { memoize } from "../base/collections.ts";
+import { hasWanPool, productOfRole } from "../base/products.ts";
+import { isServer, ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
+import { isInPool } from "../view/memberStates.ts";
+import { isRaftOnly, leadershipIn } from "../view/poolFacts.ts";
+import { ALERTMANAGER, isRingView, systemOf } from "../view/ring.ts";
+import { rpcAddressOf } from "../view/role.ts";
+import { placesOf, type DownMember, type Seen } from "../view/seen.ts";
+import type { Leadership } from "../view/servers.ts";
+import {
+  countStates,
+  idsWith,
+  memberDatacenter,
+  memberName,
+  stateCode,
+  stateOf,
+  tagRecord,
+  type PoolView,
+} from "../view/view.ts";
+import { WholeCluster, type ClusterPool } from "../view/wholeCluster.ts";
+
+export const seenIn = memoize((view: PoolView): Seen => {
+  const { info, columns } = view;
+  const alive = stateCode("alive");
+  const states = columns.state.subarray(0, view.count);
+  const isRing = isRingView(view);
+
+  // A gossip address doesn't say which product is there, and a failed member may have lost its tags.
+  const tags = tagRecord(view, Math.max(0, states.indexOf(alive)));
+  const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
+
+  const servers = leadershipIn(view);
+  // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded.
+  const isForwarded = (cluster: string): boolean =>
+    view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) === true;
+  const own = servers
+    .filter(({ cluster, running }) => running || !isForwarded(cluster))
+    .map(({ cluster }) => cluster);
+
+  return {
+    kind: isRing ? "ring" : (product ?? info.kind),
+    poolTypes: [info.poolType],
+    ...placesOf([ownDatacenter(view), ...own], servers),
+    unlistedAt: view.count === 0 && isRaftOnly(view) ? view.reporters[0]?.address : undefined,
+    alive: countStates(view).alive,
+    down: [...downIn(view, "failed"), ...downIn(view, "suspect")],
+    servers,
+    rings: isRing ? ringsIn(view) : "none",
+    isAnonymous:
+      isRing &&
+      states.some(
+        (state, id) => state === alive && systemOf(view, id) === ALERTMANAGER && columns.pod[id] === 0,
+      ),
+    mayHavePartitions: isRing && !states.some((_, id) => [ALERTMANAGER, "loki"].includes(systemOf(view, id))),
+    hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
+    hasLogs: false,
+  };
+});
+
+function downIn(view: PoolView, state: DownMember["state"]): DownMember[] {
+  return idsWith(view, view.columns.state, stateCode(state)).map((id) => ({
+    name: memberName(view, id),
+    state,
+    cluster: shownDatacenter(view, id),
+    isServer: isServer(view, id),
+  }));
+}
+
+function ringsIn(view: PoolView): Seen["rings"] {
+  if (systemOf(view, 0) === ALERTMANAGER) return "none";
+  // Through Kubernetes, a ring's page that can't be read is a problem of the view.
+  const isOfPods = view.info.attach === "api" && view.reporters.length > 1;
+  return isOfPods || view.columns.rings.some((rings) => rings !== 0) ? "read" : "unread";
+}
+
+/** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */
+export function seenInCluster({ pools, view }: WholeCluster): Seen {
+  const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
+  const joined = { ...seenIn(view), poolTypes: pools.map((pool) => pool.view.info.poolType) };
+  if (lans.length === 0 || !hasWanPool(joined.kind)) return joined;
+
+  const local = lans.map((pool) => ownDatacenter(pool.view));
+  const remote = datacentersInWan(pools).filter((name) => !local.includes(name));
+  const wan = pools.find((pool) => !lans.includes(pool))?.view;
+  const counted = [...local, ...remote].map((cluster) => ({
+    ...wan?.servers?.find((each) => each.cluster === cluster),
+    cluster,
+    leader: undefined,
+    areFollowersRead: false,
+  }));
+  const asked = lans.filter((pool) => !isSilent(pool)).flatMap((pool) => leadershipIn(pool.view));
+  const servers = [...asked.map((each) => withLeaderName(each, wan)), ...counted];
+
+  return {
+    ...joined,
+    ...placesOf(
+      lans.flatMap((pool) => seenIn(pool.view).clusters),
+      servers,
+    ),
+    withoutClients: remote,
+    alive: remote.length === 0 ? joined.alive : aliveOutside(remote, view),
+    servers,
+  };
+}
+
+/** Whether nothing of the pool is current. An API without a member list may still say that nobody leads. */
+export function isSilent({ view, isStale, isFailing }: ClusterPool): boolean {
+  const saysNoLeader =
+    !isFailing && isRaftOnly(view) && leadershipIn(view).some(({ leader }) => leader === "");
+  return isStale && !saysNoLeader;
+}
+
+/** Another datacenter's leader is known by its RPC address. The WAN pool has its name, unless it advertises another. */
+function withLeaderName(servers: Leadership, wan: PoolView | undefined): Leadership {
+  if (wan === undefined) return servers;
+  const id = [...Array(wan.count).keys()].find(
+    (each) =>
+      memberDatacenter(wan, each) === servers.cluster &&
+      stateOf(wan.columns.state[each]) === "alive" &&
+      rpcAddressOf(wan, each) === servers.leader,
+  );
+  return id === undefined ? servers : { ...servers, leader: memberName(wan, id) };
+}
+
+function aliveOutside(datacenters: readonly string[], view: PoolView): number {
+  const alive = idsWith(view, view.columns.state, stateCode("alive"));
+  return alive.filter((id) => !datacenters.includes(memberDatacenter(view, id))).length;
+}
+
+function datacentersInWan(pools: readonly ClusterPool[]): string[] {
+  const names = new Set<string>();
+  for (const { view } of pools.filter((pool) => pool.view.info.poolType !== "lan"))
+    for (let id = 0; id < view.count; id += 1)
+      if (isInPool(stateOf(view.columns.state[id]))) names.add(memberDatacenter(view, id));
+  names.delete("");
+  return [...names].sort();
+}

@@ -1,0 +1,147 @@
+/** How bad each reason is, in which row it stands, and which comes first. Nothing else rates or ranks. */
+import { MARKS, type Mark } from "../base/document.ts";
+import { hasForceLeave } from "../base/products.ts";
+import { isMerge, kindRow } from "../view/findingKinds.ts";
+import { CERTAINTIES } from "../view/kindRow.ts";
+import { isUrgent, PROBLEM_KINDS, type Check, type Effect, type ProblemKind } from "../view/report/parts.ts";
+import type { Problem, Report, Tone } from "../view/report/report.ts";
+import type { Seen } from "../view/seen.ts";
+import { datacentersIn } from "../view/subject.ts";
+import { labelOf } from "./labels.ts";
+import { isAbout, type Gathered, type Reason } from "./reason.ts";
+
+const EFFECTS: Readonly<Record<ProblemKind, Effect>> = {
+  merge: { check: "merges", status: "error" },
+  pastMerge: { check: "merges", status: "error" },
+  question: { check: "merges", status: "warning" },
+  split: { check: "network", status: "error" },
+  offWan: { check: "wan", status: "error" },
+  election: { check: "leader", status: "error" },
+  serverCrashed: { check: "servers", status: "warning" },
+  serverLeft: { check: "servers", status: "warning" },
+  problem: { check: "members", status: "error" },
+  doubt: { check: "members", status: "warning" },
+  failed: { check: "members", status: "warning" },
+  suspect: { check: "members", status: "warning" },
+  returned: { check: "members", status: "warning" },
+  silent: { check: "members", status: "unchecked" },
+  waiting: { check: "members", status: "unchecked" },
+  unheard: { check: "members", status: "unchecked" },
+  incomplete: { check: "members", status: "unchecked" },
+  gap: { check: "members", status: "unchecked" },
+};
+
+export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "notes"> {
+  // A merge answers the question whether some groups are one pool.
+  const isMerged = reasons.some(({ finding }) => finding !== undefined && isMerge(finding));
+  const open = reasons.filter(({ kind }) => kind !== "question" || !isMerged);
+  const rated = open.map((reason) => toProblem(reason, seen)).sort(byUrgency);
+
+  // Once no member answers, only a merge is known to last.
+  const isSilent = reasons.some(({ kind }) => kind === "silent");
+  const counts = ({ kind, status }: Problem): boolean =>
+    isSilent ? kind === "silent" || kind === "merge" : status !== "ok";
+  return { problems: rated.filter(counts), notes: rated.filter((problem) => !counts(problem)) };
+}
+
+function toProblem(reason: Reason, seen: Seen): Problem {
+  const {
+    pool: _pool,
+    effect: _effect,
+    names = [],
+    subject = { kind: "source", address: "" },
+    ...told
+  } = reason;
+  const status = statusOf(reason, seen);
+  const problem = {
+    ...told,
+    names,
+    subject,
+    check: rowOf(reason, seen),
+    status,
+    tone: toneFor(reason, status),
+  };
+  return { ...problem, label: reason.label ?? labelOf(problem) };
+}
+
+function statusOf(reason: Reason, seen: Seen): Mark {
+  const { kind, finding, step = [], effect } = reason;
+  if (effect !== undefined) return effect.status;
+
+  // Where minutes count, a script must not wait for certainty.
+  if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
+
+  // The cause may be in doubt, but the servers say themselves that nobody leads.
+  const isLeaderless = seen.servers.some(({ cluster, leader }) => leader === "" && isAbout(reason, cluster));
+  if (isOutage(reason) && isLeaderless) return "error";
+
+  // For Consul and Nomad, and for rings, a finding says when too many are down.
+  const areManyDown = seen.kind === "serf" && seen.down.length > 0 && !areFewClientsDown(seen);
+  return kind === "failed" && areManyDown ? "error" : EFFECTS[kind].status;
+}
+
+/** Trouble with the servers of a datacenter that this one is only federated with stands in the WAN row. */
+function rowOf({ kind, finding, subject, effect = EFFECTS[kind] }: Reason, { remote }: Seen): Check {
+  const check = kindRow(finding?.kind ?? "")?.check ?? effect.check;
+  const places = subject === undefined ? [] : datacentersIn(subject);
+  const isElsewhere = places.length > 0 && places.every((name) => remote.includes(name));
+  return isElsewhere && ["members", "servers", "leader"].includes(check) ? "wan" : check;
+}
+
+function toneFor(reason: Reason, status: Mark): Tone {
+  const { kind, finding } = reason;
+  if (kind === "merge" || kind === "silent") return kind;
+
+  const isSplit = (finding?.kind ?? kind) === "split";
+  if (status === "error") return kind !== "doubt" && (isSplit || isOutage(reason)) ? "outage" : "trouble";
+  return ["failed", "suspect", "offWan", "serverCrashed", "serverLeft"].includes(kind) ? "trouble" : "doubt";
+}
+
+/** Whether a whole datacenter or ring has stopped serving. One server that is off the WAN stops nothing. */
+export function isOutage({ finding, subject }: Reason): boolean {
+  if (finding?.kind === "wanUnreachable" && subject?.kind === "members") return false;
+  return kindRow(finding?.kind ?? "")?.isOutage === true;
+}
+
+/** Only the pool's owners, or more evidence, can say whether it is a merge. */
+export function isMergeInDoubt({ kind, finding }: Reason): boolean {
+  if (finding === undefined) return kind === "question";
+  return isMerge(finding) && (finding.certainty === "possible" || finding.isByLooks === true);
+}
+
+/** Within a status, a merge comes first, because it makes the usual repairs harmful. Other datacenters come last. */
+function byUrgency(a: Problem, b: Problem): number {
+  const first = (applies: (problem: Problem) => boolean): number => Number(applies(b)) - Number(applies(a));
+  return (
+    MARKS.indexOf(a.status) - MARKS.indexOf(b.status) ||
+    first((problem) => problem.kind === "merge" || isMergeInDoubt(problem)) ||
+    first(({ tone }) => tone === "outage") ||
+    first(({ check }) => check !== "wan") ||
+    rankOfKind(a) - rankOfKind(b) ||
+    doubtOf(a) - doubtOf(b)
+  );
+}
+
+/** A missing server comes before any client. */
+function rankOfKind({ kind }: Problem): number {
+  return PROBLEM_KINDS.indexOf(kind === "serverLeft" ? "serverCrashed" : kind);
+}
+
+function doubtOf({ finding }: Problem): number {
+  return CERTAINTIES.indexOf(finding?.certainty ?? "certain");
+}
+
+/** Whether a few clients that are down are all that keeps the cluster from being healthy. */
+export function isCalm(problems: readonly Problem[], seen: Seen): boolean {
+  return (
+    seen.down.length > 0 &&
+    areFewClientsDown(seen) &&
+    problems.every(({ kind }) => kind === "failed" || kind === "suspect")
+  );
+}
+
+/** Whether those that are down are what autoscaling leaves behind: no server, and less than a third of the pool. */
+function areFewClientsDown({ kind, alive, down }: Seen): boolean {
+  const areFew = down.length === 1 ? alive > 0 : 2 * down.length < alive;
+  return areFew && hasForceLeave(kind) && !down.some(({ isServer }) => isServer);
+}

@@ -1,0 +1,37 @@
+/** Which of a cluster's reasons concern one of its pools. JSON and the metrics have an answer for each pool. */
+import { isMerge } from "../view/findingKinds.ts";
+import { shownName, type PoolView } from "../view/view.ts";
+import { WholeCluster, type ClusterPool } from "../view/wholeCluster.ts";
+import { silence } from "./poolGaps.ts";
+import { isAbout, type Gathered, type Reason } from "./reason.ts";
+import { isSilent, seenIn } from "./seenInPools.ts";
+
+export function shareFor(pool: ClusterPool, reasons: readonly Reason[], cluster: WholeCluster): Gathered {
+  const own = reasons.filter((reason) => concerns(reason, pool.view, cluster));
+  return {
+    reasons: isSilent(pool) ? [silence(pool), ...own.filter(({ kind }) => kind === "merge")] : own,
+    seen: seenIn(pool.view),
+  };
+}
+
+function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolean {
+  const { kind, finding, subject, pool, names = [] } = reason;
+  if (pool === view) return true;
+  if (finding !== undefined && isMerge(finding))
+    return cluster.findings.some((each) => each.view === view && isMerge(each.finding));
+  if (subject === undefined || subject.kind === "source") return pool === undefined && view === cluster.own;
+
+  const isWan = view.info.poolType === "wan";
+  if (kind === "offWan" || finding?.kind === "wanUnreachable") return isWan;
+
+  // A LAN pool has its own datacenter, and what its API says about the leaders of the others.
+  const { clusters, servers } = seenIn(view);
+  const leaderless = servers.filter(({ leader }) => leader === "").map(({ cluster }) => cluster);
+  const known = subject.kind === "datacenter" ? [...clusters, ...leaderless] : clusters;
+  if (!isWan) return known.length === 0 || known.some((name) => isAbout(reason, name));
+
+  // The WAN pool has the servers of all.
+  const named = new Set(names);
+  const rows = [...Array(view.count).keys()].flatMap((id) => cluster.rowOf({ view, id }) ?? []);
+  return rows.some((row) => named.has(shownName(cluster.view, row)));
+}

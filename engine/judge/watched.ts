@@ -1,0 +1,114 @@
+/** Gathers what the watched pools of a cluster show: their findings, their gaps, and the states of their members. */
+import { msg } from "../base/message.ts";
+import { isMissed, shownDatacenter } from "../view/datacenters.ts";
+import { isGone } from "../view/memberStates.ts";
+import { hasCrashed, hasServerJustLeft, opposingReporters, returnedIds } from "../view/poolFacts.ts";
+import { distinctDatacenters } from "../view/subject.ts";
+import {
+  idsWith,
+  shownName,
+  stateCode,
+  stateOf,
+  type MemberId,
+  type MemberState,
+  type PoolView,
+} from "../view/view.ts";
+import { stateAt, WholeCluster, type ClusterPool, type Place } from "../view/wholeCluster.ts";
+import { findingsThatCount, ofPoolFinding } from "./poolFindings.ts";
+import { gapsOf } from "./poolGaps.ts";
+import { ofMembers, type Gathered, type Named, type Reason } from "./reason.ts";
+import { seenInCluster } from "./seenInPools.ts";
+
+export function gatherWatched(cluster: WholeCluster): Gathered {
+  const found = findingsThatCount(cluster).map((live) => ofPoolFinding(live, cluster));
+  const cuts = found.flatMap(cutOf);
+  const isExplained = (place: Place): boolean => cuts.some((cut) => explains(cut, place));
+
+  const splits = cluster.pools.filter(({ view }) => !cuts.some(({ wan }) => wan === view)).flatMap(splitOf);
+  const gaps = cluster.pools.flatMap((pool) => gapsOf(pool, cluster));
+  return {
+    reasons: [
+      ...found,
+      ...splits,
+      ...gaps,
+      ...memberStates(cluster, isExplained),
+      ...offWan(cluster, isExplained),
+    ],
+    seen: seenInCluster(cluster),
+  };
+}
+
+/** A datacenter that the rest of a WAN pool doesn't reach. */
+interface Cut {
+  readonly wan: PoolView;
+  readonly datacenter: string;
+}
+
+function cutOf({ finding, subject, pool: wan }: Reason): Cut[] {
+  if (finding?.kind !== "wanUnreachable" || wan === undefined) return [];
+  if (subject?.kind === "link") return [{ wan, datacenter: subject.between[1] }];
+  return subject?.kind === "datacenter" ? [{ wan, datacenter: subject.name }] : [];
+}
+
+/** sfo is cut off: the others miss its servers, and it accuses all of theirs. Neither says more than the cut does. */
+function explains({ wan, datacenter }: Cut, place: Place): boolean {
+  if (place.view !== wan) return false;
+
+  const isInside = (id: MemberId | undefined): boolean =>
+    id === undefined || shownDatacenter(wan, id) === datacenter;
+  const isFailedOutside = wan.reporters.some(
+    ({ member, states }) => !isInside(member) && isGone(stateOf(states[place.id])),
+  );
+  return isInside(place.id) || !isFailedOutside;
+}
+
+function splitOf({ view, nowMs }: ClusterPool): Reason[] {
+  const ends = opposingReporters(view, nowMs)?.map(({ member = 0 }) => shownDatacenter(view, member));
+  if (ends === undefined) return [];
+
+  const sentence = msg`The pool is split in two: both sides run, but don't reach each other.`;
+  return [
+    {
+      kind: "split",
+      sentence,
+      subject: { kind: "sides", datacenters: distinctDatacenters(ends) },
+      pool: view,
+    },
+  ];
+}
+
+type IsExplained = (place: Place) => boolean;
+
+function memberStates(cluster: WholeCluster, isExplained: IsExplained): Reason[] {
+  const { view, pools } = cluster;
+  const nowMs = pools[0]?.nowMs ?? view.atMs;
+  const rowsIn = (state: MemberState): MemberId[] => idsWith(view, view.columns.state, stateCode(state));
+  const named = (rows: readonly MemberId[]): Named[] =>
+    rows.filter((row) => !isExplained(cluster.placeOf(row))).map((row) => namedAt(view, row));
+
+  const left = rowsIn("left");
+  const crashed = left.filter((row) => hasCrashed(view, row, nowMs) && !isMissed(view, row));
+  const justLeft = left.filter((row) => hasServerJustLeft(view, row, nowMs) && !hasCrashed(view, row, nowMs));
+  return [
+    ...ofMembers("failed", named(rowsIn("failed"))),
+    ...ofMembers("suspect", named(rowsIn("suspect"))),
+    ...ofMembers("serverCrashed", named(crashed)),
+    ...ofMembers("serverLeft", named(justLeft)),
+    ...ofMembers("returned", named(returnedIds(view, nowMs))),
+  ];
+}
+
+/** Servers that are alive in their LAN pool, but not in the WAN pool. */
+function offWan(cluster: WholeCluster, isExplained: IsExplained): Reason[] {
+  const rows = cluster.offWan.filter((row) => !cluster.placesOf(row).some(isExplained));
+  const inWan = rows.flatMap((row) => cluster.otherPlaces(cluster.placeOf(row)));
+  const servers = rows.map((row) => namedAt(cluster.view, row));
+
+  // A suspicion is often refuted, and its accuser may be the one at fault.
+  const status = inWan.every((place) => stateAt(place) === "suspect") ? "warning" : "error";
+  return ofMembers("offWan", servers).map((reason) => ({ ...reason, effect: { check: "wan", status } }));
+}
+
+function namedAt(view: PoolView, id: MemberId): Named {
+  return { name: shownName(view, id), cluster: shownDatacenter(view, id) };
+}

@@ -1,0 +1,41 @@
+/** A check and its report, as `check-pool` has them in JSON. */
+import { msg } from "../../base/message.ts";
+import { howToConfirm } from "../../diagnose/verdict/findingText.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { toPublicKind } from "../../view/publicNames.ts";
+import type { PlainFinding } from "../../view/report/inputs.ts";
+import { gapsIn, toAssessment, toCheckVerdict } from "../../view/report/released.ts";
+import { findingsIn, type Report } from "../../view/report/report.ts";
+import type { CheckRun } from "./checkRun.ts";
+
+export function checkJson({ scope, poolSize, members, pairs, pairsTried, cost }: CheckRun, report: Report) {
+  return {
+    version: 1,
+    verdict: toCheckVerdict(report),
+    assessment: toAssessment(report),
+    summary: report.problems[0]?.sentence ?? report.headline,
+    findings: findingsIn(report).map(toPublicFinding),
+    gaps: gapsIn(report).map(({ kind, sentence }) =>
+      kind === "question" ? msg`${sentence} If they are, say so${CLI.onePool}.` : sentence,
+    ),
+    scope,
+    poolSize,
+    members,
+    pairs,
+    pairsTried,
+    cost,
+  };
+}
+
+function toPublicFinding({
+  brief: _brief,
+  subject: _subject,
+  isByLooks: _isByLooks,
+  ...finding
+}: PlainFinding): PlainFinding {
+  return {
+    ...finding,
+    kind: toPublicKind(finding.kind),
+    toBeCertain: howToConfirm(finding),
+  };
+}

@@ -1,0 +1,70 @@
+/** Compares pools that the user watches as separate ones. Listing each other may be the only sign of their merge. */
+import { NO_EVIDENCE, type NamedPool } from "../../diagnose/evidence/evidence.ts";
+import { ViewReader } from "../../diagnose/evidence/fromView.ts";
+import { onePoolHint } from "../../diagnose/health/fromEvidence.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
+import { toPlain, type Finding } from "../../diagnose/verdict/finding.ts";
+import { ONE_POOL } from "../../view/publicNames.ts";
+import { countStates, type FindingRow } from "../../view/view.ts";
+
+/** A pair is compared again after this time, or as soon as members come or go. */
+const COMPARE_EVERY_MS = 5_000;
+
+interface Compared {
+  readonly atMs: number;
+  readonly sizes: string;
+  readonly finding: FindingRow | undefined;
+}
+
+export class PoolComparison {
+  private pairs = new Map<string, Compared>();
+
+  /** With `looksForHalves`, it also finds two pools that should be one. That takes pools that were named together. */
+  constructor(private readonly looksForHalves = false) {}
+
+  /** The findings about each pool, in the same order. Both pools of a pair get the same one. */
+  update(pools: readonly NamedPool[], nowMs: number): FindingRow[][] {
+    const before = this.pairs;
+    this.pairs = new Map();
+    const found = new Map(pools.map((pool): [NamedPool, FindingRow[]] => [pool, []]));
+
+    for (const [at, a] of pools.entries())
+      for (const b of pools.slice(at + 1)) {
+        const key = `${a.view.info.id}\n${b.view.info.id}`;
+        const compared = this.compare(a, b, before.get(key), nowMs);
+        this.pairs.set(key, compared);
+        if (compared.finding !== undefined)
+          for (const pool of [a, b]) found.get(pool)?.push(compared.finding);
+      }
+
+    return [...found.values()];
+  }
+
+  private compare(a: NamedPool, b: NamedPool, known: Compared | undefined, nowMs: number): Compared {
+    const sizes = [a, b].map(({ view }) => countStates(view).alive).join();
+    if (known?.sizes === sizes && nowMs - known.atMs < COMPARE_EVERY_MS) return known;
+
+    // Only the members that were named are compared, so nothing new is known while one of them is down.
+    if ([a, b].some(({ view }) => view.reporters[0]?.problem !== undefined))
+      return { atMs: nowMs, sizes, finding: known?.finding };
+
+    const [merge] = examine({ ...NO_EVIDENCE, namedPools: [a, b] }).findings;
+    const found = merge ?? (this.looksForHalves ? twoHalves(a, b) : undefined);
+    if (found === undefined) return { atMs: nowMs, sizes, finding: undefined };
+
+    const id = `${merge ? ONE_POOL : found.kind}/${a.name}`;
+    const sinceMs = known?.finding?.id === id ? known.finding.sinceMs : nowMs;
+    return { atMs: nowMs, sizes, finding: { ...toPlain(found), id, members: [], sinceMs } };
+  }
+}
+
+/** A finding if the two pools list each other as failed, or look like the halves of one pool. */
+function twoHalves(...pools: readonly [NamedPool, NamedPool]): Finding | undefined {
+  const lists = pools.map(({ view }) => ({ ...new ViewReader().list(view), reporter: "" }));
+  const hint = onePoolHint(lists.flatMap(({ members }) => members.filter(({ state }) => state === "alive")));
+  if (hint === undefined) return undefined;
+
+  return examine({ ...NO_EVIDENCE, lists }).findings.find(
+    ({ kind }) => kind === "split" || kind === "notJoined",
+  );
+}

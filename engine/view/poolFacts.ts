@@ -1,0 +1,131 @@
+/** Plain questions to the view of one pool: does it answer, is its list whole, who has just left or come back. */
+import { isMissed, ownDatacenter } from "./datacenters.ts";
+import { isGone } from "./memberStates.ts";
+import { roleOf } from "./role.ts";
+import type { Leadership } from "./servers.ts";
+import { SETTLED_MS } from "./timings.ts";
+import {
+  stateOf,
+  type FindingRow,
+  type MemberId,
+  type PoolProblem,
+  type PoolView,
+  type Reporter,
+} from "./view.ts";
+
+/** A change has been read and examined after this time. */
+const EXAMINED_AFTER_MS = 15_000;
+/** The largest pools are read about once a minute, so a member's older answer says nothing about now. */
+const OLD_AFTER_MS = 150_000;
+const RETURNED_WITHIN_MS = 300_000;
+
+export function leadershipIn(view: PoolView): readonly Leadership[] {
+  if (view.servers !== undefined) return view.servers;
+  // An older recording has only the peers that each reporter listed.
+  return (view.raft ?? []).map(({ peers }) => ({
+    cluster: ownDatacenter(view),
+    leader: peers.find(({ leader }) => leader)?.node,
+    areFollowersRead: false,
+  }));
+}
+
+/** A server that stays away becomes a finding after `SETTLED_MS`, or a little later in a large pool. */
+export function hasServerJustLeft(view: PoolView, id: MemberId, nowMs: number): boolean {
+  const forMs = nowMs - (view.columns.stateSinceMs[id] || -Infinity);
+  return forMs < SETTLED_MS + Math.max(EXAMINED_AFTER_MS, view.count) && roleOf(view, id) === "server";
+}
+
+/** Whether a missing server is listed as left although it was seen to fail. Autopilot does that within seconds. */
+export function hasCrashed(view: PoolView, id: MemberId, nowMs = view.atMs): boolean {
+  const { state, wasDown } = view.columns;
+  if (stateOf(state[id]) !== "left" || wasDown[id] !== 1) return false;
+  return hasServerJustLeft(view, id, nowMs) || isMissed(view, id);
+}
+
+/** Whether the API gives no member list, while servers still say who leads. */
+export function isRaftOnly({ problems }: Pick<PoolView, "problems">): boolean {
+  return problems.some(({ kind }) => kind === "raftOnly");
+}
+
+/** The members that are alive, but had failed a short while ago. */
+export function returnedIds(
+  { count, columns: { state, returnedAtMs } }: PoolView,
+  nowMs: number,
+): MemberId[] {
+  const sinceMs = Math.max(0, nowMs - RETURNED_WITHIN_MS);
+  const ids: MemberId[] = [];
+  for (let id = 0; id < count; id += 1)
+    if ((returnedAtMs[id] ?? 0) > sinceMs && stateOf(state[id]) === "alive") ids.push(id);
+  return ids;
+}
+
+/** Whether members may be missing: ACLs filtered every list, a list was truncated, or some pods are in no list. */
+export function isIncomplete({ reporters, problems }: Pick<PoolView, "reporters" | "problems">): boolean {
+  if (problems.some(({ kind }) => kind === "unlistedPods" || kind === "tooLarge")) return true;
+  return reporters.length > 0 && reporters.every(({ partial }) => partial !== undefined);
+}
+
+/** Whether no member may be missing, and Kubernetes has refused nothing. */
+export function isSeenWhole(view: PoolView): boolean {
+  return !isIncomplete(view) && !view.problems.some(({ kind }) => kind === "rights");
+}
+
+/** Whether all members of the other side are gone. That doesn't end a merge in which the Rafts merged too. */
+export function isOver({ columns }: PoolView, { kind, members }: FindingRow): boolean {
+  return kind === "pools" && members.length > 0 && members.every((id) => isGone(stateOf(columns.state[id])));
+}
+
+/** Only guests and API readers poll. Other sources push their changes. */
+function isPolled({ info }: PoolView): boolean {
+  return info.attach === "shadow" || info.attach === "api";
+}
+
+/** False while the pool is silent. Before the first silence, and in older recordings, only the reporters tell. */
+export function isAnswering(view: PoolView): boolean {
+  const { isSilent, reporters } = view;
+  if (isSilent !== undefined || !isPolled(view)) return isSilent !== true;
+  return reporters.length === 0 || reporters.some(({ problem }) => problem === undefined);
+}
+
+/** ms since 1970 of the last answer; for a source that isn't polled, of the last change. */
+export function lastAnswerMs(view: PoolView): number {
+  const answers = isPolled(view) ? view.reporters.map(({ answeredAtMs }) => answeredAtMs) : [];
+  return Math.max(0, ...answers) || view.atMs;
+}
+
+/** Two members that both answer, and report each other as failed: one of each side of a split. */
+export function opposingReporters(
+  { reporters, columns }: Pick<PoolView, "reporters" | "columns">,
+  nowMs: number,
+): readonly [Reporter, Reporter] | undefined {
+  const answering = reporters.filter(
+    ({ problem, answeredAtMs }) => problem === undefined && nowMs - answeredAtMs < OLD_AFTER_MS,
+  );
+
+  const holdsFailed = ({ states }: Reporter, { member }: Reporter): boolean =>
+    member !== undefined && stateOf(states[member]) === "failed";
+  // An answer from before the member was marked as failed shows no partition: it may have died since.
+  const hasAnsweredSince = ({ member = 0, answeredAtMs }: Reporter): boolean =>
+    answeredAtMs > (columns.stateSinceMs[member] ?? 0);
+  const opposes = (one: Reporter, other: Reporter): boolean =>
+    one !== other && holdsFailed(one, other) && hasAnsweredSince(one);
+
+  for (const one of answering) {
+    const other = answering.find((each) => opposes(one, each) && opposes(each, one));
+    if (other !== undefined) return [one, other];
+  }
+  return undefined;
+}
+
+/** The view's problems, keeping only one of those that say a member is down. */
+export function distinctProblems(view: PoolView | undefined): PoolProblem[] {
+  const keyOf = (problem: PoolProblem) =>
+    ["noListener", "unreachable", "timeout"].includes(problem.kind) ? "down" : problem;
+  return [...new Map(view?.problems.map((each) => [keyOf(each), each])).values()];
+}
+
+/** The datacenters that have merged, the pool's own first; empty if they are unknown. */
+export function mergedSides({ edges }: PoolView): string[] {
+  const ends = edges.filter(({ expected }) => !expected).flatMap(({ from, to }) => [from, to]);
+  return [...new Set(ends.filter((name) => name !== ""))];
+}

@@ -1,0 +1,63 @@
+/** What a source hands to `makeReport`. None of it is ranked yet. */
+import type { Message } from "../../base/message.ts";
+import type { Seen } from "../seen.ts";
+import type { Subject } from "../subject.ts";
+import type { FindingRow } from "../view.ts";
+import type { Effect, ProblemKind, Step } from "./parts.ts";
+
+/** A finding with its members by name. */
+export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
+  readonly members: readonly string[];
+  /** Only the names or networks of the members suggest it. */
+  readonly isByLooks?: boolean | undefined;
+}
+
+/** What rules out an all-clear without a finding: mostly something that wasn't read, or a question to the user. */
+export interface Gap {
+  readonly kind: ProblemKind;
+  readonly sentence: Message;
+  /** By default the source itself. */
+  readonly subject?: Subject;
+  /** Its row in the report, if its kind doesn't say. With the status `ok` it is only a note. */
+  readonly effect?: Effect;
+  /** What to do about it. For a question, what protects data while it is open. */
+  readonly step?: Step | undefined;
+}
+
+/** What one look has shown: pasted text, or the pings of one pool. */
+export interface Examined {
+  /** In the order in which to act on them. */
+  readonly findings: readonly PlainFinding[];
+  readonly seen: Seen;
+  readonly gaps: readonly Gap[];
+}
+
+/** A health check of a cluster that has been watched since. */
+export interface EarlierPings {
+  /** When the check ended, ms since 1970. */
+  readonly atMs: number;
+  readonly pools: readonly (Examined & { readonly name: string })[];
+  /** The names of the pools that weren't pinged. */
+  readonly skipped: readonly string[];
+}
+
+/** Words and commands that depend on how the user reached the cluster. They never change a status. */
+export interface Hints {
+  /** What would check these rows, where the caller knows better than the general advice. */
+  readonly leader?: Message | undefined;
+  readonly wan?: Message | undefined;
+  readonly network?: Message | undefined;
+  /** The arguments that reach the cluster, or name the pasted files. */
+  readonly source?: string;
+  /** The two sides of a merge or a question, and the command that goes on with them. */
+  readonly sides?: readonly string[] | undefined;
+  readonly separate?: string | undefined;
+  /** The command that declares all members to be one pool. */
+  readonly onePool?: string;
+  /** The command that removes all failed members. */
+  readonly leaveAll?: string | undefined;
+  /** What to do if something couldn't be read. */
+  readonly toSettle?: Step;
+  /** What to do about trouble that may pass by itself. */
+  readonly toWait?: Step;
+}

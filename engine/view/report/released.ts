@@ -1,0 +1,126 @@
+/**
+ * The report in the words and numbers that scripts rely on: JSON's values, exit codes, and the piped `Verdict:` line.
+ * They are released, so they keep their meaning. One rule holds for all: an error is never "can't tell".
+ */
+import { t, type Message } from "../../base/message.ts";
+import { isOnlyInformation } from "../findingKinds.ts";
+import { toPublicKind } from "../publicNames.ts";
+import { PROBLEM_KINDS, type ProblemKind } from "./parts.ts";
+import { hasProblem, mergesIn, type CheckRow, type Problem, type Report } from "./report.ts";
+import { uncheckedBy } from "./unchecked.ts";
+
+/** The worst first. `unknown` is "can't tell". */
+export const OUTCOMES = ["merged", "trouble", "unknown", "well"] as const;
+export type Outcome = (typeof OUTCOMES)[number];
+
+export function outcomeOf(report: Report): Outcome {
+  if (hasProblem(report, "merge")) return "merged";
+  if (
+    report.status === "error" ||
+    hasProblem(report, "problem", "offWan", "serverCrashed", "failed", "suspect")
+  )
+    return "trouble";
+  return reasonsOf(report).length > 0 ? "unknown" : "well";
+}
+
+/** The last line of `check-pool` and `observe --once` in a pipe, where scripts read it. */
+export function verdictLine(outcome: Outcome): string {
+  return {
+    merged: t`Verdict: merged.`,
+    trouble: t`Verdict: trouble.`,
+    unknown: t`Verdict: can't tell.`,
+    well: t`Verdict: well, as far as checked.`,
+  }[outcome];
+}
+
+/** The report as the JSON of every command has it. */
+export interface Assessment {
+  readonly outcome: Outcome;
+  /** Kinds of findings and of other problems. */
+  readonly reasons: readonly string[];
+  readonly unchecked: readonly string[];
+  readonly uncheckedText: Message;
+  readonly status: Report["status"];
+  readonly headline: Message;
+  readonly checks: readonly (Pick<CheckRow, "check" | "status" | "facts"> & Pick<Assessment, "reasons">)[];
+}
+
+export function toAssessment(report: Report): Assessment {
+  const { status, headline, rows, seen } = report;
+  const unchecked = uncheckedBy(seen);
+  return {
+    outcome: outcomeOf(report),
+    reasons: kindsOf(reasonsOf(report)),
+    unchecked: unchecked.parts,
+    uncheckedText: unchecked.sentence,
+    status,
+    headline,
+    checks: rows.map((row) => ({
+      check: row.check,
+      status: row.status,
+      facts: row.facts,
+      reasons: kindsOf(row.problems),
+    })),
+  };
+}
+
+/** The two fields of `observe` and `replay`. */
+export function verdictJson(report: Report): object {
+  const reasons = reasonsOf(report).map(({ kind, sentence }) => ({ kind, sentence }));
+  return { verdict: { outcome: outcomeOf(report), reasons }, assessment: toAssessment(report) };
+}
+
+function reasonsOf({ problems, notes }: Report): Problem[] {
+  return [...problems, ...notes].sort(
+    (a, b) => PROBLEM_KINDS.indexOf(a.kind) - PROBLEM_KINDS.indexOf(b.kind),
+  );
+}
+
+function kindsOf(problems: readonly Problem[]): string[] {
+  return [...new Set(problems.map(({ kind, finding }) => toPublicKind(finding?.kind ?? kind)))];
+}
+
+/** The `gaps` of `check-pool`: all that is neither a finding nor a member's state. */
+export function gapsIn(report: Report): Problem[] {
+  const known: readonly ProblemKind[] = ["split", "problem", "offWan", "serverCrashed", "failed", "suspect"];
+  return reasonsOf(report).filter(({ kind, finding }) => finding === undefined && !known.includes(kind));
+}
+
+export const CHECK_CODES = { healthy: 0, problem: 1, unknown: 2 } as const;
+export type CheckVerdict = keyof typeof CHECK_CODES;
+
+/** The verdict of `check-pool`. Without `--fail-on`, a warning is "can't tell", unless it is about a merge. */
+export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): CheckVerdict {
+  const { status, isRead } = report;
+  if (status === "error" || status === failOn) return "problem";
+  if (failOn !== undefined) return isRead ? "healthy" : "unknown";
+
+  if (hasProblem(report, "merge")) return "problem";
+  return outcomeOf(report) === "well" ? "healthy" : "unknown";
+}
+
+export const OBSERVE_CODES = { healthy: 0, unread: 1, merged: 3, problem: 4, unknown: 5 } as const;
+
+/** The exit code of `observe --once`. */
+export function toObserveCode(report: Report, alarmOn: "merge" | "trouble" = "merge"): number {
+  if (mergesIn(report).length > 0) return OBSERVE_CODES.merged;
+  if (alarmOn === "trouble") return OBSERVE_CODES[toCheckVerdict(report)];
+
+  // In an outage, an API may say who leads, but give no members.
+  return report.seen.unlistedAt === undefined ? OBSERVE_CODES.healthy : OBSERVE_CODES.unread;
+}
+
+export const DIAGNOSE_CODES = { apart: 0, mix: 1, problem: 1, unknown: 2 } as const;
+export type DiagnoseVerdict = keyof typeof DIAGNOSE_CODES;
+
+/** The verdict of `diagnose`. A few failed members are no problem there, and a merge by looks alone is a question. */
+export function toDiagnoseVerdict(report: Report): DiagnoseVerdict {
+  const reasons = reasonsOf(report);
+  const found = reasons.filter(({ finding }) => finding && !finding.isByLooks && !isOnlyInformation(finding));
+  if (found.some(({ kind }) => kind === "merge")) return "mix";
+  if (found.length > 0 || report.status === "error") return "problem";
+
+  const isMemberDown = ({ kind, names }: Problem): boolean =>
+    (kind === "failed" || kind === "suspect") && names.length > 0;
+  return reasons.every(isMemberDown) ? "apart" : "unknown";
+}
