@@ -7,6 +7,7 @@ import type { Hints } from "../view/report/inputs.ts";
 import type { Check } from "../view/report/parts.ts";
 import { leadershipOf, namesIn, ownServers, type Seen } from "../view/seen.ts";
 import { isLeaderRead, type Leadership } from "../view/servers.ts";
+import { leaderStatus } from "./severity.ts";
 
 export interface Facts {
   readonly status: Mark;
@@ -97,11 +98,15 @@ function mayFailText(count: number): Message {
   return count > 0 ? msg`${count}{one|#} may fail` : msg`none may fail`;
 }
 
-function leader({ leader, mayHaveLeader }: Leadership, { kind }: Seen, how: Hints): Facts {
+function leader(each: Leadership, { kind }: Seen, how: Hints): Facts {
+  const { leader, mayHaveLeader } = each;
   if (leader === undefined)
     return notChecked(how.leader ?? msg`run \`${raftProductOf(kind).raft.listPeers}\``);
   if (leader !== "") return { status: "ok", facts: leader };
-  return { status: "error", facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none` };
+  return {
+    status: leaderStatus(each),
+    facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none`,
+  };
 }
 
 /** `ams (3 of 3 servers, led by ams-server-1)` */
@@ -132,7 +137,8 @@ function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a serve
   };
 }
 
-function remoteServers({ size = 0, running = 0, leader }: Leadership): Facts {
+function remoteServers(each: Leadership): Facts {
+  const { size = 0, running = 0, leader } = each;
   const count = size === 0 ? "" : msg`${running} of ${size}{1 server|# servers}`;
   const withCount = (status: Mark, text: Message): Facts => ({
     status: worstMark([status, running < size ? "warning" : "ok"]),
@@ -140,7 +146,7 @@ function remoteServers({ size = 0, running = 0, leader }: Leadership): Facts {
   });
 
   if (leader === undefined) return withCount("unchecked", msg`for its leader, check it there`);
-  return leader === "" ? withCount("error", msg`no leader`) : withCount("ok", msg`led by ${leader}`);
+  return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
 }
 
 function rings({ rings, mayHavePartitions }: Seen): Facts {

@@ -4,7 +4,7 @@ import { countsServers } from "../view/findingKinds.ts";
 import { leadershipOf } from "../view/seen.ts";
 import { noLeaderSentence, type Leadership } from "../view/servers.ts";
 import { isAbout, type Gathered, type Reason } from "./reason.ts";
-import { isOutage } from "./severity.ts";
+import { isOutage, leaderStatus } from "./severity.ts";
 
 export function withServers({ reasons, seen }: Gathered): Gathered {
   const kept = reasons.filter((reason) => !reasons.some((other) => tellsMore(other, reason)));
@@ -30,7 +30,15 @@ function unreported(servers: Leadership, reasons: readonly Reason[]): Reason[] {
   if (leader === "" && !reasons.some((reason) => isOutage(reason) && isAbout(reason, cluster))) {
     const sentence = joinMessages([noLeaderSentence(place, mayHaveLeader), whyLeaderless(servers, reasons)]);
     const label = mayHaveLeader ? msg`no leader seen in ${place}` : msg`no leader in ${place}`;
-    return [{ kind: "election", subject, sentence, label }];
+    return [
+      {
+        kind: "election",
+        subject,
+        sentence,
+        label,
+        effect: { check: "leader", status: leaderStatus(servers) },
+      },
+    ];
   }
 
   if (running >= size || reasons.length > 0) return [];

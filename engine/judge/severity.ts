@@ -6,6 +6,7 @@ import { CERTAINTIES } from "../view/kindRow.ts";
 import { isUrgent, PROBLEM_KINDS, type Check, type Effect, type ProblemKind } from "../view/report/parts.ts";
 import type { Problem, Report, Tone } from "../view/report/report.ts";
 import type { Seen } from "../view/seen.ts";
+import type { Leadership } from "../view/servers.ts";
 import { datacentersIn } from "../view/subject.ts";
 import { labelOf } from "./labels.ts";
 import { isAbout, type Gathered, type Reason } from "./reason.ts";
@@ -72,12 +73,20 @@ function statusOf(reason: Reason, seen: Seen): Mark {
   if (isMergeInDoubt(reason)) return finding !== undefined && step.some(isUrgent) ? "error" : "warning";
 
   // The cause may be in doubt, but the servers say themselves that nobody leads.
-  const isLeaderless = seen.servers.some(({ cluster, leader }) => leader === "" && isAbout(reason, cluster));
+  const isLeaderless = seen.servers.some(
+    (each) => leaderStatus(each) === "error" && isAbout(reason, each.cluster),
+  );
   if (isOutage(reason) && isLeaderless) return "error";
 
   // For Consul and Nomad, and for rings, a finding says when too many are down.
   const areManyDown = seen.kind === "serf" && seen.down.length > 0 && !areFewClientsDown(seen);
   return kind === "failed" && areManyDown ? "error" : EFFECTS[kind].status;
+}
+
+/** An election is ordinary, so the first moments without a leader are only a warning. */
+export function leaderStatus({ leader, isPastElection }: Leadership): Mark {
+  if (leader === "") return isPastElection === false ? "warning" : "error";
+  return leader === undefined ? "unchecked" : "ok";
 }
 
 /** Trouble with the servers of a datacenter that this one is only federated with stands in the WAN row. */
@@ -115,16 +124,16 @@ function byUrgency(a: Problem, b: Problem): number {
   return (
     MARKS.indexOf(a.status) - MARKS.indexOf(b.status) ||
     first((problem) => problem.kind === "merge" || isMergeInDoubt(problem)) ||
-    first(({ tone }) => tone === "outage") ||
+    first(({ tone, finding }) => tone === "outage" && finding?.isEffect !== true) ||
     first(({ check }) => check !== "wan") ||
     rankOfKind(a) - rankOfKind(b) ||
     doubtOf(a) - doubtOf(b)
   );
 }
 
-/** A missing server comes before any client. */
+/** A missing server or leader comes before any client. */
 function rankOfKind({ kind }: Problem): number {
-  return PROBLEM_KINDS.indexOf(kind === "serverLeft" ? "serverCrashed" : kind);
+  return PROBLEM_KINDS.indexOf(kind === "serverLeft" || kind === "election" ? "serverCrashed" : kind);
 }
 
 function doubtOf({ finding }: Problem): number {

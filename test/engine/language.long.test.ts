@@ -2,24 +2,25 @@
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { ENGLISH, textOf, setBundle } from "../../engine/base/message.ts";
+import { ENGLISH, setBundle, textOf } from "../../engine/base/message.ts";
+import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { explain } from "../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../engine/diagnose/explain/explainText.ts";
-import { FIREWALL_FORMAT_IDS } from "../../engine/remediate/firewall/format.ts";
-import { clusterSides } from "../../engine/diagnose/census/sides.ts";
 import { diagnose } from "../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisMarkdown } from "../../engine/diagnose/verdict/diagnosisText.ts";
 import { RULES } from "../../engine/lint/rules/index.ts";
-import { lintFleet } from "../support/lint/lintFleet.ts";
+import { FIREWALL_FORMAT_IDS } from "../../engine/remediate/firewall/format.ts";
 import { openCase } from "../../engine/remediate/runbook/case.ts";
 import { commandsOf } from "../../engine/remediate/runbook/commands.ts";
 import { openJournal, withOffer } from "../../engine/remediate/runbook/journal.ts";
 import { NOTHING_SEEN } from "../../engine/remediate/runbook/observation.ts";
 import type { Action } from "../../engine/remediate/runbook/step.ts";
+import { outcomeOf } from "../../engine/view/report/released.ts";
 import { allPatterns } from "../buildScripts/words.ts";
+import { lintFleet } from "../support/lint/lintFleet.ts";
+import { withSlashes } from "../support/system.ts";
 import { mergedRoster } from "./remediate/firewall/rosters.ts";
 import { Play } from "./remediate/runbook/model/play.ts";
-import { withSlashes } from "../support/system.ts";
 
 const FOREIGN = Object.fromEntries(allPatterns().map((key) => [key, key.replace(/[a-z]/gi, "ж")]));
 
@@ -44,9 +45,9 @@ const PASTES = [...textsIn("test/fixtures/outputs"), ...textsIn("test/fixtures/l
 it("diagnoses the same", () => {
   const answers = () =>
     PASTES.map(([name, text]) => {
-      const { verdict, sides, findings, gaps } = diagnose([{ name, text }]);
+      const { report, sides, findings, gaps } = diagnose([{ name, text }]);
       const found = findings.map(({ id, kind, certainty, step }) => [id, kind, certainty, step]);
-      return { verdict: verdict.outcome, sides, found, asked: gaps.map(({ ask }) => ask.command) };
+      return { verdict: outcomeOf(report), sides, found, asked: gaps.map(({ ask }) => ask.command) };
     });
   expect(inForeign(answers)).toEqual(answers());
   expect(new Set(answers().map(({ verdict }) => verdict)).size).toBeGreaterThan(2);

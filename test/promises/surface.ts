@@ -6,6 +6,7 @@ import { TOOLS } from "../../engine/cli/commands/mcp/tools.ts";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { MeteredPool } from "../../engine/observe/metrics/poolMeter.ts";
 import type { Printed } from "../cases/commands.ts";
+import { reportOn } from "../engine/view/judged.ts";
 import { samplePool } from "../webview/samplePool.ts";
 
 /** Runs a command line without a shell, and gives its exit code and output. */
@@ -96,7 +97,9 @@ function manifestLines(): string[] {
 function metricLines(): string[] {
   const { counters } = new MeteredPool();
   const reading = { name: "dc1", id: "dc1", view: samplePool(2), counters };
-  return poolFamilies([reading], true).map(({ name }) => `metric ${name}`);
+  return poolFamilies([{ ...reading, report: reportOn(reading.view) }], true).map(
+    ({ name }) => `metric ${name}`,
+  );
 }
 
 function actionLines(): string[] {

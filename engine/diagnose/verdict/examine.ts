@@ -39,7 +39,11 @@ export function toExamined({ all, findings, servers }: Examination, gaps: readon
     .map(({ sentence, step }): Gap => ({ kind: "question", sentence, step, subject }));
 
   return {
-    findings: findings.map((finding) => ({ ...toPlain(finding), isByLooks: finding.isByLooks })),
+    findings: findings.map((finding) => ({
+      ...toPlain(finding),
+      isByLooks: finding.isByLooks,
+      isEffect: finding.isEffect,
+    })),
     seen,
     gaps: [...questions, ...countedAsFailed(all), ...gaps],
   };

@@ -93,7 +93,7 @@ export type CheckVerdict = keyof typeof CHECK_CODES;
 export function toCheckVerdict(report: Report, failOn?: "error" | "warning"): CheckVerdict {
   const { status, isRead } = report;
   if (status === "error" || status === failOn) return "problem";
-  if (failOn !== undefined) return isRead ? "healthy" : "unknown";
+  if (failOn !== undefined) return isRead && !hasProblem(report, "election") ? "healthy" : "unknown";
 
   if (hasProblem(report, "merge")) return "problem";
   return outcomeOf(report) === "well" ? "healthy" : "unknown";

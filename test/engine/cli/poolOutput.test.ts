@@ -1,11 +1,12 @@
 /** A pool as `observe` prints it. */
 import { expect, it } from "vitest";
 import { toTerminal } from "../../../engine/base/terminal.ts";
-import { eventText, findingParts, membersPart, poolJson } from "../../../engine/cli/poolOutput.ts";
-import { samplePool } from "../../webview/samplePool.ts";
-import { wholeOf } from "../view/judged.ts";
-import { reportDocument, reportOf } from "../../../engine/view/report/report.ts";
+import { eventText, membersPart, poolJson } from "../../../engine/cli/poolOutput.ts";
+import { findingParts } from "../../../engine/diagnose/verdict/findingText.ts";
+import { reportDocument } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
+import { samplePool } from "../../webview/samplePool.ts";
+import { reportOn } from "../view/judged.ts";
 
 it("says which members are servers, and what they run", () => {
   expect(toTerminal(membersPart(samplePool(5))).trimEnd()).toMatchInlineSnapshot(`
@@ -27,7 +28,9 @@ it("leaves out what no member tells, and an incarnation that nobody told", () =>
     srv-1  10.1.0.0:8301  alive  dc1  -
     srv-2  10.1.0.1:8301  alive  dc1  -"
   `);
-  expect(poolJson(view)).toMatchObject({ members: [{ incarnation: null }, { incarnation: null }] });
+  expect(poolJson(view, reportOn(view))).toMatchObject({
+    members: [{ incarnation: null }, { incarnation: null }],
+  });
 });
 
 it("tells what happened to the pool as a whole in a sentence", () => {
@@ -67,7 +70,7 @@ it("tells of a mix how certain it is, who came, since when, and the first safe s
 
 it("rules out a merge only with a whole list", () => {
   const pool = { ...samplePool(4), findings: [], problems: [] };
-  const textOf = (view: PoolView): string => toTerminal(reportDocument(reportOf(wholeOf(view).verdict)));
+  const textOf = (view: PoolView): string => toTerminal(reportDocument(reportOn(view)));
   expect(textOf(pool)).toMatch(/3 alive; srv-2 suspected\n.*Leader +not checked.*OK \] Merges/s);
 
   const reporters = pool.reporters.map((reporter) => ({ ...reporter, partial: "ACLs hide members" }));
@@ -80,12 +83,20 @@ it("rules out a merge only with a whole list", () => {
 });
 
 it("prints the finding's own first step, also where two sides may be meant as one pool", () => {
-  const finding = { kind: "pools", certainty: "likely", sentence: "Two sides.", firstStep: "Cut." } as const;
+  const finding = {
+    id: "",
+    evidence: [],
+    toBeCertain: "",
+    kind: "pools",
+    certainty: "likely",
+    sentence: "Two sides.",
+    firstStep: "Cut.",
+  } as const;
   expect(
     toTerminal(findingParts([{ ...finding, needsLanes: true }]))
       .split("\n")
       .slice(1, -1),
-  ).toEqual(["  Do first  Cut."]);
+  ).toEqual(["  Do first  Cut.", expect.stringMatching(/Confirm .*--one-pool/)]);
   expect(
     toTerminal(findingParts([{ ...finding, toBeCertain: "look" }]))
       .split("\n")

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { stateCode, type FindingRow, type PoolView } from "../../../engine/view/view.ts";
-import { byUrgency, statusText, type PoolStatus } from "../../../engine/view/poolStatus.ts";
+import { byToneAndName, statusText, type PoolStatus } from "../../../engine/view/poolStatus.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
 import { statusAt } from "./judged.ts";
 
@@ -36,7 +36,7 @@ it("says with which datacenter a pool is merged, and how certain that is", () =>
 
 it("takes a federation that began while it was watched for no merge, since it may be wanted", () => {
   const federated = statusOf(found({ kind: "federation", certainty: "possible" }));
-  expect(federated).toMatchObject({ outcome: "unknown", reasons: [{ kind: "doubt" }] });
+  expect(federated).toMatchObject({ tone: "doubt", problems: [{ kind: "doubt" }] });
 });
 
 it("says that a merge is over when only failed members of the other side are left", () => {
@@ -47,17 +47,17 @@ it("says that a merge is over when only failed members of the other side are lef
   expect(statusText(statusOf(cut))).toMatch(/^was merged with dc2 · .* failed$/);
   // One Raft stays merged, whatever gossip lists.
   const oneRaft = { ...cut, findings: view.findings.map((each) => ({ ...each, kind: "raft" })) };
-  expect(statusOf(oneRaft).outcome).toBe("merged");
+  expect(statusOf(oneRaft).tone).toBe("merge");
 });
 
 it("says for how long no member has answered, as soon as the pool is silent", () => {
-  expect(statusOf(dead, SAMPLE_MS + 5_000).outcome).toBe("unknown");
+  expect(statusOf(dead, SAMPLE_MS + 5_000).tone).toBe("silent");
   expect(statusText(statusOf(dead, SAMPLE_MS + 360_000))).toBe("no answer for 6 min");
   expect(statusText(statusOf(undefined, SAMPLE_MS, "a", true))).toBe("no answer");
   expect(statusText(statusOf(undefined))).toBe("no answer yet");
   // A test cluster reports changes, and a quiet one has none.
   const cluster = { ...dead, info: { ...dead.info, attach: "cluster" } } as const;
-  expect(statusOf(cluster, SAMPLE_MS + 360_000).outcome).toBe("well");
+  expect(statusOf(cluster, SAMPLE_MS + 360_000).tone).toBe("well");
 });
 
 it("says that a pool is split if two members answer and hold each other failed, not if one of them died", () => {
@@ -92,7 +92,7 @@ it("puts the worst pool first, test clusters last, and counts in names as people
     statusOf(view, SAMPLE_MS, "likely"),
     statusOf(found({ certainty: "certain" }), SAMPLE_MS, "certain"),
   ];
-  expect(pools.sort(byUrgency).map(({ name }) => name)).toEqual([
+  expect(pools.sort(byToneAndName).map(({ name }) => name)).toEqual([
     "certain",
     "likely",
     "silent",

@@ -1,21 +1,21 @@
 /** One member list, as each source would gather it. */
 import { formatAddress } from "../../../engine/base/address.ts";
 import { textOf, type Message } from "../../../engine/base/message.ts";
-import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
 import { listedState } from "../../../engine/diagnose/input/cells.ts";
-import { apiReport } from "../../../engine/observe/check/apiReport.ts";
-import { WholeCluster } from "../../../engine/view/wholeCluster.ts";
+import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
+import { checkJson } from "../../../engine/observe/check/checkJson.ts";
+import { apiRun, pingRun } from "../../../engine/observe/check/checkRun.ts";
 import type { KnownMember } from "../../../engine/observe/check/memberList.ts";
-import { buildReport, type CheckReport } from "../../../engine/observe/check/report.ts";
 import { Results } from "../../../engine/observe/check/results.ts";
 import { Endpoint, GuestTransport } from "../../../engine/observe/client/guest/guestTransport.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";
 import { agentFacts } from "../../../engine/protocol/products/agentFacts.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
-import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
-import { toAssessment, type Assessment } from "../../../engine/view/publicNames.ts";
+import { toAssessment, type Assessment } from "../../../engine/view/report/released.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
+import { reportOn, wholeOf } from "./judged.ts";
 
 interface Answer {
   readonly assessment: Assessment;
@@ -31,10 +31,10 @@ export function answersTo(members: readonly ListedMember[]) {
   const view = observed(members);
   const diagnosis = diagnose([{ name: "paste", text: printed(members) }]);
   return {
-    live: essence({ ...view, assessment: toAssessment(poolVerdict(view)) }),
+    live: essence({ ...view, assessment: toAssessment(reportOn(view)) }),
     check: essence(checked(members)),
-    kubernetes: essence(apiReport(new WholeCluster({ view }), 0)),
-    paste: essence({ ...diagnosis, assessment: toAssessment(diagnosis.verdict) }),
+    kubernetes: essence(checkJson(apiRun(wholeOf(view), 0), reportOn(view))),
+    paste: essence({ ...diagnosis, assessment: toAssessment(diagnosis.report) }),
   };
 }
 
@@ -53,7 +53,7 @@ function observed(members: readonly ListedMember[]): PoolView {
   return observer.viewBuilder.snapshot(START_MS);
 }
 
-function checked(members: readonly ListedMember[]): CheckReport {
+function checked(members: readonly ListedMember[]): Answer {
   const known = members.map(({ name, ip, port, status, tags }): [string, KnownMember] => {
     const agent = agentFacts(Object.fromEntries(tags));
     return [name, { name, ip, port, state: listedState(status), agent, known: "tags", incarnation: 1 }];
@@ -71,7 +71,8 @@ function checked(members: readonly ListedMember[]): CheckReport {
   const results = new Results({ seeds: [seed], poolType: "lan" }, transport, [
     { request, sentAt: 0, result: "answered", list },
   ]);
-  return buildReport(results, [], true, { requests: 1, bytes: 0, durationMs: 0 });
+  const run = pingRun(results, [], true, { requests: 1, bytes: 0, durationMs: 0 });
+  return checkJson(run, makeReport(run));
 }
 
 function printed(members: readonly ListedMember[]): string {

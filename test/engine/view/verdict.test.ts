@@ -1,6 +1,6 @@
 /** Pools are generated, observed, and shown everywhere. No surface may come to a verdict of its own. */
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { ok } from "../../../engine/base/result.ts";
 import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
@@ -17,20 +17,20 @@ import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../engine/observe/metrics/poolMeter.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
 import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
-import { judge, type Outcome } from "../../../engine/view/verdict.ts";
+import type { Outcome } from "../../../engine/view/report/released.ts";
+import { reportDocument } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { barSummary } from "../../../extension/statusSummary.ts";
 import { poolRow } from "../../../extension/trees/poolRows.ts";
 import { textOf } from "../../../webview/l10n.ts";
-import { pageReport } from "../../../webview/overview/report.ts";
 import { pictureOf } from "../../../webview/overview/picture.ts";
+import { pageReport } from "../../../webview/overview/report.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
-import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
-import { answersTo } from "./sources.ts";
 import { runsOf } from "../../support/longRun.ts";
-import { statusAt, wholeOf } from "./judged.ts";
-import { reportDocument, reportOf } from "../../../engine/view/report/report.ts";
+import { INFO, START_MS } from "../observe/recording/sampleRecording.ts";
+import { reportOn, statusAt, wholeOf } from "./judged.ts";
+import { answersTo } from "./sources.ts";
 
 const rarely = fc.integer({ min: 0, max: 4 }).map((number) => number === 0);
 
@@ -131,13 +131,13 @@ function shownOutcomes(view: PoolView): Record<string, string> {
   const overview = pageReport(pictureOf(wholeOf({ view })));
   return {
     // Also what assistants get.
-    terminal: reading(toTerminal(reportDocument(reportOf(wholeOf(view).verdict))), {
+    terminal: reading(toTerminal(reportDocument(reportOn(view))), {
       merged: /^\[FAIL.*merged/,
       trouble: /^\[(FAIL\] Slow member|WARN\] .* ha(s|ve) failed)/,
       unknown: /^.*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
       well: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
-    json: (poolJson(view) as { verdict: { outcome: string } }).verdict.outcome,
+    json: (poolJson(view, reportOn(view)) as { verdict: { outcome: string } }).verdict.outcome,
     overview: reading(`${overview.tone}: ${toTerminal(reportDocument(overview))}`, {
       merged: /^merge/,
       trouble: /^(degraded|broken)/,
@@ -274,19 +274,4 @@ it("calls neither of two observed pools well if they are one", () => {
   );
   const sameAs = [{ id: "b", name: "b", address: "" }];
   expect(textOf(pageReport(pictureOf(wholeOf({ view, sameAs }))).headline)).toMatch(/one pool\?$/);
-});
-
-describe("a finding", () => {
-  it.each([
-    ["pools", "possible", "merged"],
-    ["federation", "likely", "merged"],
-    ["federation", "possible", "unknown"],
-    ["quorumLost", "certain", "trouble"],
-    ["nameConflict", "possible", "unknown"],
-    ["thisMachine", "certain", "unknown"],
-  ] as const)("of the kind %s that is %s gives %s, and establishes nothing", (kind, certainty, outcome) => {
-    const findings = [{ kind, certainty, sentence: "" }];
-    const verdict = judge({ findings, reasons: [], shown: "All is well." });
-    expect(verdict).toMatchObject({ outcome, established: undefined });
-  });
 });

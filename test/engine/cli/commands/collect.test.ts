@@ -6,6 +6,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { COLLECT_SCRIPT } from "../../../../engine/cli/commands/collect.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
 import { SECRET_PLACES } from "../../../support/secretPlaces.ts";
 import { ShellFolder } from "../../../support/shell.ts";
 
@@ -62,8 +63,8 @@ describe("the script of `lanekeeper collect`", () => {
       expect(out.trimEnd().split("\n").at(-1)).toMatch(new RegExp(`&& lanekeeper diagnose ${FILE}$`));
       const text = readFileSync(path.join(folder, FILE), "utf8");
       expect(text).toContain(`[${hostname()}]$ consul members -detailed\n${MEMBERS}\n`);
-      const { verdict, unread } = diagnose([{ name: FILE, text }], []);
-      expect({ outcome: verdict.outcome, unread }).toEqual({ outcome: "merged", unread: [] });
+      const { report, unread } = diagnose([{ name: FILE, text }], []);
+      expect({ outcome: outcomeOf(report), unread }).toEqual({ outcome: "merged", unread: [] });
     },
   );
 

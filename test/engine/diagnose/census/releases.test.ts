@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { textOf } from "../../../../engine/base/message.ts";
-import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { parseLane } from "../../../../engine/diagnose/census/sides.ts";
-import { memberlistPage, pod, podList } from "../../../support/pods.ts";
+import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
+import { memberlistPage, pod, podList } from "../../../support/pods.ts";
 import { inOneWord } from "../verdict/answer.ts";
 
 function judge(members: string, pods: readonly object[] | string, lane?: string) {
@@ -290,7 +291,7 @@ it("pods alone get the command that lists the members", () => {
   const diagnosis = diagnose([
     { name: "pods.json", text: podList([OTHER, pod("loki", "prod/loki-0", "10.1.0.10")]) },
   ]);
-  expect(diagnosis.verdict.outcome).toBe("unknown");
+  expect(outcomeOf(diagnosis.report)).toBe("unknown");
   expect(diagnosisText(diagnosis)).toContain(
     "kubectl get --raw /api/v1/namespaces/prod/pods/loki-0:3100/proxy/memberlist",
   );

@@ -6,9 +6,11 @@ import { stateBetween } from "../../../../engine/diagnose/census/raftBetween.ts"
 import { memberByName, type Member } from "../../../../engine/diagnose/evidence/member.ts";
 import { configurationsOf } from "../../../../engine/diagnose/evidence/raft.ts";
 import { serversIn } from "../../../../engine/diagnose/health/servers.ts";
-import { examine } from "../../../../engine/diagnose/verdict/examine.ts";
+import { examine, toExamined } from "../../../../engine/diagnose/verdict/examine.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { RaftAnswers, withShared } from "../../../../engine/observe/client/raft/raftAnswers.ts";
 import { planRecovery, recoveryDocument } from "../../../../engine/remediate/runbook/peersJson.ts";
+import { outcomeOf, toAssessment, toCheckVerdict } from "../../../../engine/view/report/released.ts";
 import { leaderSentences, type RaftPeer } from "../../../../engine/view/servers.ts";
 import { runInProcess } from "../../../support/inProcess.ts";
 import { evidence, raftOf, server } from "../verdict/lists.ts";
@@ -38,7 +40,7 @@ function ask(script: string, said: string, lastContactMs?: number) {
   const states = { kind: "states", members, isComplete: true, raft: raftAnswers } as const;
   const raft = configurationsOf({ raftAnswers });
   const signals = [{ kind: "consul", poolType: "lan", members, signals: [states] }] as const;
-  return { members, states, raft, ...examine(evidence([members], { raft, signals })) };
+  return { members, states, raft, ...reported(evidence([members], { raft, signals })) };
 }
 
 describe("the answers on the RPC port", () => {
@@ -95,8 +97,8 @@ describe("the answers on the RPC port", () => {
     ["1::123", /^No server that answered knows a leader in dc1\./],
     ["1::123 2::123", /^There is no leader in dc1\./],
   ])("follow that rule during an election too: %s", (said, sentence) => {
-    const { servers, verdict } = ask("aaa", said, 6_000);
-    const sentences = [...leaderSentences(servers), ...verdict("").reasons.map((each) => each.sentence)];
+    const { servers, report } = ask("aaa", said, 6_000);
+    const sentences = [...leaderSentences(servers), ...report.problems.map((each) => each.sentence)];
     expect(sentences.map((each) => textOf(each))).toEqual([
       expect.stringMatching(sentence),
       expect.stringMatching(sentence),
@@ -135,9 +137,14 @@ describe("the answers on the RPC port", () => {
   });
 
   it("make an election a state, but no finding", () => {
-    const { findings, servers, verdict } = ask("aaa", "2::123 3:1:123", 6_000);
+    const { findings, servers, report } = ask("aaa", "2::123 3:1:123", 6_000);
     expect([findings, servers]).toMatchObject([[], [{ leader: "" }]]);
-    expect(verdict("")).toMatchObject({ outcome: "unknown", reasons: [{ kind: "election" }] });
+    expect(toAssessment(report)).toMatchObject({
+      outcome: "unknown",
+      status: "warning",
+      reasons: ["election"],
+    });
+    expect(toCheckVerdict(report, "error")).toBe("unknown");
   });
 
   it.each([
@@ -145,8 +152,8 @@ describe("the answers on the RPC port", () => {
     ["1:1:123", "followers"],
     ["1:1:123 2:1:123 3:1:123", "otherDatacenters"],
   ])("“%s” leave %s unchecked", (said, part) => {
-    const { outcome, unchecked } = ask("aaa", said).verdict("");
-    expect([outcome, unchecked.parts[0]]).toEqual(["well", part]);
+    const { outcome, unchecked } = toAssessment(ask("aaa", said).report);
+    expect([outcome, unchecked[0]]).toEqual(["well", part]);
   });
 
   it("don't say how many servers may fail", () => {
@@ -232,9 +239,9 @@ it("gives no all-clear if the API lists one peer by address and the others by no
   const peers = raftOf(members).peers.map((peer, at) => (at === 2 ? { ...peer, id: peer.address } : peer));
   const reports = members.map(({ name, ip }) => ({ reporter: `${ip}:8500`, self: name, raft: peers }));
   const raft = configurationsOf({ raftAnswers: new RaftAnswers().update(0, reports, () => members) });
-  const { findings, verdict } = examine(evidence([members], { raft }));
+  const { findings, report } = reported(evidence([members], { raft }));
   expect(findings).toMatchObject([{ kind: "mixedPeerIds", step: "compareRaftProtocols" }]);
-  expect(verdict("well").outcome).toBe("unknown");
+  expect(outcomeOf(report)).toBe("unknown");
 });
 
 it("allows for a leader of Consul that pasted peers have at its old address", () => {
@@ -243,7 +250,7 @@ it("allows for a leader of Consul that pasted peers have at its old address", ()
   const peers = raft.peers.map((peer) =>
     peer.leader ? { ...peer, node: "(unknown)", address: "10.1.0.9:8300", leader: false } : peer,
   );
-  expect(examine(evidence([members], { raft: [{ ...raft, peers }] })).findings).toMatchObject([
+  expect(reported(evidence([members], { raft: [{ ...raft, peers }] })).findings).toMatchObject([
     { step: "awaitAddresses" },
   ]);
 });
@@ -284,9 +291,9 @@ it.each([
 });
 
 it("can't tell if the leader was asked just before its election, and the others after it", () => {
-  const { findings, verdict } = ask("aaa", "1::123 2:1:123 3:1:123");
+  const { findings, report } = ask("aaa", "1::123 2:1:123 3:1:123");
   expect(findings).toMatchObject([{ kind: "notFollowing", certainty: "possible" }]);
-  expect(verdict("").outcome).toBe("unknown");
+  expect(outcomeOf(report)).toBe("unknown");
 });
 
 describe("a leader that only another source names", () => {
@@ -317,7 +324,12 @@ it.each([
     { kind: "consul", poolType: "lan", members, signals: [{ ...asked.states, members }] },
   ] as const;
 
-  const { reasons } = examine(evidence([members], { raft: asked.raft, signals })).verdict("");
+  const { problems: reasons } = reported(evidence([members], { raft: asked.raft, signals })).report;
   expect(reasons.map(({ kind }) => kind)).toEqual(["merge", "election"]);
   expect(textOf(reasons[1]?.sentence ?? "")).toMatch(words);
 });
+
+function reported(...given: Parameters<typeof examine>) {
+  const examination = examine(...given);
+  return { ...examination, report: makeReport({ examined: toExamined(examination) }) };
+}

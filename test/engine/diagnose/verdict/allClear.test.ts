@@ -112,7 +112,7 @@ it.each([
 
 describe("the headline of an all-clear", () => {
   const headline = (...texts: string[]): string =>
-    textOf(diagnose(texts.map((text) => ({ name: "paste", text }))).verdict.established ?? "none");
+    textOf(diagnose(texts.map((text) => ({ name: "paste", text }))).allClear ?? "none");
 
   it("says that a log doesn't show who is in the pool", () => {
     expect(diagnosisText(diagnose([{ name: "paste", text: HEALTHY_LOG }]))).toMatch(

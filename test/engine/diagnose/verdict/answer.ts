@@ -1,12 +1,12 @@
 /** The answer to a text in one word, for tests. */
 import * as engine from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { toDiagnoseVerdict, type DiagnoseVerdict } from "../../../../engine/view/publicNames.ts";
+import { toDiagnoseVerdict, type DiagnoseVerdict } from "../../../../engine/view/report/released.ts";
 
 type Answered = Omit<engine.Diagnosis, "verdict"> & { readonly verdict: DiagnoseVerdict };
 
 /** With the verdict as JSON and the exit code have it. */
 export function inOneWord(diagnosis: engine.Diagnosis): Answered {
-  return { ...diagnosis, verdict: toDiagnoseVerdict(diagnosis.verdict) };
+  return { ...diagnosis, verdict: toDiagnoseVerdict(diagnosis.report) };
 }
 
 export function diagnose(...given: Parameters<typeof engine.diagnose>): Answered {

@@ -3,13 +3,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
-import { isMerge } from "../../../../engine/view/findingKinds.ts";
 import { parseLane, type Lane } from "../../../../engine/diagnose/census/sides.ts";
 import { checksText, checkText } from "../../../../engine/diagnose/verdict/checks.ts";
+import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisMarkdown, diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { worded } from "../../../support/worded.ts";
+import { isMerge } from "../../../../engine/view/findingKinds.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
 import { runsOf } from "../../../support/longRun.ts";
+import { worded } from "../../../support/worded.ts";
 
 const LOGS = "test/fixtures/logs";
 const OUTPUTS = "test/fixtures/outputs";
@@ -188,12 +189,12 @@ it("says honestly that a text holds nothing", () => {
 it("names the text that says nothing while others do", () => {
   const members = "$ serf members\na1  10.1.0.1:7946  alive  dc=dc1\n";
   const refused = "Error retrieving members: dial tcp 127.0.0.1:8500: connect: connection refused";
-  const { gaps, verdict } = diagnose([
+  const { gaps, report } = diagnose([
     { name: "here.txt", text: members },
     { name: "there.txt", text: refused },
   ]);
   expect(worded(gaps.map(({ what }) => what))).toContain("Nothing in there.txt shows the members of a pool.");
-  expect(verdict.outcome).toBe("unknown");
+  expect(outcomeOf(report)).toBe("unknown");
 });
 
 it("never repeats what may be a gossip key or a token", () => {

@@ -4,7 +4,7 @@ import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { explainText } from "../../../../engine/diagnose/explain/explainText.ts";
 import { diagnose, type Diagnosis } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { toDiagnoseVerdict } from "../../../../engine/view/publicNames.ts";
+import { toAssessment, toDiagnoseVerdict } from "../../../../engine/view/report/released.ts";
 
 /** A file of a real cluster, up to this line. */
 function captured(file: string, lastLine = Infinity): string {
@@ -16,7 +16,7 @@ function diagnosisOf(...texts: string[]): Diagnosis {
 }
 
 function outcomeOf(...texts: string[]): string {
-  return diagnosisOf(...texts).verdict.outcome;
+  return toAssessment(diagnosisOf(...texts).report).outcome;
 }
 
 it.each([
@@ -89,13 +89,13 @@ it.each([
     '2026-01-05T10:00:10.000Z [INFO]  agent.client: adding server: server="server-1 (Addr: tcp/10.1.0.1:8300) (DC: dc1)"',
     `2026-01-05T10:01:00.000Z [INFO]  agent.client.serf.lan: serf: EventMemberFailed: ${name} ${ip}`,
   ];
-  expect(toDiagnoseVerdict(diagnosisOf(log.join("\n")).verdict)).toBe(verdict);
+  expect(toDiagnoseVerdict(diagnosisOf(log.join("\n")).report)).toBe(verdict);
 });
 
 it("a failed server isn't taken for a client in a log that was filtered to Serf's lines", () => {
   const lines = captured("consul-recovered/prod-client-1.log").split("\n");
   const untilOutage = lines.slice(0, 42).filter((line) => /serf: .*prod-server-2/.test(line));
-  expect(toDiagnoseVerdict(diagnosisOf(untilOutage.join("\n")).verdict)).toBe("unknown");
+  expect(toDiagnoseVerdict(diagnosisOf(untilOutage.join("\n")).report)).toBe("unknown");
 });
 
 it("a failed call to another datacenter's server is over when that server returns", () => {

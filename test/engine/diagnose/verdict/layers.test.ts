@@ -1,14 +1,15 @@
 /** Failures are compared, the lowest layer is the answer, and its step is for this product alone. */
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
+import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
+import { explain } from "../../../../engine/diagnose/explain/explain.ts";
 import { checkText } from "../../../../engine/diagnose/verdict/checks.ts";
 import { diagnose } from "../../../../engine/diagnose/verdict/diagnosis.ts";
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
-import { inFull } from "../../../../engine/diagnose/verdict/stepParts.ts";
 import { chooseStep } from "../../../../engine/diagnose/verdict/firstStep.ts";
-import { CATALOG } from "../../../../engine/diagnose/catalog/catalog.ts";
-import { explain } from "../../../../engine/diagnose/explain/explain.ts";
+import { inFull } from "../../../../engine/diagnose/verdict/stepParts.ts";
 import type { FindingKind } from "../../../../engine/view/findingKinds.ts";
+import { outcomeOf, toAssessment } from "../../../../engine/view/report/released.ts";
 import { memberlistPage, ringPage } from "../../../support/pods.ts";
 import { repeating } from "./answer.ts";
 
@@ -298,7 +299,7 @@ it.each([
   ["nothing about gossip", [at(1, "[INFO]  agent: Something else")], false],
 ])("an excerpt with %s is no all-clear, and is called quiet: %s", (_, lines, isQuiet) => {
   const diagnosis = diagnosed(lines);
-  expect(diagnosis.verdict.outcome).not.toBe("well");
+  expect(outcomeOf(diagnosis.report)).not.toBe("well");
   expect(diagnosisText(diagnosis).includes("Gossip shows no trouble")).toBe(isQuiet);
 });
 
@@ -325,7 +326,7 @@ it.each([
   ["waits for a pod that is pending", [ELECTED, "consul-server-1   0/1   Pending   0   42s"], "trouble"],
   ["runs beside another program's pending pod", [ELECTED, "shop-1   0/1   Pending   0   42s"], "well"],
 ])("the log of a server that %s", (_, lines, outcome) => {
-  expect(diagnosed([...STARTED, ...lines]).verdict.outcome).toBe(outcome);
+  expect(outcomeOf(diagnosed([...STARTED, ...lines]).report)).toBe(outcome);
 });
 
 it.each([
@@ -363,18 +364,18 @@ it.each([
 ])("a pasted ring of three $state instances, $inPool of them in the pool, is $outcome", (row) => {
   const instances = [0, 1, 2].map((n) => `mimir-ingester-${n} 10.1.0.1${n} ${row.state}`);
   const pages = [memberlistPage(instances.slice(0, row.inPool)), ringPage(instances)];
-  expect(diagnosed(pages).verdict.outcome).toBe(row.outcome);
+  expect(outcomeOf(diagnosed(pages).report)).toBe(row.outcome);
 });
 
 it("gives no all-clear for an excerpt that ends with a failed member, unless a later file has it back", () => {
   const event = (minute: number, kind: string): string =>
     at(minute, `${SERF} EventMember${kind}: n2 10.1.0.2`);
   const excerpt = { name: "a.log.1", text: `${event(1, "Join")}\n${event(2, "Failed")}` };
-  expect(diagnose([excerpt]).verdict.reasons).toMatchObject([
+  expect(diagnose([excerpt]).report.problems).toMatchObject([
     { kind: "failed", names: ["n2"] },
     { kind: "gap" },
   ]);
-  expect(diagnose([excerpt, { name: "a.log", text: event(3, "Join") }]).verdict.outcome).toBe("well");
+  expect(outcomeOf(diagnose([excerpt, { name: "a.log", text: event(3, "Join") }]).report)).toBe("well");
 });
 
 it("can't tell from a log that ends among suspicions, but can after five quiet minutes", () => {
@@ -383,8 +384,8 @@ it("can't tell from a log that ends among suspicions, but can after five quiet m
     "[INFO]  agent.server.memberlist.lan: memberlist: Suspect n2 has failed, no acks received",
   );
   const lines = [at(0, `${SERF} EventMemberJoin: n2 10.1.0.2`), suspicion, suspicion, suspicion];
-  expect(diagnosed(lines).verdict.outcome).toBe("unknown");
-  expect(diagnosed([...lines, at(8, "[INFO]  agent: Synced node info")]).verdict.outcome).toBe("well");
+  expect(outcomeOf(diagnosed(lines).report)).toBe("unknown");
+  expect(outcomeOf(diagnosed([...lines, at(8, "[INFO]  agent: Synced node info")]).report)).toBe("well");
 });
 
 it.each([
@@ -393,5 +394,5 @@ it.each([
   ["loki", false],
 ])("the members of %s leave the owners of partitions unchecked: %s", (product, isUnchecked) => {
   const page = memberlistPage([0, 1, 2].map((n) => `${product}-ingester-${n} 10.1.0.1${n}`));
-  expect(diagnosed([page]).verdict.unchecked.parts.includes("partitions")).toBe(isUnchecked);
+  expect(toAssessment(diagnosed([page]).report).unchecked.includes("partitions")).toBe(isUnchecked);
 });

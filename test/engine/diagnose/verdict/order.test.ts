@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
 import { runsOf, sampleOf } from "../../../support/longRun.ts";
 import { repeating } from "./answer.ts";
 
@@ -17,11 +18,11 @@ const FILES = sampleOf(
 ).map((name) => read(name, readFileSync(`${FOLDER}/${name}`, "utf8")));
 
 function answerTo(texts: readonly ReadText[]): string[] {
-  const { verdict, findings } = diagnoseRead(texts);
+  const { report, findings } = diagnoseRead(texts);
   const told = findings.map(({ id, certainty, step, members }) =>
     [id, certainty, step, ...members.map(({ name }) => name).sort()].join(" "),
   );
-  return [verdict.outcome, ...told.sort()];
+  return [outcomeOf(report), ...told.sort()];
 }
 
 function shuffled<Item>(items: readonly Item[]): fc.Arbitrary<Item[]> {

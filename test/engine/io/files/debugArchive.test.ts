@@ -10,6 +10,7 @@ import { diagnoseRead, type ReadText } from "../../../../engine/diagnose/verdict
 import { diagnosisText } from "../../../../engine/diagnose/verdict/diagnosisText.ts";
 import { History } from "../../../../engine/diagnose/verdict/history.ts";
 import { readDebugFolders, readGiven } from "../../../../engine/io/files/debugArchive.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-archive-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -99,7 +100,7 @@ it.each([
     expect(texts).toHaveLength(2);
     expect(JSON.stringify(texts)).not.toContain(TOKEN);
     for (const diagnosis of texts.map((text) => diagnoseRead([text]))) {
-      expect(diagnosis.verdict).toMatchObject({ outcome, established: undefined });
+      expect([outcomeOf(diagnosis.report), diagnosis.allClear]).toEqual([outcome, undefined]);
       expect(diagnosisText(diagnosis)).toMatch(says);
     }
   },
@@ -110,7 +111,7 @@ it.each([
   ["client", { "members.json": "null", "agent.json": '{"Stats":{"serf_lan":{"members":"1"}}}' }],
 ])("gives the archive of a %s an all-clear beside the list that it asks for", async (_, files) => {
   const list = { name: "members", ...readPaste(JSON.stringify([SERVER]), "members") };
-  for (const text of await bothForms(files)) expect(diagnoseRead([text, list]).verdict.reasons).toEqual([]);
+  for (const text of await bothForms(files)) expect(diagnoseRead([text, list]).report.problems).toEqual([]);
 });
 
 it("one server's join doesn't end the failed join of another", async () => {

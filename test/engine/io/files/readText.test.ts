@@ -4,9 +4,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, describe, expect, it } from "vitest";
-import { openText, readText, TEXT_BYTES_MAX } from "../../../../engine/io/files/readText.ts";
 import { readPaste } from "../../../../engine/diagnose/input/paste.ts";
 import { diagnoseRead } from "../../../../engine/diagnose/verdict/diagnosis.ts";
+import { openText, readText, TEXT_BYTES_MAX } from "../../../../engine/io/files/readText.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
 
 const folder = mkdtempSync(path.join(tmpdir(), "lk-text-"));
 afterAll(() => {
@@ -53,7 +54,7 @@ describe("a log that is read in parts", () => {
   it("has its merge found although hours lie between", async () => {
     const text = long + joined(90_000, "other-web", "10.9.0.9");
     const paste = await readText("x", pieces(text));
-    expect(diagnoseRead([{ name: "x", ...paste }]).verdict.outcome).toBe("merged");
+    expect(outcomeOf(diagnoseRead([{ name: "x", ...paste }]).report)).toBe("merged");
   });
 
   it("may be packed", async () => {

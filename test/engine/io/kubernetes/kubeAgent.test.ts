@@ -1,12 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
 import { parseSides } from "../../../../engine/diagnose/census/sides.ts";
-import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
-import { openCase } from "../../../../engine/remediate/runbook/case.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
+import { rosterOfView } from "../../../../engine/remediate/firewall/roster.ts";
 import { likelySides } from "../../../../engine/remediate/firewall/sideChoices.ts";
-import { isIncomplete, isSeenWhole, poolVerdict } from "../../../../engine/view/poolVerdict.ts";
+import { openCase } from "../../../../engine/remediate/runbook/case.ts";
+import { isIncomplete, isSeenWhole } from "../../../../engine/view/poolFacts.ts";
+import { outcomeOf } from "../../../../engine/view/report/released.ts";
 import { pod } from "../../../support/pods.ts";
+import { reportOn } from "../../view/judged.ts";
 import { ingesters, podsOf, watch as watchRing } from "./watchedRing.ts";
 
 const OWN = ingesters(2);
@@ -93,7 +95,7 @@ describe("a ring that is watched through kubectl", () => {
     await round();
     cluster.members = OWN;
     const verdicts = [await round(), await round(60_000)].map(({ view }) => [
-      poolVerdict(view).outcome,
+      outcomeOf(reportOn(view)),
       isSeenWhole(view),
     ]);
     expect(verdicts).toEqual([

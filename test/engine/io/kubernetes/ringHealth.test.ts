@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { apiReport } from "../../../../engine/observe/check/apiReport.ts";
-import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
 import { Redactor } from "../../../../engine/observe/recording/redact.ts";
-import { isAnswering, isSeenWhole, poolVerdict } from "../../../../engine/view/poolVerdict.ts";
+import { isAnswering, isSeenWhole } from "../../../../engine/view/poolFacts.ts";
+import { outcomeOf, toCheckVerdict } from "../../../../engine/view/report/released.ts";
 import { memberlistPage, pod, ringPage } from "../../../support/pods.ts";
+import { reportOn } from "../../view/judged.ts";
 import { ingesters, podsOf, watch } from "./watchedRing.ts";
 
 const [ZERO = "", ONE = "", TWO = "", THREE = ""] = ingesters(4);
@@ -12,8 +12,8 @@ const ALL = [ZERO, ONE, TWO];
 describe("the pods of an installation", () => {
   it("are all asked, and are well if they agree", async () => {
     const { view } = await watch(ALL).round();
-    expect([view.reporters.length, poolVerdict(view).outcome, isSeenWhole(view)]).toEqual([3, "well", true]);
-    expect(apiReport(new WholeCluster({ view }), 0).verdict).toBe("healthy");
+    expect([view.reporters.length, outcomeOf(reportOn(view)), isSeenWhole(view)]).toEqual([3, "well", true]);
+    expect(toCheckVerdict(reportOn(view))).toBe("healthy");
   });
 
   it("are named in their groups if they are in separate pools", async () => {
@@ -41,7 +41,7 @@ describe("the pods of an installation", () => {
     const dev = ["loki-write-0 10.1.0.20", "loki-write-1 10.1.0.21"];
     const more = { pods: [...podsOf(ALL), ...podsOf(dev, "dev")], views: { "loki-write-2": [TWO, ...dev] } };
     const { found, text, view } = await watch([ZERO, ONE], more).round();
-    expect([found, apiReport(new WholeCluster({ view }), 0).verdict]).toEqual([["pools"], "problem"]);
+    expect([found, toCheckVerdict(reportOn(view))]).toEqual([["pools"], "problem"]);
     expect(text).toContain("one member of prod/loki and 2 members of dev/loki");
   });
 
@@ -54,7 +54,7 @@ describe("the pods of an installation", () => {
 
   it("give no all-clear while a ready ingester doesn't answer, and count for nothing once none does", async () => {
     const { cluster, round } = watch(ALL, { down: /write-2/ });
-    expect(poolVerdict((await round()).view).outcome).toBe("unknown");
+    expect(outcomeOf(reportOn((await round()).view))).toBe("unknown");
     cluster.down = /write/;
     expect(isAnswering((await round()).view)).toBe(false);
   });
@@ -176,7 +176,7 @@ describe("an instance in the ring", () => {
 
   it.each(["", "<html>Sign in</html>"])("is unknown if the page is %j", async (page) => {
     const { view } = await watch(ALL, { pages: { "/ring": page } }).round();
-    expect(poolVerdict(view).outcome).toBe("unknown");
+    expect(outcomeOf(reportOn(view))).toBe("unknown");
   });
 });
 

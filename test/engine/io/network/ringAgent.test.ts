@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { describe, expect, it } from "vitest";
 import { attachPool } from "../../../../engine/io/network/attach.ts";
 import { attachRequest } from "../../../../engine/io/network/clusterAccess.ts";
-import { isIncomplete } from "../../../../engine/view/poolVerdict.ts";
+import { isIncomplete } from "../../../../engine/view/poolFacts.ts";
 
 const page = (name: string): string =>
   readFileSync(`test/fixtures/cases/text/pages-of-a-ring/${name}`, "utf8");

@@ -5,9 +5,11 @@ import { textOf } from "../../../../engine/base/message.ts";
 import { SeededRandom } from "../../../../engine/base/random.ts";
 import { Secret } from "../../../../engine/base/secret.ts";
 import { NodeAead } from "../../../../engine/io/network/aead.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
+import { checkJson } from "../../../../engine/observe/check/checkJson.ts";
+import type { PingRun } from "../../../../engine/observe/check/checkRun.ts";
 import { PoolCheck, type CheckOptions } from "../../../../engine/observe/check/poolCheck.ts";
-import type { CheckReport } from "../../../../engine/observe/check/report.ts";
-import { checkReportText, checkResult } from "../../../../engine/observe/check/reportText.ts";
+import { checkReportText, pingHints, pingResult } from "../../../../engine/observe/check/reportText.ts";
 import { compressIfShorter } from "../../../../engine/protocol/wire/compression.ts";
 import { Keyring } from "../../../../engine/protocol/wire/encryption.ts";
 import { simulateCluster } from "../../../../engine/simulate/testCluster/simulatedCluster.ts";
@@ -74,7 +76,7 @@ class Scene {
   check(
     seeds = [n(1)],
     options: Partial<CheckOptions> & { cidr?: string; stopAfterMs?: number } = {},
-  ): CheckReport {
+  ): Checked {
     const cidr = parseCidr(options.cidr ?? "127.90.0.0/16");
     const check = new PoolCheck(
       {
@@ -87,7 +89,7 @@ class Scene {
       },
       new SeededRandom(1),
     );
-    const world = this.runtime as unknown as World<"stop", CheckReport>;
+    const world = this.runtime as unknown as World<"stop", PingRun>;
     const node = world.add({ name: CHECKER, zone: "dc1", address: { ip: "127.89.0.1", port: 1 } }, check);
     const [send, dial] = [node.send.bind(node), node.dial.bind(node)];
     this.sent = [];
@@ -102,22 +104,28 @@ class Scene {
     // Without the first byte of a ring's stream, our own members can stand in for those of a ring.
     const write = node.write.bind(node);
     if (options.isRing === true) node.write = (stream, bytes) => write(stream, bytes.subarray(1));
-    const reports: CheckReport[] = [];
+    const reports: PingRun[] = [];
     node.onEvent = (report) => reports.push(report);
     if (options.stopAfterMs !== undefined) world.after(options.stopAfterMs, () => node.command("stop"));
     world.runFor(200_000, () => reports.length > 0);
     world.remove(node);
     const [report] = reports;
     if (report === undefined) throw new Error("the check didn't end");
-    return report;
+    return { ...report, ...checkJson(report, makeReport(report)) };
   }
 }
 
-function causes({ findings }: CheckReport): string[] {
+type Checked = PingRun & ReturnType<typeof checkJson>;
+
+function printedCheck(run: PingRun, options?: { isVerbose: boolean }): string {
+  return checkReportText(run, makeReport({ examined: run.examined }, pingHints(run)), options);
+}
+
+function causes({ findings }: Checked): string[] {
   return findings.map(({ kind, members }) => [kind, ...members].join(" "));
 }
 
-function gapsOf({ gaps }: CheckReport): string {
+function gapsOf({ gaps }: Checked): string {
   return gaps.map((gap) => textOf(gap)).join("\n");
 }
 
@@ -129,7 +137,11 @@ it("says what the first list shows before it sends a ping", () => {
   const scene = new Scene().after({ kind: "kill", targets });
   const looks: unknown[] = [];
   scene.check([n(1)], {
-    onListed: ({ troubles }) => looks.push([scene.sent.length, ...troubles.map((each) => textOf(each))]),
+    onListed: ({ examined }) =>
+      looks.push([
+        scene.sent.length,
+        ...makeReport({ examined }).problems.map(({ sentence }) => textOf(sentence)),
+      ]),
   });
   expect(looks).toEqual([[1, `${n(3)} has failed.`]]);
 });
@@ -163,7 +175,7 @@ it.each<[Fault, string]>([
 ])("names member and cause of %j within a minute", (fault, cause) => {
   for (const size of [5, 16]) {
     const report = new Scene(size).after(fault).check();
-    expect(causes(report), checkReportText(report)).toEqual([cause]);
+    expect(causes(report), printedCheck(report)).toEqual([cause]);
     expect(report.verdict).toBe("problem");
     expect(report.cost.durationMs).toBeLessThan(60_000);
   }
@@ -171,7 +183,7 @@ it.each<[Fault, string]>([
 
 it("prints the answer first, and then who reaches whom", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
-  expect(checkReportText(report)).toMatchInlineSnapshot(`
+  expect(printedCheck(report)).toMatchInlineSnapshot(`
     "[FAIL] Broken link in dc1: dc1-client-3 and dc1-client-4
 
       [ OK ] Members  4 alive
@@ -193,8 +205,8 @@ it("prints the answer first, and then who reaches whom", () => {
 
 it("gives the dashboard the same answer, in the same words", () => {
   const report = new Scene(4).after({ kind: "partition", from: targets, to: [n(4)], isOneWay }).check();
-  const { health, blocks } = checkResult(report, 0);
-  expect(health?.trouble).toEqual({ check: "network", status: "error" });
+  const { examined, blocks } = pingResult(report, 0);
+  expect(makeReport({ examined }).problems[0]).toMatchObject({ check: "network", status: "error" });
   expect(blocks.map(({ kind }) => kind)).toEqual([
     "title",
     "rows",
@@ -208,7 +220,7 @@ it("gives the dashboard the same answer, in the same words", () => {
   const texts = blocks.flatMap((block) =>
     "texts" in block ? block.texts : [...("head" in block ? block.head : []), ...block.rows.flat()],
   );
-  const printed = checkReportText(report, { isVerbose: true })
+  const printed = printedCheck(report, { isVerbose: true })
     .replaceAll("[FAIL]", "✖")
     .replaceAll("[ OK ]", "✔");
   expect(texts.join(" ").match(/[^\s`]+/g)).toEqual(printed.match(/\S+/g));
@@ -281,7 +293,7 @@ it("sends no UDP to a ring, and says that it tested no pairs", () => {
   const report = scene.check([n(1)], { isRing: true });
   expect(report).toMatchObject({ verdict: "healthy", pairs: [], pairsTried: 0 });
   expect(scene.sent.filter(({ bytes }) => bytes !== undefined)).toEqual([]);
-  expect(checkReportText(report)).toContain("paths between them weren't tested");
+  expect(printedCheck(report)).toContain("paths between them weren't tested");
   expect(scene.after({ kind: "blockTcp", targets }, 0).check([n(1)], { isRing: true }).verdict).toBe(
     "unknown",
   );
@@ -313,7 +325,7 @@ it.each<Fault>([
     expect(report.verdict).not.toBe("healthy");
     expect(causes(report)).not.toContain("thisMachine");
     expect(report.findings.flatMap(({ members }) => members).filter((name) => name !== n(3))).toEqual([]);
-    expect(checkReportText(report).split("MEMBER")[0]).toContain(n(3));
+    expect(printedCheck(report).split("MEMBER")[0]).toContain(n(3));
   }
 });
 
@@ -330,7 +342,7 @@ it("blames no healthy member, and not this machine, for a member that flaps", ()
   for (const afterMs of [20_000, 23_200, 26_300, 29_400]) {
     const flap = { kind: "flap", targets, stoppedMs: 15_000, runningMs: 10_000 } as const;
     const report = new Scene(8).after(flap, afterMs).check();
-    expect([report.verdict, ...causes(report)], checkReportText(report)).toEqual(["unknown"]);
+    expect([report.verdict, ...causes(report)], printedCheck(report)).toEqual(["unknown"]);
     expect(textOf(report.summary)).toMatch(
       /^(Stopped or restarted during this check|Not running): dc1-client-3/,
     );
@@ -345,7 +357,7 @@ it.each([
   const scene = new Scene(0, { product: "consul", datacenters: [{ name: "dc1", servers: 3, clients: 3 }] });
   const report = scene.after({ kind: "kill", targets: servers }, afterMs).check();
   expect([report.verdict, ...causes(report)]).toEqual(["problem", [kind, ...servers].join(" ")]);
-  expect(checkReportText(report).split("\n")[0]).toContain(servers[0]);
+  expect(printedCheck(report).split("\n")[0]).toContain(servers[0]);
 });
 
 it("reports merged pools, although every member reaches all others", () => {
@@ -413,7 +425,7 @@ it("finds the suspect in a large pool, and says how many pairs it tried", () => 
   const scene = new Scene(60);
   const healthy = scene.check();
   expect(healthy).toMatchObject({ verdict: "healthy", poolSize: 60, pairsTried: 240 });
-  expect(checkReportText(healthy, { isVerbose: true })).toMatch(
+  expect(printedCheck(healthy, { isVerbose: true })).toMatch(
     /a sample[^]*Checked 16 of 60 members.*Tried 240 of 3540 pairs/,
   );
   scene.after({ kind: "dropLarge", targets: [n(47)], bytesMax: 400 }, 0);
@@ -431,7 +443,7 @@ it("takes members that keep joining during the check for no merge", () => {
   for (let ms = 300; ms < 14_000; ms += 650) scene.runtime.after(ms, () => scene.addClient());
 
   const report = scene.check();
-  expect([report.verdict, ...causes(report)], checkReportText(report)).toEqual(["healthy"]);
+  expect([report.verdict, ...causes(report)], printedCheck(report)).toEqual(["healthy"]);
   expect(report.poolSize).toBeGreaterThan(40);
 });
 
@@ -445,7 +457,7 @@ it("takes a member that is replaced during the check for no merge", () => {
   // A silent member keeps the check waiting between the first list and the others.
   const report = scene.after({ kind: "blockTcp", targets: [n(9)] }, 0).check();
 
-  expect(causes(report), checkReportText(report)).toEqual([`tcpBlocked ${n(9)}`]);
+  expect(causes(report), printedCheck(report)).toEqual([`tcpBlocked ${n(9)}`]);
 });
 
 /** A pool whose first member allows only the addresses of the original members. */
@@ -460,7 +472,7 @@ function withRefusedMember(): Scene {
 
 it("finds a member that the seed refuses", () => {
   const report = withRefusedMember().check();
-  expect(report.assessment.outcome, checkReportText(report)).toBe("merged");
+  expect(report.assessment.outcome, printedCheck(report)).toBe("merged");
   expect(report.cost.durationMs).toBeLessThan(60_000);
 });
 

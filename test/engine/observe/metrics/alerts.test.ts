@@ -7,6 +7,7 @@ import { poolFamilies } from "../../../../engine/observe/metrics/poolFamilies.ts
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
 import { FINDING_KINDS, isAboutHealth, KINDS } from "../../../../engine/view/findingKinds.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
+import { reportOn } from "../../view/judged.ts";
 import { readOpenMetrics } from "./readOpenMetrics.ts";
 
 interface AlertFile {
@@ -30,9 +31,9 @@ const panelQueries = panels.flatMap(({ title, targets }) =>
 const peer = { id: "a", node: "a", address: "10.1.0.1:8300", voter: true, leader: true };
 const view = { ...samplePool(500), raft: [{ reporter: "a", readAtMs: 0, peers: [peer] }] };
 const reading = { name: "dc1 LAN", id: "dc1", view, counters: new PoolMeter() };
-const served = [...readOpenMetrics(expositionText(poolFamilies([reading]))).values()].flatMap(
-  ({ samples }) => samples,
-);
+const served = [
+  ...readOpenMetrics(expositionText(poolFamilies([{ ...reading, report: reportOn(reading.view) }]))).values(),
+].flatMap(({ samples }) => samples);
 
 const HEALTH_KINDS = FINDING_KINDS.map((kind) => ({ kind }))
   .filter(isAboutHealth)

@@ -1,6 +1,8 @@
 import { get } from "node:http";
 import { describe, expect, it } from "vitest";
-import { PoolMetrics, parseMetricsAddress } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
+import { parseMetricsAddress, PoolMetrics } from "../../../../engine/cli/commands/observe/poolMetrics.ts";
+import { serveMetrics } from "../../../../engine/io/network/metricsServer.ts";
+import { makeReport } from "../../../../engine/judge/makeReport.ts";
 import { CONTENT_TYPES, expositionText } from "../../../../engine/observe/metrics/exposition.ts";
 import {
   DATACENTERS_MAX,
@@ -10,15 +12,15 @@ import {
 import { PoolMeter } from "../../../../engine/observe/metrics/poolMeter.ts";
 import type { PoolEvent } from "../../../../engine/view/event.ts";
 import type { PoolView } from "../../../../engine/view/view.ts";
-import { serveMetrics } from "../../../../engine/io/network/metricsServer.ts";
 import { LOOPBACK } from "../../../support/agents/loopback.ts";
 import { SAMPLE_MS, samplePool } from "../../../webview/samplePool.ts";
+import { reportOn } from "../../view/judged.ts";
 import { readOpenMetrics, type ReadSample } from "./readOpenMetrics.ts";
 
 function reading(view: PoolView, name = "dc1 LAN", id = name): PoolReading & { counters: PoolMeter } {
   const counters = new PoolMeter();
   counters.handle({ kind: "view", view });
-  return { name, id, view, counters };
+  return { name, id, view, counters, report: reportOn(view) };
 }
 
 function event(kind: PoolEvent["kind"], member: string, atMs = SAMPLE_MS): PoolEvent {
@@ -75,7 +77,9 @@ describe("OpenMetrics of a pool", () => {
   });
 
   it("says only that the pool is down before the first answer", () => {
-    const families = read([{ name: "new", id: "new", view: undefined, counters: new PoolMeter() }]);
+    const families = read([
+      { name: "new", id: "new", view: undefined, report: makeReport({}), counters: new PoolMeter() },
+    ]);
     expect(families.get("lanekeeper_up")?.samples).toEqual([
       { name: "lanekeeper_up", labels: { pool: "new" }, value: 0 },
     ]);
@@ -200,7 +204,7 @@ describe("where metrics are served", () => {
 
   it("answers /metrics in the format that is asked for, and nothing else", async () => {
     const board = new PoolMetrics(false);
-    board.add("dc1 LAN").handle({ kind: "view", view: samplePool(5) });
+    board.follow("dc1 LAN", () => reading(samplePool(5)));
     const served = await board.serve({ host: `${LOOPBACK}.0.2`, port: 0, isOpen: false });
     if (!served.ok) throw new Error(served.error);
     try {

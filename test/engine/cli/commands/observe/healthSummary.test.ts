@@ -7,7 +7,7 @@ import type { PoolView } from "../../../../../engine/view/view.ts";
 import { barSummary } from "../../../../../extension/statusSummary.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
-import { statusAt } from "../../../view/judged.ts";
+import { reportOn, statusAt } from "../../../view/judged.ts";
 
 const pool = startPool(5, 1);
 const [first, sick] = pool.members;
@@ -23,14 +23,15 @@ const blocked = viewAfter(60_000);
 
 it("names the check only if some members that run were never pinged", () => {
   const words = new PoolWords("10.1.0.1:7946", { cidr: ["10.1.0.0/24"], poolType: "lan" });
-  const summary = (last: PoolView): string => toTerminal(new HealthSummary(start).document(last, "", words));
+  const summary = (last: PoolView): string =>
+    toTerminal(new HealthSummary(start).document(last, reportOn(last), "", words));
   expect(summary(healthy)).toBe("No unhealthy member found in 20 s.\n");
   expect(summary(start)).toMatch(/Only \d of the 5 members .*check-pool 10.1.0.1:7946 --cidr 10.1.0.0\/24/);
   expect(summary({ ...start, info: { ...start.info, attach: "api" } })).not.toMatch(/ping/);
 });
 
 it("ends with the evidence and the first step of a finding that lasts", () => {
-  expect(toTerminal(new HealthSummary(start).document(blocked, ""))).toMatch(
+  expect(toTerminal(new HealthSummary(start).document(blocked, reportOn(blocked), ""))).toMatch(
     /One health finding.*TCP blocked \(likely\): TCP is blocked at m1 .*Evidence .*Do first +Open port/s,
   );
 });
@@ -38,7 +39,9 @@ it("ends with the evidence and the first step of a finding that lasts", () => {
 it("still names a finding that has ended", () => {
   const summary = new HealthSummary(start);
   summary.update(blocked);
-  const lines = toTerminal(summary.document({ ...blocked, findings: [] }, ""))
+  const lines = toTerminal(
+    summary.document({ ...blocked, findings: [] }, reportOn({ ...blocked, findings: [] }), ""),
+  )
     .trimEnd()
     .split("\n");
   expect(lines.at(-1)).toMatch(/^ {2}Ended +TCP is blocked at m1/);

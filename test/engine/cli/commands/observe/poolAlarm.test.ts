@@ -4,6 +4,7 @@ import { PoolAlarm } from "../../../../../engine/cli/commands/observe/poolAlarm.
 import type { WebhookFailure } from "../../../../../engine/io/network/webhook.ts";
 import type { FindingRow, PoolView } from "../../../../../engine/view/view.ts";
 import { samplePool } from "../../../../webview/samplePool.ts";
+import { reportOn } from "../../../view/judged.ts";
 
 const MERGE: FindingRow = {
   id: "mix/P/dc1/dc2",
@@ -26,6 +27,7 @@ afterEach(() => void vi.useRealTimers());
 function alarmWith(keepsAlarms: boolean, failures: WebhookFailure[] = [], wantsTrouble = false) {
   const sent: { atS: number; text: string; isEnd: boolean }[] = [];
   const warnings: string[] = [];
+  let current = view;
   const alarm = new PoolAlarm(
     {
       keepsAlarms,
@@ -38,9 +40,11 @@ function alarmWith(keepsAlarms: boolean, failures: WebhookFailure[] = [], wantsT
     },
     "dc1",
     (warning) => warnings.push(warning),
+    () => ({ view: current, problems: reportOn(current).problems }),
   );
   const see = async (findings: readonly FindingRow[], seconds: number, more: Partial<PoolView> = {}) => {
-    alarm.handle({ kind: "view", view: { ...view, findings, ...more } });
+    current = { ...view, findings, ...more };
+    alarm.handle();
     await vi.advanceTimersByTimeAsync(seconds * 1_000);
   };
   return { see, sent, warnings, times: () => sent.map(({ atS }) => atS) };

@@ -1,11 +1,12 @@
 /** What an observer makes of all that happened while it didn't read the pool. */
 import { assert, describe, expect, it } from "vitest";
 import { MemberContact } from "../../../../../engine/observe/client/connection/memberContact.ts";
-import { poolVerdict } from "../../../../../engine/view/poolVerdict.ts";
+import { outcomeOf } from "../../../../../engine/view/report/released.ts";
 import { GuestInPool } from "../../../../simulation/guestInPool.ts";
 import { startPool, TROUBLES } from "../../../../simulation/sickPool.ts";
 import { Watched, type Way } from "../../../../simulation/watched.ts";
 import { seedsOf } from "../../../../support/longRun.ts";
+import { reportOn } from "../../../view/judged.ts";
 
 function watchedPool(seed: number, way: Way = "seed"): Watched {
   const watched = new Watched(seed, 4, way);
@@ -82,9 +83,9 @@ it.each(["seed", "api"] as const)(
   (way) => {
     const watched = watchedPool(1, way);
     watched.pool.run(40_000);
-    expect(poolVerdict(watched.view).reasons).toMatchObject([{ kind: "silent" }]);
+    expect(reportOn(watched.view).problems).toMatchObject([{ kind: "silent" }]);
     watched.watch(5_000);
-    expect(poolVerdict(watched.view).outcome).toBe("well");
+    expect(outcomeOf(reportOn(watched.view))).toBe("well");
   },
 );
 
@@ -101,7 +102,7 @@ describe("a guest that loses its network", () => {
         pool.run(1_000);
         for (const { id } of guest.findings) found.add(id);
       }
-      return poolVerdict(viewBuilder.snapshot(guest.nowMs)).outcome;
+      return outcomeOf(reportOn(viewBuilder.snapshot(guest.nowMs)));
     };
     const drop = (seconds: number): string => {
       const reconnect = pool.world.network.partition(

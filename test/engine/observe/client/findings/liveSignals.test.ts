@@ -3,8 +3,9 @@ import { expect, it } from "vitest";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { encodeSerfPushPull } from "../../../../../engine/protocol/serf/pushPullMessage.ts";
 import type { ListedMember } from "../../../../../engine/protocol/serf/tags.ts";
-import { poolVerdict } from "../../../../../engine/view/poolVerdict.ts";
+import { outcomeOf } from "../../../../../engine/view/report/released.ts";
 import type { PoolKind, RaftPeer } from "../../../../../engine/view/view.ts";
+import { reportOn } from "../../../view/judged.ts";
 
 const STATUSES = { a: "alive", f: "failed", l: "left" } as const;
 const TAGS = { role: "consul", dc: "dc1", port: "8300", vsn: "2", build: "1.8.7:", expect: "3" };
@@ -43,7 +44,7 @@ function watch(kind: PoolKind = "consul") {
     for (const endMs = nowMs + 1_000 * seconds; nowMs < endMs; nowMs += 5_000)
       observer.handleReading(nowMs, { ...reading, partial: undefined, isEncrypted: undefined });
     const view = observer.viewBuilder.snapshot(nowMs);
-    return [poolVerdict(view).outcome, ...view.findings.map(({ id }) => id)].join(" ");
+    return [outcomeOf(reportOn(view)), ...view.findings.map(({ id }) => id)].join(" ");
   };
 }
 

@@ -4,13 +4,12 @@ import { expect, it } from "vitest";
 import { toTerminal } from "../../../../../engine/base/terminal.ts";
 import { membersPart, poolJson } from "../../../../../engine/cli/poolOutput.ts";
 import { diagnose } from "../../../../../engine/diagnose/verdict/diagnosis.ts";
-import { onePool } from "../../../../../engine/diagnose/verdict/twoPools.ts";
 import { inFull } from "../../../../../engine/diagnose/verdict/stepParts.ts";
 import { FIRST } from "../../../../../engine/diagnose/verdict/steps.ts";
 import { Observer } from "../../../../../engine/observe/client/observer.ts";
 import { summarizeRings } from "../../../../../engine/observe/client/rings/ringSummary.ts";
+import { PoolComparison } from "../../../../../engine/observe/cluster/poolComparison.ts";
 import { LineEncoder } from "../../../../../engine/observe/recording/writer.ts";
-import type { PoolView } from "../../../../../engine/view/view.ts";
 import { decodeToJson } from "../../../../../engine/protocol/wire/describe.ts";
 import {
   decodePushPullColumns,
@@ -18,7 +17,9 @@ import {
 } from "../../../../../engine/protocol/wire/pushPullColumns.ts";
 import { decodeRingStore, type RingStore } from "../../../../../engine/protocol/wire/ringStore.ts";
 import { sealStream, StreamOpener } from "../../../../../engine/protocol/wire/stream.ts";
+import type { PoolView } from "../../../../../engine/view/view.ts";
 import { worded } from "../../../../support/worded.ts";
+import { reportOn } from "../../../view/judged.ts";
 
 const NOW = 1_800_000_000_000;
 type Answer = readonly [rows: PushPullColumns, store: RingStore | undefined];
@@ -93,7 +94,7 @@ it("shows product and roles where a key has them, and reads that output again", 
   expect(text).toMatch(/node-1-.* ingester,distributor,compactor,scheduler +loki/);
   expect(text).toMatch(/node-4-.* distributor +-/);
   expect(view.edges).toMatchObject([{ from: "loki", to: "tempo", expected: false }]);
-  for (const saved of [text, JSON.stringify(poolJson(view))])
+  for (const saved of [text, JSON.stringify(poolJson(view, reportOn(view)))])
     expect(diagnose([{ name: "saved", text: saved }]).findings).toMatchObject([
       { certainty: "certain", step: "labelRings" },
     ]);
@@ -101,9 +102,17 @@ it("shows product and roles where a key has them, and reads that output again", 
 
 it("gives two named pools that are one the first step for rings", () => {
   const view = viewOf(captured("mixed-loki-0"));
-  expect(worded(onePool({ name: "a", view }, { name: "b", view })?.firstStep)).toContain(
-    worded(inFull(FIRST.labelRings)),
-  );
+  expect(
+    worded(
+      new PoolComparison().update(
+        [
+          { name: "a", view },
+          { name: "b", view },
+        ],
+        0,
+      )[0]?.[0]?.firstStep,
+    ),
+  ).toContain(worded(inFull(FIRST.labelRings)));
 });
 
 it("keeps instances out of recordings, where they would get no pseudonyms", () => {

@@ -1,10 +1,14 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
+import { outcomeOf } from "../../../engine/view/report/released.ts";
+import { findingsIn } from "../../../engine/view/report/report.ts";
+import { uncheckedBy } from "../../../engine/view/report/unchecked.ts";
 import { countStates, memberName, memberRow } from "../../../engine/view/view.ts";
 import type { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import { askedAt, namesakeOf, poolOf, withFinding } from "../../webview/overview/scenes.ts";
-import { wholeOf } from "./judged.ts";
+import { reportOn, wholeOf } from "../view/judged.ts";
 
 const EAST = poolOf("lan", { east: "east-s1 east-s2 east-c1" });
 const WAN = poolOf("wan", { east: "east-s1 east-s2", west: "west-s1:failed west-s2:failed" });
@@ -17,7 +21,7 @@ it("counts the dead servers of another datacenter, and its own servers once", ()
   const whole = wholeOf(EAST, WAN);
   expect(names(whole)).toBe("east-s1 east-s2 east-c1 west-s1.west west-s2.west");
   expect(countStates(whole.view)).toMatchObject({ alive: 3, failed: 2 });
-  expect(whole.verdict.outcome).toBe("trouble");
+  expect(outcomeOf(makeReport({ cluster: whole }))).toBe("trouble");
   expect(memberRow(whole.view, 4)).toEqual({ ...memberRow(WAN, 3), id: 4 });
   expect(whole.placeOf(4)).toEqual({ view: WAN, id: 3 });
   expect([1, 3].map((id) => whole.rowOf({ view: WAN, id }))).toEqual([1, 4]);
@@ -32,9 +36,9 @@ it("shows a server that is down in the WAN pool only, and knows that it runs", (
   const wan = poolOf("wan", { east: "east-s1 east-s2:failed" });
   const whole = wholeOf(EAST, wan);
   expect(names(whole)).toBe("east-s1 east-s2 east-c1");
-  expect(whole.verdict).toMatchObject({
-    outcome: "trouble",
-    reasons: [{ kind: "offWan", names: ["east-s2"] }],
+  expect(reportOn(EAST, wan)).toMatchObject({
+    status: "error",
+    problems: [{ kind: "offWan", names: ["east-s2"] }],
   });
   expect(whole.otherPlaces({ view: wan, id: 1 })).toEqual([{ view: EAST, id: 1 }]);
 });
@@ -43,7 +47,7 @@ it.each([
   ["leaving", "well"],
   ["left", "trouble"],
 ])("is, with a running server that the WAN pool lists as %s, %s", (state, outcome) => {
-  expect(wholeOf(EAST, poolOf("wan", { east: `east-s1 east-s2:${state}` })).verdict.outcome).toBe(outcome);
+  expect(outcomeOf(reportOn(EAST, poolOf("wan", { east: `east-s1 east-s2:${state}` })))).toBe(outcome);
 });
 
 it("counts a server once that failed before observing began, and so has no tags", () => {
@@ -60,7 +64,7 @@ it("keeps servers of one name apart if their node ids differ", () => {
 it("has each finding once, but drops none that names other members or is surer", () => {
   const lan = withFinding(EAST, "slowMember", /east-s1/);
   const count = (name: RegExp, certainty: "likely" | "certain" = "likely"): number =>
-    wholeOf(lan, withFinding(WAN, "slowMember", name, { certainty })).view.findings.length;
+    findingsIn(reportOn(lan, withFinding(WAN, "slowMember", name, { certainty }))).length;
   expect([count(/east-s1/), count(/east-s2/), count(/-s1/), count(/east-s1/, "certain")]).toEqual([
     1, 2, 2, 2,
   ]);
@@ -68,16 +72,16 @@ it("has each finding once, but drops none that names other members or is surer",
   const whole = wholeOf(EAST, wan);
   expect(whole.view.findings.map(({ members }) => members)).toEqual([[3, 4]]);
   expect(whole.view.findings.map((each) => whole.sourceOf(each))).toEqual([
-    { view: wan, finding: wan.findings[0] },
+    { view: wan, finding: wan.findings[0], shown: whole.view.findings[0] },
   ]);
 });
 
 it("isn't well while its WAN pool doesn't answer, or its API has a finding", () => {
   const wan = poolOf("wan", { east: "east-s1", west: "west-s1" });
-  expect(wholeOf(EAST, wan).verdict.outcome).toBe("well");
-  expect(wholeOf(EAST, { view: wan, isFailing: true }).verdict.outcome).toBe("unknown");
+  expect(outcomeOf(reportOn(EAST, wan))).toBe("well");
+  expect(outcomeOf(reportOn(EAST, { view: wan, isFailing: true }))).toBe("unknown");
   const api = withFinding(askedAt(EAST, "east-s1", "api"), "quorumLost", /^$/);
-  expect(wholeOf(EAST, api).verdict.outcome).toBe("trouble");
+  expect(outcomeOf(reportOn(EAST, api))).toBe("trouble");
 });
 
 it("has the events of other datacenters' servers, and those of its own once", () => {
@@ -110,18 +114,22 @@ it("lets only a datacenter's own LAN pool count its servers, from whichever pool
     /s[13]/,
   );
   const wan = withFinding(poolOf("wan", { east: "east-s1 east-s2 east-s3:failed" }), "serversDown", /s3/);
-  for (const { view, verdict } of [wholeOf(lan, wan), wholeOf(wan, lan)]) {
+  for (const cluster of [wholeOf(lan, wan), wholeOf(wan, lan)]) {
+    const { view } = cluster;
+    const report = makeReport({ cluster });
     expect(countStates(view)).toMatchObject({ alive: 1, failed: 1, left: 1 });
-    expect(view.findings.map(({ kind }) => kind)).toEqual(["quorumLost"]);
-    expect(verdict.reasons[0]?.isOutage).toBe(true);
+    expect(findingsIn(report).map(({ kind }) => kind)).toEqual(["quorumLost"]);
+    expect(report.problems[0]?.tone).toBe("outage");
   }
 });
 
 it("is well after a separation, although each pool lists the other's members as left", () => {
   const east = poolOf("lan", { east: "east-s1", cache: "cache-1:left" });
   const cache = poolOf("lan", { east: "east-s1:left", cache: "cache-1" });
-  const { view, verdict } = wholeOf(east, { ...cache, info: { ...cache.info, id: "cache" } });
-  expect([view.count, countStates(view).alive, verdict.outcome]).toEqual([2, 2, "well"]);
+  const cluster = wholeOf(east, { ...cache, info: { ...cache.info, id: "cache" } });
+  const { view } = cluster;
+  const report = makeReport({ cluster });
+  expect([view.count, countStates(view).alive, outcomeOf(report)]).toEqual([2, 2, "well"]);
 });
 
 it("takes the WAN pool's word once a LAN pool is silent, and calls none of its clients alive", () => {
@@ -130,40 +138,42 @@ it("takes the WAN pool's word once a LAN pool is silent, and calls none of its c
     "wanUnreachable",
     /east/,
   );
-  const { view, verdict } = wholeOf({ view: EAST, isFailing: true }, wan);
+  const cluster = wholeOf({ view: EAST, isFailing: true }, wan);
+  const { view } = cluster;
+  const report = makeReport({ cluster });
   expect(countStates(view)).toMatchObject({ alive: 1, failed: 2, unknown: 1 });
-  expect([verdict.outcome, verdict.reasons[0]?.isOutage]).toEqual(["trouble", true]);
+  expect([outcomeOf(report), report.problems[0]?.tone]).toEqual(["trouble", "outage"]);
 });
 
 it("tells members of one name in two datacenters apart", () => {
   const whole = wholeOf(poolOf("lan", { east: "web-1" }), poolOf("lan", { west: "web-1:failed web-2" }));
-  expect(whole.verdict.reasons).toMatchObject([{ kind: "failed", names: ["web-1.west"] }]);
+  expect(makeReport({ cluster: whole }).problems).toMatchObject([{ kind: "failed", names: ["web-1.west"] }]);
 });
 
 it("says at once that another datacenter has no leader, before a failed client", () => {
   const servers = [
     { cluster: "west", size: 1, running: 1, leader: "", mayFail: undefined, areFollowersRead: true },
   ];
-  const { verdict } = wholeOf(EAST, { ...poolOf("lan", { west: "west-s1 west-c1:failed" }), servers });
-  expect(verdict.reasons.map(({ kind }) => kind)).toEqual(["election", "failed"]);
+  const report = reportOn(EAST, { ...poolOf("lan", { west: "west-s1 west-c1:failed" }), servers });
+  expect(report.problems.map(({ kind }) => kind)).toEqual(["election", "failed"]);
 });
 
 it("doesn't take its own leader for that of another datacenter", () => {
   const servers = [
     { cluster: "east", size: 2, running: 2, leader: "east-s1", mayFail: 0, areFollowersRead: true },
   ];
-  const { unchecked } = wholeOf(
+  const { seen } = reportOn(
     { ...EAST, servers },
     poolOf("wan", { east: "east-s1 east-s2", west: "west-s1" }),
-  ).verdict;
-  expect(textOf(unchecked.sentence)).toContain("Raft's leader in west (");
+  );
+  expect(textOf(uncheckedBy(seen).sentence)).toContain("Raft's leader in west (");
 });
 
 it("asks no longer whether groups are one pool, once another pool shows their merge", () => {
   const census = { by: [], groups: [], question: { id: "q", sentence: "", sides: [], caution: "" } };
   const wan = { ...poolOf("wan", { east: "east-s1 east-s2" }), census };
   const kinds = [EAST, withFinding(EAST, "raft", /s2/)].map((lan) =>
-    wholeOf(lan, wan).verdict.reasons.map(({ kind }) => kind),
+    reportOn(lan, wan).problems.map(({ kind }) => kind),
   );
   expect(kinds).toEqual([["question"], ["merge"]]);
 });
@@ -180,7 +190,7 @@ it.each([
     const wan = withFinding(poolOf("wan", { east: "east-s1 east-s2" }), ofWan, /s2/, {
       certainty: "certain",
     });
-    expect(wholeOf(lan, wan).view.findings).toHaveLength(count);
+    expect(findingsIn(reportOn(lan, wan))).toHaveLength(count);
   },
 );
 
@@ -199,7 +209,7 @@ it.each([
   const census = { by: ["name"], groups, question: { id: "q", sentence: "One pool?", sides, caution: "" } };
   const wan = { ...poolOf("wan", { east: "east-s1 stray-s1" }), census };
 
-  const { outcome, reasons } = wholeOf(poolOf("lan", { east: lan }), wan).verdict;
-  expect(outcome).toBe("unknown");
-  expect(reasons.map((reason) => textOf(reason.sentence))).toContain(sentence);
+  const report = reportOn(poolOf("lan", { east: lan }), wan);
+  expect(outcomeOf(report)).toBe("unknown");
+  expect(report.problems.map((reason) => textOf(reason.sentence))).toContain(sentence);
 });

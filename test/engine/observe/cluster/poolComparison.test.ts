@@ -1,11 +1,12 @@
 import { expect, it } from "vitest";
 import { textOf } from "../../../../engine/base/message.ts";
-import { onePool, type NamedPool } from "../../../../engine/diagnose/verdict/twoPools.ts";
+import type { NamedPool } from "../../../../engine/diagnose/evidence/evidence.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { PoolComparison } from "../../../../engine/observe/cluster/poolComparison.ts";
 import type { ListedMember } from "../../../../engine/protocol/serf/tags.ts";
-import { exitCodeOf } from "../../../../engine/cli/commands/observe/observation.ts";
-import { WholeCluster } from "../../../../engine/view/wholeCluster.ts";
+import { toObserveCode } from "../../../../engine/view/report/released.ts";
 import { worded } from "../../../support/worded.ts";
+import { reportOn } from "../../view/judged.ts";
 
 function member(name: string, ip: string, status: ListedMember["status"] = "alive"): ListedMember {
   return { name, ip, port: 8301, status, tags: [], versions: [1, 5, 2, 2, 5, 4] };
@@ -34,6 +35,10 @@ function listOf(self: string, ...members: ListedMember[]): NamedPool {
     coordinates: [],
   });
   return { name, view: observer.viewBuilder.snapshot(1_000) };
+}
+
+function onePool(a: NamedPool, b: NamedPool) {
+  return new PoolComparison().update([a, b], 0)[0]?.[0];
 }
 
 const [A, B] = [member("a", "10.1.0.4"), member("b", "10.2.0.4")];
@@ -84,13 +89,26 @@ it.each([
 });
 
 it.each([
-  ["onePool", 3, 3],
+  ["pools", 3, 3],
   ["split", 0, 4],
   ["notJoined", 0, 4],
 ])("for %s, observe --once exits with %i, or with %i on any trouble", (kind, code, onTrouble) => {
   const found = onePool(listOf("a", A, B), listOf("b", B, A)) ?? expect.fail("no finding");
-  const whole = new WholeCluster(listOf("a", A), []);
-  const options = { poolType: "lan", cidr: [], output: "text" } as const;
-  expect(exitCodeOf(whole, [{ ...found, kind }], options)).toBe(code);
-  expect(exitCodeOf(whole, [{ ...found, kind }], { ...options, alarmOn: "trouble" })).toBe(onTrouble);
+  const report = reportOn({ ...listOf("a", A), compared: [{ ...found, kind }] });
+  expect([toObserveCode(report), toObserveCode(report, "trouble")]).toEqual([code, onTrouble]);
+});
+
+it("keeps a merge while a member that was named is down, and ends it once the lists have parted", () => {
+  const comparison = new PoolComparison();
+  const a = listOf("a", A);
+  const problem = { kind: "timeout", message: "", advice: "" } as const;
+  const down = {
+    ...a,
+    view: { ...a.view, reporters: a.view.reporters.map((each) => ({ ...each, problem })) },
+  };
+
+  const counts = [listOf("a", A, B), down, a].map(
+    (first, minute) => comparison.update([first, listOf("b", B, A)], minute * 60_000).flat().length,
+  );
+  expect(counts).toEqual([2, 2, 0]);
 });

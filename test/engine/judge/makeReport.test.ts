@@ -1,10 +1,12 @@
 import { expect, it } from "vitest";
-import { textOf } from "../../../../engine/base/message.ts";
-import { toTerminal } from "../../../../engine/base/terminal.ts";
-import { rangesToType } from "../../../../engine/observe/client/connection/ranges.ts";
-import { reportDocument, reportOf, type Report } from "../../../../engine/view/report/report.ts";
-import { NOTHING_SEEN, type DownMember, type Seen } from "../../../../engine/view/seen.ts";
-import { judge, type Reason } from "../../../../engine/view/verdict.ts";
+import { textOf } from "../../../engine/base/message.ts";
+import { toTerminal } from "../../../engine/base/terminal.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
+import { rangesToType } from "../../../engine/observe/client/connection/ranges.ts";
+import type { Gap, PlainFinding } from "../../../engine/view/report/inputs.ts";
+import { outcomeOf, toDiagnoseVerdict } from "../../../engine/view/report/released.ts";
+import { reportDocument, type Report } from "../../../engine/view/report/report.ts";
+import { NOTHING_SEEN, type DownMember, type Seen } from "../../../engine/view/seen.ts";
 
 const FRA = { cluster: "fra", size: 3, running: 3, leader: "srv-2", mayFail: 1, areFollowersRead: true };
 const HEALTHY: Seen = {
@@ -18,10 +20,12 @@ const HEALTHY: Seen = {
 
 function report(
   seen: Partial<Seen>,
-  findings: NonNullable<Reason["finding"]>[] = [],
-  reasons: Reason<never>[] = [],
+  found: (Pick<PlainFinding, "kind" | "certainty"> & Partial<PlainFinding>)[] = [],
+  gaps: Gap[] = [],
 ): Report {
-  return reportOf(judge({ findings, reasons, shown: "", seen: { ...HEALTHY, ...seen } }));
+  const unsaid = { id: "", sentence: "", evidence: [], toBeCertain: "", firstStep: "", members: [] };
+  const findings = found.map((finding) => ({ ...unsaid, ...finding }));
+  return makeReport({ examined: { findings, gaps, seen: { ...HEALTHY, ...seen } } });
 }
 
 function printed(shown: Report): string {
@@ -101,7 +105,7 @@ it.each([
   ["always", "warning"],
   ["urgent", "error"],
 ] as const)("asks about a possible merge; with a caution that is %s, its level is %s", (caution, status) => {
-  const brief = { place: "fra", names: [], step: [{ text: "Copy.", caution }] };
+  const brief = { names: [], step: [{ text: "Copy.", caution }] };
   const shown = report({}, [{ kind: "raft", certainty: "possible", sentence: "", brief }]);
   expect([shown.status, textOf(shown.headline)]).toEqual([status, expect.stringContaining("?")]);
   expect(printed(shown)).not.toContain("merged");
@@ -113,4 +117,17 @@ it("has plain marks unless the terminal has both color and Unicode", () => {
   expect(on(true, true)).toContain("\u001b[32m✔");
   expect(on(true, false)).toContain("\u001b[32m[ OK ]");
   expect(on(false, true)).toMatch(/^\[ OK \] fra is healthy\n[ -~\n]+$/);
+});
+
+it.each([
+  ["pools", "possible", "merged"],
+  ["federation", "likely", "merged"],
+  ["federation", "possible", "unknown"],
+  ["quorumLost", "certain", "trouble"],
+  ["nameConflict", "possible", "unknown"],
+  ["thisMachine", "certain", "unknown"],
+] as const)("a finding of the kind %s that is %s gives %s, and no all-clear", (kind, certainty, outcome) => {
+  const shown = report({}, [{ kind, certainty }]);
+  expect(outcomeOf(shown)).toBe(outcome);
+  expect(toDiagnoseVerdict(shown)).not.toBe("apart");
 });
