@@ -68,7 +68,7 @@ export interface ServerSummary {
   readonly leader: string | undefined;
   /** `leader` is "", but enough servers didn't answer that they could have elected a leader among themselves. */
   readonly mayHaveLeader?: boolean;
-  /** `leader` is "", and not just since a moment ago. */
+  /** Set if `leader` is "": false if that began only a moment ago. */
   readonly isPastElection?: boolean;
   /** The RPC port, if a majority of the voters runs and still has no leader. */
   readonly suspectPort?: number | undefined;

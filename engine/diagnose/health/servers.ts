@@ -67,8 +67,7 @@ export function summaryOf(servers: Servers): ServerSummary {
     gone: [...new Set([...gone, ...down])].map(({ name }) => name),
     leader: raft?.leader,
     mayHaveLeader: raft?.mayHaveLeader === true,
-    ...(raft?.leader === "" &&
-      !raft.isRecent && { isPastElection: true, suspectPort: server && rpcPortOf(server) }),
+    ...(raft?.leader === "" && { isPastElection: !raft.isRecent, suspectPort: server && rpcPortOf(server) }),
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
     areFollowersRead: running.length > 0 && raft?.unheard.length === 0,
     isNoneBehind:
