@@ -64,7 +64,7 @@ export {
 } from "./view/remediation.ts";
 export type { AgentMetricsAnswer } from "./view/vitals.ts";
 export type { PoolEvent } from "./view/event.ts";
-export { foreignDatacenters, isForeign, isInFinding, troubleOf } from "./view/role.ts";
+export { foreignDatacenters, isForeign, troubleOf } from "./view/role.ts";
 export { compareSortKeys, compareNames, sortedByName, sortText } from "./view/nameOrder.ts";
 export * from "./view/poolStatus.ts";
 export { distinctProblems, isAnswering, mergedSides } from "./view/poolFacts.ts";

@@ -33,11 +33,11 @@ export function addCommands(services: Services, dashboards: Dashboards, tree: Po
   registerMemberCommands(services, dashboards, tree);
   registerPoolCommands(services, tree);
   registerCheckHealth(services);
-  registerPoolMetrics(sessions);
+  registerPoolMetrics(services);
   registerGossipKeys();
   registerJoin(sessions);
-  registerFindMember(sessions, dashboards);
-  registerPing(sessions);
+  registerFindMember(services, dashboards);
+  registerPing(services);
   registerLintCommands(services);
   registerDiagnose(services);
   registerFirewall(services);

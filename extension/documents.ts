@@ -1,8 +1,8 @@
 /** Opens and saves generated output: named untitled documents, files in a new folder, and results. */
 import { homedir } from "node:os";
 import * as vscode from "vscode";
-import type { CheckResult } from "../engine/view/checkResult.ts";
 import { t } from "../webview/l10n.ts";
+import type { ShownResult } from "../webview/protocol.ts";
 import { COMMANDS, HCL } from "./contributions.ts";
 import { showInformation } from "./showMessage.ts";
 import { loadTools } from "./tools.ts";
@@ -126,8 +126,8 @@ export function exists(file: vscode.Uri): Thenable<boolean> {
 }
 
 /** Shows the result of a check in the pool's dashboard. */
-export async function showResult(poolId: string, result: CheckResult): Promise<void> {
-  const page = result.health === undefined ? "separate" : "overview";
+export async function showResult(poolId: string, result: ShownResult): Promise<void> {
+  const page = result.of === "isolation" ? "separate" : "overview";
   await vscode.commands.executeCommand(COMMANDS.openDashboard, { poolId, page, result });
 }
 

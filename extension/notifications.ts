@@ -4,21 +4,19 @@
  */
 import * as vscode from "vscode";
 import {
-  clockText,
   copyNotice,
   edgeOfFinding,
   isIsolationNext,
   isTest,
   type FindingRow,
-  type Outage,
   type PoolView,
-  type WholeCluster,
 } from "../engine/index.ts";
-import { titleOf } from "../engine/view/findingKinds.ts";
+import { isCompared, liveAmong } from "../engine/view/report/places.ts";
+import type { Report } from "../engine/view/report/report.ts";
 import { t, textOf } from "../webview/l10n.ts";
 import { REMEDY_COMMANDS, STATUS_CLICK, UNMIX_COMMANDS } from "./contributions.ts";
 import type { Dashboards } from "./dashboard/dashboards.ts";
-import { keyOf, Merges, Outages } from "./alarms.ts";
+import { keyOf, Merges, Outages, outageText } from "./alarms.ts";
 import type { Services } from "./services.ts";
 import { readSettings } from "./settings.ts";
 import { showWarning, withoutLinks } from "./showMessage.ts";
@@ -37,41 +35,39 @@ export function registerNotices(services: Services, dashboards: Dashboards): vsc
 
   const isWanted = (view: PoolView): boolean =>
     !isTest(view) && !memento.get<readonly string[]>(QUIET_POOLS, []).includes(view.info.id);
-  const clusters = (): WholeCluster[] =>
-    statuses.clusters.flatMap(({ whole }) => (whole && isWanted(whole.own) ? whole : []));
+  const clusters = () => statuses.clusters.filter(({ whole }) => whole !== undefined && isWanted(whole.own));
+  const reports = (): Report[] => clusters().map(({ report }) => report);
 
-  const announceReusedAddresses = (view: PoolView): void => {
-    for (const finding of view.findings) {
+  const announceReusedAddresses = ({ problems }: Report): void => {
+    for (const problem of liveAmong(problems)) {
+      const { view, finding } = problem.live;
       const isWarning = finding.kind === "reusedAddress" && finding.certainty !== "possible";
-      if (!isWarning || warned.has(keyOf({ view, finding }))) continue;
-      warned.add(keyOf({ view, finding }));
+      if (!isWarning || !isWanted(view) || warned.has(keyOf(problem))) continue;
+      warned.add(keyOf(problem));
       void warnBeforeMerge(view, finding, dashboards);
     }
   };
 
   const announceMerges = (): void => {
     settling = undefined;
-    for (const { view, finding } of merges.takeNew(clusters()))
-      if (isWanted(view)) void notify(view, finding, services, dashboards);
+    for (const { live } of liveAmong(merges.takeNew(reports())))
+      if (isWanted(live.view)) void notify(live.view, live.finding, services, dashboards);
   };
 
   return statuses.onChange(() => {
     if (readSettings().mergeNotices !== "notify") return;
-    if (merges.hasUnseen(clusters())) settling ??= setTimeout(announceMerges, SETTLE_MS);
+    if (merges.hasUnseen(reports())) settling ??= setTimeout(announceMerges, SETTLE_MS);
 
-    for (const whole of clusters()) {
-      for (const { view } of whole.pools) if (isWanted(view)) announceReusedAddresses(view);
-      for (const outage of outages.newIn(whole, Date.now())) announceOutage(whole.own, outage);
+    for (const { main, report } of clusters()) {
+      announceReusedAddresses(report);
+      for (const outage of outages.newIn(main.pool.id, report, Date.now()))
+        announceOutage(outageText(outage, main.pool.name, Date.now()));
     }
   });
 }
 
-/**
- * A notification can't be updated or withdrawn, so this one has no counts. It has a link instead of a button, which
- * would keep it on screen.
- */
-function announceOutage({ info }: PoolView, { place, finding }: Outage): void {
-  const message = t`Outage in ${place || info.name}, seen at ${clockText(finding.sinceMs)}: ${titleOf(finding.kind)}.`;
+/** It has a link instead of a button, which would keep it on screen. */
+function announceOutage(message: string): void {
   void vscode.window.showErrorMessage(`${withoutLinks(message)} [${t`Show`}](command:${STATUS_CLICK})`);
 }
 
@@ -89,7 +85,7 @@ async function notify(
 ): Promise<void> {
   const show = t`Show`;
   // If isolating now would do harm, offer the runbook in place of firewall rules.
-  const isRulesNext = isIsolationNext(view, merge);
+  const isRulesNext = isIsolationNext(view, merge) && !isCompared({ view, finding: merge });
   const act = isRulesNext ? t`Firewall Rules…` : t`Separate Pools…`;
   const never = t`Don't Show for This Pool`;
   const isLikely = merge.certainty === "likely";

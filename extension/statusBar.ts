@@ -1,14 +1,23 @@
 /** The status bar item: the worst that the observed pools show, in words. A click opens that pool. */
 import * as vscode from "vscode";
-import { compareNames, statusText, hasReason, type PoolStatus } from "../engine/index.ts";
+import { compareNames, statusText, type PoolStatus } from "../engine/index.ts";
+import { hasProblem, type Tone } from "../engine/view/report/report.ts";
 import { t } from "../webview/l10n.ts";
 import { COMMANDS, STATUS_CLICK } from "./contributions.ts";
 import { onCommand } from "./log.ts";
 import type { Services } from "./services.ts";
 import { onSettingsChange, readSettings } from "./settings.ts";
-import { barSummary, type BarSummary } from "./statusSummary.ts";
+import { barSummary } from "./statusSummary.ts";
 
-const ICONS = { merged: "warning", trouble: "warning", unknown: "question", well: "broadcast" } as const;
+/** VS Code has only these two backgrounds. */
+const LOOKS: Readonly<Record<Tone, { icon: string; background?: "error" | "warning" }>> = {
+  merge: { icon: "warning", background: "warning" },
+  outage: { icon: "error", background: "error" },
+  silent: { icon: "warning" },
+  trouble: { icon: "warning", background: "warning" },
+  doubt: { icon: "question" },
+  well: { icon: "broadcast" },
+};
 
 export function registerStatusBar({ sessions, statuses, recordings }: Services): vscode.Disposable {
   const item = vscode.window.createStatusBarItem("status", vscode.StatusBarAlignment.Left, 10);
@@ -28,11 +37,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
     // Test clusters count only while no real pool is observed.
     const real = pools.filter(({ isTest }) => !isTest);
     const isAllTest = pools.length > 0 && real.length === 0;
-    const summary = barSummary(
-      isAllTest ? pools : real,
-      (id) => statuses.clusterOf(id)?.whole?.view,
-      mergeNotices !== "off",
-    );
+    const summary = barSummary(isAllTest ? pools : real, mergeNotices !== "off");
     poolId = summary.poolId;
 
     if (statusBarShow === "never" || (statusBarShow === "whenActive" && pools.length === 0))
@@ -40,7 +45,7 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
 
     const running = recordings.running.list();
     const text = running.length === 0 ? summary.text : `${summary.text} · ${t`recording`}`;
-    const { icon, background } = isAllTest ? { icon: "beaker" } : looksOf(summary);
+    const { icon, background } = isAllTest ? { icon: "beaker" } : LOOKS[summary.tone];
     item.text = `$(${icon}) ${text}`;
     item.backgroundColor = background && new vscode.ThemeColor(`statusBarItem.${background}Background`);
     item.tooltip = [
@@ -60,15 +65,8 @@ export function registerStatusBar({ sessions, statuses, recordings }: Services):
   );
 }
 
-function looksOf({ outcome, reason }: BarSummary): { icon: string; background?: "error" | "warning" } {
-  if (reason?.isOutage === true) return { icon: "error", background: "error" };
-  if (outcome === "merged" && reason?.finding?.certainty !== "possible")
-    return { icon: "warning", background: "warning" };
-  return { icon: reason?.kind === "silent" ? "warning" : ICONS[outcome] };
-}
-
 function poolText(pool: PoolStatus): string {
-  const isCurrent = pool.answeredAtMs > 0 && !hasReason(pool, "silent");
+  const isCurrent = pool.answeredAtMs > 0 && !hasProblem(pool, "silent");
   const { alive, suspect, failed } = pool;
   const counts =
     suspect === undefined

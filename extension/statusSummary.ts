@@ -1,68 +1,68 @@
 /** What the status bar says about all pools. No VS Code here. */
 import {
   compareNames,
-  byProminence,
+  byTone,
   mergeLabel,
-  mergedSides,
   NAMED_MAX,
-  outcomeOf,
   series,
-  type BriefReason,
-  type Outcome,
+  type BriefProblem,
   type PoolStatus,
-  type PoolView,
 } from "../engine/index.ts";
-import { t } from "../webview/l10n.ts";
+import type { Tone } from "../engine/view/report/report.ts";
+import { datacentersIn } from "../engine/view/subject.ts";
+import { t, textOf } from "../webview/l10n.ts";
 
 export interface BarSummary {
   readonly text: string;
-  readonly outcome: Outcome;
-  /** The most urgent reason of any pool. */
-  readonly reason?: BriefReason;
+  readonly tone: Tone;
   /** The pool that a click opens; undefined for all of them. */
   readonly poolId?: string | undefined;
 }
 
 /** Such as `merged: dc1+dc2`, `no answer: dc1 LAN`, `web-3 failed`, or `dc1 LAN: 12 alive`. */
-export function barSummary(
-  pools: readonly PoolStatus[],
-  viewOf: (poolId: string) => PoolView | undefined,
-  areMergesShown: boolean,
-): BarSummary {
-  const isShown = ({ kind }: BriefReason): boolean =>
+export function barSummary(pools: readonly PoolStatus[], areMergesShown: boolean): BarSummary {
+  const isShown = ({ kind }: BriefProblem): boolean =>
     areMergesShown || (kind !== "merge" && kind !== "pastMerge");
   const troubled = pools
-    .flatMap((pool) => pool.reasons.filter(isShown).map((reason) => ({ pool, reason })))
-    .sort((a, b) => byProminence(a.reason, b.reason));
+    .flatMap((pool) =>
+      pool.problems
+        .filter(isShown)
+        .slice(0, 1)
+        .map((problem) => ({ pool, problem })),
+    )
+    .sort((a, b) => byTone(a.problem, b.problem) || Number(a.pool.isCalm) - Number(b.pool.isCalm));
 
   const [worst] = troubled;
   if (worst === undefined) {
     // A merge whose notices are off is still no all-clear.
-    const outcome = pools.every((pool) => pool.outcome === "well") ? "well" : "unknown";
-    return { text: aliveText(pools), outcome, poolId: pools.length === 1 ? pools[0]?.id : undefined };
+    const tone = pools.every((pool) => pool.tone === "well") ? "well" : "doubt";
+    return { text: aliveText(pools), tone, poolId: pools.length === 1 ? pools[0]?.id : undefined };
   }
 
-  const { reason } = worst;
-  const alike = troubled.filter((each) => byProminence(each.reason, reason) === 0);
+  const { kind, tone, certainty } = worst.problem;
+  const alike = troubled.filter(({ problem }) => problem.kind === kind && problem.tone === tone);
   const names = distinctSeries(alike.map(({ pool }) => pool.name));
-  const labels = distinctSeries(alike.map((each) => each.reason.label));
+  const labels = distinctSeries(alike.map(({ problem }) => textOf(problem.label)));
 
-  const sides = ({ id, name }: PoolStatus): string => {
-    const view = viewOf(id);
-    return (view && mergedSides(view).sort().join("+")) || name;
+  const labelsOf = (wanted: Tone): string[] =>
+    troubled
+      .flatMap(({ pool }) => pool.problems.filter((each) => isShown(each) && each.tone === wanted))
+      .map(({ label }) => textOf(label));
+  const downText = (): string => [...new Set(labelsOf(tone))].slice(0, NAMED_MAX).join(" · ");
+  const mergeText = (): string => {
+    const sides = alike
+      .filter(({ problem }) => problem.certainty === certainty)
+      .map(({ pool, problem }) => datacentersIn(problem.subject).join("+") || pool.name);
+    return [
+      `${mergeLabel(certainty ?? "certain")}: ${distinctSeries(sides)}`,
+      ...labelsOf("outage").slice(0, 1),
+    ].join(" · ");
   };
-  const downText = (): string => {
-    const down = troubled
-      .map((each) => each.reason)
-      .filter((each) => each === reason || outcomeOf(each) === "trouble");
-    return [...new Set(down.map(({ label }) => label))].slice(0, NAMED_MAX).join(" · ");
-  };
-  const texts: Partial<Record<BriefReason["kind"], () => string>> = {
-    merge: () =>
-      `${mergeLabel(reason.finding?.certainty)}: ${distinctSeries(alike.map(({ pool }) => sides(pool)))}`,
+  const texts: Partial<Record<BriefProblem["kind"], () => string>> = {
+    merge: mergeText,
     silent: () => t`no answer: ${names}`,
     split: () => `${labels}: ${names}`,
-    problem: () => labels,
+    problem: () => (tone === "outage" ? downText() : labels),
     election: downText,
     offWan: downText,
     serverCrashed: downText,
@@ -73,11 +73,9 @@ export function barSummary(
   };
 
   const text =
-    texts[reason.kind]?.() ??
-    (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);
-  const outcome = worst.pool.outcome === "merged" ? outcomeOf(reason) : worst.pool.outcome;
-  const isCalm = pools.every((pool) => pool.isCalm === true || pool.outcome === "well");
-  return { text, outcome: isCalm ? "well" : outcome, reason, poolId: worst.pool.id };
+    texts[kind]?.() ?? (pools.length === 1 ? `${aliveText(pools)} · ${labels}` : `${names}: ${labels}`);
+  const isCalm = pools.every((pool) => pool.isCalm || pool.tone === "well");
+  return { text, tone: isCalm ? "well" : tone, poolId: worst.pool.id };
 }
 
 /** No sum for several pools, because a server is a member of two. */

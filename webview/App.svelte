@@ -2,7 +2,7 @@
   /** The frame around all pages: tabs, the shared filter, the moment that is shown, and the keyboard shortcuts. */
   import type { Component } from "svelte";
   import { poolStatus } from "../engine/view/poolStatus.ts";
-  import { hasReason } from "../engine/view/verdict.ts";
+  import { hasProblem } from "../engine/view/report/report.ts";
   import type { PoolView } from "../engine/view/view.ts";
   import { clockText, durationText } from "../engine/view/formatting.ts";
   import Button from "./controls/Button.svelte";
@@ -59,10 +59,10 @@
     if (view === undefined) return undefined;
     const { id, name, environment } = view.info;
     const title = pools.find((each) => each.id === id) ?? { id, name, address: "", environment };
-    return poolStatus(title, dashboard.whole);
+    return poolStatus(title, dashboard.whole, dashboard.report);
   });
   const ageMs = $derived(Math.max(0, nowMs - (status?.answeredAtMs ?? 0)));
-  const isStale = $derived(status !== undefined && hasReason(status, "silent"));
+  const isStale = $derived(status !== undefined && hasProblem(status, "silent"));
   const areAllListsOld = $derived(dashboard.whole?.pools.every((each) => each.isStale) === true);
   const Shown = $derived(COMPONENTS[page]);
 

@@ -45,6 +45,10 @@ export interface PageTarget {
 /** In the place of a pool's id: the page that shows all observed pools. */
 export const ALL_POOLS = "*";
 
+export interface ShownResult extends CheckResult {
+  readonly of: "health" | "isolation";
+}
+
 /** What the extension sends to the page without a request. */
 export type Push =
   | ({ readonly kind: "snapshot"; readonly view: PoolView } & WithSnapshot)
@@ -73,7 +77,7 @@ export type Push =
       readonly logs?: readonly (readonly [poolId: string, log: EventLog])[];
       readonly samples?: readonly (readonly [poolId: string, samples: readonly RoundTripSample[]])[];
     }
-  | { readonly kind: "result"; readonly result: CheckResult }
+  | { readonly kind: "result"; readonly result: ShownResult }
   | { readonly kind: "remediation"; readonly remediation: Remediation }
   /** Only for a pool of a test cluster that this window started; undefined once it has stopped. */
   | { readonly kind: "cluster"; readonly cluster: ShownCluster | undefined }
@@ -273,6 +277,8 @@ function timeSchemas() {
   return {
     /** Moves all pages to another moment of a recording, or of the kept past of a live pool. */
     moveTo: v.strictObject({ atMs: v.pipe(v.number(), v.finite()) }),
+    /** A health check stops counting in the report once its result is closed. */
+    closeResult: v.strictObject({}),
     /** Live pools only: back to now. */
     goLive: v.strictObject({}),
     /** Recordings only: `step` goes to the next or previous event, `play` runs at a speed; 0 pauses. */

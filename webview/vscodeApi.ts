@@ -18,8 +18,6 @@ export interface PageState {
   readonly isTable?: boolean;
   /** Columns of the member table. */
   readonly columns?: readonly string[];
-  /** The time of the check whose result the user closed. */
-  readonly closedResultMs?: number;
   /** Whether single keys, without Ctrl or Alt, are shortcuts. */
   readonly arePlainKeysOn?: boolean;
 }

@@ -6,7 +6,7 @@ import { lastAnswerMs } from "./poolFacts.ts";
 import type { EarlierPings } from "./report/inputs.ts";
 import { hasProblem, toneOf, TONES, type Problem, type Report, type Tone } from "./report/report.ts";
 import { countStates, isTest, type FindingRow, type PoolInfo } from "./view.ts";
-import { WholeCluster } from "./wholeCluster.ts";
+import type { WholeCluster } from "./wholeCluster.ts";
 
 export interface PoolStatus {
   readonly id: string;
@@ -34,14 +34,19 @@ export interface PoolStatus {
   readonly pings?: EarlierPings | undefined;
   readonly tone: Tone;
   readonly isCalm: boolean;
-  /** The first of each kind, in the report's order. */
-  readonly problems: readonly Pick<Problem, "kind" | "tone" | "label" | "sentence">[];
+  /** The first of each kind and every outage, in the report's order. */
+  readonly problems: readonly BriefProblem[];
   /** ms since 1970 of the last answer; 0 before the first. */
   readonly answeredAtMs: number;
   readonly alive: number;
   /** Undefined for an API, which doesn't report suspicions. */
   readonly suspect: number | undefined;
   readonly failed: number;
+}
+
+export interface BriefProblem extends Pick<Problem, "kind" | "tone" | "subject" | "label" | "sentence"> {
+  /** That of its finding, if it has one. */
+  readonly certainty: FindingRow["certainty"] | undefined;
 }
 
 /** The parts of a status that don't come from the view. */
@@ -79,8 +84,18 @@ export function poolStatus(title: PoolTitle, cluster: WholeCluster | undefined, 
     tone: toneOf(problems),
     isCalm,
     problems: problems
-      .filter((problem) => problem === problems.find(({ kind }) => kind === problem.kind))
-      .map(({ kind, tone, label, sentence }) => ({ kind, tone, label, sentence })),
+      .filter(
+        (problem) =>
+          problem.tone === "outage" || problem === problems.find(({ kind }) => kind === problem.kind),
+      )
+      .map(({ kind, tone, subject, label, sentence, finding }) => ({
+        kind,
+        tone,
+        subject,
+        label,
+        sentence,
+        certainty: finding?.certainty,
+      })),
     answeredAtMs: Math.max(0, ...pools.map((pool) => lastAnswerMs(pool.view))),
     alive,
     suspect: view?.info.attach === "api" ? undefined : suspect,
@@ -100,9 +115,11 @@ export function statusText({ problems }: Pick<PoolStatus, "problems">): string {
   return problems.map(({ label }) => textOf(label)).join(" · ");
 }
 
-/** For a tab or a heading: only the worst problem, and whether it is out of date. */
+/** For a tab or a heading: only the worst problem, the outages, and whether it is out of date. */
 export function worstText({ problems }: PoolStatus): string {
-  return statusText({ problems: problems.filter(({ kind }, at) => at === 0 || kind === "silent") });
+  return statusText({
+    problems: problems.filter(({ tone }, at) => at === 0 || tone === "outage" || tone === "silent"),
+  });
 }
 
 /** Whether the pool needs attention even while the user is looking at another one. */
@@ -110,11 +127,23 @@ export function needsAttention(status: PoolStatus): boolean {
   return status.tone === "outage" || hasProblem(status, "merge", "silent", "unheard");
 }
 
+export function tabTitle(status: PoolStatus): string {
+  const name = status.environment === "production" ? `${status.name} [production]` : status.name;
+  return needsAttention(status) ? `⚠ ${name}: ${worstText(status)}` : `${name} — Lanekeeper`;
+}
+
+/** Compares clusters. A merge can last for hours, and must not hide the outage of another cluster. */
+export function byTone(a: { readonly tone: Tone }, b: { readonly tone: Tone }): number {
+  return (
+    Number(b.tone === "outage") - Number(a.tone === "outage") || TONES.indexOf(a.tone) - TONES.indexOf(b.tone)
+  );
+}
+
 /** The order of a list of clusters. Test clusters come last, whatever happens there. */
 export function byToneAndName(a: PoolStatus, b: PoolStatus): number {
   return (
     Number(a.isTest) - Number(b.isTest) ||
-    TONES.indexOf(a.tone) - TONES.indexOf(b.tone) ||
+    byTone(a, b) ||
     Number(a.isCalm) - Number(b.isCalm) ||
     compareNames(a.name, b.name)
   );

@@ -84,10 +84,10 @@ export function isInFinding({ findings }: PoolView, id: MemberId): boolean {
   return idsInFindings(findings).has(id);
 }
 
-/** A sort rank: 0 for members that need attention first, `TROUBLE_NONE` for those that need none. */
-export function troubleOf(view: PoolView, id: MemberId): number {
+/** A sort rank: 0 for strangers and those `named` by a finding, `TROUBLE_NONE` for those that need no attention. */
+export function troubleOf(view: PoolView, id: MemberId, named: ReadonlySet<MemberId>): number {
   const state = stateOf(view.columns.state[id]);
-  if (state !== "reaped" && (isForeign(view, id) || isInFinding(view, id))) return 0;
+  if (state !== "reaped" && (isForeign(view, id) || named.has(id))) return 0;
   if (state === "suspect") return 1;
   return state === "failed" ? 2 : TROUBLE_NONE;
 }

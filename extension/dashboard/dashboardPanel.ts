@@ -10,11 +10,17 @@ import type {
   PoolView,
   RecordingCommand,
 } from "../../engine/index.ts";
-import type { CheckResult } from "../../engine/view/checkResult.ts";
-import { isUrgent, worstText } from "../../engine/view/poolStatus.ts";
+import { tabTitle } from "../../engine/view/poolStatus.ts";
 import { answerRequest, checksumOf, encodePush } from "../../webview/channel.ts";
 import { getBundle, t } from "../../webview/l10n.ts";
-import { ALL_POOLS, type FromExtension, pageOf, type PageTarget, type Push } from "../../webview/protocol.ts";
+import {
+  ALL_POOLS,
+  type FromExtension,
+  pageOf,
+  type PageTarget,
+  type Push,
+  type ShownResult,
+} from "../../webview/protocol.ts";
 import { seedText } from "../pools/pool.ts";
 import { NOT_OBSERVED, type PoolSession } from "../pools/poolSession.ts";
 import type { RecordingInEditor, RecordingUpdate } from "../recording/recording.ts";
@@ -32,7 +38,7 @@ export interface DashboardTarget extends Omit<PageTarget, "page"> {
   readonly of?: string;
   /** A page's name, of this release or an earlier one. */
   readonly page?: string;
-  readonly result?: CheckResult;
+  readonly result?: ShownResult;
   /** Leaves the focus where it is, such as in the tree, whose keys need it. */
   readonly keepsFocus?: boolean;
 }
@@ -42,7 +48,7 @@ export class DashboardPanel {
   private state: "loading" | "ready" | "closed" = "loading";
   private target: DashboardTarget = {};
   /** The result of the last check. Kept here because the page loses its state while hidden. */
-  private result: CheckResult | undefined;
+  private result: ShownResult | undefined;
   private sentRemediation = "";
   private sentPools = "";
   private federation = new FederationFeed();
@@ -84,6 +90,8 @@ export class DashboardPanel {
     panel.onDidDispose(() => {
       this.state = "closed";
       this.noteFocus(false);
+      // Later, because VS Code throws if an update reaches a panel that it has disposed of.
+      queueMicrotask(() => this.closeResult());
     });
     panel.onDidChangeViewState(() => {
       this.noteFocus();
@@ -119,9 +127,15 @@ export class DashboardPanel {
 
   reveal(target: DashboardTarget): void {
     this.target = target;
+    if (target.result?.of === "isolation") this.closeResult();
     this.result = target.result ?? this.result;
     this.panel.reveal(undefined, target.keepsFocus);
     if (this.state === "ready") this.aim();
+  }
+
+  closeResult(): void {
+    if (this.result?.of === "health") this.services.statuses.forgetPings(this.poolId);
+    this.result = undefined;
   }
 
   close(): void {
@@ -216,11 +230,7 @@ export class DashboardPanel {
 
   private showTitle(status: PoolStatus | undefined): void {
     if (status === undefined) return;
-    const { name, environment } = status;
-    const badge = environment === "production" ? " [production]" : "";
-    const title = isUrgent(status)
-      ? `⚠ ${name}${badge}: ${worstText(status)}`
-      : `${name}${badge} — Lanekeeper`;
+    const title = tabTitle(status);
     // Setting the title redraws the tab, even if it is unchanged.
     if (this.panel.title !== title) this.panel.title = title;
   }

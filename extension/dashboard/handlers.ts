@@ -32,6 +32,7 @@ export interface PanelPort {
   agentMetrics(): Promise<AgentMetricsAnswer>;
   moveTo(atMs: number): void;
   goLive(): void;
+  closeResult(): void;
   noteSelected(members: readonly number[]): void;
   /** Does nothing unless the panel shows a recording. */
   controlRecording(command: RecordingCommand): void;
@@ -80,6 +81,7 @@ export function dashboardHandlers(panel: PanelPort, services: Services): Handler
     },
     sayOnePool: ({ finding, isMeant }) => sessions.setMeant(poolId, finding, isMeant),
     showLog: () => Promise.resolve(log.show()),
+    closeResult: () => Promise.resolve(panel.closeResult()),
     noteSelected: ({ members }) => Promise.resolve(panel.noteSelected(members)),
     agentMetrics: () => panel.agentMetrics(),
     keyring: async () => panel.apiSession?.keyring() ?? NOT_OBSERVED,

@@ -1,13 +1,8 @@
 /** *Check Pool Health…*: `lanekeeper check-pool` for the pools of a cluster, after the user has agreed. */
-import {
-  hasReason,
-  memberRow,
-  missingRanges,
-  type MemberRow,
-  type WholeCluster,
-} from "../../engine/index.ts";
-import { joinResults, type PoolResult } from "../../engine/view/checkResult.ts";
+import { memberRow, missingRanges, type MemberRow } from "../../engine/index.ts";
+import type { PageBlock, PingResult } from "../../engine/view/checkResult.ts";
 import { listed } from "../../engine/view/formatting.ts";
+import { hasProblem, shareOf } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { COMMANDS } from "../contributions.ts";
 import { showResult } from "../documents.ts";
@@ -18,6 +13,11 @@ import { loadTools } from "../tools.ts";
 import { seedText, type KnownPool } from "./pool.ts";
 import { chooseCluster, type PoolArgument } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
+import type { ObservedCluster } from "./poolStatuses.ts";
+
+interface PoolResult extends PingResult {
+  readonly name: string;
+}
 
 export function registerCheckHealth(services: Services): void {
   const { sessions, statuses } = services;
@@ -43,9 +43,27 @@ export function registerCheckHealth(services: Services): void {
 
     const results = await sessions.logins.keptDuring(() => checkInTurn(services, pools));
     const skipped = gossip.filter((pool) => !wanted.includes(pool)).map(({ name }) => name);
-    if (results !== undefined)
-      await showResult(cluster?.main.pool.id ?? chosen.id, joinResults(results, skipped));
+    if (results === undefined) return;
+
+    const poolId = cluster?.main.pool.id ?? chosen.id;
+    const atMs = Math.max(...results.map((result) => result.atMs));
+    statuses.keepPings(poolId, {
+      atMs,
+      pools: results.map(({ name, examined }) => ({ ...examined, name })),
+      skipped,
+    });
+    await showResult(poolId, { of: "health", atMs, blocks: blocksOf(results, skipped) });
   });
+}
+
+function blocksOf(results: readonly PoolResult[], skipped: readonly string[]): PageBlock[] {
+  const all = results.flatMap(({ name, blocks }): PageBlock[] => [
+    { kind: "title", texts: [name] },
+    ...blocks,
+  ]);
+  return skipped.length === 0
+    ? all
+    : [{ kind: "paragraph", texts: [t`Not checked: ${listed(skipped)}.`] }, ...all];
 }
 
 /** One pool after the other, so that the limit on requests holds for the cluster. Undefined if the user canceled. */
@@ -58,7 +76,7 @@ async function checkInTurn(
     const session = sessions.get(pool.id);
     const known = {
       lastSeen: new Map(membersOf(session).map(({ name, ip, port }) => [name, { ip, port }])),
-      isOnePool: isMeantAsOnePool(pool, statuses.clusterOf(pool.id)?.whole),
+      isOnePool: isMeantAsOnePool(pool, statuses.clusterOf(pool.id)),
       watched: session?.view,
     };
 
@@ -86,9 +104,10 @@ function needsGossip({ id, name }: KnownPool): NeedsFirst {
 }
 
 /** Whether the user has said that the pool's groups belong together, and no merge or question remains. */
-function isMeantAsOnePool({ id }: KnownPool, cluster: WholeCluster | undefined): boolean {
-  const pool = cluster?.pools.find(({ view }) => view.info.id === id);
-  return pool !== undefined && pool.meant.length > 0 && !hasReason(pool.verdict, "merge", "question");
+function isMeantAsOnePool({ id }: KnownPool, cluster: ObservedCluster | undefined): boolean {
+  const pool = cluster?.whole?.pools.find(({ view }) => view.info.id === id);
+  if (cluster === undefined || pool === undefined) return false;
+  return pool.meant.length > 0 && !hasProblem(shareOf(cluster.report, pool.view), "merge", "question");
 }
 
 /** The members whose addresses are known, including failed ones that gossip has forgotten. */

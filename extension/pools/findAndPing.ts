@@ -16,40 +16,42 @@ import { COMMANDS } from "../contributions.ts";
 import type { Dashboards } from "../dashboard/dashboards.ts";
 import { onCommand } from "../log.ts";
 import { noteItem } from "../quickInput.ts";
+import type { Services } from "../services.ts";
 import { showInformation } from "../showMessage.ts";
 import type { TreeRow } from "../trees/treeRow.ts";
 import { findMembers, type FoundMember } from "./memberSearch.ts";
 import { noPool } from "./poolPick.ts";
 import type { PoolSession } from "./poolSession.ts";
-import type { Sessions } from "./sessions.ts";
 
 interface MemberItem extends vscode.QuickPickItem {
   readonly found?: FoundMember;
 }
 
-export function registerFindMember(sessions: Sessions, dashboards: Dashboards): void {
+export function registerFindMember({ sessions, statuses }: Services, dashboards: Dashboards): void {
   onCommand(COMMANDS.findMember, async () => {
     const placeholder = t`Name, address, or a filter such as state:failed dc:dc1`;
-    const found = await pickMember(sessions.list(), placeholder);
+    const found = await pickMember(statuses, sessions.list(), placeholder);
     if (found !== undefined) await dashboards.open(found.poolId, { member: found.id });
   });
 }
 
 /** Searches again after each letter, because a pool can have more members than the list can show. */
 function pickMember(
+  { clusters }: Services["statuses"],
   sessions: readonly PoolSession[],
   placeholder: string,
   isOffered: (found: FoundMember) => boolean = () => true,
 ): Promise<FoundMember | undefined> {
   const views = sessions.flatMap(({ view }) => (view === undefined ? [] : [view]));
   if (views.length === 0) throw noPool();
+  const problems = clusters.flatMap(({ report }) => report.problems);
 
   const pick = vscode.window.createQuickPick<MemberItem>();
   pick.placeholder = placeholder;
   pick.ignoreFocusOut = true;
 
   const show = (text: string): void => {
-    const items = findMembers(views, text, isOffered).map((found) => ({
+    const items = findMembers(views, problems, text, isOffered).map((found) => ({
       label: found.name,
       description: [found.state, ...found.notes, found.address].join(" · "),
       detail: found.poolName,
@@ -82,17 +84,18 @@ interface Chosen {
   readonly member: MemberRow;
 }
 
-export function registerPing(sessions: Sessions): void {
+export function registerPing(services: Services): void {
   onCommand(COMMANDS.pingMember, async (row?: TreeRow) => {
-    const chosen = await choose(sessions, row);
+    const chosen = await choose(services, row);
     if (chosen !== undefined) await ask(chosen.session, { kind: "ping", member: chosen.member.name });
   });
   onCommand(COMMANDS.pingFrom, async (row?: TreeRow) => {
-    const chosen = await choose(sessions, row);
+    const chosen = await choose(services, row);
     if (chosen === undefined) return;
     const { session, member } = chosen;
     const placeHolder = t`Which member should ping ${member.name}?`;
     const helper = await pickMember(
+      services.statuses,
       [session],
       placeHolder,
       ({ id, state }) => id !== member.id && state === "alive",
@@ -136,13 +139,16 @@ function answerText(probe: MemberProbe, answer: ProbeAnswer, isInCluster: boolea
 }
 
 /** The row's member, the one that is selected in the dashboard in front, or the one that the user picks. */
-async function choose(sessions: Sessions, row: TreeRow | undefined): Promise<Chosen | undefined> {
+async function choose(
+  { sessions, statuses }: Services,
+  row: TreeRow | undefined,
+): Promise<Chosen | undefined> {
   const about = sessions.get(row?.poolId ?? sessions.inFront ?? "");
   const id = row?.member ?? (about?.selection.length === 1 ? about.selection[0] : undefined);
   const chosen =
     about !== undefined && id !== undefined
       ? { poolId: about.pool.id, id }
-      : await pickMember(sessions.list(), t`Which member?`, ({ address }) => address !== "");
+      : await pickMember(statuses, sessions.list(), t`Which member?`, ({ address }) => address !== "");
   const session = chosen === undefined ? undefined : sessions.get(chosen.poolId);
   if (chosen === undefined || session?.view === undefined) return undefined;
   return { session, member: memberRow(session.view, chosen.id) };

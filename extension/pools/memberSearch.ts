@@ -2,7 +2,6 @@
 import {
   compareSortKeys,
   isForeign,
-  isInFinding,
   memberRow,
   parseFilter,
   sortText,
@@ -10,6 +9,7 @@ import {
   type MemberId,
   type PoolView,
 } from "../../engine/index.ts";
+import type { Problem } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { foreignText, raftText } from "../../webview/words.ts";
 
@@ -33,23 +33,27 @@ export const FOUND_MAX = 200;
  */
 export function findMembers(
   views: readonly PoolView[],
+  problems: readonly Problem[],
   text: string,
   isOffered: (found: FoundMember) => boolean = () => true,
 ): FoundMember[] {
   const filter = parseFilter(text);
-  const matches: { view: PoolView; id: MemberId; trouble: number; key: string }[] = [];
+  const matches: { view: PoolView; id: MemberId; isNamed: boolean; trouble: number; key: string }[] = [];
   for (const view of views) {
     const { columns, strings } = view;
+    const named = new Set(
+      problems.flatMap(({ live }) => (live?.view.info.id === view.info.id ? live.finding.members : [])),
+    );
     for (let id = 0; id < view.count; id += 1) {
       if (!filter.matches(view, id)) continue;
       const key = sortText(strings[columns.name[id] ?? 0] ?? "");
-      matches.push({ view, id, trouble: troubleOf(view, id), key });
+      matches.push({ view, id, isNamed: named.has(id), trouble: troubleOf(view, id, named), key });
     }
   }
   matches.sort((a, b) => a.trouble - b.trouble || compareSortKeys(a.key, b.key));
 
   const found: FoundMember[] = [];
-  for (const { view, id } of matches) {
+  for (const { view, id, isNamed } of matches) {
     if (found.length === FOUND_MAX) break;
     const { name, address, state } = memberRow(view, id);
     const member = {
@@ -59,17 +63,17 @@ export function findMembers(
       name,
       address,
       state,
-      notes: notesOf(view, id),
+      notes: notesOf(view, id, isNamed),
     };
     if (state !== "reaped" && isOffered(member)) found.push(member);
   }
   return found;
 }
 
-function notesOf(view: PoolView, id: MemberId): string[] {
+function notesOf(view: PoolView, id: MemberId, isNamed: boolean): string[] {
   const notes: string[] = [];
   if (isForeign(view, id)) notes.push(foreignText(view));
-  else if (isInFinding(view, id)) notes.push(t`⚠ finding`);
+  else if (isNamed) notes.push(t`⚠ finding`);
   notes.push(raftText(view, id));
   return notes.filter((note) => note !== "");
 }

@@ -130,19 +130,21 @@ async function openOrigin({ name }: KnownPool, origin: string): Promise<void> {
  * The command *Copy Metrics as OpenMetrics*: the metrics of `lanekeeper observe --metrics`, for this window's
  * pools.
  */
-export function registerPoolMetrics(sessions: Sessions): void {
+export function registerPoolMetrics({ statuses }: Services): void {
   onCommand(COMMANDS.copyMetrics, async () => {
-    const chosen = sessions.list();
-    if (chosen.length === 0) throw noPool();
+    const readings = statuses.clusters.flatMap(({ main, parts, report }) =>
+      [main, ...parts].map(({ pool: { name, id }, mirror: { view, counters } }) => ({
+        name,
+        id,
+        view,
+        counters,
+        report,
+      })),
+    );
+    if (readings.length === 0) throw noPool();
     const { expositionText, poolFamilies } = await loadTools();
-    const readings = chosen.map(({ pool: { name, id }, mirror: { view, counters } }) => ({
-      name,
-      id,
-      view,
-      counters,
-    }));
     await vscode.env.clipboard.writeText(expositionText(poolFamilies(readings)));
-    showStatusMessage(t`Metrics of ${chosen.map(({ pool }) => pool.name).join(", ")} copied`);
+    showStatusMessage(t`Metrics of ${readings.map(({ name }) => name).join(", ")} copied`);
   });
 }
 

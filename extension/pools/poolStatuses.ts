@@ -4,7 +4,7 @@
  */
 import * as vscode from "vscode";
 import {
-  byUrgency,
+  byToneAndName,
   ClusterWatch,
   dependenceOf,
   isApiOf,
@@ -17,14 +17,19 @@ import {
   type PoolStatus,
   type SessionHost,
 } from "../../engine/index.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
 import { federationName } from "../../engine/view/clusterDatacenters.ts";
+import type { EarlierPings } from "../../engine/view/report/inputs.ts";
+import type { Report } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { Refresh } from "../trees/tree.ts";
 import { seedText } from "./pool.ts";
 import type { PoolSession } from "./poolSession.ts";
 import type { Sessions } from "./sessions.ts";
 
-export type ObservedCluster = ClusterOf<PoolSession>;
+export interface ObservedCluster extends ClusterOf<PoolSession> {
+  readonly report: Report;
+}
 
 /** How often ages are renewed, ms. */
 const LOOK_MS = 5_000;
@@ -32,6 +37,8 @@ const LOOK_MS = 5_000;
 export class PoolStatuses implements vscode.Disposable {
   private statuses: readonly PoolStatus[] = [];
   clusters: readonly ObservedCluster[] = [];
+  /** By the id of the cluster's main pool. */
+  private readonly pings = new Map<string, EarlierPings>();
   private readonly watch: ClusterWatch<PoolSession>;
   private readonly changes = new vscode.EventEmitter<void>();
   /** At most four times a second. */
@@ -54,7 +61,7 @@ export class PoolStatuses implements vscode.Disposable {
     );
   }
 
-  /** The worst first. Each has the verdict and the counts of its whole cluster. */
+  /** The worst first. Each has the problems and the counts of its whole cluster. */
   list(): readonly PoolStatus[] {
     return this.statuses;
   }
@@ -68,19 +75,37 @@ export class PoolStatuses implements vscode.Disposable {
     return this.clusters.find(({ main, parts }) => [main, ...parts].some(({ pool }) => pool.id === poolId));
   }
 
+  /** Makes a health check part of the report of the cluster that has this main pool. */
+  keepPings(poolId: string, pings: EarlierPings): void {
+    this.pings.set(poolId, pings);
+    this.renew();
+  }
+
+  forgetPings(poolId: string): void {
+    if (this.pings.delete(poolId)) this.renew();
+  }
+
   dispose(): void {
     clearInterval(this.timer);
+    this.pings.clear();
     this.subscriptions.dispose();
   }
 
   renew(): void {
     if (!this.sessions.isClosing) void this.watch.renew();
     const sessions = this.sessions.list();
-    this.clusters = this.watch.clusters();
+    for (const id of this.pings.keys()) if (this.sessions.get(id) === undefined) this.pings.delete(id);
+    this.clusters = this.watch.clusters().map((cluster) => {
+      const { pool, isFailing } = cluster.main;
+      return {
+        ...cluster,
+        report: makeReport({ cluster: cluster.whole, isFailing, pings: this.pings.get(pool.id) }),
+      };
+    });
     for (const cluster of this.clusters) this.storeWays(cluster);
     this.statuses = this.clusters
       .flatMap((cluster) => [cluster.main, ...cluster.parts].map((each) => this.statusOf(each, cluster)))
-      .sort(byUrgency);
+      .sort(byToneAndName);
     if (sessions.length === 0) {
       clearInterval(this.timer);
       this.timer = undefined;
@@ -96,7 +121,7 @@ export class PoolStatuses implements vscode.Disposable {
   }
 
   private statusOf(session: PoolSession, cluster: ObservedCluster): PoolStatus {
-    const { main, parts, sameAs, whole } = cluster;
+    const { main, parts, whole, report } = cluster;
     const { pool, isFailing } = session;
     const isMain = session === main;
 
@@ -111,9 +136,8 @@ export class PoolStatuses implements vscode.Disposable {
       address,
       isFailing,
       meant: meantIn(session, main),
-      sameAs: isMain
-        ? sameAs.map((other) => ({ id: other.id, name: other.name, address: seedText(other) }))
-        : [],
+      compared: whole?.pools.find(({ view }) => view.info.id === pool.id)?.compared ?? [],
+      pings: this.pings.get(main.pool.id),
       environment: pool.environment ?? ("unknown" as const),
       partOf: isMain ? undefined : main.pool.id,
       leftOut: dependence?.ranges ?? rangesLeftOut(session, parts),
@@ -124,7 +148,7 @@ export class PoolStatuses implements vscode.Disposable {
         ),
       ],
     };
-    return poolStatus(title, whole);
+    return poolStatus(title, whole, report);
   }
 }
 

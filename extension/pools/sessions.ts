@@ -17,7 +17,7 @@ import {
   type WithPublicFields,
   type WorkerCommand,
 } from "../../engine/index.ts";
-import type { CheckResult } from "../../engine/view/checkResult.ts";
+import type { PingResult } from "../../engine/view/checkResult.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import type { Log } from "../log.ts";
 import { cancellable } from "../quickInput.ts";
@@ -182,7 +182,7 @@ export class Sessions implements vscode.Disposable {
     pool: KnownPool,
     known: Omit<Extract<WorkerCommand, { kind: "check" }>, "kind" | "request">,
     cancel: vscode.CancellationToken,
-  ): Promise<CheckResult> {
+  ): Promise<PingResult> {
     requireNetwork();
     const request = createAttachRequest(pool, await this.secretsOf(pool), readSettings());
 

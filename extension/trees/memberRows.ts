@@ -1,6 +1,5 @@
 /** The rows of a cluster's members in the *Pools* tree. No VS Code here. */
 import {
-  isDown,
   isForeign,
   memberName,
   memberRow,
@@ -13,30 +12,42 @@ import {
   type WholeCluster,
 } from "../../engine/index.ts";
 import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
-import { hasCrashed } from "../../engine/view/poolVerdict.ts";
+import { hasCrashed } from "../../engine/view/poolFacts.ts";
+import { marksOf, rowsNamedBy } from "../../engine/view/report/places.ts";
+import { mergesIn, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CRASHED, raftText, STATE_WORDS } from "../../webview/words.ts";
-import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.ts";
+import { openDashboard, plainRow, TONE_ICONS, type RowIcon, type TreeRow } from "./treeRow.ts";
 
 /** At most this many members are below one row; the dashboard has all of them. */
 export const MEMBERS_MAX = 200;
 
 /** Those that have failed or have a warning. Suspicions don't count, because they last only seconds. */
-export function inTrouble(whole: WholeCluster, rows: readonly MemberId[]): MemberId[] {
-  const warnings = warningsOf(whole);
+export function inTrouble(whole: WholeCluster, report: Report, rows: readonly MemberId[]): MemberId[] {
+  const warnings = warningsOf(whole, report);
   return rows.filter((row) => warnings.has(row) || stateOf(whole.view.columns.state[row]) === "failed");
 }
 
 /** Members in trouble come first. */
-export function memberRows(whole: WholeCluster, rows: readonly MemberId[], parentId: string): TreeRow[] {
+export function memberRows(
+  whole: WholeCluster,
+  report: Report,
+  rows: readonly MemberId[],
+  parentId: string,
+): TreeRow[] {
   const { view, own } = whole;
 
-  const warnings = warningsOf(whole);
-  const first = new Set(inTrouble(whole, rows));
+  const warnings = warningsOf(whole, report);
+  const [merge] = mergesIn(report);
+  const warningAt = (row: MemberId): Problem | undefined => {
+    const place = whole.placeOf(row);
+    return merge !== undefined && isForeign(place.view, place.id) ? merge : warnings.get(row);
+  };
+  const first = new Set(inTrouble(whole, report, rows));
   const shown = sortedByName(view, [...rows])
     .sort((a, b) => Number(first.has(b)) - Number(first.has(a)))
     .slice(0, MEMBERS_MAX)
-    .map((row) => memberItem(whole, row, warnings.get(row) ?? "", parentId));
+    .map((row) => memberItem(whole, row, warningAt(row), parentId));
   if (rows.length === shown.length) return shown;
 
   const more = plainRow(
@@ -52,29 +63,43 @@ export function memberRows(whole: WholeCluster, rows: readonly MemberId[], paren
   ];
 }
 
-/** The warning text for each member. Merges are excluded, because each has a row of its own. */
-function warningsOf({ view, offWan }: WholeCluster): Map<MemberId, string> {
-  const named = view.findings
-    .filter((finding) => !isMerge(finding))
-    .flatMap(({ kind, members }) => members.map((row) => [row, textOf(titleOf(kind))] as const));
-  return new Map([...offWan.map((row) => [row, t`out of reach over the WAN`] as const), ...named]);
-}
-
-/** The number in the badge: members that need attention, and findings that name none. */
-export function attentionCount(whole: WholeCluster, areMergesShown: boolean): number {
-  const { count, columns, findings } = whole.view;
-  const rows = new Set(warningsOf(whole).keys());
-  for (let row = 0; row < count; row += 1) if (isDown(stateOf(columns.state[row]))) rows.add(row);
-  return (
-    rows.size + findings.filter((each) => (isMerge(each) ? areMergesShown : each.members.length === 0)).length
+/** Merges are excluded, because each has a row of its own. */
+function warningsOf(whole: WholeCluster, { problems }: Report): Map<MemberId, Problem> {
+  return marksOf(
+    problems.filter((each) => !isAboutMerge(each) && each.kind !== "returned"),
+    whole,
   );
 }
 
-function memberItem(whole: WholeCluster, row: MemberId, warning: string, parentId: string): TreeRow {
+export function isAboutMerge({ kind, finding }: Problem): boolean {
+  return kind === "merge" || kind === "pastMerge" || (finding !== undefined && isMerge(finding));
+}
+
+/** The number in the badge: members that need attention, and findings and errors that name none. */
+export function attentionCount(whole: WholeCluster, report: Report, areMergesShown: boolean): number {
+  const down = report.problems.filter(({ kind }) => kind === "failed" || kind === "suspect");
+  const rows = new Set([
+    ...warningsOf(whole, report).keys(),
+    ...down.flatMap((each) => rowsNamedBy(each, whole)),
+  ]);
+  const isNameless = (problem: Problem): boolean =>
+    (problem.finding !== undefined || problem.status === "error") && rowsNamedBy(problem, whole).length === 0;
+  return (
+    rows.size +
+    report.problems.filter((each) => (isAboutMerge(each) ? areMergesShown : isNameless(each))).length
+  );
+}
+
+function memberItem(
+  whole: WholeCluster,
+  row: MemberId,
+  warning: Problem | undefined,
+  parentId: string,
+): TreeRow {
   const { view, id: member } = whole.placeOf(row);
   const poolId = view.info.id;
   return {
-    ...looksOf(whole, row, warning),
+    ...stateOrWarning(whole, row, warning),
     id: `${parentId}/${member} ${poolId}`,
     label: shownName(view, member),
     contextValue: `member.${stateOf(view.columns.state[member])}`,
@@ -84,10 +109,10 @@ function memberItem(whole: WholeCluster, row: MemberId, warning: string, parentI
   };
 }
 
-function looksOf(
+function stateOrWarning(
   whole: WholeCluster,
   row: MemberId,
-  warning: string,
+  warning: Problem | undefined,
 ): { icon: RowIcon; description: string } {
   const { view, id } = whole.placeOf(row);
   const { state, stateSinceMs } = memberRow(view, id);
@@ -102,10 +127,16 @@ function looksOf(
       icon: state,
       description: stateSinceMs === 0 ? word : t`${word} at ${momentText(stateSinceMs, view.atMs)}`,
     };
-  if (isForeign(view, id)) return { icon: "merge", description: t`other side` };
-  return warning === ""
+  return warning === undefined
     ? { icon: state, description: raftText(view, id) }
-    : { icon: "problem", description: warning };
+    : { icon: TONE_ICONS[warning.tone], description: warningText(warning) };
+}
+
+function warningText(problem: Problem): string {
+  const { kind, finding, label } = problem;
+  if (isAboutMerge(problem)) return t`other side`;
+  if (kind === "offWan") return t`out of reach over the WAN`;
+  return textOf(finding === undefined ? label : titleOf(finding.kind));
 }
 
 /**

@@ -1,44 +1,40 @@
 /** The rows of the *Pools* tree: a cluster, its datacenters, and how it is read. No VS Code here. */
 import {
-  compareReasons,
   distinctProblems,
   foreignDatacenters,
-  hasOutage,
-  hasReason,
   isNamed,
   isRingView,
   isTest,
   memberName,
   offersRules,
-  outcomeOf,
   RANGES_NAMED_MAX,
   statusText,
   worstText,
-  type FindingRow,
-  type Outcome,
   type PoolInfo,
   type PoolProblem,
   type PoolStatus,
   type PoolView,
   type WholeCluster,
 } from "../../engine/index.ts";
-import {
-  datacentersOf,
-  reasonsAbout,
-  wanTrouble,
-  type Datacenter,
-} from "../../engine/view/clusterDatacenters.ts";
-import type { ClusterReason } from "../../engine/view/clusterVerdict.ts";
+import { datacentersOf, type Datacenter } from "../../engine/view/clusterDatacenters.ts";
 import { datacenterTexts, headCount, isServer, ownDatacenter } from "../../engine/view/datacenters.ts";
-import { isMerge, titleOf } from "../../engine/view/findingKinds.ts";
-import { isRaftOnly } from "../../engine/view/poolVerdict.ts";
+import { titleOf } from "../../engine/view/findingKinds.ts";
+import { isRaftOnly } from "../../engine/view/poolFacts.ts";
+import {
+  isCompared,
+  placesOf,
+  problemsAt,
+  problemsOfWan,
+  unreadIn,
+} from "../../engine/view/report/places.ts";
+import { hasProblem, shareOf, toneOf, type Problem, type Report } from "../../engine/view/report/report.ts";
 import { t, textOf } from "../../webview/l10n.ts";
 import { CERTAINTY_LABELS, datacenterText } from "../../webview/words.ts";
 import { COMMANDS, INCLUDE_MEMBERS } from "../contributions.ts";
 import { seedText, type KnownPool } from "../pools/pool.ts";
-import { inTrouble, memberRows } from "./memberRows.ts";
+import { inTrouble, isAboutMerge, memberRows } from "./memberRows.ts";
 import { runningRow, type RunningFacts } from "./recordingRows.ts";
-import { openDashboard, plainRow, type RowIcon, type TreeRow } from "./treeRow.ts";
+import { openDashboard, plainRow, TONE_ICONS, type TreeRow } from "./treeRow.ts";
 
 /** Limits for the tree only; the dashboard shows the rest. */
 const MERGES_MAX = 5;
@@ -75,19 +71,19 @@ export function detachedRow(pool: KnownPool): TreeRow {
   };
 }
 
-export function poolRow(facts: MainFacts): TreeRow {
+export function poolRow(facts: MainFacts, report: Report): TreeRow {
   const { pool, status } = facts;
   return {
     id: pool.id,
     label: status?.name ?? pool.name,
     description: joined(summaryOf(facts), pool.environment === "production" ? t`production` : ""),
-    icon: status?.isCalm ? ICONS.well : iconOf(status?.reasons ?? [{ kind: "waiting" }]),
+    icon: TONE_ICONS[report.isCalm ? "well" : toneOf(report.problems)],
     contextValue: menuOf(facts),
     expansion: "expanded",
     poolId: pool.id,
     click: openDashboard(pool.id),
     tooltip: [status && statusText(status), WAYS[wayOf(facts)].means, seedText(pool)].join("\n").trim(),
-    below: () => poolChildren(facts),
+    below: () => poolChildren(facts, report),
   };
 }
 
@@ -96,7 +92,7 @@ function summaryOf(facts: MainFacts): string {
   const { pool, view, problem, status, parts } = facts;
   if (view === undefined || status === undefined)
     return problem === undefined ? t`asking ${seedText(pool)} …` : t`no answer`;
-  if (hasOutage(status) || hasReason(status, "silent")) return worstText(status);
+  if (status.tone === "outage" || hasProblem(status, "silent")) return worstText(status);
   const ways = new Set([facts, ...parts].map((each) => WAYS[wayOf(each)].word));
   return joined(statusText(status), t`${status.alive} alive`, [...ways].join(" + "));
 }
@@ -114,19 +110,6 @@ function joined(...parts: readonly string[]): string {
   return parts.filter((part) => part !== "").join(" · ");
 }
 
-const ICONS: Readonly<Record<Outcome, RowIcon>> = {
-  merged: "merge",
-  trouble: "problem",
-  unknown: "unsure",
-  well: "well",
-};
-
-function iconOf(reasons: readonly Pick<ClusterReason, "kind" | "isOutage">[]): RowIcon {
-  const [worst] = [...reasons].sort(compareReasons);
-  if (hasOutage({ reasons })) return "outage";
-  return worst?.kind === "silent" ? "silent" : ICONS[worst === undefined ? "well" : outcomeOf(worst)];
-}
-
 /** The short word beside a pool, and what it means. */
 const WAYS: Readonly<Record<PoolInfo["attach"], { readonly word: string; readonly means: string }>> = {
   shadow: { word: t`guest`, means: t`observed without joining, so no member is added` },
@@ -138,15 +121,15 @@ const WAYS: Readonly<Record<PoolInfo["attach"], { readonly word: string; readonl
   evidence: { word: t`evidence`, means: t`read from pasted output` },
 };
 
-function poolChildren(facts: MainFacts): TreeRow[] {
+function poolChildren(facts: MainFacts, report: Report): TreeRow[] {
   const { whole, parts } = facts;
   const pools = [facts, ...parts];
   if (whole === undefined) return [...connectionRows(facts), ...readingRows(facts)];
 
-  const merges = whole.view.findings
-    .filter(isMerge)
+  const merges = [...report.problems, ...report.notes]
+    .filter(isAboutMerge)
     .slice(0, MERGES_MAX)
-    .map((each) => mergeRow(whole, each));
+    .map((each, at) => mergeRow(whole, each, at));
 
   const all = datacentersOf(whole).slice(0, DATACENTERS_MAX);
   const rows = all[0]?.rows ?? [];
@@ -154,7 +137,7 @@ function poolChildren(facts: MainFacts): TreeRow[] {
     ({ view }) => view?.info.poolType === "wan" || !all.some((each) => each.view === view),
   );
   const reading = [
-    ...partsWithOwnRow.map((part) => partRow(whole, all, part)),
+    ...partsWithOwnRow.map((part) => partRow(whole, report, part)),
     ...connectionRows(facts),
     ...pools.flatMap(readingRows),
   ];
@@ -163,8 +146,8 @@ function poolChildren(facts: MainFacts): TreeRow[] {
   const hasDatacenterRows =
     all.length > 1 || isTest(whole.own) || rows.some((row) => isServer(whole.view, row));
   if (!hasDatacenterRows)
-    return [...merges, ...reading, ...memberRows(whole, rows, `${facts.pool.id}/members`)];
-  const datacenters = all.map((each) => datacenterRow(whole, each, pools, all.length === 1));
+    return [...merges, ...reading, ...memberRows(whole, report, rows, `${facts.pool.id}/members`)];
+  const datacenters = all.map((each) => datacenterRow(whole, report, each, pools, all.length === 1));
   return [...merges, ...datacenters, ...reading].sort(outagesFirst);
 }
 
@@ -174,18 +157,19 @@ export function outagesFirst(a: TreeRow, b: TreeRow): number {
 
 function datacenterRow(
   whole: WholeCluster,
+  report: Report,
   datacenter: Datacenter,
   pools: readonly PoolFacts[],
   isOnly: boolean,
 ): TreeRow {
   const { name, view } = datacenter;
-  const reasons = reasonsAbout(whole, datacenter);
+  const problems = problemsAt(report, name, view);
   const isOpen =
-    isOnly || hasReason({ reasons }, "problem", "failed", "serverCrashed", "serverLeft", "offWan");
+    isOnly || hasProblem({ problems }, "problem", "failed", "serverCrashed", "serverLeft", "offWan");
   const isForeign = foreignDatacenters(view).has(name);
 
   const { counts, spare } = datacenterTexts(datacenter);
-  const isSilent = hasReason({ reasons }, "silent");
+  const isSilent = hasProblem(report, "silent");
   const text = isSilent ? t`last known: ${counts}` : counts;
 
   // VS Code opens a row by itself only if its id is new.
@@ -193,19 +177,19 @@ function datacenterRow(
   const row = plainRow(
     view.info.id,
     key,
-    iconOf(reasons),
+    TONE_ICONS[toneOf(problems)],
     datacenterText(name),
     joined(text, isForeign ? t`other datacenter` : ""),
   );
   const notes =
-    spare === "" || hasReason({ reasons }, "silent", "merge")
+    spare === "" || hasProblem({ problems }, "silent", "merge")
       ? []
       : [plainRow(view.info.id, `spare/${key}`, "note", spare, "")];
   return {
     ...row,
     contextValue: datacenterMenu(datacenter, pools),
     expansion: isOpen ? "expanded" : "collapsed",
-    below: () => [...serversAndClients(whole, datacenter, row), ...notes],
+    below: () => [...serversAndClients(whole, report, datacenter, row), ...notes],
   };
 }
 
@@ -221,20 +205,25 @@ function datacenterMenu({ name, view }: Datacenter, pools: readonly PoolFacts[])
   return view.findings.every((finding) => offersRules(view, finding)) ? "dc.foreign" : "dc";
 }
 
-function serversAndClients(whole: WholeCluster, { rows }: Datacenter, parent: TreeRow): TreeRow[] {
+function serversAndClients(
+  whole: WholeCluster,
+  report: Report,
+  { rows }: Datacenter,
+  parent: TreeRow,
+): TreeRow[] {
   const isServerRow = (row: number): boolean => isServer(whole.placeOf(row).view, whole.placeOf(row).id);
   const servers = rows.filter(isServerRow);
   const clients = rows.filter((row) => !isServerRow(row));
-  if (servers.length === 0 || clients.length === 0) return memberRows(whole, rows, parent.id);
+  if (servers.length === 0 || clients.length === 0) return memberRows(whole, report, rows, parent.id);
 
   const folded = (key: string, label: string, members: readonly number[]): TreeRow => {
     const id = `${parent.id}/${key}`;
     const row = plainRow(parent.poolId, key, "group", label, "");
-    return { ...row, id, expansion: "collapsed", below: () => memberRows(whole, members, id) };
+    return { ...row, id, expansion: "collapsed", below: () => memberRows(whole, report, members, id) };
   };
 
-  const serverRows = memberRows(whole, servers, parent.id);
-  const troubled = new Set(inTrouble(whole, clients).slice(0, TROUBLED_CLIENTS_MAX));
+  const serverRows = memberRows(whole, report, servers, parent.id);
+  const troubled = new Set(inTrouble(whole, report, clients).slice(0, TROUBLED_CLIENTS_MAX));
   const rest = clients.filter((row) => !troubled.has(row));
   const [count = "", ...states] = headCount({ view: whole.view, ids: rest }, "client");
   const restRow = { ...folded("clients", count, rest), description: states.join(", ") };
@@ -244,46 +233,47 @@ function serversAndClients(whole: WholeCluster, { rows }: Datacenter, parent: Tr
   const areServersWell = parent.icon !== "outage" && serverRows.every(({ icon }) => icon === "alive");
   return [
     ...(areServersWell ? [folded("servers", t`${servers.length}{1 server|# servers}`, servers)] : serverRows),
-    ...memberRows(whole, [...troubled], parent.id),
+    ...memberRows(whole, report, [...troubled], parent.id),
     ...(rest.length === 0 ? [] : [{ ...restRow, label: t`${rest.length} more` }]),
   ];
 }
 
 /** The WAN pool, or an API that adds to a LAN pool. */
-function partRow(whole: WholeCluster, all: readonly Datacenter[], part: PoolFacts): TreeRow {
+function partRow(whole: WholeCluster, report: Report, part: PoolFacts): TreeRow {
   const { pool, view } = part;
-  const reasons = whole.verdict.reasons.filter((reason) => reason.view === view);
-  const isSilent = view === undefined || whole.pools.some((each) => each.view === view && each.isStale);
+  const isSilent =
+    view === undefined || hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
   const isWan = view?.info.poolType === "wan";
-
-  const troubles = (isWan && !isSilent ? all : []).flatMap(({ name }) => {
-    const trouble = wanTrouble(whole, view ?? whole.own, name);
-    return trouble === undefined
-      ? []
-      : { degraded: t`${name} degraded`, unreachable: t`${name} unreachable` }[trouble];
-  });
+  const problems = view === undefined ? [] : problemsOfPart(whole, report, view);
 
   const agent = pool.api === undefined ? undefined : view?.reporters[0]?.member;
   // Without a leader, an agent that runs may refuse its list.
   const silence = view !== undefined && isRaftOnly(view) ? t`no member list` : t`no answer`;
   const unnamed = pool.api === undefined ? pool.name : t`API at ${pool.host}`;
   const name = view === undefined || agent === undefined ? unnamed : t`API of ${memberName(view, agent)}`;
-  // The cluster's verdict has a merge only once, however many of its pools are merged.
-  const merges = whole.pools
-    .find((each) => each.view === view)
-    ?.verdict.reasons.filter(({ kind }) => kind === "merge");
-  const icon = troubles.length > 0 ? "problem" : iconOf([...reasons, ...(merges ?? [])]);
   return {
     ...plainRow(
       pool.id,
       "part",
-      isSilent ? "silent" : icon,
+      isSilent ? "silent" : TONE_ICONS[toneOf(problems)],
       isWan && whole.own.info.poolType === "lan" ? t`WAN` : name,
-      isSilent ? silence : troubles.join(", "),
+      isSilent ? silence : partText(problems),
     ),
     contextValue: menuOf(part),
     click: openDashboard(pool.id),
   };
+}
+
+/** An API has only the problems of reading it. The others are in the row of its datacenter. */
+function problemsOfPart(whole: WholeCluster, report: Report, view: PoolView): readonly Problem[] {
+  if (view.info.poolType === "wan") return problemsOfWan(report, view, whole);
+  return shareOf(report, view).problems.filter(({ subject }) => subject.kind === "source");
+}
+
+function partText([worst]: readonly Problem[]): string {
+  if (worst === undefined) return "";
+  const places = worst.subject.kind === "members" ? placesOf(worst.subject) : [];
+  return places.length === 0 ? textOf(worst.label) : t`${places.join(", ")} degraded`;
 }
 
 function problemsOf({ view, problem }: PoolFacts): Omit<PoolProblem, "kind">[] {
@@ -310,11 +300,6 @@ function readingRows(facts: PoolFacts): TreeRow[] {
   const poolId = pool.id;
   const rows: TreeRow[] = recording === undefined ? [] : [runningRow(pool, recording)];
 
-  for (const other of status?.sameAs ?? []) {
-    const row = plainRow(poolId, `sameAs/${other.id}`, "merge", t`Same pool as ${other.name}`, "");
-    rows.push({ ...row, tooltip: t`${other.address}: each lists the other as alive` });
-  }
-
   if (problemsOf(facts).some(({ mayNeedVia }) => mayNeedVia)) {
     const row = plainRow(poolId, "via", "note", t`Connect Through SSH…`, "");
     rows.push({ ...row, click: [COMMANDS.observePool, { poolId, asksVia: true }] });
@@ -334,19 +319,22 @@ function readingRows(facts: PoolFacts): TreeRow[] {
 }
 
 /** A tree shows no Markdown, so commands lose their backticks. */
-function mergeRow(whole: WholeCluster, shown: FindingRow): TreeRow {
-  const { view, finding } = whole.sourceOf(shown);
-  const { id, kind, sentence, certainty } = finding;
-  return {
-    ...plainRow(
-      view.info.id,
-      `finding/${encodeURIComponent(id)}`,
-      "merge",
-      textOf(titleOf(kind)),
-      CERTAINTY_LABELS[certainty],
-    ),
-    contextValue: offersRules(view, finding) ? "merge" : "merge.noRules",
-    click: openDashboard(whole.own.info.id, { page: "overview" }),
-    tooltip: textOf(sentence).replaceAll("`", ""),
+function mergeRow({ own }: WholeCluster, { live, tone, label, sentence }: Problem, at: number): TreeRow {
+  const icon = TONE_ICONS[tone];
+  const click = openDashboard(own.info.id, { page: "overview" });
+  const tooltip = textOf(sentence).replaceAll("`", "");
+  if (live === undefined)
+    return { ...plainRow(own.info.id, `finding/${at}`, icon, textOf(label), ""), click, tooltip };
+
+  const { view, finding } = live;
+  const key = `finding/${encodeURIComponent(finding.id)}`;
+  const title = textOf(titleOf(finding.kind));
+  const row = {
+    ...plainRow(view.info.id, key, icon, title, CERTAINTY_LABELS[finding.certainty]),
+    click,
+    tooltip,
   };
+  return isCompared(live)
+    ? row
+    : { ...row, contextValue: offersRules(view, finding) ? "merge" : "merge.noRules" };
 }

@@ -1,5 +1,6 @@
 /** The rows of tree views as plain data. No VS Code here. */
 import type { MemberId, MemberState } from "../../engine/index.ts";
+import type { Tone } from "../../engine/view/report/report.ts";
 import { COMMANDS } from "../contributions.ts";
 
 export interface BaseRow<Icon extends string = string> {
@@ -52,6 +53,15 @@ export type RowIcon =
   | "file"
   | "record"
   | "recording";
+
+export const TONE_ICONS: Readonly<Record<Tone, RowIcon>> = {
+  merge: "merge",
+  outage: "outage",
+  silent: "silent",
+  trouble: "problem",
+  doubt: "unsure",
+  well: "well",
+};
 
 /** The part of `key` before the first slash becomes the row's `contextValue`. */
 export function plainRow(

@@ -81,27 +81,35 @@ export function poolViews(services: Services): readonly [PoolsView, ...PoolsView
 /** Also sets the context keys that depend on the same things. */
 function renewBadge(services: Services, view: vscode.TreeView<TreeRow>): void {
   const { sessions, statuses, runbooks, ruleSets } = services;
-  const real = statuses.clusters.flatMap(({ whole }) => whole ?? []).filter(({ own }) => !isTest(own));
+  const real = statuses.clusters.flatMap(({ whole, report }) =>
+    whole && !isTest(whole.own) ? { whole, report } : [],
+  );
   setContext(CONTEXTS.isAttached, sessions.list().length > 0);
   setContext(CONTEXTS.hasSeenPool, real.length > 0);
   setContext(CONTEXTS.hasRunbook, runbooks.list().length > 0);
   setContext(CONTEXTS.hasRuleSet, ruleSets.list().length > 0);
   const areMergesShown = readSettings().mergeNotices !== "off";
   const waiting = runbooks.list().filter(({ needsPerson }) => needsPerson).length;
-  const count = real.reduce((sum, each) => sum + attentionCount(each, areMergesShown), waiting);
+  const count = real.reduce(
+    (sum, { whole, report }) => sum + attentionCount(whole, report, areMergesShown),
+    waiting,
+  );
   view.badge = badgeOf(count, t`${count}{1 thing needs|# things need} attention`);
 }
 
-function observedRow({ statuses, recordings }: Services, { main, parts, whole }: ObservedCluster): TreeRow {
+function observedRow(
+  { statuses, recordings }: Services,
+  { main, parts, whole, report }: ObservedCluster,
+): TreeRow {
   const factsOf = ({ pool, problem }: PoolSession): PoolFacts => ({
     pool,
     problem,
-    // Use the view that the verdict is based on; the session may already have a newer one.
+    // Use the view that the report is based on; the session may already have a newer one.
     view: whole?.pools.find(({ view }) => view.info.id === pool.id)?.view,
     recording: recordings.running.get(pool.id),
     status: statuses.get(pool.id),
   });
-  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) });
+  return poolRow({ ...factsOf(main), whole, parts: parts.map(factsOf) }, report);
 }
 
 /** The lanes that the workspace's configs describe. */

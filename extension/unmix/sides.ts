@@ -6,7 +6,6 @@ import type * as vscode from "vscode";
 import {
   assign,
   clusterName,
-  hasReason,
   rosterOfView,
   splitMembers,
   type MemberId,
@@ -17,6 +16,7 @@ import {
   type SideRule,
   type SidesRule,
 } from "../../engine/index.ts";
+import { mergesIn, shareOf } from "../../engine/view/report/report.ts";
 import { t } from "../../webview/l10n.ts";
 import { onCommand } from "../log.ts";
 import { chooseCluster } from "../pools/poolPick.ts";
@@ -42,12 +42,13 @@ export async function chooseView(observed: Observed, click: Click): Promise<Pool
   const poolId = "poolId" in click ? click.poolId : (await chooseCluster(observed, answering, undefined))?.id;
   if (poolId === undefined) return undefined;
 
-  const { main, whole } = statuses.clusterOf(poolId) ?? {};
+  const { main, whole, report } = statuses.clusterOf(poolId) ?? {};
   const isWhole =
     main?.pool.id === poolId && main.selection.length < 2 && ["pool", "palette"].includes(click.kind);
-  const merged = isWhole
-    ? whole?.pools.find(({ verdict }) => hasReason(verdict, "merge", "pastMerge"))
-    : undefined;
+  const merged =
+    isWhole && report
+      ? whole?.pools.find(({ view }) => mergesIn(shareOf(report, view)).length > 0)
+      : undefined;
 
   const view = sessions.get(merged?.view.info.id ?? poolId)?.view;
   if (view === undefined) throw new Error(t`This pool has not answered yet.`);

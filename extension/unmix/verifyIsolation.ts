@@ -76,7 +76,7 @@ export async function verifyIsolation(
 
   const isInRunbook = question.onRound !== undefined && results.length === plan.rounds.length;
   if (results.length > 0 && !isInRunbook)
-    await showResult(session.pool.id, { atMs: Date.now(), blocks: toPage(document) });
+    await showResult(session.pool.id, { of: "isolation", atMs: Date.now(), blocks: toPage(document) });
 }
 
 /** Asks for consent to send probes. Returns whether the rules are confirmed, or undefined if the user declined. */

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** Steers a test cluster: merges its pools, makes a member sick, moves its time, and shows a scenario's step. */
   import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { hasProblem } from "../../engine/view/report/report.ts";
   import Button from "../controls/Button.svelte";
   import MoreMenu from "../controls/MoreMenu.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -17,7 +18,7 @@
   const mergeObstacle = $derived.by(() => {
     if (cluster.pools.length < 2) return t`There is no other pool to merge with.`;
     if (dashboard.pool.view?.info.poolType === "wan") return t`Open a LAN pool to merge it.`;
-    if (status?.outcome === "merged") return t`The pools are merged.`;
+    if (status !== undefined && hasProblem(status, "merge")) return t`The pools are merged.`;
     return isPaused ? t`Resume time to merge the pools.` : "";
   });
 

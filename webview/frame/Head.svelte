@@ -1,6 +1,5 @@
 <script lang="ts">
-  /** Which pool this is, its verdict, how it is watched, and how old the picture is. */
-  import { hasOutage } from "../../engine/view/clusterVerdict.ts";
+  /** Which pool this is, its worst problem, how it is watched, and how old the picture is. */
   import { worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { clockText, dateText, durationText } from "../../engine/view/formatting.ts";
@@ -49,13 +48,11 @@
     {#if trouble !== ""}
       <button
         type="button"
-        class="trouble"
-        class:is-merged={status?.outcome === "merged"}
-        class:is-outage={status !== undefined && hasOutage(status)}
+        class="trouble is-{status?.tone}"
         title={t`Show the findings`}
         onclick={() => dashboard.goTo("overview")}
       >
-        {status?.outcome === "unknown" ? "?" : "⚠"}
+        {status?.tone === "doubt" ? "?" : "⚠"}
         {trouble}
       </button>
     {/if}

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** A line for each other pool that is merged or doesn't answer: this page alone would hide it. */
-  import { isUrgent, worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
+  import { needsAttention, worstText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import Button from "../controls/Button.svelte";
   import { t } from "../l10n.ts";
   import { ALL_POOLS } from "../protocol.ts";
@@ -10,7 +10,7 @@
   let { pools }: { pools: readonly PoolStatus[] } = $props();
 
   const SHOWN_MAX = 2;
-  const troubled = $derived(pools.filter((pool) => !pool.isTest && isUrgent(pool)));
+  const troubled = $derived(pools.filter((pool) => !pool.isTest && needsAttention(pool)));
   const rest = $derived(troubled.length - SHOWN_MAX);
 
   function show(pool: string): void {

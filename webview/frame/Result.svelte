@@ -1,17 +1,17 @@
 <script lang="ts">
   /** The result of a check, with its time: unlike the rest of the page, it isn't live. */
-  import type { CheckResult } from "../../engine/view/checkResult.ts";
   import { clockText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
   import Sentence from "../controls/Sentence.svelte";
   import { t } from "../l10n.ts";
+  import type { ShownResult } from "../protocol.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
-  let { result }: { result: CheckResult } = $props();
+  let { result }: { result: ShownResult } = $props();
 
   const time = $derived(clockText(result.atMs));
-  const title = $derived(result.health ? t`Health check at ${time}` : t`Isolation check at ${time}`);
+  const title = $derived(result.of === "health" ? t`Health check at ${time}` : t`Isolation check at ${time}`);
 </script>
 
 <section class="card result" aria-label={title} use:passFocus>

@@ -13,7 +13,7 @@
 
   onMount(() => {
     const ask = (): void => {
-      dashboard.ask("agentMetrics", {}).then((told) => (answer = told), dashboard.report);
+      dashboard.ask("agentMetrics", {}).then((told) => (answer = told), dashboard.showError);
     };
     ask();
     const timer = setInterval(ask, EVERY_MS);

@@ -24,7 +24,7 @@
     isAsking = true;
     void dashboard
       .ask("keyring", {})
-      .then((answer) => (read = { answer, atMs: Date.now() }), dashboard.report)
+      .then((answer) => (read = { answer, atMs: Date.now() }), dashboard.showError)
       .finally(() => (isAsking = false));
   }
 </script>

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The table of members. Only visible rows are in the DOM; sorting, selection and keys work with member ids. */
   import { onMount } from "svelte";
-  import { isForeign, isInFinding } from "../../engine/view/role.ts";
+  import { isForeign } from "../../engine/view/role.ts";
   import { stateOf, type MemberId, type PoolView } from "../../engine/view/view.ts";
   import { durationText } from "../../engine/view/formatting.ts";
   import { RowWindow } from "../controls/rowWindow.svelte.ts";
@@ -152,7 +152,7 @@
                     title={t`A member of another datacenter or cluster, in this pool`}
                   >
                     {foreignText(view)}
-                  </span>{:else if isInFinding(view, id)}<span
+                  </span>{:else if dashboard.named.has(id)}<span
                     class="foreign"
                     title={t`A finding names this member. See Overview.`}
                   >

@@ -28,14 +28,19 @@ export function shownIds(view: PoolView, filter: MemberFilter, isReapedShown: bo
   return ids;
 }
 
-/** Sorts by the keys in their order, then by name and id, so that equal rows keep their places. */
-export function sortIds(view: PoolView, ids: readonly MemberId[], sorts: readonly Sort[]): MemberId[] {
+/** Sorts by the keys in their order, then by name and id, so that equal rows keep their places. `named`: by findings. */
+export function sortIds(
+  view: PoolView,
+  ids: readonly MemberId[],
+  sorts: readonly Sort[],
+  named: ReadonlySet<MemberId> = new Set(),
+): MemberId[] {
   const nameRanks = ranksOfNames(view);
   let ranks = nameRanks;
   let sorted: MemberId[] = [];
   for (const sort of [...sorts].reverse()) {
     if (sorted.length > 0) ranks = ranksOf(view.count, sorted);
-    sorted = sortOnce(view, ids, sort, sort.key === "name" ? nameRanks : ranks);
+    sorted = sortOnce(view, ids, sort, sort.key === "name" ? nameRanks : ranks, named);
   }
   return sorted;
 }
@@ -52,8 +57,9 @@ function sortOnce(
   ids: readonly MemberId[],
   { key, isDescending }: Sort,
   ranks: Uint32Array,
+  named: ReadonlySet<MemberId>,
 ): MemberId[] {
-  const value = key === "name" ? () => 0 : sortValue(view, key);
+  const value = key === "name" ? () => 0 : sortValue(view, key, named);
   const sign = isDescending ? -1 : 1;
 
   // One number per row, value × count + rank: typed arrays are sorted without a callback, which is fast.
@@ -83,11 +89,15 @@ const STATE_RANKS = { suspect: 0, failed: 1, leaving: 2, unknown: 3, alive: 4, l
 const RTT_US_MAX = 1e9;
 
 /** A whole number, small enough that value × count + rank is exact. */
-function sortValue(view: PoolView, key: Exclude<ColumnKey, "name">): (id: MemberId) => number {
+function sortValue(
+  view: PoolView,
+  key: Exclude<ColumnKey, "name">,
+  named: ReadonlySet<MemberId>,
+): (id: MemberId) => number {
   const { columns } = view;
   switch (key) {
     case "state":
-      return (id) => (troubleOf(view, id) === 0 ? 0 : 1 + STATE_RANKS[stateOf(columns.state[id])]);
+      return (id) => (troubleOf(view, id, named) === 0 ? 0 : 1 + STATE_RANKS[stateOf(columns.state[id])]);
     case "inc":
       return (id) => columns.incarnation[id] ?? 0;
     case "rtt":

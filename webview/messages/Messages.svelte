@@ -56,7 +56,7 @@
             leftOut += answer.leftOut;
             lines = withMessages(lines, answer.messages, view, endpoints);
           },
-          fail: dashboard.report,
+          fail: dashboard.showError,
           later: (action, ms) => void setTimeout(action, ms),
           isSeen: () => document.visibilityState === "visible",
         },

@@ -1,7 +1,8 @@
 <script lang="ts">
   /** The report's checks as one strip of marks. A click opens a check's facts and findings. */
   import { RANGES_NAMED_MAX } from "../../engine/view/poolStatus.ts";
-  import { CHECK_TITLES } from "../../engine/view/report/checks.ts";
+  import { liveAmong } from "../../engine/view/report/places.ts";
+  import { CHECK_TITLES, type Report } from "../../engine/view/report/report.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
@@ -10,10 +11,11 @@
   import { dashboard } from "../state/dashboard.svelte.ts";
   import ConnectVia from "../frame/ConnectVia.svelte";
   import Findings from "./Findings.svelte";
+  import { checkMarks, type CheckAction } from "./checkMarks.ts";
+  import { connectionNotes } from "./hints.ts";
   import { KIND_SIGNS, type LinkKind } from "./links.ts";
-  import { problemText, type CheckAction, type PageReport } from "./report.ts";
 
-  let { report, whole }: { report: PageReport; whole: WholeCluster } = $props();
+  let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
   const STATUS_WORDS = { error: t`failed`, warning: t`warning`, unchecked: t`not checked`, ok: t`passed` };
   const actions: Record<CheckAction, readonly [label: string, Params<"poolCommand">]> = $derived({
@@ -26,9 +28,10 @@
   const { isLive } = $derived(dashboard.pool);
   const statuses = $derived(isLive ? whole.pools.map(({ view }) => dashboard.statusOf(view.info.id)) : []);
   const ranges = $derived(statuses[0]?.leftOut?.slice(0, RANGES_NAMED_MAX) ?? []);
+  const obstacles = $derived(connectionNotes(whole));
   const notes = $derived(
     new Set([
-      ...report.problems.map(problemText),
+      ...obstacles,
       ...statuses.flatMap((status) => status?.unread ?? []),
       ...(ranges.length > 0 ? [t`Some members are listed, but not contacted.`] : []),
     ]),
@@ -38,23 +41,25 @@
   const row = $derived(report.rows.find(({ check }) => check === opened));
 </script>
 
-{#snippet mark(key: string, title: string, tone: LinkKind, status: string)}
+{#snippet mark(key: string, title: string, kind: LinkKind, status: string)}
   <button
     type="button"
-    class="check-mark kind-{tone}"
+    class="check-mark kind-{kind}"
     aria-label={`${title}: ${status}`}
     aria-expanded={opened === key}
     onclick={() => (opened = opened === key ? "" : key)}
   >
-    <span aria-hidden="true">{tone === "question" ? "–" : KIND_SIGNS[tone]}</span>
+    <span aria-hidden="true">
+      {kind === "question" && status !== STATUS_WORDS.warning ? "–" : KIND_SIGNS[kind]}
+    </span>
     {title}
   </button>
 {/snippet}
 
 <ul class="check-strip" aria-label={t`Checks`}>
-  {#each report.rows as { check, title, tone, status, action } (check)}
+  {#each checkMarks(whole, report) as { check, title, kind, status, action } (check)}
     <li>
-      {@render mark(check, title, tone, STATUS_WORDS[status])}
+      {@render mark(check, title, kind, STATUS_WORDS[status])}
       {#if action !== undefined && isLive}
         {@const [label, params] = actions[action]}
         <Button {label} look="link" needsPool onclick={() => dashboard.send("poolCommand", params)} />
@@ -63,12 +68,7 @@
   {/each}
   {#if notes.size > 0}
     <li>
-      {@render mark(
-        "connection",
-        t`Connection`,
-        report.problems.length > 0 ? "degraded" : "question",
-        t`limited`,
-      )}
+      {@render mark("connection", t`Connection`, obstacles.length > 0 ? "degraded" : "question", t`limited`)}
       {#if ranges.length > 0}
         <Button
           label={t`Include ${ranges.join(", ")}`}
@@ -83,15 +83,16 @@
   {/if}
 </ul>
 {#if row !== undefined}
+  {@const findings = liveAmong(row.problems)}
   <div class="check-facts">
     {#if row.ownFacts !== ""}<p>
         <strong>{textOf(CHECK_TITLES[row.check])}</strong>
         <Sentence text={row.ownFacts} />
       </p>{/if}
-    {#each row.reasons.filter(({ finding }) => finding === undefined) as { sentence }, at (at)}
+    {#each row.problems.filter(({ live }) => live === undefined) as { sentence }, at (at)}
       <p><Sentence text={sentence} /></p>
     {/each}
-    {#if row.findings.length > 0}<Findings findings={row.findings} {whole} lead={report.lead} />{/if}
+    {#if findings.length > 0}<Findings {findings} {whole} lead={report.problems[0]} />{/if}
   </div>
 {:else if opened === "connection" && notes.size > 0}
   <div class="check-facts">

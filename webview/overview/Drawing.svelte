@@ -45,9 +45,9 @@
   }
 
   /** Ranks outages and merges first, so they need no scrolling. Lesser trouble is brief and doesn't reorder cards. */
-  function urgency({ key, isDown, hasOutage }: Card): number {
+  function urgency({ key, tone }: Card): number {
     const isMerged = picture.links.some((link) => outerKey(link) === key && link.kind === "merge");
-    return isDown || hasOutage ? 2 : Number(isMerged);
+    return tone === "outage" ? 2 : Number(isMerged);
   }
 
   /** The boxes of groups, labels and members, from the picture's top left corner. */

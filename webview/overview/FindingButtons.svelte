@@ -2,7 +2,7 @@
   /** What can be done about a finding: the config lines behind a merge, one main button, and a menu. */
   import { edgeOfFinding, isIsolationNext } from "../../engine/view/remediation.ts";
   import { countAlive, firstContact, incidentSummary } from "../../engine/view/incident.ts";
-  import { isOver } from "../../engine/view/poolVerdict.ts";
+  import { isOver } from "../../engine/view/poolFacts.ts";
   import type { FindingRow } from "../../engine/view/view.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";

@@ -3,6 +3,8 @@
   import { firstContact } from "../../engine/view/incident.ts";
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
   import { compareNames } from "../../engine/view/nameOrder.ts";
+  import { isCompared, type LiveProblem } from "../../engine/view/report/places.ts";
+  import type { Problem } from "../../engine/view/report/report.ts";
   import { shownName, stateOf, type FindingRow, type PoolView } from "../../engine/view/view.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import { clockText } from "../../engine/view/formatting.ts";
@@ -17,9 +19,9 @@
 
   interface Props {
     whole: WholeCluster;
-    findings: readonly FindingRow[];
-    /** The finding of the report's step. If it is a merge, its buttons are there. */
-    lead?: FindingRow | undefined;
+    findings: readonly LiveProblem[];
+    /** The problem of the report's step. If it is a merge, its buttons are there. */
+    lead?: Problem | undefined;
   }
   let { whole, findings, lead }: Props = $props();
   const { view, own } = $derived(whole);
@@ -29,11 +31,10 @@
   const { pool, remedy } = dashboard;
   let isAllShown = $state(false);
 
-  const isOutage = (shown: FindingRow): boolean =>
-    whole.verdict.reasons.some(
-      (each) => each.isOutage === true && each.finding === whole.sourceOf(shown).finding,
-    );
-  const sorted = $derived([...findings].sort((a, b) => Number(isOutage(b)) - Number(isOutage(a))));
+  /** The comparisons with several other pools can have one id. */
+  function keyOf({ live }: LiveProblem): string | number {
+    return isCompared(live) ? findings.findIndex((each) => each.live === live) : live.shown.id;
+  }
 
   function namedMembers(of: PoolView, { members }: FindingRow): FindingRow["members"] {
     return members.slice(0, NAMED_MAX).sort((a, b) => compareNames(shownName(of, a), shownName(of, b)));
@@ -41,13 +42,17 @@
 </script>
 
 <ul class="findings">
-  {#each isAllShown ? sorted : sorted.slice(0, FINDINGS_MAX) as finding (finding.id)}
+  {#each isAllShown ? findings : findings.slice(0, FINDINGS_MAX) as problem (keyOf(problem))}
+    {@const source = problem.live}
+    {@const finding = source.shown}
     {@const { certainty, members, evidence } = finding}
-    {@const source = whole.sourceOf(finding)}
     {@const isOwn = source.view === own}
-    {@const contact = isMerge(finding) && isOwn ? firstContact(own, finding, pool.log.fromMs) : undefined}
+    {@const contact =
+      isMerge(finding) && isOwn && !isCompared(source)
+        ? firstContact(own, finding, pool.log.fromMs)
+        : undefined}
     {@const runbookStep = runbookStepFor(finding, whole, remedy.runbook)}
-    <li class="finding" class:is-merge={isMerge(finding)} class:is-outage={isOutage(finding)}>
+    <li class="finding is-{problem.tone}">
       <p class="finding-sentence">
         <span class="certainty certainty-{certainty}">{CERTAINTY_LABELS[certainty]}</span>
         <Sentence text={finding.sentence} />
@@ -86,7 +91,7 @@
       {#if finding.toBeCertain !== ""}<p class="quiet">
           <Sentence text={toBeCertainText(source.view, source.finding)} />
         </p>{/if}
-      {#if finding !== lead || !isMerge(finding)}<FindingButtons {finding} {whole} />{/if}
+      {#if problem !== lead || !isMerge(finding)}<FindingButtons {finding} {whole} />{/if}
       {#if evidence.length > 0}
         <details class="quiet" open={isAboutHealth(finding)}>
           <summary>{t`Evidence`}</summary>

@@ -34,9 +34,8 @@
 <div
   class={[
     "group",
+    `is-${card.tone}`,
     {
-      "is-down": card.isDown,
-      "is-outage": card.hasOutage,
       "is-old": card.isStale,
       "is-unplaced": card.by === "unplaced",
     },

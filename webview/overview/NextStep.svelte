@@ -1,24 +1,28 @@
 <script lang="ts">
   /** The report's one step, with its commands or buttons. */
   import { isMerge } from "../../engine/view/findingKinds.ts";
-  import type { FindingRow } from "../../engine/view/view.ts";
+  import type { Report } from "../../engine/view/report/report.ts";
+  import { datacentersIn } from "../../engine/view/subject.ts";
   import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
   import Sentence from "../controls/Sentence.svelte";
   import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
+  import { kindOf } from "./checkMarks.ts";
   import { failedByPool, runbookStepFor } from "./findingActions.ts";
   import FindingButtons from "./FindingButtons.svelte";
-  import type { PageReport } from "./report.ts";
 
-  let { report, whole }: { report: PageReport; whole: WholeCluster } = $props();
+  let { report, whole }: { report: Report; whole: WholeCluster } = $props();
 
-  const { lead, step, tone } = $derived(report);
+  const { step } = $derived(report);
+  const worst = $derived(report.problems[0]);
+  const lead = $derived(worst?.live?.shown);
   const runbookStep = $derived(lead && runbookStepFor(lead, whole, dashboard.remedy.runbook));
 
-  function openRecovery(finding: FindingRow): void {
-    const pool = whole.sourceOf(finding).view.info.id;
-    dashboard.send("openRecovery", { pool, datacenter: finding.brief?.place ?? "" });
+  function openRecovery(): void {
+    if (worst?.live === undefined) return;
+    const [datacenter = ""] = datacentersIn(worst.subject);
+    dashboard.send("openRecovery", { pool: worst.live.view.info.id, datacenter });
   }
 
   function showForceLeave(): void {
@@ -26,7 +30,7 @@
   }
 </script>
 
-<section class="next-step kind-{tone}" aria-label={t`What to do`}>
+<section class="next-step kind-{kindOf(report)}" aria-label={t`What to do`}>
   {#if runbookStep !== undefined}
     <p><strong>{t`Current step of the runbook:`}</strong> <Sentence text={runbookStep} /></p>
   {:else}
@@ -34,12 +38,7 @@
       {#if needsSource && lead !== undefined && dashboard.pool.isLive}
         <p>
           <Sentence {text} />
-          <Button
-            label={t`Show Recovery with peers.json`}
-            look="tool"
-            needsPool
-            onclick={() => openRecovery(lead)}
-          />
+          <Button label={t`Show Recovery with peers.json`} look="tool" needsPool onclick={openRecovery} />
         </p>
       {:else}
         <p class:is-first={at === 0 || caution === "urgent"}><Sentence {text} /></p>

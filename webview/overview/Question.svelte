@@ -1,5 +1,6 @@
 <script lang="ts">
   /** If groups could each be a cluster, asks whether they are one pool; and shows the answers given before. */
+  import { hasProblem, shareOf } from "../../engine/view/report/report.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
   import { passFocus } from "../controls/passFocus.ts";
@@ -12,12 +13,16 @@
   const meant = $derived(dashboard.pools.find(({ id }) => id === view.info.id)?.meant ?? []);
   const { question, groups } = $derived(view.census ?? { question: undefined, groups: [] });
   const viewsWithQuestion = $derived(
-    new Set(
-      dashboard.whole?.verdict.reasons.flatMap((reason) =>
-        reason.kind === "question" ? (reason.view ?? []) : [],
-      ),
-    ),
+    new Set(dashboard.whole?.pools.map((pool) => pool.view).filter(isAskedAbout)),
   );
+
+  function isAskedAbout(pool: PoolView): boolean {
+    const { report } = dashboard;
+    const id = pool.census?.question?.id;
+    const isAnswered = dashboard.statusOf(pool.info.id)?.meant?.some(({ finding }) => finding === id);
+    if (id === undefined || isAnswered === true) return false;
+    return hasProblem(report, "question") && hasProblem(shareOf(report, pool), "question");
+  }
 </script>
 
 {#if question !== undefined && viewsWithQuestion.has(view)}

@@ -4,7 +4,8 @@ import { durationText } from "../../engine/view/formatting.ts";
 import { isAboutHealth, titleOf } from "../../engine/view/findingKinds.ts";
 import { isActive, isDown } from "../../engine/view/memberStates.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { hasCrashed, returnedIds } from "../../engine/view/poolVerdict.ts";
+import { hasCrashed } from "../../engine/view/poolFacts.ts";
+import type { Problem } from "../../engine/view/report/report.ts";
 import { isLastElected, raftRoleOf } from "../../engine/view/role.ts";
 import {
   isTest,
@@ -12,7 +13,6 @@ import {
   shownName,
   stateCode,
   stateOf,
-  type FindingRow,
   type MemberId,
   type MemberState,
   type PoolView,
@@ -31,7 +31,7 @@ export interface Dot {
   readonly isServer: boolean;
   /** `heardOf`: it was elected last, but may no longer lead. */
   readonly leader: "now" | "heardOf" | undefined;
-  /** What a finding or the WAN pool says about it, whatever its state: `Flapping`. "" if nothing. */
+  /** What the report says about it, whatever its state: `Flapping`. "" if nothing. */
   readonly warning: string;
   /** The members that are known to suspect it. */
   readonly accusers: readonly MemberId[];
@@ -56,23 +56,13 @@ function shortName(view: PoolView, id: MemberId): string {
   return view.info.poolType === "wan" && name.endsWith(suffix) ? name.slice(0, -suffix.length) : name;
 }
 
-/** Each member's warning: from the first finding that names it, or else that it is down in the WAN or came back. */
+/** The marks of the cluster's rows, by the ids of the group's pool. */
 export function warningsOf(
   whole: WholeCluster,
-  findings: readonly FindingRow[],
+  byRow: ReadonlyMap<MemberId, Problem>,
   { view, ids }: Group,
-): Map<MemberId, string> {
-  const named = [...findings].reverse().flatMap((finding) => {
-    const title = isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
-    return finding.members.map((id) => [id, title] as const);
-  });
-  const byRow = new Map([
-    ...returnedIds(whole.view, whole.view.atMs).map((row) => [row, t`Came back`] as const),
-    ...whole.offWan.map((row) => [row, t`Down in WAN`] as const),
-    ...named,
-  ]);
-
-  const warnings = new Map<MemberId, string>();
+): Map<MemberId, Problem> {
+  const warnings = new Map<MemberId, Problem>();
   if (byRow.size === 0) return warnings;
   for (const id of ids) {
     const warning = byRow.get(whole.rowOf({ view, id }) ?? -1);
@@ -81,15 +71,23 @@ export function warningsOf(
   return warnings;
 }
 
+function warningText({ kind, finding, label }: Problem): string {
+  if (finding !== undefined)
+    return isAboutHealth(finding) ? textOf(titleOf(finding.kind)) : t`See the finding`;
+  if (kind === "returned") return t`Came back`;
+  return kind === "offWan" ? t`Down in WAN` : textOf(label);
+}
+
 /**
  * The named dots: servers first, then by name. If the group is large or there are many groups (`isBrief`), only the
  * most important members are named: members in findings, suspected and failed ones, and their accusers.
  */
-export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, isBrief: boolean): Dot[] {
+export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, Problem>, isBrief: boolean): Dot[] {
   const { view, ids } = group;
   const shown = !isBrief && ids.length <= ALL_NAMED_MAX ? ids : notable(group, warnings, isBrief);
   return shown
     .map((id): Dot => {
+      const problem = warnings.get(id);
       const listed = stateOf(group.states[id]);
       const state = listed === "left" && hasCrashed(view, id) ? "failed" : listed;
       return {
@@ -100,7 +98,7 @@ export function dotsOf(group: Group, warnings: ReadonlyMap<MemberId, string>, is
         state,
         isServer: group.servers.includes(id),
         leader: leaderOf(view, id, state),
-        warning: warnings.get(id) ?? "",
+        warning: problem === undefined ? "" : warningText(problem),
         accusers: isActive(state) ? accusersOf(view, id) : [],
         sinceMs: group.states[id] === view.columns.state[id] ? (view.columns.stateSinceMs[id] ?? 0) : 0,
       };
@@ -126,7 +124,7 @@ export const LEADERS = {
   heardOf: { star: "☆", words: t`last leader heard of` },
 } as const;
 
-function notable(group: Group, warnings: ReadonlyMap<MemberId, string>, isBrief: boolean): MemberId[] {
+function notable(group: Group, warnings: ReadonlyMap<MemberId, Problem>, isBrief: boolean): MemberId[] {
   const { view, ids, states } = group;
   const inState = (code: number): MemberId[] => firstOf(ids, TROUBLED_NAMED_MAX, (id) => states[id] === code);
   const kinds = [

@@ -1,8 +1,9 @@
 /** What can be done about a finding. The first action gets the main button, the others are listed under “…”. Pure. */
 import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
-import { mayBeOnePool } from "../../engine/view/poolStatus.ts";
-import { isOver } from "../../engine/view/poolVerdict.ts";
+import { mayBeOnePool } from "../../engine/view/meant.ts";
+import { isOver } from "../../engine/view/poolFacts.ts";
 import { edgeOfFinding, offersRules, type RunbookView } from "../../engine/view/remediation.ts";
+import { isCompared } from "../../engine/view/report/places.ts";
 import { idsWith, stateCode, type FindingRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import type { Message } from "../l10n.ts";
@@ -38,6 +39,7 @@ type Offered = readonly (FindingAction | false)[];
 
 function ofMerge(view: PoolView, finding: FindingRow, { isObserved, hasRunbook, isOwn }: Situation): Offered {
   if (isOwn === false) return ["otherPool"];
+  if (isCompared({ view, finding })) return [hasRunbook ? "openRunbook" : isObserved && "startRunbook"];
   if (!isObserved) return [hasRunbook && "openRunbook", "copySummary"];
   const isAsked = view.reporters.some(
     ({ member }) => member !== undefined && finding.members.includes(member),

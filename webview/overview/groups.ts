@@ -10,6 +10,7 @@ import {
   type PoolView,
   type StateCounts,
 } from "../../engine/view/view.ts";
+import type { ClusterPool } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { datacenterText } from "../words.ts";
 
@@ -33,12 +34,13 @@ const ALIVE = stateCode("alive");
 const LEFT = stateCode("left");
 const REAPED = stateCode("reaped");
 
-/** The pool's own datacenter first, then the others by name. `meant`: questions that the user answered. */
-export function groupsOf(view: PoolView, meant: readonly string[]): Group[] {
+/** The pool's own datacenter first, then the others by name. */
+export function groupsOf({ view, meant }: ClusterPool): Group[] {
+  const answered = meant.map(({ finding }) => finding);
   const datacenters = datacentersOf(view);
   return datacenters.flatMap(([datacenter, ids]) => {
     const name = datacenter === "" && datacenters.length === 1 ? view.info.name : datacenterText(datacenter);
-    const sides: readonly Side[] = withUnplaced(ids, sidesIn(view, datacenter, meant)) ?? [
+    const sides: readonly Side[] = withUnplaced(ids, sidesIn(view, datacenter, answered)) ?? [
       { by: "datacenter", title: name, ids },
     ];
     return sides.map((side, index) => ({

@@ -1,14 +1,19 @@
 /** The links between the groups of one pool, and how each is doing. */
-import { wanTrouble } from "../../engine/view/clusterDatacenters.ts";
-import type { JudgedPool } from "../../engine/view/clusterVerdict.ts";
 import { ownDatacenter } from "../../engine/view/datacenters.ts";
 import { clockText } from "../../engine/view/formatting.ts";
 import { hasTwoSides } from "../../engine/view/findingKinds.ts";
 import { mergeLabel } from "../../engine/view/poolStatus.ts";
-import { isOver } from "../../engine/view/poolVerdict.ts";
-import { mergesOf } from "../../engine/view/verdict.ts";
 import { edgeOfFinding, mergeStart, offersRules } from "../../engine/view/remediation.ts";
-import type { FindingRow } from "../../engine/view/view.ts";
+import { isOnLink, placesOf, problemsOfWan, unreadIn } from "../../engine/view/report/places.ts";
+import {
+  hasProblem,
+  mergesIn,
+  shareOf,
+  type Problem,
+  type Report,
+  type Tone,
+} from "../../engine/view/report/report.ts";
+import type { FindingRow, PoolView } from "../../engine/view/view.ts";
 import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import type { RulesSubject } from "../protocol.ts";
@@ -17,6 +22,15 @@ import { roundTripText } from "./roundTrips.ts";
 
 /** `question`: the groups may be meant to be one pool. `separated`: a merge whose sides no longer gossip. */
 export type LinkKind = "well" | "degraded" | "broken" | "merge" | "question" | "separated";
+
+export const TONE_KINDS: Readonly<Record<Tone, LinkKind>> = {
+  merge: "merge",
+  outage: "broken",
+  silent: "question",
+  trouble: "degraded",
+  doubt: "question",
+  well: "well",
+};
 
 /** A sign for each kind, for readers who can't tell the colours apart. */
 export const KIND_SIGNS: Readonly<Record<LinkKind, string>> = {
@@ -49,11 +63,11 @@ type Described = Omit<Link, "key">;
  * datacenter. Lanekeeper can't see the link between two other datacenters, so it draws none.
  */
 export function linksOf(
-  { view, verdict, isStale }: JudgedPool,
+  view: PoolView,
   groups: readonly Group[],
   whole: WholeCluster,
+  report: Report,
 ): Link[] {
-  const merges = mergesOf(verdict);
   // A WAN pool is seen from its first running member, which may not be in this page's datacenter.
   const own = view.info.poolType === "wan" ? ownDatacenter(whole.own) : undefined;
   const home = groups.find(({ key }) => key === own) ?? groups[0];
@@ -62,12 +76,13 @@ export function linksOf(
   const links = groups.flatMap((to) => {
     if (to === home || to.by === "unplaced" || hasLeft(to)) return [];
     const from = groups.find(({ key }) => key === to.datacenter) ?? to;
-    if (from !== to) return to.by === "split" ? splitLink(from, to) : sidesLink(from, to, merges);
-    return view.info.poolType === "wan" ? wanLink(home, to, merges, whole) : lanLink(home, to, merges);
+    if (from !== to) return to.by === "split" ? splitLink(from, to, report) : sidesLink(from, to, report);
+    return view.info.poolType === "wan" ? wanLink(home, to, whole, report) : lanLink(home, to, report);
   });
 
   const keyOf = ({ from, to }: Described): string =>
     [view.info.poolType, ...[from.key, to.key].sort()].join("\t");
+  const isStale = hasProblem({ problems: unreadIn(report, view) }, "silent", "unheard");
   const unknown = { kind: "question", label: t`unknown`, detail: t`no current data` } as const;
   return links.map((link) => ({
     ...link,
@@ -90,60 +105,89 @@ export function sidesOf({ from, to }: Link): RulesSubject {
   return edge === undefined || edge.from === edge.to ? { members: to.ids } : { edge: edge.id };
 }
 
-function splitLink(from: Group, to: Group): Described {
-  const { findings } = to.view;
+function splitLink(from: Group, to: Group, report: Report): Described {
+  const splits = shareOf(report, to.view).problems.filter(
+    ({ kind, finding }) => (finding?.kind ?? kind) === "split",
+  );
+  const [worst] = splits;
+  if (worst === undefined) return plainLink(from, to);
   return {
     from,
     to,
-    kind: "broken",
+    kind: TONE_KINDS[worst.tone],
     label: t`split`,
     detail: t`each lists the other as failed`,
-    finding: findings.find(({ kind }) => kind === "split"),
+    finding: splits.find(({ live }) => live !== undefined)?.live?.finding,
   };
 }
 
-function mergeAbout({ ids }: Group, merges: readonly FindingRow[]): FindingRow | undefined {
+function plainLink(from: Group, to: Group): Described {
+  return { from, to, kind: "well", label: t`one pool`, detail: roundTripText(from, to) };
+}
+
+/** A merge that names no members is placed by its subject. */
+function mergeAbout({ view, ids, datacenter }: Group, merges: readonly Problem[]): Problem | undefined {
   const members = new Set(ids);
-  return merges.find((each) => each.members.some((id) => members.has(id)));
+  return merges.find(({ live, subject }) =>
+    live === undefined || live.finding.members.length === 0
+      ? placesOf(subject).includes(datacenter)
+      : live.view === view && live.finding.members.some((id) => members.has(id)),
+  );
 }
 
-function sidesLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
-  const ofSides = merges.filter(hasTwoSides);
-  return mergeLink(from, to, mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides));
+function sidesLink(from: Group, to: Group, report: Report): Described {
+  const ofSides = mergesIn(report).filter(({ finding }) => finding === undefined || hasTwoSides(finding));
+  const merge = mergeAbout(to, ofSides) ?? mergeAbout(from, ofSides);
+  return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
 }
 
-function lanLink(from: Group, to: Group, merges: readonly FindingRow[]): Described {
+function lanLink(from: Group, to: Group, report: Report): Described {
   const { view } = to;
   const edge = view.edges.find((each) => each.from === from.datacenter && each.to === to.datacenter);
-  if (edge === undefined)
-    return { from, to, kind: "well", label: t`one pool`, detail: roundTripText(from, to) };
-  const finding = merges.find((each) => edgeOfFinding(view, each) === edge);
-  return mergeLink(from, to, finding ?? mergeAbout(to, merges));
+  if (edge === undefined) return plainLink(from, to);
+
+  const merges = mergesIn(report);
+  const merge =
+    merges.find(({ live }) => live?.view === view && edgeOfFinding(view, live.finding) === edge) ??
+    mergeAbout(to, merges);
+  return merge === undefined ? unmergedLink(from, to, report) : mergeLink(from, to, merge);
 }
 
-function mergeLink(from: Group, to: Group, finding: FindingRow | undefined): Described {
-  const { view } = to;
-  const ends = { from, to, finding };
-  if (finding === undefined) return { ...ends, kind: "question", label: t`one pool?`, detail: "" };
-  if (isOver(view, finding))
+/** Two sides that no merge names are in question, unless the report has nothing to say about merges. */
+function unmergedLink(from: Group, to: Group, { problems, notes }: Report): Described {
+  const isOpen = [...problems, ...notes].some(({ check }) => check === "merges");
+  return isOpen ? { from, to, kind: "question", label: t`one pool?`, detail: "" } : plainLink(from, to);
+}
+
+function mergeLink(from: Group, to: Group, { kind, tone, finding, live }: Problem): Described {
+  const ends = { from, to, finding: live?.finding };
+  if (kind === "pastMerge")
     return { ...ends, kind: "separated", label: t`were merged`, detail: t`no longer gossip` };
 
-  const label = mergeLabel(finding.certainty);
-  const start = mergeStart(view, { members: to.ids });
+  const start = mergeStart(to.view, { members: to.ids });
   const detail = start === undefined ? t`before observing began` : t`since ${clockText(start.atMs)}`;
-  return { ...ends, kind: "merge", label, detail };
+  return { ...ends, kind: TONE_KINDS[tone], label: mergeLabel(finding?.certainty ?? "certain"), detail };
 }
 
-function wanLink(from: Group, to: Group, merges: readonly FindingRow[], whole: WholeCluster): Described {
-  const federations = merges.filter(({ kind }) => kind === "federation");
+function wanLink(from: Group, to: Group, whole: WholeCluster, report: Report): Described {
+  const federations = mergesIn(report).filter(({ finding }) => finding?.kind === "federation");
   const merge = mergeAbout(to, federations) ?? mergeAbout(from, federations);
   if (merge !== undefined) return mergeLink(from, to, merge);
-  const endWith = (trouble: string): Group | undefined =>
-    [to, from].find(({ view, datacenter }) => wanTrouble(whole, view, datacenter) === trouble);
-  const lost = endWith("unreachable");
-  if (lost !== undefined) return { from, to, kind: "broken", label: t`unreachable`, detail: lost.title };
-  const weak = endWith("degraded");
-  if (weak !== undefined)
-    return { from, to, kind: "degraded", label: t`degraded`, detail: t`in ${weak.title}` };
-  return { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) };
+
+  const worst = problemsOfWan(report, to.view, whole).find(
+    ({ check, subject }) => check !== "merges" && isOnLink(subject, [from.datacenter, to.datacenter]),
+  );
+  if (worst === undefined) return { from, to, kind: "well", label: t`WAN`, detail: roundTripText(from, to) };
+
+  const end = placesOf(worst.subject).includes(to.datacenter) ? to : from;
+  return { from, to, kind: TONE_KINDS[worst.tone], ...wanWords(worst, end) };
+}
+
+function wanWords({ subject, finding, tone }: Problem, { title }: Group): Pick<Link, "label" | "detail"> {
+  const unreachable = tone === "doubt" ? t`unreachable?` : t`unreachable`;
+  if (subject.kind === "link") return { label: unreachable, detail: subject.between[1] };
+  if (subject.kind === "sides") return { label: t`split`, detail: "" };
+  if (subject.kind === "datacenter" && finding?.kind === "wanUnreachable")
+    return { label: unreachable, detail: title };
+  return { label: tone === "outage" ? t`outage` : t`degraded`, detail: t`in ${title}` };
 }

@@ -1,16 +1,16 @@
 /** What the picture shows, from the pool and the others of its federation. Pure, and without positions. */
-import type { JudgedPool } from "../../engine/view/clusterVerdict.ts";
 import { datacenterLine } from "../../engine/view/datacenters.ts";
 import { compareNames } from "../../engine/view/nameOrder.ts";
-import { outagesOf } from "../../engine/view/poolStatus.ts";
+import { marksOf, problemsAt } from "../../engine/view/report/places.ts";
+import { toneOf, type Problem, type Report, type Tone } from "../../engine/view/report/report.ts";
 import type { MemberId, PoolView, StateCounts } from "../../engine/view/view.ts";
-import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import type { ClusterPool, WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { t } from "../l10n.ts";
 import { crowdOf, dotKey, dotsOf, warningsOf, type Dot } from "./dots.ts";
 import { countGroup, groupsOf, hasLeft, type Group } from "./groups.ts";
 import { linksOf, type Link } from "./links.ts";
 
-export interface DividedPool extends JudgedPool {
+export interface DividedPool extends ClusterPool {
   readonly groups: readonly Group[];
   readonly links: readonly Link[];
 }
@@ -23,8 +23,8 @@ export interface Card extends Group {
   readonly crowd: readonly MemberId[];
   /** No member is running, and some have failed. */
   readonly isDown: boolean;
-  readonly hasOutage: boolean;
-  readonly warnings: ReadonlyMap<MemberId, string>;
+  readonly tone: Tone;
+  readonly warnings: ReadonlyMap<MemberId, Problem>;
   readonly isStale: boolean;
 }
 
@@ -48,8 +48,8 @@ const BRIEF_FROM = 5;
 /** More arrows would hide the members. The earliest accusers take priority. */
 const ARROWS_MAX = 5;
 
-export function pictureOf(whole: WholeCluster): Picture {
-  const divided = whole.pools.map((pool) => divide(pool, whole));
+export function pictureOf(whole: WholeCluster, report: Report): Picture {
+  const divided = whole.pools.map((pool) => divide(pool, whole, report));
   const all = chooseGroups(divided);
   const groups = all
     .slice(0, CARDS_MAX)
@@ -58,9 +58,12 @@ export function pictureOf(whole: WholeCluster): Picture {
 
   // The members of a finding that a link shows are just a side, and none of them is at fault.
   const onLinks = divided.flatMap((each) => each.links).map(({ finding }) => finding);
-  const findings = whole.view.findings.filter((each) => !onLinks.includes(whole.sourceOf(each).finding));
+  const marks = marksOf(
+    report.problems.filter(({ live }) => live === undefined || !onLinks.includes(live.finding)),
+    whole,
+  );
   const cards = groups.map((group): Card => {
-    const warnings = warningsOf(whole, findings, group);
+    const warnings = warningsOf(whole, marks, group);
     const { isStale = false } = divided.find(({ view }) => view === group.view) ?? {};
     const counts = countGroup(group);
     const isDown = counts.failed > 0 && counts.alive + counts.suspect === 0;
@@ -69,7 +72,7 @@ export function pictureOf(whole: WholeCluster): Picture {
       ...group,
       counts,
       isDown,
-      hasOutage: outagesOf(whole.verdict).some(({ place }) => place === group.datacenter),
+      tone: toneOf(problemsAt(report, group.datacenter, group.view)),
       dots,
       crowd: crowdOf(group, dots),
       warnings,
@@ -105,9 +108,9 @@ function isRedundant({ kind, from, to }: Link, links: readonly Link[]): boolean 
   return isWanMerge && from.datacenter === to.datacenter && merges.some((link) => isLan(link.to));
 }
 
-function divide(pool: JudgedPool, whole: WholeCluster): DividedPool {
-  const groups = groupsOf(pool.view, pool.meant);
-  const links = linksOf(pool, groups.slice(0, CARDS_MAX), whole);
+function divide(pool: ClusterPool, whole: WholeCluster, report: Report): DividedPool {
+  const groups = groupsOf(pool);
+  const links = linksOf(pool.view, groups.slice(0, CARDS_MAX), whole, report);
   return { ...pool, groups, links };
 }
 

@@ -29,8 +29,9 @@
     ),
   );
   const isReapedShown = $derived(filter.text.includes("reaped"));
-  const shown = $derived(shownIds(view, filter.filter, isReapedShown));
-  const ids = $derived(sortIds(view, shown, sorts));
+  const findings = $derived(dashboard.findings.map(({ live }) => live.shown));
+  const shown = $derived(shownIds({ ...view, findings }, filter.filter, isReapedShown));
+  const ids = $derived(sortIds(view, shown, sorts, dashboard.named));
   const selected = $derived([...selection.ids]);
   const places = $derived(selected.map((id) => dashboard.whole?.placeOf(id) ?? { view, id }));
   /** The pool of the selected members. Commands are for one pool, so there are none for members of several. */

@@ -2,6 +2,7 @@
   /** The Overview page: the report, then the picture. */
   import { escapeControlChars } from "../../engine/view/formatting.ts";
   import { offersRules } from "../../engine/view/remediation.ts";
+  import { liveAmong } from "../../engine/view/report/places.ts";
   import type { PoolView } from "../../engine/view/view.ts";
   import { WholeCluster } from "../../engine/view/wholeCluster.ts";
   import Button from "../controls/Button.svelte";
@@ -14,6 +15,7 @@
   import Drawing from "../overview/Drawing.svelte";
   import Findings from "../overview/Findings.svelte";
   import Legend from "../overview/Legend.svelte";
+  import { kindOf } from "../overview/checkMarks.ts";
   import { KIND_SIGNS, sidesOf, type Link } from "../overview/links.ts";
   import NextStep from "../overview/NextStep.svelte";
   import { isOwn } from "../overview/open.ts";
@@ -21,7 +23,6 @@
   import PictureTable from "../overview/PictureTable.svelte";
   import Question from "../overview/Question.svelte";
   import RecentChanges from "../overview/RecentChanges.svelte";
-  import { pageReport } from "../overview/report.ts";
   import RulesPreview from "../remediation/RulesPreview.svelte";
   import { dashboard } from "../state/dashboard.svelte.ts";
 
@@ -29,10 +30,10 @@
 
   const { pool } = dashboard;
   const whole = $derived(dashboard.whole ?? new WholeCluster({ view }));
-  const picture = $derived(pictureOf(whole));
-  const result = $derived(pool.isLive && dashboard.result?.health ? dashboard.result : undefined);
-  const report = $derived(pageReport(picture, result));
-  const otherFindings = $derived(whole.view.findings.filter((finding) => finding !== report.lead));
+  const { report } = $derived(dashboard);
+  const picture = $derived(pictureOf(whole, report));
+  const result = $derived(pool.isLive && dashboard.result?.of === "health" ? dashboard.result : undefined);
+  const otherFindings = $derived(liveAmong([...report.problems.slice(1), ...report.notes]));
   const nowMs = $derived(pool.isLive ? Math.max(dashboard.nowMs, view.atMs) : view.atMs);
   let rulesKey = $state("");
   const rulesLink = $derived(picture.links.find(({ key, kind }) => key === rulesKey && kind === "merge"));
@@ -50,8 +51,8 @@
 </script>
 
 <div class="overview-page">
-  <div class="headline kind-{report.tone}">
-    <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[report.tone]}</span>
+  <div class="headline kind-{kindOf(report)}">
+    <span class="headline-sign" aria-hidden="true">{KIND_SIGNS[kindOf(report)]}</span>
     <h2><Sentence text={escapeControlChars(textOf(report.headline))} /></h2>
   </div>
   <Checks {report} {whole} />

@@ -16,7 +16,7 @@
 </script>
 
 <div class="separate-page">
-  {#if result !== undefined && result.health === undefined}<Result {result} />{/if}
+  {#if result?.of === "isolation"}<Result {result} />{/if}
   {#if rules !== undefined && view !== undefined}
     <div class="card">
       <RulesPreview {view} subject={rules} onclose={() => (dashboard.remedy.rules = undefined)} />

@@ -3,10 +3,10 @@
   import { statusText, type PoolStatus } from "../../engine/view/poolStatus.ts";
   import { durationText, wholeText } from "../../engine/view/formatting.ts";
   import Button from "../controls/Button.svelte";
-  import { t } from "../l10n.ts";
+  import { t, textOf } from "../l10n.ts";
   import { dashboard } from "../state/dashboard.svelte.ts";
   import { encryptionText } from "../words.ts";
-  import { nextStepOf, OUTCOME_SIGNS, summaryOf } from "./rows.ts";
+  import { nextStepOf, summaryOf, TONE_SIGNS } from "./rows.ts";
 
   const { nowMs, error } = $derived(dashboard);
   const pools = $derived(dashboard.pools.filter(({ partOf }) => partOf === undefined));
@@ -39,9 +39,9 @@
       </thead>
       <tbody>
         {#each pools as pool (pool.id)}
-          {@const [reason] = pool.reasons}
+          {@const [worst] = pool.problems}
           {@const next = nextStepOf(pool)}
-          <tr class="pool-{pool.outcome}">
+          <tr class="pool-{pool.tone}">
             <th scope="row">
               {pool.name}
               {#if pool.environment === "production"}<span class="chip environment-production">
@@ -52,13 +52,13 @@
             </th>
             <td>
               <span class="pool-state">
-                <span aria-hidden="true">{OUTCOME_SIGNS[pool.outcome]}</span>
+                <span aria-hidden="true">{TONE_SIGNS[pool.tone]}</span>
                 {statusText(pool) || t`no problems seen`}
               </span>
-              {#if reason?.finding !== undefined || reason?.kind === "question" || reason?.kind === "gap"}<span
+              {#if worst?.certainty !== undefined || worst?.kind === "question" || worst?.kind === "gap"}<span
                   class="quiet sentence"
                 >
-                  {reason.sentence}
+                  {textOf(worst.sentence)}
                 </span>{/if}
             </td>
             <td class="number" data-label={t`Alive`}>{wholeText(pool.alive)}</td>
@@ -70,7 +70,7 @@
             <td>
               <vscode-button
                 role="presentation"
-                appearance={pool.outcome === "merged" ? "primary" : "secondary"}
+                appearance={pool.tone === "merge" ? "primary" : "secondary"}
                 onclick={() => dashboard.send("openPool", { pool: pool.id, page: next.page })}
               >
                 {next.label}<span class="unseen">: {pool.name}</span>

@@ -90,7 +90,7 @@
           />
         {/each}
         {#each isOptional ? hidden : [] as { id, key, title } (id)}
-          <Button label={t`Show Commands: ${title}`} onclick={() => show(key).catch(dashboard.report)} />
+          <Button label={t`Show Commands: ${title}`} onclick={() => show(key).catch(dashboard.showError)} />
         {/each}
       </p>
     </div>

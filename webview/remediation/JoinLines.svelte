@@ -15,7 +15,7 @@
   function askGit({ path, line, address }: JoinLine, key: string): void {
     dashboard
       .ask("whoChanged", { path, line, address })
-      .then((text) => (authors[key] = text), dashboard.report);
+      .then((text) => (authors[key] = text), dashboard.showError);
   }
 
   function open({ path, line, address }: JoinLine, removes: boolean): void {

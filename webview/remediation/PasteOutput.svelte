@@ -40,7 +40,7 @@
       label={t`Add Output`}
       look={agents === undefined ? "primary" : "tool"}
       {obstacle}
-      onclick={() => add().catch(dashboard.report)}
+      onclick={() => add().catch(dashboard.showError)}
     />
     <span class="quiet">{obstacle}</span>
   </p>

@@ -2,6 +2,8 @@
   /** Shown while there is no runbook: the merges, what can be done without one, and the failed members. */
   import { hasForceLeave } from "../../engine/base/products.ts";
   import { isAboutHealth, isMerge } from "../../engine/view/findingKinds.ts";
+  import { liveAmong } from "../../engine/view/report/places.ts";
+  import { shareOf } from "../../engine/view/report/report.ts";
   import { isRingView } from "../../engine/view/ring.ts";
   import { memberName, stateOf, type PoolView } from "../../engine/view/view.ts";
   import Button from "../controls/Button.svelte";
@@ -14,7 +16,11 @@
   let { view }: { view: PoolView } = $props();
 
   const FAILED_MAX = 5;
-  const findings = $derived(view.findings.filter((finding) => !isAboutHealth(finding)));
+  const { problems, notes } = $derived(shareOf(dashboard.report, view));
+  const findings = $derived(
+    liveAmong([...problems, ...notes]).filter(({ live }) => !isAboutHealth(live.finding)),
+  );
+  const hasMerge = $derived(findings.some(({ live }) => isMerge(live.finding)));
   const edges = $derived(view.edges.filter(({ expected }) => !expected));
   /** Rings and plain memberlist have no force-leave. Members of another side are offered together. */
   const failed = $derived(
@@ -27,7 +33,7 @@
 {#if findings.length > 0 && dashboard.whole}<Findings whole={dashboard.whole} {findings} />{/if}
 <section class="card remedy" aria-labelledby="remedies-title">
   <h2 id="remedies-title">{t`Separate any two sides`}</h2>
-  {#if !findings.some(isMerge)}
+  {#if !hasMerge}
     <p><Sentence text={view.census?.question?.sentence ?? t`No merge found in ${view.info.name}.`} /></p>
   {/if}
   <p class="quiet">
@@ -38,7 +44,7 @@
     <Button
       label={t`Separate Pools…`}
       needsPool
-      look={findings.some(isMerge) ? "secondary" : "primary"}
+      look={hasMerge ? "secondary" : "primary"}
       onclick={() => dashboard.send("startRunbook", {})}
     />
     {#if !isRingView(view)}

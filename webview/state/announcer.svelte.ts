@@ -1,5 +1,5 @@
 /** Announces new findings to screen readers, at most one sentence in ten seconds. */
-import type { PoolView } from "../../engine/view/view.ts";
+import type { FindingRow } from "../../engine/view/view.ts";
 import { t } from "../l10n.ts";
 import { CERTAINTY_LABELS } from "../words.ts";
 
@@ -13,11 +13,11 @@ export class Announcer {
   private announcedAtMs = -Infinity;
 
   /** Findings of the first view are not announced: they are on screen already. */
-  handle(view: PoolView, nowMs: number, isFirst: boolean): void {
-    for (const { id, sentence, certainty } of view.findings)
+  handle(findings: readonly FindingRow[], nowMs: number, isFirst: boolean): void {
+    for (const { id, sentence, certainty } of findings)
       if (!isFirst && !this.announced.includes(id))
         this.waiting.push(t`New finding, ${CERTAINTY_LABELS[certainty]}: ${sentence}`);
-    this.announced = view.findings.map(({ id }) => id);
+    this.announced = findings.map(({ id }) => id);
     this.tick(nowMs);
   }
 

@@ -2,11 +2,13 @@
  * The state that all parts of the page share: the pool, the user's choices, and the channel to the extension.
  */
 import { onMount } from "svelte";
-import type { CheckResult } from "../../engine/view/checkResult.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
 import type { PoolStatus } from "../../engine/view/poolStatus.ts";
+import { liveAmong } from "../../engine/view/report/places.ts";
 import type { MemberId, PoolView } from "../../engine/view/view.ts";
 import { WholeCluster, type ObservedPool, type Place } from "../../engine/view/wholeCluster.ts";
 import { PageChannel } from "../channel.ts";
+import { pageHints } from "../overview/hints.ts";
 import {
   pageOf,
   type Page,
@@ -15,6 +17,7 @@ import {
   type RequestName,
   type RulesSubject,
   type ShownCluster,
+  type ShownResult,
 } from "../protocol.ts";
 import { keepState, keptState, postMessage } from "../vscodeApi.ts";
 import { withReporterNames } from "../timeline/reporterNames.ts";
@@ -23,7 +26,7 @@ import { FilterState, PictureState, RemedyState, SelectionState } from "./choice
 import { FederationState } from "./federation.svelte.ts";
 import { MomentState, PoolState } from "./pool.svelte.ts";
 
-/** A verdict also changes with the age of its view. */
+/** A report also changes with the age of its view. */
 const JUDGED_EVERY_MS = 5_000;
 
 class Dashboard {
@@ -38,7 +41,7 @@ class Dashboard {
     this.pool,
     (atMs) =>
       this.ask("moveTo", { atMs }).catch((error: unknown) => {
-        this.report(error);
+        this.showError(error);
         throw error;
       }),
     () => this.send("goLive", {}),
@@ -65,15 +68,27 @@ class Dashboard {
   /** The test cluster that the pool is in, if this page can steer it. */
   cluster = $state.raw<ShownCluster | undefined>();
   /** The result of the last check, until the user closes it. */
-  result = $state.raw<CheckResult | undefined>();
+  result = $state.raw<ShownResult | undefined>();
   private readonly judgedAtMs = $derived(this.nowMs - (this.nowMs % JUDGED_EVERY_MS));
-  /** The members and the verdict that all pages show. */
+  /** The members that all pages show. */
   readonly whole = $derived(
     this.pool.view &&
       new WholeCluster(
         this.observed(this.pool.view),
         this.federation.views.map((view) => this.observed(view)),
       ),
+  );
+  /** Made from the same inputs as the extension's report, but for the moment that is shown. */
+  readonly report = $derived.by(() => {
+    const { whole: cluster, pool } = this;
+    const pings = cluster && pool.isLive ? this.statusOf(cluster.own.info.id)?.pings : undefined;
+    return makeReport({ cluster, pings }, cluster && pageHints(cluster));
+  });
+  /** The report's findings, also those that are out of date. */
+  readonly findings = $derived(liveAmong([...this.report.problems, ...this.report.notes]));
+  /** The members of `whole` that they name. */
+  readonly named: ReadonlySet<MemberId> = $derived(
+    new Set(this.findings.flatMap(({ live }) => live.shown.members)),
   );
   /** The events of `whole`. */
   readonly log = $derived(
@@ -99,10 +114,16 @@ class Dashboard {
   /** Combines a view with the pool's status and the current time, which the view doesn't contain. */
   private observed(view: PoolView): ObservedPool {
     const { pool } = this;
-    const { meant = [], sameAs = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
+    const { meant = [], compared = [], isFailing = false } = this.statusOf(view.info.id) ?? {};
     const isDetached = view === pool.view && pool.lack?.kind === "detached";
     const nowMs = pool.isLive ? Math.max(view.atMs, this.judgedAtMs - pool.clockAheadMs) : view.atMs;
-    return { view, meant, sameAs, nowMs, isFailing: isDetached || (isFailing && pool.isLive) };
+    return {
+      view,
+      meant,
+      compared: pool.isLive ? compared : [],
+      nowMs,
+      isFailing: isDetached || (isFailing && pool.isLive),
+    };
   }
 
   /** For the outermost component: listens to the extension while that is mounted. */
@@ -129,10 +150,10 @@ class Dashboard {
 
   /** A request whose answer only matters if it is an error. */
   send<Name extends RequestName>(request: Name, params: Params<Name>): void {
-    this.ask(request, params).catch(this.report);
+    this.ask(request, params).catch(this.showError);
   }
 
-  readonly report = (error: unknown): void => {
+  readonly showError = (error: unknown): void => {
     this.error = error instanceof Error ? error.message : String(error);
   };
 
@@ -161,7 +182,7 @@ class Dashboard {
   }
 
   closeResult(): void {
-    keepState({ closedResultMs: this.result?.atMs ?? 0 });
+    this.send("closeResult", {});
     this.result = undefined;
   }
 
@@ -191,7 +212,11 @@ class Dashboard {
       remedy.rules = undefined;
     }
     if (pool.view !== undefined && pool.isLive)
-      this.announcer.handle(this.whole?.view ?? pool.view, Date.now(), isFirst);
+      this.announcer.handle(
+        this.findings.map(({ live }) => live.shown),
+        Date.now(),
+        isFirst,
+      );
 
     if (push.kind === "snapshot") {
       // For a recording, the `playback` push below carries the moment.
@@ -205,8 +230,7 @@ class Dashboard {
     else if (push.kind === "federation") this.federation.handle(push);
     else if (push.kind === "cluster") this.cluster = push.cluster;
     else if (push.kind === "remediation") remedy.current = push.remediation;
-    else if (push.kind === "result" && push.result.atMs !== keptState().closedResultMs)
-      this.result = push.result;
+    else if (push.kind === "result") this.result = push.result;
     else if (push.kind === "selection") this.selection.restore(push.members);
     else if (push.kind === "select") {
       const view = this.federation.views.find(({ info }) => info.id === push.pool) ?? pool.view;

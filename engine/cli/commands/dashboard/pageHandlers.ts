@@ -120,6 +120,7 @@ const STATIC_HANDLERS = {
   steerCluster: cluster,
   followGuide: cluster,
   practice: cluster,
+  closeResult: () => Promise.resolve(),
   noteSelected: () => Promise.resolve(),
   moveTo: notRecorded,
   goLive: notRecorded,

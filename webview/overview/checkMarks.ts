@@ -1,0 +1,57 @@
+/** The marks of a report's headline and checks, and the buttons beside them. Pure. */
+import { CHECK_TITLES, type CheckRow, type Report } from "../../engine/view/report/report.ts";
+import { ownServers } from "../../engine/view/seen.ts";
+import { isLeaderRead } from "../../engine/view/servers.ts";
+import { isTest } from "../../engine/view/view.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { t, textOf } from "../l10n.ts";
+import { canPing } from "./findingActions.ts";
+import { TONE_KINDS, type LinkKind } from "./links.ts";
+
+export type CheckAction = "checkHealth" | "addGossip" | "addApi" | "setKey";
+
+interface CheckMark extends Pick<CheckRow, "check" | "status"> {
+  readonly title: string;
+  readonly kind: LinkKind;
+  readonly action: CheckAction | undefined;
+}
+
+const STATUS_KINDS = { error: "broken", warning: "degraded", unchecked: "question", ok: "well" } as const;
+
+/** The colour and the sign of a headline or a check. */
+export function kindOf({ problems: [worst], status }: Report | CheckRow): LinkKind {
+  return worst === undefined ? STATUS_KINDS[status] : TONE_KINDS[worst.tone];
+}
+
+export function checkMarks(whole: WholeCluster, report: Report): CheckMark[] {
+  const actions = report.rows.map((row) => actionOf(row, whole));
+  return report.rows.map((row, at) => ({
+    check: row.check,
+    status: row.status,
+    title: titleOf(row, report),
+    kind: kindOf(row),
+    // Checks that need the same action share one button.
+    action: actions.includes(actions[at], at + 1) ? undefined : actions[at],
+  }));
+}
+
+/** A grey "Leader" would contradict a leader in the picture, so it says whose is unknown. */
+function titleOf({ check, status }: CheckRow, { seen }: Report): string {
+  const all = check === "leader" && status === "unchecked" ? ownServers(seen) : [];
+  const unread = all.filter((each) => !isLeaderRead(each)).map(({ cluster }) => cluster);
+  if (unread.length === 0 || unread.length === all.length) return textOf(CHECK_TITLES[check]);
+  return unread.length === 1 ? t`Leader of ${unread.join()}` : t`${unread.length} leaders`;
+}
+
+function actionOf({ check, status }: CheckRow, { own, pools }: WholeCluster): CheckAction | undefined {
+  if (check === "network" && canPing(own)) return "checkHealth";
+  if (status !== "unchecked" || isTest(own)) return undefined;
+  if (check === "network") return "addGossip";
+
+  const apis = pools.filter(({ view }) => view.info.attach === "api");
+  const problems = apis.flatMap(({ view }) => view.problems);
+  if (problems.some(({ kind }) => kind === "forbidden" || kind === "votersRefused")) return "setKey";
+
+  const lacksApi = canPing(own) ? apis.every(({ isStale }) => isStale) : apis.length === 0;
+  return lacksApi && ["servers", "leader", "wan"].includes(check) ? "addApi" : undefined;
+}

@@ -1,0 +1,43 @@
+/** The report's words for a page: the picture's names, and buttons instead of flags. Pure. */
+import { distinctProblems } from "../../engine/view/poolFacts.ts";
+import type { Hints } from "../../engine/view/report/inputs.ts";
+import type { WholeCluster } from "../../engine/view/wholeCluster.ts";
+import { t } from "../l10n.ts";
+import { groupsOf, hasLeft } from "./groups.ts";
+
+export function pageHints(whole: WholeCluster): Hints {
+  const [toSettle = t`Open a grey check to see what is missing.`] = connectionNotes(whole);
+  return {
+    leader: t`this needs an answer from a server, on its RPC port or through an agent's API`,
+    wan: t`this needs a server's WAN port, or its API`,
+    network: t`a health check pings the members, to find blocked ports and links`,
+    toSettle: [{ text: toSettle }],
+    toWait: [{ text: t`If it lasts, read the logs of those agents.` }],
+    sides: sideNames(whole),
+  };
+}
+
+/** What keeps Lanekeeper from reading the cluster's pools. */
+export function connectionNotes({ pools }: WholeCluster): string[] {
+  return pools
+    .flatMap(({ view }) => distinctProblems(view))
+    .map(({ message, advice }) => t`${message} ${advice}`);
+}
+
+/** The two boxes into which a pool is divided. None if that is ambiguous, or they have no names. */
+function sideNames({ pools }: WholeCluster): string[] {
+  const mixed = pools.filter(({ view }) => view.edges.some(({ expected }) => !expected));
+  const divided = mixed.length > 0 ? mixed : pools.filter(({ view }) => view.census?.question !== undefined);
+
+  const [sides = [], ...others] = divided
+    .map((pool) =>
+      groupsOf(pool)
+        .filter((group) => !hasLeft(group) && group.by !== "unplaced" && group.by !== "split")
+        .filter(({ by, view }) => by !== "datacenter" || view.info.poolType === "lan"),
+    )
+    .filter((groups) => groups.length > 1);
+
+  const isOnlyPair =
+    sides.length === 2 && others.flat().every(({ key }) => sides.some((side) => side.key === key));
+  return isOnlyPair && !sides.some(({ isUnnamed }) => isUnnamed) ? sides.map(({ title }) => title) : [];
+}
