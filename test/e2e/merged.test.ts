@@ -197,9 +197,9 @@ describe.skipIf(isSkipped)("a runbook of a pool that was confirmed before it was
 });
 
 describe.skipIf(isSkipped)("a second pool whose seed is a member of the first", () => {
-  it("is reported as the same one, because the user expects two pools", async () => {
+  it("is reported as merged too, because the user expects two pools", async () => {
     await observeSerf(workbench, `${LOOPBACK}.22.1:7946`, 6);
-    await workbench.row("Same pool as dc1 LAN").waitFor();
+    await workbench.row("merged with dc1").first().waitFor();
     await workbench.screenshot("mixed-one-pool");
   });
 });

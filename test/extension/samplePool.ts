@@ -1,8 +1,10 @@
 /** A pool that the user named, as the tests of sessions and trees need one. */
+import { makeReport } from "../../engine/judge/makeReport.ts";
 import { poolStatus, type PoolTitle } from "../../engine/view/poolStatus.ts";
-import type { MainFacts } from "../../extension/trees/poolRows.ts";
+import { poolRow, type MainFacts } from "../../extension/trees/poolRows.ts";
 import type { KnownPool } from "../../extension/pools/pool.ts";
 import { PoolSession } from "../../extension/pools/poolSession.ts";
+import type { TreeRow } from "../../extension/trees/treeRow.ts";
 import { wholeOf } from "../engine/view/judged.ts";
 
 export const KNOWN_POOL: KnownPool = {
@@ -25,8 +27,16 @@ export function factsOf(pools: Parameters<typeof wholeOf>, title: Partial<PoolTi
     problem: undefined,
     status: undefined,
   });
-  const status = poolStatus({ ...whole.own.info, address: "", ...title }, whole);
+  const status = poolStatus(
+    { ...whole.own.info, address: "", ...title },
+    whole,
+    makeReport({ cluster: whole }),
+  );
   return { ...about(whole.own), status, whole, parts: whole.pools.slice(1).map(({ view }) => about(view)) };
+}
+
+export function rowFor(facts: MainFacts): TreeRow {
+  return poolRow(facts, makeReport({ cluster: facts.whole }));
 }
 
 /** A session whose worker does nothing. */

@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { stateCode, type FindingRow, type MemberState, type PoolView } from "../../engine/view/view.ts";
-import { Merges, Outages, urgentMerges } from "../../extension/alarms.ts";
+import { Merges, Outages, outageText, urgentMerges } from "../../extension/alarms.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolOf, withFinding as found } from "../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../webview/samplePool.ts";
-import { statusAt, wholeOf } from "../engine/view/judged.ts";
+import { reportOn, statusAt } from "../engine/view/judged.ts";
 
 const view = samplePool(500);
 const withFinding = (change: Partial<FindingRow>): PoolView => ({
@@ -28,21 +28,22 @@ function bar(
   const statuses = Object.entries(pools).map(([name, of]) =>
     statusAt({ id: name, name, address: "10.1.0.1:8301", environment: "unknown" }, of, false, nowMs),
   );
-  return barSummary(statuses, (id) => pools[id], areMergesShown);
+  return barSummary(statuses, areMergesShown);
 }
 
 it("interrupts for pools that are merged or likely merged, also if they were so before", () => {
-  expect(urgentMerges(wholeOf(view))).toHaveLength(1);
-  expect(urgentMerges(wholeOf(withFinding({ certainty: "certain" })))).toHaveLength(1);
-  expect(urgentMerges(wholeOf(withFinding({ certainty: "possible" })))).toEqual([]);
-  expect(urgentMerges(wholeOf(withFinding({ certainty: "certain", kind: "nameConflict" })))).toEqual([]);
+  expect(urgentMerges(reportOn(view))).toHaveLength(1);
+  expect(urgentMerges(reportOn(withFinding({ certainty: "certain" })))).toHaveLength(1);
+  expect(urgentMerges(reportOn(withFinding({ certainty: "possible" })))).toEqual([]);
+  expect(urgentMerges(reportOn(withFinding({ certainty: "certain", kind: "nameConflict" })))).toEqual([]);
 });
 
 it("names the merged datacenters in the status bar, each merge once, or the pool if none is known", () => {
   const certain = withFinding({ certainty: "certain" });
   expect(bar({ a: certain, b: certain, c: view }).text).toBe("merged: dc1+dc2");
-  expect(bar({ a: view })).toMatchObject({ text: "likely merged: dc1+dc2", outcome: "merged", poolId: "a" });
-  expect(bar({ "dc1 LAN": { ...certain, edges: [] } }).text).toBe("merged: dc1 LAN");
+  expect(bar({ a: view })).toMatchObject({ text: "likely merged: dc1+dc2", tone: "merge", poolId: "a" });
+  const unplaced = withFinding({ certainty: "certain", subject: { kind: "sides", datacenters: [] } });
+  expect(bar({ "dc1 LAN": unplaced }).text).toBe("merged: dc1 LAN");
   expect(bar({ a: certain }, false).text).not.toContain("merged");
   const status = statusAt(
     { id: "a", name: "a", address: "", environment: "unknown" },
@@ -50,8 +51,8 @@ it("names the merged datacenters in the status bar, each merge once, or the pool
     false,
     SAMPLE_MS,
   );
-  const onlyMerged = { ...status, reasons: status.reasons.slice(0, 1) };
-  expect(barSummary([onlyMerged], () => certain, false).outcome).not.toBe("well");
+  const onlyMerged = { ...status, problems: status.problems.slice(0, 1) };
+  expect(barSummary([onlyMerged], false).tone).not.toBe("well");
 });
 
 it("says in the status bar which pool doesn't answer, if none is merged, and not its last counts", () => {
@@ -60,7 +61,7 @@ it("says in the status bar which pool doesn't answer, if none is merged, and not
   const later = SAMPLE_MS + 360_000;
   expect(bar({ stage }, true, later)).toMatchObject({
     text: "no answer: stage",
-    outcome: "unknown",
+    tone: "silent",
     poolId: "stage",
   });
   expect(bar({ a: view, stage }, true, later).text).toBe("likely merged: dc1+dc2");
@@ -69,7 +70,7 @@ it("says in the status bar which pool doesn't answer, if none is merged, and not
 it("names failed and suspect members with their state, and opens their pool", () => {
   expect(bar({ well: withStates(), sick: withStates({ 2: "failed" }) })).toMatchObject({
     text: "srv-3 failed",
-    outcome: "trouble",
+    tone: "trouble",
     poolId: "sick",
   });
   const many = withStates({ 2: "suspect", 10: "failed", 11: "failed", 12: "failed" });
@@ -81,19 +82,19 @@ const FRA = poolOf("lan", { fra: "fra-s1:failed fra-s2:failed fra-s3 fra-c1" });
 it("puts an outage before a merge elsewhere, and a server that is gone before a failed client", () => {
   expect(bar({ a: view, fra: found(FRA, "quorumLost", /s[12]/) })).toMatchObject({
     text: "Quorum lost in fra",
-    reason: { isOutage: true },
+    tone: "outage",
     poolId: "fra",
   });
   expect(bar({ fra: poolOf("lan", { fra: "fra-s1:left fra-s2 fra-c1:failed" }) })).toMatchObject({
     text: "fra-s1 just left · fra-c1 failed",
-    outcome: "trouble",
+    tone: "trouble",
   });
 });
 
 it("interrupts once for an outage, whatever its findings are, and again for a later one", () => {
   const outages = new Outages();
   const alarms = (kind: string, seconds: number): number =>
-    outages.newIn(wholeOf(found(FRA, kind, /s[12]/)), 1_000 * seconds).length;
+    outages.newIn("fra", reportOn(found(FRA, kind, /s[12]/)), 1_000 * seconds).length;
   expect([
     alarms("serversDown", 0),
     alarms("noLeader", 10),
@@ -104,7 +105,7 @@ it("interrupts once for an outage, whatever its findings are, and again for a la
 });
 
 it("is calm only about pools that have answered, and adds up no members of several", () => {
-  expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", outcome: "well" });
+  expect(bar({ "dc1 LAN": withStates() })).toMatchObject({ text: "dc1 LAN: 500 alive", tone: "well" });
   expect(bar({ a: withStates(), b: withStates() }).text).toBe("2 pools: no member down");
   expect(bar({ a: withStates(), b: undefined }).text).toBe("asking b …");
 });
@@ -112,11 +113,29 @@ it("is calm only about pools that have answered, and adds up no members of sever
 it("announces a merge once, whichever pools show it, and another merge again", () => {
   const members = { east: "a-s1 b-s1" };
   const [lan, wan] = [poolOf("lan", members), found(poolOf("wan", members), "pools", /b-/)];
-  const merged = wholeOf(found(lan, "raft", /b-/), wan);
+  const merged = reportOn(found(lan, "raft", /b-/), wan);
   const otherSide = found({ ...lan, info: { ...lan.info, id: "other" } }, "raft", /a-/);
   const another = found(poolOf("lan", { west: "c-s1 d-s1" }), "raft", /d-/);
 
   const merges = new Merges();
-  const rounds = [[wholeOf(lan, wan)], [merged], [merged, wholeOf(otherSide)], [merged, wholeOf(another)]];
+  const rounds = [[reportOn(lan, wan)], [merged], [merged, reportOn(otherSide)], [merged, reportOn(another)]];
   expect(rounds.map((clusters) => merges.takeNew(clusters).length)).toEqual([1, 0, 0, 1]);
+});
+
+it("names each datacenter's outage, so that one doesn't swallow the next", () => {
+  const outages = new Outages();
+  const texts = ["ams", "ams", "fra"].flatMap((name) => {
+    const report = reportOn(found(FRA, "noLeader", /^$/, { subject: { kind: "datacenter", name } }));
+    return outages.newIn("fra", report, 0).map((outage) => outageText(outage, "fra LAN", 0));
+  });
+  expect(texts.map((text) => text.split(",")[0])).toEqual(["Outage in ams", "Outage in fra"]);
+});
+
+it("announces once that two observed pools are one, with the members if either names them", () => {
+  const other = { ...FRA, info: { ...FRA.info, id: "other" } };
+  const compared = found(FRA, "pools", /^$/, { id: "onePool/fra" }).findings;
+  const named = (...views: PoolView[]) =>
+    new Merges().takeNew(views.map((each) => reportOn({ view: each, compared }))).map(({ names }) => names);
+  expect(named(FRA, other)).toEqual([[]]);
+  expect(named(FRA, found(other, "pools", /c1/))).toEqual([["fra-c1"]]);
 });

@@ -2,9 +2,8 @@
 import { expect, it } from "vitest";
 import type { ClusterStatus } from "../../../engine/view/cluster.ts";
 import { clusterRow } from "../../../extension/trees/clusterRows.ts";
-import { poolRow } from "../../../extension/trees/poolRows.ts";
 import { poolOf } from "../../webview/overview/scenes.ts";
-import { factsOf } from "../samplePool.ts";
+import { factsOf, rowFor } from "../samplePool.ts";
 
 const STATUS: ClusterStatus = {
   name: "loopback",
@@ -39,7 +38,7 @@ const STATUS: ClusterStatus = {
 const running = { name: "loopback", status: STATUS, failure: undefined, isRunning: true };
 
 it("has its faults with their time and its datacenters below it, and its notes in the tooltip", () => {
-  const row = clusterRow(running, poolRow(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1:failed" })])));
+  const row = clusterRow(running, rowFor(factsOf([poolOf("lan", { dc1: "dc1-s1 dc1-c1:failed" })])));
   expect(row.description).toMatch(/^dc1-c1 failed · 1 alive.* · on loopback$/);
   expect(row.contextValue).toBe("cluster.running.sockets");
   expect(row.tooltip).toContain("a note");

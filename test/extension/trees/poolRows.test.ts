@@ -4,14 +4,14 @@ import { rangesLeftOut } from "../../../engine/observe/cluster/clusterFinder.ts"
 import { attentionCount, memberFacts, MEMBERS_MAX } from "../../../extension/trees/memberRows.ts";
 import { detachedRow, poolRow } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
-import { wholeOf } from "../../engine/view/judged.ts";
+import { reportOn, wholeOf } from "../../engine/view/judged.ts";
 import { poolOf, withFinding } from "../../webview/overview/scenes.ts";
 import { SAMPLE_MS, samplePool } from "../../webview/samplePool.ts";
-import { factsOf, idleSession, KNOWN_POOL as pool } from "../samplePool.ts";
+import { factsOf, idleSession, KNOWN_POOL as pool, rowFor } from "../samplePool.ts";
 
 const below = (row: TreeRow): readonly TreeRow[] => row.below?.() ?? [];
 const all = (row: TreeRow): TreeRow[] => [row, ...below(row).flatMap(all)];
-const topOf = (...pools: Parameters<typeof wholeOf>): TreeRow => poolRow(factsOf(pools));
+const topOf = (...pools: Parameters<typeof wholeOf>): TreeRow => rowFor(factsOf(pools));
 
 /** What is seen without a click. */
 function drawn(row: TreeRow): string[] {
@@ -110,7 +110,7 @@ it("offers to contact members outside the allowed ranges, for as long as there a
   const session = idleSession({ ...pool, confirmedCidrs: ["10.1.0.0/16"] });
   const view = samplePool(5);
   session.handle({ kind: "snapshot", view });
-  expect(below(poolRow(factsOf([view], { leftOut: rangesLeftOut(session, []) }))).at(-1)).toMatchObject({
+  expect(below(rowFor(factsOf([view], { leftOut: rangesLeftOut(session, []) }))).at(-1)).toMatchObject({
     label: "Include 10.2.0.0/24",
     click: ["lanekeeper.pool.includeMembers", { poolId: view.info.id, ranges: ["10.2.0.0/24"] }],
   });
@@ -123,9 +123,9 @@ it("observes a pool on a click", () => {
 it("counts in the badge each member that is down, and a merge once", () => {
   const view = samplePool(3_000);
   const { failed, suspect } = countStates(view);
-  expect(attentionCount(wholeOf(view), true)).toBe(failed + suspect + 1);
+  expect(attentionCount(wholeOf(view), reportOn(view), true)).toBe(failed + suspect + 1);
   view.columns.state.fill(stateCode("failed"));
-  expect(attentionCount(wholeOf(view), false)).toBe(3_000);
+  expect(attentionCount(wholeOf(view), reportOn(view), false)).toBe(3_000);
 });
 
 it("shows the commands in a finding without backticks, because a tree shows no Markdown", () => {
@@ -149,7 +149,7 @@ it.each([5, 500, 10_000])(
 
 it("says what to do when there is no answer", () => {
   const problem = { message: "10.1.0.1:8301 refused the connection.", advice: "Check the port." };
-  const top = poolRow({ pool, problem, view: undefined, status: undefined, whole: undefined, parts: [] });
+  const top = rowFor({ pool, problem, view: undefined, status: undefined, whole: undefined, parts: [] });
   expect(top.description).toBe("no answer");
   expect(below(top)).toMatchObject([
     { label: "Connection", description: "failed", tooltip: `${problem.message} ${problem.advice}` },
@@ -172,7 +172,31 @@ it("calls members foreign that came into the pool, even if they outnumber its ow
   expect(foreign.map(({ label }) => label)).toEqual([view.edges[0]?.from]);
 });
 
-it("says that two observed pools are the same one", () => {
-  const sameAs = [{ id: "b", name: "dc2 LAN", address: "10.2.0.1:8301" }];
-  expect(drawn(poolRow(factsOf([samplePool(5)], { sameAs })))).toContain("  [merge] Same pool as dc2 LAN:");
+it("says in one row without a menu that two observed pools are the same one", () => {
+  const view = poolOf("lan", { a: "a-s1" });
+  const compared = withFinding(view, "pools", /^$/, { sentence: "a and b are one pool." }).findings;
+  const top = topOf({ view, compared });
+  expect(top.icon).toBe("merge");
+  expect(below(top).filter(({ label }) => label !== "a")).toMatchObject([
+    { icon: "merge", tooltip: "a and b are one pool.", contextValue: "finding" },
+  ]);
+});
+
+const FRA = poolOf("lan", { fra: "fra-s1" });
+const WAN = poolOf("wan", { fra: "fra-s1", ams: "ams-s1" });
+const icons = (top: TreeRow): string[] => below(top).map(({ label, icon }) => `${label} ${icon}`);
+
+it("gives no tick to a datacenter whose own pool is silent", () => {
+  const ams = { view: poolOf("lan", { ams: "ams-s1" }), isFailing: true };
+  expect(icons(topOf(FRA, ams, WAN))).toEqual(["fra well", "ams silent", "WAN well"]);
+});
+
+it("shows an outage where the report places it, whatever the pools say", () => {
+  const report = reportOn(
+    withFinding(FRA, "noLeader", /^$/, { subject: { kind: "datacenter", name: "ams" } }),
+    WAN,
+  );
+  const top = poolRow(factsOf([withFinding(FRA, "quorumLost", /s1/), WAN]), report);
+  expect(icons(top)).toEqual(["ams outage", "WAN outage", "fra well"]);
+  expect(below(top)[1]?.description).toBe("No leader in ams");
 });

@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
 import type { Playback } from "../../../engine/view/playback.ts";
-import { poolRow } from "../../../extension/trees/poolRows.ts";
 import { recordingRow } from "../../../extension/trees/recordingRows.ts";
-import { factsOf } from "../samplePool.ts";
+import { factsOf, rowFor } from "../samplePool.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 
 const playback: Playback = {
@@ -43,7 +42,7 @@ it("shows below its pool that one is being recorded, and where to", () => {
     ...factsOf([samplePool(5)]),
     recording: { length: 1_234_567, request: { path: "/tmp/b.lkrec", isRedacted: false } },
   };
-  const parent = poolRow(facts);
+  const parent = rowFor(facts);
   expect(parent.contextValue).toBe("pool.attached.shadow.recording");
   expect(parent.below?.().at(-1)).toMatchObject({
     description: "b.lkrec · 1.2 MB · with names",

@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { parseClick, sidesOfClick } from "../../../extension/unmix/click.ts";
-import { poolRow } from "../../../extension/trees/poolRows.ts";
 import type { TreeRow } from "../../../extension/trees/treeRow.ts";
 import { splitMembers, type SidesRule } from "../../../engine/diagnose/census/sides.ts";
 import { rosterOfView } from "../../../engine/remediate/firewall/roster.ts";
 import { samplePool } from "../../webview/samplePool.ts";
-import { factsOf } from "../samplePool.ts";
+import { factsOf, rowFor } from "../samplePool.ts";
 
 const view = samplePool(12);
 const poolId = view.info.id;
@@ -17,7 +16,7 @@ function sizes(sides: SidesRule | undefined): unknown {
   return { [sides.a.name]: a.length, [sides.b.name]: b.length, unassigned: unassigned.length };
 }
 
-const rows = poolRow(facts).below?.() ?? [];
+const rows = rowFor(facts).below?.() ?? [];
 const rowOf = (contextValue: RegExp): TreeRow => {
   const found = [...rows, ...rows.flatMap((row) => row.below?.() ?? [])].find((row) =>
     contextValue.test(row.contextValue),
@@ -45,7 +44,7 @@ describe("what was clicked becomes two sides", () => {
   });
 
   it("members of the tree: these against the rest", () => {
-    const row = rowOf(/^dc\.foreign/).below?.()[0] ?? poolRow(facts);
+    const row = rowOf(/^dc\.foreign/).below?.()[0] ?? rowFor(facts);
     expect(sizes(sidesOfClick(view, parseClick(row, [row])))).toEqual({
       dc1: 11,
       dc2: 1,
@@ -59,7 +58,7 @@ describe("what was clicked becomes two sides", () => {
   });
 
   it("a pool by itself names no sides", () => {
-    expect(sidesOfClick(view, parseClick(poolRow(facts), [poolRow(facts)]))).toBeUndefined();
+    expect(sidesOfClick(view, parseClick(rowFor(facts), [rowFor(facts)]))).toBeUndefined();
   });
 
   it("all members name no sides, because the other one would be empty", () => {

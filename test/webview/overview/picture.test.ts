@@ -1,9 +1,12 @@
 import { describe, expect, it } from "vitest";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { ORIGINS } from "../../../engine/view/columns.ts";
+import type { Subject } from "../../../engine/view/subject.ts";
 import type { Coordinate } from "../../../engine/view/view.ts";
+import { kindOf } from "../../../webview/overview/checkMarks.ts";
 import { dotText } from "../../../webview/overview/dots.ts";
 import { textOf } from "../../../webview/l10n.ts";
-import { pageReport } from "../../../webview/overview/report.ts";
+import { pageHints } from "../../../webview/overview/hints.ts";
 import { sidesOf } from "../../../webview/overview/links.ts";
 import { countsText, pictureOf } from "../../../webview/overview/picture.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
@@ -12,11 +15,12 @@ import { wholeOf } from "../../engine/view/judged.ts";
 
 /** The picture as lines of text. */
 function read(...pools: Parameters<typeof wholeOf>) {
-  const picture = pictureOf(wholeOf(...pools));
-  const { tone, headline } = pageReport(picture);
+  const cluster = wholeOf(...pools);
+  const report = makeReport({ cluster }, pageHints(cluster));
+  const picture = pictureOf(cluster, report);
   return {
     picture,
-    headline: `${tone}: ${textOf(headline)}`,
+    headline: `${kindOf(report)}: ${textOf(report.headline)}`,
     cards: picture.cards.map((card) => `${card.title}: ${countsText(card)}`),
     links: picture.links.map(({ from, to, kind, detail }) =>
       `${from.title} ${to.title} ${kind} ${detail}`.trim(),
@@ -43,11 +47,23 @@ describe("a federation", () => {
       });
   });
 
-  it("has a broken link to a datacenter whose only server has failed", () => {
-    expect(read(EAST, poolOf("wan", { east: "east-s1", west: "west-s1:failed" }))).toMatchObject({
+  it("has a link in the headline's colour to a datacenter whose only server has failed", () => {
+    const wan = poolOf("wan", { east: "east-s1", west: "west-s1:failed" });
+    expect(read(EAST, wan)).toMatchObject({
       headline: "degraded: west-s1.west has failed",
-      links: ["east west broken west"],
+      links: ["east west degraded in west"],
     });
+    expect(read(EAST, withFinding(wan, "wanUnreachable", /west/)).links).toEqual(["east west broken west"]);
+  });
+
+  it.each<[Subject, string]>([
+    [{ kind: "datacenter", name: "west" }, "outage"],
+    [{ kind: "link", between: ["east", "west"] }, "well"],
+  ])("colours only what is cut off: %o", (subject, west) => {
+    const wan = poolOf("wan", { east: "east-s1", north: "north-s1", west: "west-s1:failed" });
+    const { picture, links } = read(EAST, withFinding(wan, "wanUnreachable", /west/, { subject }));
+    expect(picture.cards.map(({ tone }) => tone)).toEqual(["well", "well", west]);
+    expect(links).toEqual(["east north well", "east west broken west"]);
   });
 
   it("shows a server that is alive in its LAN pool, but failed in the WAN pool", () => {
@@ -248,7 +264,8 @@ describe("a merge", () => {
   it("is drawn once if its WAN pool has merged too", () => {
     const lan = withFinding(asked, "raft", /-s1/);
     const { picture } = read(lan, withFinding({ ...asked, info: WAN.info }, "raft", /-s1/));
-    expect(picture.pools.flatMap(({ links }) => links.map(({ kind }) => kind))).toEqual(["merge", "merge"]);
+    expect(picture.pools.map(({ links }) => links.length)).toEqual([1, 1]);
+    expect(picture.links.map(({ kind }) => kind)).toEqual(["merge"]);
     expect(picture.links.map(({ to }) => to.view.info.poolType)).toEqual(["lan"]);
   });
 

@@ -1,7 +1,8 @@
 import { expect, it } from "vitest";
 import { MEMBER_STATES } from "../../../engine/view/view.ts";
 import { crowdPaths, gridFor, indexAt, shapePath } from "../../../webview/overview/shapes.ts";
-import { poolOf } from "./scenes.ts";
+import { reportOn } from "../../engine/view/judged.ts";
+import { poolOf, withFinding } from "./scenes.ts";
 
 it("10,000 members fit into the room they get, and a point finds its member", () => {
   const grid = gridFor(10_000, 800, 260);
@@ -20,7 +21,7 @@ it("a row of alive members is one line, which ends at a member in trouble or one
     crowd: [1, 0, 2, 3, 4, 5],
     servers: [1],
     states: view.columns.state,
-    warnings: new Map([[4, "Slow"]]),
+    warnings: new Map(reportOn(withFinding(view, "slowMember", /a-5/)).problems.map((slow) => [4, slow])),
   };
   const paths = crowdPaths(card, { pitch: 10, columns: 4, heightPx: 20 }, (id) => id !== 5);
   expect(Object.fromEntries(paths)).toEqual({

@@ -1,20 +1,35 @@
 import { expect, it } from "vitest";
 import { inReport } from "../../../engine/diagnose/verdict/stepParts.ts";
 import { saveRaft } from "../../../engine/diagnose/verdict/steps.ts";
-import type { CheckResult } from "../../../engine/view/checkResult.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
+import type { EarlierPings } from "../../../engine/view/report/inputs.ts";
+import type { Effect } from "../../../engine/view/report/parts.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
+import type { WholeCluster } from "../../../engine/view/wholeCluster.ts";
 import { textOf } from "../../../webview/l10n.ts";
+import { checkMarks, kindOf } from "../../../webview/overview/checkMarks.ts";
+import { pageHints } from "../../../webview/overview/hints.ts";
 import { pictureOf } from "../../../webview/overview/picture.ts";
-import { pageReport, type PageReport } from "../../../webview/overview/report.ts";
 import { wholeOf } from "../../engine/view/judged.ts";
 import { SAMPLE_MS } from "../samplePool.ts";
 import { askedAt, numbered, poolOf, withFinding } from "./scenes.ts";
 
-const read = (...pools: Parameters<typeof wholeOf>): PageReport => pageReport(pictureOf(wholeOf(...pools)));
-const headline = (report: PageReport): string => `${report.tone}: ${textOf(report.headline)}`;
-const strip = ({ rows }: PageReport): string[] =>
-  rows.map(({ check, tone, action = "" }) => `${check} ${tone} ${action}`.trim());
-const step = (report: PageReport): string => report.step.map(({ text }) => textOf(text)).join(" ");
+function pageOf(cluster: WholeCluster, pings?: EarlierPings) {
+  const report = makeReport({ cluster, pings }, pageHints(cluster));
+  return {
+    ...report,
+    tone: kindOf(report),
+    marks: checkMarks(cluster, report),
+    lead: report.problems[0]?.finding,
+  };
+}
+type Page = ReturnType<typeof pageOf>;
+
+const read = (...pools: Parameters<typeof wholeOf>): Page => pageOf(wholeOf(...pools));
+const headline = (report: Page): string => `${report.tone}: ${textOf(report.headline)}`;
+const strip = ({ marks }: Page): string[] =>
+  marks.map(({ check, kind, action = "" }) => `${check} ${kind} ${action}`.trim());
+const step = (report: Page): string => report.step.map(({ text }) => textOf(text)).join(" ");
 
 const GOSSIP = poolOf("lan", { east: "east-s1 east-c1 east-c2" });
 const servers = [
@@ -29,7 +44,7 @@ it("has no step for a healthy cluster", () => {
 });
 
 it("says whose leader wasn't checked, if another datacenter's is known", () => {
-  const titles = (report: PageReport): string[] => report.rows.map(({ title }) => title);
+  const titles = (report: Page): string[] => report.marks.map(({ title }) => title);
   expect(titles(read(EAST, poolOf("lan", { west: "west-s1" })))).toContain("Leader of west");
   expect(titles(read(GOSSIP))).toContain("Leader");
 });
@@ -62,10 +77,11 @@ it("is red for an outage, and not for a server that can be spared", () => {
   expect(read(withFinding(EAST, "serversDown", /s1/)).tone).toBe("degraded");
 });
 
-it("is red for an outage in a merge, and begins with what saves the data", () => {
-  const brief = { place: "east", names: [], step: inReport(saveRaft("consul")) };
+it("has a red check for an outage in a merge, and begins with what saves the data", () => {
+  const brief = { names: [], step: inReport(saveRaft("consul")) };
   const report = read(withFinding(withFinding(EAST, "quorumLost", /s1/), "raft", /c1/, { brief }));
-  expect([report.tone, report.lead?.kind]).toEqual(["broken", "raft"]);
+  expect([report.tone, report.lead?.kind]).toEqual(["merge", "raft"]);
+  expect(strip(report)).toContain("servers broken");
   expect(step(report)).toMatch(/^Copy Raft's folder.*Don't restart a server/);
 });
 
@@ -84,12 +100,17 @@ it("says how to reach a pool that has stopped answering", () => {
   const problems = [{ kind: "timeout", message: "No answer.", advice: "Check the port." }] as const;
   const report = read({ view: { ...EAST, problems }, isFailing: true });
   expect(step(report)).toBe("No answer. Check the port.");
-  expect(report.rows.filter(({ tone }) => tone !== "question")).toEqual([]);
+  expect(report.marks.filter(({ kind }) => kind !== "question")).toEqual([]);
 });
 
-function checked(view: PoolView, health: Partial<CheckResult["health"]>): PageReport {
-  const whole = { summary: "A link is cut", trouble: undefined, pinged: "", ...health };
-  return pageReport(pictureOf(wholeOf(view)), { atMs: SAMPLE_MS, health: whole, blocks: [] });
+function checked(
+  view: PoolView,
+  { trouble, pinged }: { trouble?: Effect | undefined; pinged?: string },
+): Page {
+  const gaps =
+    trouble === undefined ? [] : [{ kind: "gap", sentence: "A link is cut", effect: trouble } as const];
+  const pools = [{ name: "east LAN", findings: [], gaps, seen: { ...read(EAST).seen, pinged } }];
+  return pageOf(wholeOf(view), { atMs: SAMPLE_MS, pools, skipped: [] });
 }
 
 it.each([
@@ -128,9 +149,9 @@ it("covers groups that aren't drawn", () => {
       .split(" ")
       .map((dc) => [dc, `${dc}-s1`]),
   );
-  const picture = pictureOf(wholeOf(poolOf("wan", { ...drawn, zone: "zone-s1:failed" })));
-  expect(picture.hidden).toBe(1);
-  expect(headline(pageReport(picture))).toMatch(/^degraded: .*zone-s1.* has failed/);
+  const whole = wholeOf(poolOf("wan", { ...drawn, zone: "zone-s1:failed" }));
+  expect(pictureOf(whole, pageOf(whole)).hidden).toBe(1);
+  expect(headline(pageOf(whole))).toMatch(/^degraded: .*zone-s1.* has failed/);
 });
 
 it("offers to force-leave the clients of any datacenter, but no server, and never during a merge", () => {
