@@ -51,6 +51,7 @@ export function withEarlierPings(
     .filter(({ check }) => check === "network" || reasons.length === 0)
     .map(({ check, status, subject, label, sentence }): Reason => ({
       kind: "doubt",
+      tone: status === "error" ? "trouble" : "doubt",
       subject,
       label: msg`${label} (at ${clockText(atMs)})`,
       sentence: dated(sentence),

@@ -9,7 +9,7 @@ import type { DownMember, Seen } from "../view/seen.ts";
 import { datacentersIn, distinctDatacenters } from "../view/subject.ts";
 import type { PoolView } from "../view/view.ts";
 
-export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "label">> {
+export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "label" | "tone">> {
   /** The watched pool that it comes from, unless it comes from the combined member list. */
   readonly pool?: PoolView;
 }

@@ -60,7 +60,7 @@ function toProblem(reason: Reason, seen: Seen): Problem {
     subject,
     check: rowOf(reason, seen),
     status,
-    tone: toneFor(reason, status),
+    tone: reason.tone ?? toneFor(reason, status),
   };
   return { ...problem, label: reason.label ?? labelOf(problem) };
 }

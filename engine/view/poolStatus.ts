@@ -132,11 +132,8 @@ export function tabTitle(status: PoolStatus): string {
   return needsAttention(status) ? `⚠ ${name}: ${worstText(status)}` : `${name} — Lanekeeper`;
 }
 
-/** Compares clusters. A merge can last for hours, and must not hide the outage of another cluster. */
 export function byTone(a: { readonly tone: Tone }, b: { readonly tone: Tone }): number {
-  return (
-    Number(b.tone === "outage") - Number(a.tone === "outage") || TONES.indexOf(a.tone) - TONES.indexOf(b.tone)
-  );
+  return TONES.indexOf(a.tone) - TONES.indexOf(b.tone);
 }
 
 /** The order of a list of clusters. Test clusters come last, whatever happens there. */

@@ -1,6 +1,6 @@
 /** An Alertmanager's list looks whole although it has lost its peers, or advertises an address where it isn't. */
 import { afterAll, describe, expect, it } from "vitest";
-import type { Assessment } from "../../engine/view/publicNames.ts";
+import type { Assessment } from "../../engine/view/report/released.ts";
 import { User } from "../promises/user.ts";
 import { canRunAlertmanager, eventually, skip, startAlertmanager } from "../support/agents/agents.ts";
 import { LOOPBACK } from "../support/agents/loopback.ts";

@@ -1,8 +1,9 @@
-/** Both tests are in one file, so that each cluster is simulated only once. */
-import { describe, expect, it } from "vitest";
+/** These tests are in one file, so that each cluster is simulated only once. */
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { memoize } from "../../engine/base/collections.ts";
 import { CAPTURED } from "./captured.ts";
 import type { Case, Situation } from "./case.ts";
+import { allClear, outageIn } from "./madeUp.ts";
 import { outputsOf } from "./outputs.ts";
 import { placeFailures } from "./place.ts";
 import { LEGEND, releasedValues } from "./released.ts";
@@ -10,13 +11,13 @@ import type { Outputs } from "./said.ts";
 import { severityFailures } from "./severity.ts";
 import { SIMULATED } from "./simulated.ts";
 import { TWO_ADDRESSES } from "./twoAddresses.ts";
+import * as judge from "../../engine/judge/makeReport.ts";
 
 const SITUATIONS = [...CAPTURED, ...SIMULATED, TWO_ADDRESSES];
 
 const answersIn = memoize(async ({ read }: Situation) => {
-  const answers: (Omit<Case, "readings"> & { outputs: Outputs })[] = [];
-  for (const { readings, ...rest } of await read())
-    answers.push({ ...rest, outputs: await outputsOf(readings) });
+  const answers: (Case & { outputs: Outputs })[] = [];
+  for (const each of await read()) answers.push({ ...each, outputs: await outputsOf(each.readings) });
   return answers;
 });
 
@@ -31,6 +32,26 @@ describe("all outputs agree on what is wrong, and where", () => {
       ),
     );
     if (failures.length > 0) expect.fail(["", ...failures].join("\n"));
+  });
+});
+
+describe("all outputs follow a report that contradicts the readings", () => {
+  it.each(SIMULATED)("$name", async (situation) => {
+    const settled = (await answersIn(situation)).filter(({ isSettled }) => isSettled);
+    const { readings, truth } = settled[0] ?? expect.fail("no settled case");
+    const all = [...truth.bystanders, ...truth.victims];
+    const [blamed = "", ...others] = all;
+
+    const makeReport = vi.spyOn(judge, "makeReport");
+    onTestFinished(() => makeReport.mockRestore());
+    for (const [report, told] of [
+      [allClear(all), { victims: [], bystanders: all, shows: "nothing wrong" }],
+      [outageIn(blamed, all), { victims: [blamed], bystanders: others, shows: "outage" }],
+    ] as const) {
+      makeReport.mockReturnValue(report);
+      const outputs = await outputsOf(readings);
+      expect([...severityFailures(outputs, told), ...placeFailures(outputs, told)]).toEqual([]);
+    }
   });
 });
 

@@ -6,44 +6,48 @@ import { jsonText } from "../../engine/base/json.ts";
 import { textOf } from "../../engine/base/message.ts";
 import { ok } from "../../engine/base/result.ts";
 import { runCheckPool } from "../../engine/cli/commands/checkPool.ts";
-import { exitCodeOf } from "../../engine/cli/commands/observe/observation.ts";
-import { PoolComparison } from "../../engine/cli/commands/observe/poolComparison.ts";
-import * as checking from "../../engine/cli/input/checkCluster.ts";
 import { clusterJson, poolJson } from "../../engine/cli/poolOutput.ts";
 import { redirectedStreams } from "../../engine/cli/terminal.ts";
-import { areOnePool } from "../../engine/diagnose/detectors/onePool.ts";
-import { apiReport } from "../../engine/observe/check/apiReport.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
+import { apiRun } from "../../engine/observe/check/checkRun.ts";
+import { PoolComparison } from "../../engine/observe/cluster/poolComparison.ts";
 import { poolFamilies } from "../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../engine/observe/metrics/poolMeter.ts";
 import { poolStatus } from "../../engine/view/poolStatus.ts";
+import { toObserveCode } from "../../engine/view/report/released.ts";
+import type { Report } from "../../engine/view/report/report.ts";
 import type { PoolView } from "../../engine/view/view.ts";
 import { WholeCluster } from "../../engine/view/wholeCluster.ts";
 import { barSummary } from "../../extension/statusSummary.ts";
 import { poolRow } from "../../extension/trees/poolRows.ts";
+import { kindOf } from "../../webview/overview/checkMarks.ts";
+import { pageHints } from "../../webview/overview/hints.ts";
 import { pictureOf } from "../../webview/overview/picture.ts";
-import { pageReport } from "../../webview/overview/report.ts";
+import { reportOn } from "../engine/view/judged.ts";
 import { KNOWN_POOL } from "../extension/samplePool.ts";
 import type { Readings } from "./case.ts";
 import type { CheckOutput, Outputs, VerdictJson } from "./said.ts";
+import * as checking from "../../engine/cli/input/checkCluster.ts";
 
 const OPTIONS = { poolType: "lan", cidr: [], output: "text" } as const;
 
 export async function outputsOf(readings: Readings): Promise<Outputs> {
   const { own, others, second } = readings;
   const parts = others.map((view) => ({ view }));
-  const whole = new WholeCluster({ view: own }, parts);
+  const [compared = []] = new PoolComparison(true).update([own, second ?? []].flat().map(named), own.atMs);
+  const whole = new WholeCluster({ view: own, compared }, parts);
+  const report = makeReport({ cluster: whole });
 
-  // Only the editor tells a cluster that another address is the same pool.
-  const isSame = second !== undefined && areOnePool(named(own), named(second));
-  const inEditor = isSame ? new WholeCluster({ view: own, sameAs: [named(second)] }, parts) : whole;
+  const pools = [own, ...others].map((view) => ({ view, report }));
+  if (second !== undefined) pools.push({ view: second, report: reportOn({ view: second, compared }) });
 
   return {
     check: second === undefined ? await checkPool(whole) : undefined,
-    observe: observeCodes(whole, second),
-    json: observeJson(whole),
-    metrics: metrics(readings),
-    ...page(inEditor),
-    ...bars(inEditor),
+    observe: { code: toObserveCode(report), alarmOnTroubleCode: toObserveCode(report, "trouble") },
+    json: observeJson(whole, report),
+    metrics: metrics(pools),
+    ...page(whole, makeReport({ cluster: whole }, pageHints(whole))),
+    ...bars(whole, report),
   };
 }
 
@@ -59,8 +63,8 @@ function printed(value: unknown): unknown {
 
 /** Runs the command itself, with the readings in place of the network. */
 async function checkPool(whole: WholeCluster): Promise<CheckOutput> {
-  const report = apiReport(whole, 0);
-  const reading = vi.spyOn(checking, "checkCluster").mockResolvedValue(ok({ report, view: whole.own }));
+  const checked = { run: apiRun(whole, 0), readings: { cluster: whole } };
+  const reading = vi.spyOn(checking, "checkCluster").mockResolvedValue(ok(checked));
   try {
     const plain = await runCheck(OPTIONS);
     const failOnError = await runCheck({ ...OPTIONS, failOn: "error", output: "json" });
@@ -84,27 +88,17 @@ async function runCheck(options: checking.CheckPoolOptions): Promise<{ code: num
   return { code, text: await text(stdout.end()) };
 }
 
-function observeCodes(whole: WholeCluster, second: PoolView | undefined): Outputs["observe"] {
-  const comparison = new PoolComparison();
-  if (second !== undefined) comparison.update(named(second));
-  const compared = comparison.update(named(whole.own));
-  return {
-    code: exitCodeOf(whole, compared, OPTIONS),
-    alarmOnTroubleCode: exitCodeOf(whole, compared, { ...OPTIONS, alarmOn: "trouble" }),
-  };
-}
-
-function observeJson(whole: WholeCluster): Outputs["json"] {
+function observeJson(whole: WholeCluster, report: Report): Outputs["json"] {
   const lines = whole.pools.map(
-    ({ view, verdict }) => [named(view).name, printed(poolJson(view, verdict)) as VerdictJson] as const,
+    ({ view }) => [named(view).name, printed(poolJson(view, report)) as VerdictJson] as const,
   );
   const only = lines.length === 1 ? lines[0]?.[1] : undefined;
-  const cluster = only ?? (printed(clusterJson(whole)) as { cluster: VerdictJson }).cluster;
+  const cluster = only ?? (printed(clusterJson(whole, report)) as { cluster: VerdictJson }).cluster;
   return { cluster, pools: Object.fromEntries(lines) };
 }
 
-function metrics({ own, others, second }: Readings): Outputs["metrics"] {
-  const pools = [own, ...others, ...(second === undefined ? [] : [second])].map(named);
+function metrics(reported: readonly { view: PoolView; report: Report }[]): Outputs["metrics"] {
+  const pools = reported.map(({ view, report }) => ({ ...named(view), report }));
   const families = poolFamilies(pools.map((pool) => ({ ...pool, id: pool.name, counters: new PoolMeter() })));
   const samplesOf = (family: string) => families.find(({ name }) => name === family)?.samples ?? [];
 
@@ -112,19 +106,21 @@ function metrics({ own, others, second }: Readings): Outputs["metrics"] {
     .filter(({ value }) => value === 1)
     .map(({ labels: { pool = "", verdict = "" } }) => {
       const mixed = samplesOf("lanekeeper_mixed").find(({ labels }) => labels["pool"] === pool);
-      return { pool, verdict, mixed: String(mixed?.value ?? "absent") };
+      const places = samplesOf("lanekeeper_problem").flatMap(({ labels }) =>
+        labels["pool"] === pool ? (labels["dc"] ?? []) : [],
+      );
+      return { pool, verdict, places, mixed: String(mixed?.value ?? "absent") };
     });
 }
 
-function page(whole: WholeCluster): Pick<Outputs, "page" | "boxes" | "links"> {
-  const picture = pictureOf(whole);
-  const { headline, tone } = pageReport(picture);
+function page(whole: WholeCluster, report: Report): Pick<Outputs, "page" | "boxes" | "links"> {
+  const picture = pictureOf(whole, report);
   return {
-    page: { text: textOf(headline), mark: tone },
-    boxes: picture.cards.map(({ datacenter, hasOutage, isDown, warnings }) => ({
+    page: { text: textOf(report.headline), mark: kindOf(report) },
+    boxes: picture.cards.map(({ datacenter, tone, warnings }) => ({
       datacenter,
-      isRed: hasOutage || isDown,
-      hasWarnings: warnings.size > 0,
+      isRed: tone === "outage",
+      hasWarnings: warnings.size > 0 || tone === "trouble" || tone === "merge",
     })),
     links: picture.links.map(({ from, to, kind }) => ({
       ends: [from.datacenter, to.datacenter],
@@ -133,9 +129,12 @@ function page(whole: WholeCluster): Pick<Outputs, "page" | "boxes" | "links"> {
   };
 }
 
-function bars(whole: WholeCluster): Pick<Outputs, "clusterRow" | "datacenterRows" | "wanRow" | "statusBar"> {
+function bars(
+  whole: WholeCluster,
+  report: Report,
+): Pick<Outputs, "clusterRow" | "datacenterRows" | "wanRow" | "statusBar"> {
   // The title names no datacenter, so that any name in a text is one that it blames.
-  const status = poolStatus({ ...whole.own.info, name: "cluster", address: "" }, whole);
+  const status = poolStatus({ ...whole.own.info, name: "cluster", address: "" }, whole, report);
   const about = (view: PoolView) => ({
     pool: { ...KNOWN_POOL, id: view.info.id },
     view,
@@ -143,10 +142,10 @@ function bars(whole: WholeCluster): Pick<Outputs, "clusterRow" | "datacenterRows
     status: undefined,
   });
   const parts = whole.pools.slice(1).map(({ view }) => about(view));
-  const top = poolRow({ ...about(whole.own), status, whole, parts });
+  const top = poolRow({ ...about(whole.own), status, whole, parts }, report);
   const rows = top.below?.() ?? [];
   const wan = rows.find(({ label }) => label === "WAN");
-  const bar = barSummary([status], () => whole.view, true);
+  const bar = barSummary([status], true);
 
   return {
     clusterRow: { text: top.description, mark: top.icon },
@@ -154,7 +153,6 @@ function bars(whole: WholeCluster): Pick<Outputs, "clusterRow" | "datacenterRows
       .filter(({ id }) => id.includes("/dc/"))
       .map(({ label, icon }) => ({ datacenter: label, mark: icon })),
     wanRow: wan && { text: wan.description, mark: wan.icon },
-    // As `looksOf` of statusBar.ts, which can't be loaded without VS Code.
-    statusBar: { text: bar.text, mark: bar.reason?.isOutage === true ? "outage" : bar.outcome },
+    statusBar: { text: bar.text, mark: bar.tone },
   };
 }

@@ -51,13 +51,20 @@ function missingVictim(outputs: Outputs, { victims, bystanders, shows, isOneClie
 }
 
 /** The texts that say what is wrong, by output. An all-clear may name any datacenter. */
-function complaintsOf({ check, json, page, clusterRow, statusBar }: Outputs): Record<string, string> {
+function complaintsOf({
+  check,
+  json,
+  metrics,
+  page,
+  clusterRow,
+  statusBar,
+}: Outputs): Record<string, string> {
   const { status, headline } = json.cluster.assessment;
   const isTrouble = status === "error" || status === "warning";
   const printed = /^\[(?:FAIL|WARN)\] (.*)/.exec(check?.text ?? "")?.[1];
   return {
     ...(printed !== undefined && { "check-pool": printed }),
-    ...(isTrouble && { JSON: headline }),
+    ...(isTrouble && { JSON: headline, metrics: metrics.flatMap(({ places }) => places).join() }),
     ...((isTrouble || isAlarming(page)) && { page: page.text }),
     ...((isTrouble || isAlarming(clusterRow)) && { "side bar": clusterRow.text }),
     ...((isTrouble || isAlarming(statusBar)) && { "status bar": statusBar.text }),

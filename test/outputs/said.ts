@@ -6,7 +6,12 @@ export interface Outputs {
   readonly observe: { readonly code: number; readonly alarmOnTroubleCode: number };
   /** The lines of `observe --once`. A single pool's line is also that of its cluster. */
   readonly json: { readonly cluster: VerdictJson; readonly pools: Readonly<Record<string, VerdictJson>> };
-  readonly metrics: readonly { readonly pool: string; readonly verdict: string; readonly mixed: string }[];
+  readonly metrics: readonly {
+    readonly pool: string;
+    readonly verdict: string;
+    readonly mixed: string;
+    readonly places: readonly string[];
+  }[];
   readonly page: Shown;
   readonly boxes: readonly {
     readonly datacenter: string;
@@ -49,10 +54,10 @@ interface Shown {
 
 const COLORS = {
   green: ["well"],
-  grey: ["question", "unsure", "unknown", "silent"],
+  grey: ["question", "unsure", "doubt", "silent"],
   amber: ["degraded", "problem", "trouble", "separated"],
   red: ["broken", "outage"],
-  merge: ["merge", "merged"],
+  merge: ["merge"],
 };
 
 export function colorOf({ mark }: Pick<Shown, "mark">): string {

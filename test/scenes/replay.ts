@@ -16,21 +16,24 @@ import { attachPool, guestSecurity } from "../../engine/io/network/attach.ts";
 import { attachRequest } from "../../engine/io/network/clusterAccess.ts";
 import { Driver } from "../../engine/io/network/driver.ts";
 import { SerfAgent } from "../../engine/io/network/serfAgent.ts";
+import { makeReport } from "../../engine/judge/makeReport.ts";
+import { checkJson } from "../../engine/observe/check/checkJson.ts";
+import { pingRun } from "../../engine/observe/check/checkRun.ts";
 import { readMemberList } from "../../engine/observe/check/memberList.ts";
 import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolCheck.ts";
-import { buildReport } from "../../engine/observe/check/report.ts";
 import type { Exchange, Peer, Request } from "../../engine/observe/check/requests.ts";
 import { Results } from "../../engine/observe/check/results.ts";
-import { PendingAnswer, type AgentReading } from "../../engine/observe/client/members/answer.ts";
+import { validCidrs } from "../../engine/observe/client/connection/ranges.ts";
 import { Endpoint, GuestTransport } from "../../engine/observe/client/guest/guestTransport.ts";
+import { PendingAnswer, type AgentReading } from "../../engine/observe/client/members/answer.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import { RaftAnswers, type RaftReport } from "../../engine/observe/client/raft/raftAnswers.ts";
-import { validCidrs } from "../../engine/observe/client/connection/ranges.ts";
 import { summarizeRings } from "../../engine/observe/client/rings/ringSummary.ts";
-import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import { decodeSerfState } from "../../engine/protocol/serf/pushPullMessage.ts";
 import { decodePushPullColumns, type PushPullColumns } from "../../engine/protocol/wire/pushPullColumns.ts";
+import { decodeRingStore } from "../../engine/protocol/wire/ringStore.ts";
 import type { PoolView } from "../../engine/view/view.ts";
+import { reportOn } from "../engine/view/judged.ts";
 import { withCapturedApi, type CapturedApi } from "../support/agents/captured.ts";
 import type { Answer } from "./answer.ts";
 import { pasteQuestions, readCapture, type Capture } from "./capture.ts";
@@ -156,7 +159,7 @@ export async function replay(folder: string): Promise<Answer[]> {
 }
 
 function jsonOf(view: PoolView | undefined): string {
-  return view === undefined ? "" : jsonText(poolJson(view));
+  return view === undefined ? "" : jsonText(poolJson(view, reportOn(view)));
 }
 
 export function viewByGossip(gathered: Gathered): PoolView {
@@ -218,7 +221,8 @@ function replayCheck(gathered: Gathered): string {
   const raft = new RaftAnswers().update(0, gathered.servers ?? [], () => [...members, ...left]);
   const results = new Results(options, transport, exchanges, raft);
   const cost = { requests: exchanges.length, bytes: 0, durationMs: 0 };
-  return jsonText(buildReport(results, gathered.checked.map(peerOf), gathered.isComplete, cost));
+  const run = pingRun(results, gathered.checked.map(peerOf), gathered.isComplete, cost);
+  return jsonText(checkJson(run, makeReport({ examined: run.examined })));
 }
 
 function listOf(gathered: Gathered, address: Address): PushPullColumns {

@@ -34,8 +34,8 @@ export interface Report {
   readonly shares: ReadonlyMap<string, Report>;
 }
 
-/** The colour and the icon of a problem on every screen, the most urgent first. */
-export const TONES = ["merge", "outage", "silent", "trouble", "doubt", "well"] as const;
+/** The colour and the icon of a problem on every screen. Clusters are listed in this order, since a merge can last hours. */
+export const TONES = ["outage", "merge", "silent", "trouble", "doubt", "well"] as const;
 export type Tone = (typeof TONES)[number];
 
 export interface Problem extends Effect {

@@ -2,15 +2,16 @@
  * The part of the benchmark that runs in the dashboard's own page, with a sample pool of 10,000: measures single functions
  * of the page, and how long a user waits.
  */
+import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { parseFilter } from "../../../engine/view/filter.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { shownIds, sortIds } from "../../../webview/members/order.ts";
-import { pageReport } from "../../../webview/overview/report.ts";
+import { pageHints } from "../../../webview/overview/hints.ts";
 import { pictureOf } from "../../../webview/overview/picture.ts";
 import { crowdPaths, gridFor } from "../../../webview/overview/shapes.ts";
+import { wholeOf } from "../../engine/view/judged.ts";
 import { samplePool } from "../../webview/samplePool.ts";
 import { waits, type WaitTimes } from "./waits.ts";
-import { wholeOf } from "../../engine/view/judged.ts";
 
 const MEMBERS = 10_000;
 const WIDTH_PX = 800;
@@ -44,8 +45,8 @@ function changed(view: PoolView, round: number): PoolView {
 function measure(): PageTimes {
   const view = samplePool(MEMBERS);
   const update = timed((round) => {
-    const picture = pictureOf(wholeOf({ view: changed(view, round) }));
-    pageReport(picture);
+    const cluster = wholeOf({ view: changed(view, round) });
+    const picture = pictureOf(cluster, makeReport({ cluster }, pageHints(cluster)));
     for (const card of picture.cards) crowdPaths(card, gridFor(card.ids.length, WIDTH_PX, 260), () => true);
   });
   const by = (key: "rtt" | "state" | "name") => [{ key, isDescending: false }] as const;

@@ -6,6 +6,7 @@ import { toTerminal } from "../../../engine/base/terminal.ts";
 import { HealthSummary } from "../../../engine/cli/commands/observe/healthSummary.ts";
 import { PoolAlarm } from "../../../engine/cli/commands/observe/poolAlarm.ts";
 import { poolJson } from "../../../engine/cli/poolOutput.ts";
+import { makeReport } from "../../../engine/judge/makeReport.ts";
 import {
   allHidden,
   filteredByHeader,
@@ -16,15 +17,13 @@ import { expositionText } from "../../../engine/observe/metrics/exposition.ts";
 import { poolFamilies } from "../../../engine/observe/metrics/poolFamilies.ts";
 import { PoolMeter } from "../../../engine/observe/metrics/poolMeter.ts";
 import type { ListedMember } from "../../../engine/protocol/serf/tags.ts";
-import { poolVerdict } from "../../../engine/view/poolVerdict.ts";
-import type { Outcome } from "../../../engine/view/report/released.ts";
+import { outcomeOf, type Outcome } from "../../../engine/view/report/released.ts";
 import { reportDocument } from "../../../engine/view/report/report.ts";
 import type { PoolView } from "../../../engine/view/view.ts";
 import { barSummary } from "../../../extension/statusSummary.ts";
 import { poolRow } from "../../../extension/trees/poolRows.ts";
-import { textOf } from "../../../webview/l10n.ts";
-import { pictureOf } from "../../../webview/overview/picture.ts";
-import { pageReport } from "../../../webview/overview/report.ts";
+import { kindOf } from "../../../webview/overview/checkMarks.ts";
+import { pageHints } from "../../../webview/overview/hints.ts";
 import { summaryOf } from "../../../webview/pools/rows.ts";
 import { KNOWN_POOL } from "../../extension/samplePool.ts";
 import { runsOf } from "../../support/longRun.ts";
@@ -127,8 +126,10 @@ function shownOutcomes(view: PoolView): Record<string, string> {
     false,
     view.atMs,
   );
-  const metrics = expositionText(poolFamilies([{ name: "a", id: "a", view, counters: new PoolMeter() }]));
-  const overview = pageReport(pictureOf(wholeOf({ view })));
+  const metrics = expositionText(
+    poolFamilies([{ name: "a", id: "a", view, report: reportOn(view), counters: new PoolMeter() }]),
+  );
+  const overview = makeReport({ cluster: wholeOf(view) }, pageHints(wholeOf(view)));
   return {
     // Also what assistants get.
     terminal: reading(toTerminal(reportDocument(reportOn(view))), {
@@ -138,15 +139,17 @@ function shownOutcomes(view: PoolView): Record<string, string> {
       well: /^\[ \?\? \] Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     json: (poolJson(view, reportOn(view)) as { verdict: { outcome: string } }).verdict.outcome,
-    overview: reading(`${overview.tone}: ${toTerminal(reportDocument(overview))}`, {
+    overview: reading(`${kindOf(overview)}: ${toTerminal(reportDocument(overview))}`, {
       merged: /^merge/,
       trouble: /^(degraded|broken)/,
       unknown: /^question: .*(Can't tell|came back|one pool\?)|leader and peers are unknown/,
       well: /^question: .* Gossip in dc1 is healthy; the leader wasn't checked$/m,
     }),
     tree: reading(
-      poolRow({ pool: KNOWN_POOL, view, status, problem: undefined, whole: wholeOf(view), parts: [] }).icon ??
-        "",
+      poolRow(
+        { pool: KNOWN_POOL, view, status, problem: undefined, whole: wholeOf(view), parts: [] },
+        overview,
+      ).icon ?? "",
       {
         merged: /merge/,
         trouble: /problem|outage/,
@@ -154,7 +157,12 @@ function shownOutcomes(view: PoolView): Record<string, string> {
         well: /well/,
       },
     ),
-    statusBar: barSummary([status], () => view, true).outcome,
+    statusBar: reading(barSummary([status], true).tone, {
+      merged: /merge/,
+      trouble: /trouble|outage/,
+      unknown: /doubt|silent/,
+      well: /well/,
+    }),
     allPools: reading(summaryOf([status]), {
       merged: /is merged/,
       trouble: /in trouble/,
@@ -168,8 +176,13 @@ function shownOutcomes(view: PoolView): Record<string, string> {
 function isAlarmSent(view: PoolView): boolean {
   let isSent = false;
   const send = () => Promise.resolve(ok(void (isSent = true)));
-  const alarm = new PoolAlarm({ keepsAlarms: false, send }, "a", () => undefined);
-  alarm.handle({ kind: "view", view });
+  const alarm = new PoolAlarm(
+    { keepsAlarms: false, send },
+    "a",
+    () => undefined,
+    () => ({ view, ...reportOn(view) }),
+  );
+  alarm.handle();
   alarm.end();
   return isSent;
 }
@@ -181,7 +194,7 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
       const view = observed(scene);
       const truth = truthOf(scene);
       met.add(truth);
-      expect(poolVerdict(view).outcome).toBe(truth);
+      expect(outcomeOf(reportOn(view))).toBe(truth);
       const shown = shownOutcomes(view);
       const areFewDown = scene.failed > 0 && 3 * scene.failed < scene.size;
       const calm = areFewDown &&
@@ -191,7 +204,7 @@ it("all surfaces agree with the verdict, and the verdict with what was done to t
         ...calm,
       });
       expect(isAlarmSent(view)).toBe(truth === "merged");
-      const summary = toTerminal(new HealthSummary(view).document(view, ""));
+      const summary = toTerminal(new HealthSummary(view).document(view, reportOn(view), ""));
       expect(summary.includes("No unhealthy member")).toBe(truth === "well");
     }),
     { numRuns: runsOf(300), seed: 56 },
@@ -256,22 +269,5 @@ it("can't tell anywhere about two groups that could each be a cluster, until the
   observer.handleReading(START_MS, { reporter: "10.0.0.1:7373", self: "blue-1", members, ...rest });
   const view = observer.viewBuilder.snapshot(START_MS);
   expect(new Set(Object.values(shownOutcomes(view)))).toEqual(new Set(["unknown"]));
-  expect(poolVerdict(view, { meant: [{ finding: view.census?.question?.id ?? "" }] }).outcome).toBe("well");
-});
-
-it("calls neither of two observed pools well if they are one", () => {
-  const none = {
-    isCutShort: false,
-    isFiltered: false,
-    isRaftHidden: false,
-    isStale: false,
-    hasReturned: false,
-  };
-  const view = observed({ size: 6, foreign: 0, failed: 0, hasSlowMember: false, ...none });
-  const readings = ["a", "b"].map((name) => ({ name, id: name, view, counters: new PoolMeter() }));
-  expect(expositionText(poolFamilies(readings)).match(/verdict="\w+"(?=\} 1)/g)).toEqual(
-    Array(2).fill('verdict="unknown"'),
-  );
-  const sameAs = [{ id: "b", name: "b", address: "" }];
-  expect(textOf(pageReport(pictureOf(wholeOf({ view, sameAs }))).headline)).toMatch(/one pool\?$/);
+  expect(outcomeOf(reportOn({ view, meant: [{ finding: view.census?.question?.id ?? "" }] }))).toBe("well");
 });

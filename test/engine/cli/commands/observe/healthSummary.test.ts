@@ -50,8 +50,8 @@ it("still names a finding that has ended", () => {
 it("shows the member and the cause in the status bar, but not as a merge", () => {
   const title = { id: "p", name: "p", address: "", environment: "unknown" } as const;
   const status = statusAt(title, blocked, false, blocked.atMs);
-  expect(barSummary([status], () => blocked, true)).toMatchObject({
+  expect(barSummary([status], true)).toMatchObject({
     text: "TCP blocked: m1",
-    outcome: "trouble",
+    tone: "trouble",
   });
 });

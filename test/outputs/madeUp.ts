@@ -1,0 +1,33 @@
+/** Reports that no reading has led to. An output that judges for itself would contradict them. */
+import type { Problem, Report } from "../../engine/view/report/report.ts";
+import { NOTHING_SEEN } from "../../engine/view/seen.ts";
+
+export function allClear(clusters: readonly string[]): Report {
+  return {
+    status: "ok",
+    headline: "All is well",
+    rows: [],
+    problems: [],
+    notes: [],
+    step: [],
+    isRead: true,
+    isCalm: false,
+    seen: { ...NOTHING_SEEN, clusters },
+    shares: new Map(),
+  };
+}
+
+export function outageIn(name: string, clusters: readonly string[]): Report {
+  const words = `${name} is on fire`;
+  const problem: Problem = {
+    kind: "problem",
+    subject: { kind: "datacenter", name },
+    check: "leader",
+    status: "error",
+    tone: "outage",
+    label: words,
+    sentence: words,
+    names: [],
+  };
+  return { ...allClear(clusters), status: "error", headline: words, problems: [problem] };
+}
