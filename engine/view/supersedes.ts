@@ -1,5 +1,5 @@
-/** The one table of which finding hides which. */
-import type { Certainty, FindingKind } from "./findingKinds.ts";
+/** The one table of which finding hides which. None hides a finding about another datacenter. */
+import type { Certainty, Facts, FindingKind } from "./findingKinds.ts";
 
 /** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
 interface Rule {
@@ -8,6 +8,8 @@ interface Rule {
   readonly onlyEffects?: true;
   /** Hides only what follows from the signals by or about this finding's members. */
   readonly onlyItsMembers?: true;
+  /** Hides only findings whose detector has named this as another reading of its evidence. */
+  readonly onlyIfMayBe?: Facts["mayBe"];
   readonly atLeast?: Certainty;
   readonly atMost?: Certainty;
 }
@@ -139,7 +141,8 @@ export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>>
   missingKey: [
     EFFECTS,
     ITS_LINES,
-    { kinds: ["one-sided", "foreignJoin"], atLeast: "likely", atMost: "likely" },
+    { kinds: ["one-sided"], onlyIfMayBe: "otherKey", atLeast: "likely", atMost: "likely" },
+    { kinds: ["foreignJoin"], atLeast: "likely", atMost: "likely" },
     ofItsMembers("crashLoop", "unreachableAddress", ...APART),
   ],
   unreachableAddress: [

@@ -10,6 +10,7 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
 import { ipOf, mayShareRaft } from "../evidence/raft.ts";
+import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll, namesOf, POOL_TYPES, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
@@ -76,6 +77,7 @@ function inList(pool: Pool, own: Side<Member>, other: Side<Member>, all: Pools):
 
   return {
     ...merge(kind, own.lane.name, other.lane.name),
+    subject: aboutSides(own.members, other.members),
     certainty: isRaftUnread ? "likely" : "certain",
     sentence:
       raft === "merged"
@@ -119,6 +121,7 @@ function* joinedPool(log: AgentLog, lanes: readonly Lane[], poolType: PoolType):
     const isThere = [...latest.values()].some((kind) => kind === "memberJoined" || kind === "serverSeen");
     yield {
       ...merge(poolType === "wan" ? "federation" : "pools", own.lane.name, lane.name),
+      subject: aboutSidesInLog(log, poolType),
       certainty: isThere ? "certain" : "likely",
       sentence: isThere
         ? msg`${latest.size}{One member|# members} of lane ${lane.name} (${namesOf(members)}) joined the ${POOL_TYPES[poolType]} pool of lane ${own.lane.name}.`
@@ -146,6 +149,7 @@ function* addedToRaft(log: AgentLog, lanes: readonly Lane[]): Generator<Detectio
 
   yield {
     ...merge("raft", own.lane.name, other.lane.name),
+    subject: aboutSidesInLog(log),
     certainty: "certain",
     sentence: msg`Servers of lane ${other.lane.name} were added to the Raft cluster of lane ${own.lane.name}.`,
     evidence: [msg`${log.from}, line ${first.line}: ${first.address}`],

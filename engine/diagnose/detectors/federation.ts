@@ -3,6 +3,7 @@ import { msg } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { BEGINNING_MS, firstSeen } from "../evidence/arrivals.ts";
 import { isWanSelf, type Member } from "../evidence/member.ts";
+import { aboutSidesIn } from "../evidence/subjects.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { byCluster, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
@@ -20,6 +21,7 @@ export const federation: Detector = {
       if (datacenter !== own && !original.has(datacenter))
         yield {
           ...merge("federation", own, datacenter),
+          subject: aboutSidesIn(own, datacenter),
           certainty: "possible",
           sentence: msg`${datacenter} was federated with ${own} while the pool was observed. If that was intended, nothing is wrong.`,
           evidence: [msg`${pool.from}: ${namedAll(members)}`],

@@ -7,6 +7,7 @@ import { isPresent, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
+import { aboutSidesIn, aboutSidesInLog } from "../evidence/subjects.ts";
 import { byDatacenter, hasSerfCluster, mayBeBridgeList, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll, RAFT_UNREAD, RAFT_UNREAD_ON_A_SIDE } from "../verdict/words.ts";
 
@@ -36,6 +37,7 @@ export const foreignDatacenter: Detector = {
     if (foreign !== undefined)
       yield {
         ...merge("pools", ...datacenters),
+        subject: aboutSidesIn(...datacenters),
         certainty: "likely",
         sentence: msg`Servers of ${listed(datacenters)} are in one LAN pool.`,
         evidence: [
@@ -51,6 +53,7 @@ export const foreignDatacenter: Detector = {
     for (const { server, datacenter, line, atMs } of factsOf(log, "serverElsewhere"))
       yield {
         ...merge("pools", `${log.from}/${datacenter}`),
+        subject: aboutSidesInLog(log),
         certainty: "likely",
         sentence: msg`${server}, a server of ${datacenter}, is in the LAN pool of another datacenter.`,
         evidence: [msg`${log.from}, line ${line}: the agent warns of it`],
@@ -92,6 +95,7 @@ function inList(
 
   return {
     ...merge("pools", own, datacenter),
+    subject: aboutSidesIn(own, datacenter),
     certainty: isThere && isUnintended ? "certain" : "likely",
     sentence: isThere
       ? msg`${count}{One member|# members} of ${datacenter} ${count}{is|are} in the LAN pool of ${own}.`

@@ -2,6 +2,7 @@
 import { joinMessages, listed, msg } from "../../base/message.ts";
 import { canJoin } from "../census/releases.ts";
 import { podName, type JoinService, type Pod } from "../evidence/pods.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import type { Pools } from "../verdict/pools.ts";
 
@@ -39,6 +40,7 @@ function leadsToOtherPool({ name }: JoinService, joinablePods: readonly Pod[]): 
   return {
     id: `foreignEndpoint/${name}`,
     kind: "foreignEndpoint",
+    subject: aboutDatacenter(""),
     certainty: "likely",
     sentence: msg`Service ${name} also leads to ${listed(joinablePods.map(podName))} of another release. A member that joins by it may merge the two pools.`,
     evidence: joinablePods.slice(0, 10).map((pod) => msg`${podName(pod)}: ${listed(pod.ips)}`),
@@ -53,6 +55,7 @@ function doesNotMatchPods({ name, missing }: JoinService, idleIps: readonly stri
   return {
     id: `wrongEndpoints/${name}`,
     kind: "wrongEndpoints",
+    subject: aboutDatacenter(""),
     certainty: "possible",
     sentence: joinMessages([
       missing.length > 0

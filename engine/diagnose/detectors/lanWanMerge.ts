@@ -6,6 +6,7 @@ import { hasLeft } from "../../view/memberStates.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { isClient, isLanSelf, isServer, isWanSelf, type Member } from "../evidence/member.ts";
 import { factsOf, lastLabel } from "../evidence/memberEvents.ts";
+import { aboutSidesIn } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { byDatacenter, grouped, ownDatacenter, type Pool } from "../verdict/pools.ts";
 import { namedAll, namesOf, POOL_TYPES } from "../verdict/words.ts";
@@ -35,6 +36,7 @@ export const lanWanMerge: Detector = {
 function likelyMerge(datacenter: string): Omit<Detection, "sentence" | "evidence"> {
   return {
     ...merge("lan-wan", datacenter),
+    subject: aboutSidesIn(datacenter),
     certainty: "likely",
     checks: ["membersDetailed"],
   };
@@ -93,6 +95,7 @@ function* namesOfOtherPoolType(pool: Pool, reported: ReadonlySet<string>): Gener
       yield {
         ...found,
         ...merge("one-sided", own, datacenter),
+        subject: aboutSidesIn(own, datacenter),
         sentence: msg`LAN names of ${datacenter} are in the WAN pool of ${own}: a WAN join went to ${datacenter}'s LAN port.`,
         evidence: [msg`${from}: ${namedAll(members)}, which are not called node.${datacenter}`],
         checks: [

@@ -1,5 +1,6 @@
 /** An Alertmanager forgets its peers within a minute of losing them, and then looks like a whole cluster. */
 import { msg } from "../../base/message.ts";
+import { aboutMembers } from "../evidence/subjects.ts";
 import type { Detector } from "../verdict/finding.ts";
 import { isComplete } from "../verdict/pools.ts";
 
@@ -12,6 +13,7 @@ export const loneAlertmanager: Detector = {
     yield {
       id: `alone/${only.ip}`,
       kind: "alone",
+      subject: aboutMembers([only]),
       certainty: "certain",
       sentence: msg`The Alertmanager at ${only.ip} has no peers.`,
       evidence: [msg`${pool.from} lists no other member that runs.`],

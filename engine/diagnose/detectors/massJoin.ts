@@ -16,6 +16,7 @@ import {
   type MassJoin,
 } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
+import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import { askStartTime } from "../verdict/checks.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isRing, type Pools } from "../verdict/pools.ts";
@@ -40,6 +41,7 @@ export const massJoin: Detector = {
     const subnets = subnetsOf(newcomers);
     yield {
       ...merge("pools", ...subnets),
+      subject: aboutSides(earlier, newcomers),
       certainty: "possible",
       sentence: msg`${newcomers.length} members of ${listed(subnets)} joined the pool at once. Two pools may have merged.`,
       evidence: [
@@ -103,6 +105,7 @@ function poolJoined(log: AgentLog, { newcomers, before }: MassJoin, { evidence }
 
   return {
     ...(isSerf ? merge("pools", ...subnets) : merge("raft", log.from)),
+    subject: aboutSidesInLog(log),
     certainty: isSerf && join === undefined ? "possible" : "likely",
     sentence: msg`${newcomers.length} members of ${listed(subnets)} joined a pool of ${before} at once: two pools merged.`,
     evidence: [
@@ -132,6 +135,7 @@ function* serverSetJoined(log: AgentLog): Generator<Detection> {
 
   yield {
     ...merge("raft", log.from),
+    subject: aboutSidesInLog(log),
     certainty: "likely",
     sentence: msg`${servers.length} servers and their clients joined a pool that had a leader, all at once: two pools merged.`,
     evidence: [

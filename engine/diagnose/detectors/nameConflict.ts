@@ -14,6 +14,7 @@ import {
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
+import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import { areTwoViews, counterparts, membersByName } from "../verdict/comparison.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped, isRing, type Pool } from "../verdict/pools.ts";
@@ -40,7 +41,7 @@ export const nameConflict: Detector = {
     // The members of a watched pool have told us both addresses.
     for (const { id, name, addresses, evidence, sinceMs } of all.evidence.claims) {
       const members = pool.members.filter((member) => member.id === id && id !== undefined);
-      yield { ...conflict(name, addresses), evidence, members, sinceMs };
+      yield { ...conflict(name, addresses), subject: aboutMembers(members), evidence, members, sinceMs };
     }
 
     for (const other of counterparts(pool, all))
@@ -56,6 +57,7 @@ function* betweenLists(pool: Pool, other: Pool): Generator<Detection> {
 
     yield {
       ...conflict(mine.name, [formatAddress(mine), formatAddress(theirs)]),
+      subject: aboutMembers([mine, theirs]),
       evidence: [`${pool.from}: ${formatAddress(mine)}`, `${other.from}: ${formatAddress(theirs)}`],
       members: [mine, theirs],
     };
@@ -100,6 +102,7 @@ function* inLog(
     yield {
       id: `moved/${name}`,
       kind: "moved",
+      subject: aboutNames([name]),
       certainty: "likely",
       sentence: msg`${name} was gone from ${move.old} and came back at ${move.now}. The pool keeps the old address for a short time.`,
       evidence: [msg`${log.from}, line ${line}: the old holder of the name was no longer alive`],
@@ -144,6 +147,7 @@ function conflict(name: string, addresses: readonly string[]): Omit<Detection, "
   return {
     id: `name/${name}`,
     kind: "nameConflict",
+    subject: aboutNames([name]),
     certainty: "likely",
     sentence: msg`The name ${name} is claimed by two agents, at ${listed(addresses)}.`,
     checks: [
@@ -163,6 +167,7 @@ export const deadNameReturns: Detector = {
         yield {
           id: `returns/${name}`,
           kind: "deadNameReturns",
+          subject: aboutNames([name]),
           certainty: "likely",
           sentence: msg`${name} was gone and came back ${times} times without being alive. ${by} re-added it last.`,
           evidence: [

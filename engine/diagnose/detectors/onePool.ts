@@ -5,6 +5,7 @@ import { findMember, memberRow, type PoolView } from "../../view/view.ts";
 import type { NamedPool } from "../evidence/evidence.ts";
 import { ViewReader } from "../evidence/fromView.ts";
 import { clusterName } from "../evidence/member.ts";
+import { aboutSides } from "../evidence/subjects.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { toPool, type Pool, type Pools } from "../verdict/pools.ts";
 import { raftGroups } from "../verdict/raftGroups.ts";
@@ -29,6 +30,7 @@ export const onePool: Detector = {
     const pool = toPool(new ViewReader().list(a.view));
     yield {
       ...merge("pools", a.name, b.name),
+      subject: aboutSides(pool.present, toPool(new ViewReader().list(b.view)).present),
       certainty: isCertain ? "certain" : "likely",
       sentence: isCertain
         ? msg`${a.name} and ${b.name} are one pool: each lists the other as alive.`

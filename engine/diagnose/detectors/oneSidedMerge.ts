@@ -5,6 +5,7 @@ import { isListedTogether } from "../census/raftState.ts";
 import type { Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
+import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import { areTwoViews, counterparts, membersByName, missingFrom } from "../verdict/comparison.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, isComplete, mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";
@@ -33,6 +34,7 @@ function oneSided(listers: readonly Member[], members: readonly Member[]) {
   const to = namesOf(members);
   return {
     ...merge("one-sided", textOf(from, ENGLISH), textOf(to, ENGLISH)),
+    subject: aboutSides(listers, members),
     sentence: msg`The side of ${from} lists ${to}, but not the reverse.`,
     checks: [
       msg`list the members on both again after two minutes, and look for refusals in the log of the side that does not list the other`,
@@ -113,6 +115,7 @@ function* refusedGossip(log: AgentLog): Generator<Detection> {
     const name = refused.find(({ from, member }) => from === ip && member !== "")?.member ?? msg`an agent`;
     yield {
       ...merge("one-sided", `${log.reporter || log.from}/${ip}`),
+      subject: aboutSidesInLog(log),
       certainty: "likely",
       sentence: msg`${name} at ${ip} gossips with this agent as with a member, but is refused here.`,
       evidence: [
@@ -121,6 +124,7 @@ function* refusedGossip(log: AgentLog): Generator<Detection> {
           ? first.text
           : msg`it cannot be read: one side is encrypted, the other not, or the keys differ`,
       ],
+      mayBe: facts.some(({ kind }) => kind === "refusedHere") ? undefined : "otherKey",
       checks: [msg`list the members on ${ip}: certain if it lists this agent`],
       sinceMs: first.atMs,
     };
@@ -138,6 +142,7 @@ function* foreignGossip(log: AgentLog): Generator<Detection> {
   const names = [...new Set(ignored.map(({ member }) => member))].sort();
   yield {
     ...merge("one-sided", `${log.reporter || log.from}/${names[0] ?? ""}`),
+    subject: aboutSidesInLog(log),
     certainty: "possible",
     sentence: msg`${listed(names)} of another datacenter ${names.length}{is|are} gossiped into this pool and refused. This is a one-sided merge, or a bridging agent.`,
     evidence: [msg`${log.from}, line ${first.line}: ${first.text}, ${ignored.length} times in all`],

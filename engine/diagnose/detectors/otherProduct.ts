@@ -3,6 +3,7 @@ import { listed, msg, term, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { Member } from "../evidence/member.ts";
 import { factsOf } from "../evidence/memberEvents.ts";
+import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { byDatacenter, otherProducts, type Pool } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
@@ -20,6 +21,7 @@ export const otherProduct: Detector = {
     const isBridge = pool.product === "consul" && pool.poolType === "lan" && datacenters.length > 1;
     yield {
       ...merge("bridge", ...datacenters),
+      subject: aboutSides(own, members),
       certainty: "certain",
       sentence: isBridge ? bridgeSentence(members, datacenters) : productSentence(pool, members),
       evidence: [
@@ -42,6 +44,7 @@ export const otherProduct: Detector = {
       if (!KNOWN_ROLES.includes(role))
         yield {
           ...merge("bridge", name),
+          subject: aboutSidesInLog(log),
           certainty: "certain",
           sentence: msg`${name} (${ip}) in this Consul pool isn't a Consul agent.`,
           evidence: [
@@ -56,6 +59,7 @@ export const otherProduct: Detector = {
       if (pool === "nomad")
         yield {
           ...merge("bridge", member),
+          subject: aboutSidesInLog(log),
           certainty: "likely",
           sentence: msg`${member} in this Nomad pool isn't a Nomad server.`,
           evidence: [msg`${log.from}, line ${line}: the agent warns of it`],

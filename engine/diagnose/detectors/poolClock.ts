@@ -6,6 +6,7 @@ import { stateBetween } from "../census/raftBetween.ts";
 import { areTwoRafts } from "../census/raftState.ts";
 import { firstSeen, joinedHere, WAVE_MS } from "../evidence/arrivals.ts";
 import { isServer, isWanSelf, sidesByOrigin, type Member, type SidesByOrigin } from "../evidence/member.ts";
+import { aboutSidesIn } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { byCluster, type Pool, type Pools } from "../verdict/pools.ts";
 import { askStartTime } from "../verdict/checks.ts";
@@ -122,5 +123,5 @@ function classify(pool: Pool, { own, came, either }: SidesByOrigin<Member>, { ev
   if (!PRODUCTS[pool.product].onlyServersGossip && hasOwnServer && !hasOtherServer) return undefined;
   const state = came.some(isServer) ? stateBetween({ a: own, b: came }, evidence.raft) : "unread";
   const raft = hasOwnServer && hasOtherServer ? state : "apart";
-  return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), raft };
+  return { ...merge(areTwoRafts(raft) ? "pools" : "raft", name), subject: aboutSidesIn(name), raft };
 }

@@ -9,6 +9,7 @@ import {
   type FactOf,
 } from "../evidence/memberEvents.ts";
 import { ipOf } from "../evidence/raft.ts";
+import { aboutSidesInLog } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";
 import { RAFT_UNREAD } from "../verdict/words.ts";
@@ -23,13 +24,21 @@ export const raftInLogs: Detector = {
 
 /** After a merge, all servers list the same peers. Only the stranger's log shows that it had a leader before. */
 function mergedRaft(
-  { from, product }: AgentLog,
+  log: AgentLog,
   { atMs }: LogFact,
   stranger = "",
 ): Omit<Detection, "sentence" | "evidence"> {
+  const { from, product } = log;
   const ownElection = msg`run \`journalctl -u ${term(product === "nomad" ? product : "consul")} | grep -iE 'election won|leader elected|MemberJoin'\` on ${stranger} and the servers that came with it: an election before yours joined confirms it`;
   const checks = [stranger === "" ? "raftBothSides" : ownElection, "lanes"] as const;
-  return { ...merge("raft", from), certainty: "likely", checks, raft: "merged", sinceMs: atMs };
+  return {
+    ...merge("raft", from),
+    subject: aboutSidesInLog(log),
+    certainty: "likely",
+    checks,
+    raft: "merged",
+    sinceMs: atMs,
+  };
 }
 
 function twoRafts(log: AgentLog, fact: LogFact, servers: string[]): Omit<Detection, "sentence" | "evidence"> {
@@ -101,6 +110,7 @@ function bootstrapConflict(log: AgentLog): Detection | undefined {
     return {
       id: `raft/split/${log.from}`,
       kind: "splitRaft",
+      subject: aboutSidesInLog(log),
       certainty: "likely",
       sentence: msg`${listed(servers)} all run in bootstrap mode, so each elected itself instead of joining the others.`,
       evidence: [msg`${log.from}, line ${first.line}: two nodes are in bootstrap mode`],

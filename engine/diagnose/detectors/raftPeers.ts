@@ -7,6 +7,7 @@ import { isInLane, peerPlace } from "../census/sides.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { isNodeId, isPeer, isSameServer, peerName } from "../evidence/raft.ts";
+import { aboutMembers, aboutNames, aboutSides } from "../evidence/subjects.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { byCluster, ownSideFirst, type Pools } from "../verdict/pools.ts";
 
@@ -34,6 +35,7 @@ export const sharedRaft: Detector = {
 
       yield {
         ...merge("raft", own.name, name),
+        subject: aboutSides(own.members, members),
         certainty: isMerged ? "certain" : "likely",
         sentence: isMerged
           ? msg`One Raft cluster has servers of ${own.name} and of ${name}.`
@@ -95,6 +97,7 @@ export const strayRaftPeer: Detector = {
       yield {
         id: `raft/stranger/${ip}`,
         kind: "raftStranger",
+        subject: aboutMembers([server]),
         certainty: "likely",
         sentence: msg`${name} has left the pool, but the leader still calls it as a Raft peer.`,
         evidence: [msg`${from}: ${name} has left`, msg`${call.from}, line ${call.line}: ${call.text}`],
@@ -115,6 +118,7 @@ export const mixedPeerIds: Detector = {
     yield {
       id: `raft/mixed-ids/${ids.join("/")}`,
       kind: "mixedPeerIds",
+      subject: aboutNames(byAddress.map(peerName)),
       certainty: "possible",
       sentence: msg`Raft knows ${listed(byAddress.map(peerName))} by address, and the other servers by node ID. That is normal only during an upgrade from Raft protocol 2.`,
       evidence: [msg`${from}: the peers' IDs include ${listed(ids)}`],

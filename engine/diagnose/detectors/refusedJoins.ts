@@ -2,6 +2,7 @@
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
+import { aboutNames } from "../evidence/subjects.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";
 
@@ -88,6 +89,7 @@ function refusedJoin(
   return {
     id: `join/${reporter || from}/${address}`,
     kind: "foreignJoin",
+    subject: aboutNames([reporter]),
     certainty: "likely",
     evidence: [...grouped(refused, ({ text }) => text)]
       .slice(0, 5)

@@ -6,6 +6,7 @@ import { systemOfMember } from "../evidence/member.ts";
 import { podName } from "../evidence/pods.ts";
 import { merge, type Detector } from "../verdict/finding.ts";
 import { areInOneLane } from "../census/sides.ts";
+import { aboutMembers, aboutNames, aboutSides } from "../evidence/subjects.ts";
 import { namedAll } from "../verdict/words.ts";
 
 /** Only likely, because the zones of one ring may be releases of their own. For Consul, see `serverSets.ts`. */
@@ -22,6 +23,7 @@ export const twoReleases: Detector = {
       const areTwoProducts = !products.includes("") && products[0] !== products[1];
       yield {
         ...merge("pools", ...(areTwoProducts ? products : [own, other])),
+        subject: aboutSides(ownMembers, members),
         certainty: "likely",
         sentence: msg`Two installations are in one pool: ${ownMembers.length}{one member|# members} of ${own} and ${members.length}{one member|# members} of ${other}.`,
         evidence: [
@@ -44,6 +46,7 @@ export const reusedAddress: Detector = {
       yield {
         id: `reused/${member.ip}${canMerge ? "" : "/idle"}`,
         kind: "reusedAddress",
+        subject: aboutMembers([member]),
         certainty: canMerge ? "likely" : "possible",
         sentence: joinMessages([
           msg`The address of ${member.pod ?? member.name}, ${member.ip}, now belongs to pod ${podName(pod)} of another release.`,
@@ -70,6 +73,7 @@ export const stuckPods: Detector = {
       yield {
         id: `stuck/${podName(first)}`,
         kind: "podStuck",
+        subject: aboutNames(stuck.map(({ name }) => name)),
         certainty: "likely",
         sentence: msg`${listed(stuck.map(podName))} ${stuck.length}{doesn't|don't} run, so the pool lacks ${stuck.length}{a member|members}.`,
         evidence: stuck.slice(0, 3).map((pod) => `${from}: ${podName(pod)} ${pod.stuckIn}`),

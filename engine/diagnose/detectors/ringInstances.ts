@@ -5,6 +5,7 @@ import { hostOf } from "../../view/ring.ts";
 import type { Evidence } from "../evidence/evidence.ts";
 import type { Member } from "../evidence/member.ts";
 import { installationOf, isOutOfRing, podName, type RingPage } from "../evidence/pods.ts";
+import { aboutDatacenter, aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import type { Pools } from "../verdict/pools.ts";
 
@@ -40,6 +41,7 @@ function withoutPods({ lists, stores }: Evidence): Detection[] {
     {
       id: "strayInstance",
       kind: "strayInstance",
+      subject: aboutNames(found.map(({ id }) => id)),
       certainty: "certain",
       sentence: msg`A ring still has ${listed([...new Set(found.map(({ id }) => id))].sort())}, whose heartbeats have stopped. Writes and queries may fail.`,
       evidence: found.slice(0, EVIDENCE_MAX).map(({ id, ip, from }) => msg`${from}: ${id} ${ip}`),
@@ -98,6 +100,7 @@ function inKubernetes(ring: Ring): Detection[] {
       {
         id: `${kind}/${page.role}`,
         kind,
+        subject: aboutMembers(members),
         certainty: "certain",
         sentence: joinMessages([state, spareReplicas(ring)]),
         evidence: members.slice(0, EVIDENCE_MAX).map(({ name, ip, seen }) => msg`${name} (${ip}): ${seen}`),
@@ -205,6 +208,7 @@ function tooFewReplicas(ring: Ring): Detection[] {
     {
       id: "ringUnusable/writes",
       kind: "ringUnusable",
+      subject: aboutDatacenter(""),
       certainty: "likely",
       sentence,
       evidence: [msg`${podName(pod)}, page ${path}`, aboutFactor(ring)],

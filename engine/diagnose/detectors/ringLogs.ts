@@ -8,6 +8,7 @@ import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { isInLane } from "../census/sides.ts";
+import { UNNAMED_SIDES } from "../evidence/subjects.ts";
 import { grouped, type Pools } from "../verdict/pools.ts";
 import { RUN } from "../verdict/checks.ts";
 import { namesOf } from "../verdict/words.ts";
@@ -48,16 +49,16 @@ function readSign(
 ): Omit<Detection, "evidence"> | undefined {
   if (fact.kind === "otherSystem") {
     const sentence = msg`An instance in this ring doesn't know ${fact.service}. It is of another system, or has entered the ring with a wrong address.`;
-    return { ...merge("pools", fact.service), certainty: "possible", sentence };
+    return { ...merge("pools", fact.service), subject: UNNAMED_SIDES, certainty: "possible", sentence };
   }
   if (fact.kind === "unknownCodec") {
     const sentence = msg`Gossip brought a value in ${fact.codec}, which this program doesn't know. Another product wrote it, or a newer release.`;
-    return { ...merge("pools", fact.codec), certainty: "possible", sentence };
+    return { ...merge("pools", fact.codec), subject: UNNAMED_SIDES, certainty: "possible", sentence };
   }
   const other = systemOfName(fact.member);
   if (other === "" || other === fact.system) return undefined;
   const sentence = msg`${fact.member}, by name of ${capital(other)}, was in a ring of ${capital(fact.system)}.`;
-  return { ...merge("pools", fact.system, other), certainty: "likely", sentence };
+  return { ...merge("pools", fact.system, other), subject: UNNAMED_SIDES, certainty: "likely", sentence };
 }
 
 /** Alertmanager logs each member that joins, and its own peers have no host names. */
@@ -67,6 +68,7 @@ function* joinedAlertmanager(log: AgentLog): Generator<Detection> {
   for (const [system, members] of grouped(joins, ({ name }) => systemOfName(name)))
     yield {
       ...merge("pools", ALERTMANAGER, system),
+      subject: UNNAMED_SIDES,
       certainty: "likely",
       sentence: msg`Members of ${capital(system)}, by name, joined this pool of Alertmanager.`,
       evidence: [msg`${log.from}, line ${members[0]?.line ?? 0}: ${namesOf(members)}`],
@@ -84,6 +86,7 @@ function* namesTwoProducts(log: AgentLog): Generator<Detection> {
 
   yield {
     ...merge("pools", ...byProduct.keys()),
+    subject: UNNAMED_SIDES,
     certainty: "possible",
     sentence: msg`This log names members of ${listed([...byProduct.keys()].sort().map(capital))}. If one member wrote it, they were in one pool.`,
     evidence: [...byProduct.values()]
@@ -175,6 +178,7 @@ function joined(sides: readonly string[], starts: readonly Start[], sentence: Me
   const hasNames = starts.some(({ join }) => join.addresses.some((address) => seedIp(address) === ""));
   return {
     ...merge("pools", ...sides),
+    subject: UNNAMED_SIDES,
     certainty: hasNames ? "possible" : "likely",
     sentence,
     evidence: starts.map(

@@ -10,6 +10,7 @@ import { environmentOf } from "../census/names.ts";
 import { areInOneLane } from "../census/sides.ts";
 import type { SeenStore } from "../evidence/evidence.ts";
 import { sidesByOrigin, systemOfMember, type Member } from "../evidence/member.ts";
+import { UNNAMED_SIDES } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped, largestFirst, ownSideFirst, type Pool, type Pools } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
@@ -54,6 +55,7 @@ function twoProducts({ from, ring, members: all, present }: Pool): Detection[] {
 
     return {
       ...merge("pools", mainProduct, product),
+      subject: UNNAMED_SIDES,
       certainty: isProven ? "certain" : "likely",
       sentence: isProven ? provenSentence : guessedSentence,
       evidence: [msg`${from}: ${namedAll(members)}`, ...proofs],
@@ -82,6 +84,7 @@ function* twoEnvironments({ from, present }: Pool): Generator<Detection> {
   const names = sides.map(([name]) => name).sort();
   yield {
     ...merge("pools", ...names),
+    subject: UNNAMED_SIDES,
     certainty: "possible",
     sentence: msg`Members of ${listed(names)} are in one pool.`,
     evidence: sides.map(([name, members]) => msg`${from}: ${namedAll(members)} of ${name}`),
@@ -104,6 +107,7 @@ function* twoClusters({ from, present }: Pool): Generator<Detection> {
   if (own.length > 0)
     yield {
       ...merge("pools"),
+      subject: UNNAMED_SIDES,
       certainty: "likely",
       sentence: isAlertmanager(present)
         ? msg`${came.length}{One member|# members} of another Alertmanager cluster joined this pool of ${own.length}: two pools merged.`
@@ -116,6 +120,7 @@ function* twoClusters({ from, present }: Pool): Generator<Detection> {
   else if (repeated.length > 1)
     yield {
       ...merge("pools"),
+      subject: UNNAMED_SIDES,
       certainty: "possible",
       sentence: msg`${listed(repeated.map(([host]) => host))} each run at several addresses. Two clusters with the same host names may have merged.`,
       evidence: [msg`${from}: ${namedAll(twins)}`],
@@ -130,6 +135,7 @@ function* morePeersThanDeployed({ from, present }: Pool, { evidence }: Pools): G
   if (most === undefined || present.length <= most.members) return;
   yield {
     ...merge("pools"),
+    subject: UNNAMED_SIDES,
     certainty: "possible",
     sentence: msg`This Alertmanager has ${present.length} peers, more than the text shows to be running or configured.`,
     evidence: [msg`${most.from}: at most ${most.members} are expected`, msg`${from}: ${namedAll(present)}`],
@@ -156,6 +162,7 @@ function* keysOfTwoProducts(
 
   yield {
     ...merge("pools", ...systems),
+    subject: UNNAMED_SIDES,
     certainty: isLive ? "likely" : "possible",
     sentence: isLive
       ? msg`${listed(systems.map(capital))} both have rings in this pool.`

@@ -18,6 +18,7 @@ import { firstSeen, joinedHere, largestWave, laterArrivals } from "../evidence/a
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isClient, isPresent, isServer, type Member } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
+import { aboutSidesIn } from "../evidence/subjects.ts";
 import { askStartTime } from "../verdict/checks.ts";
 import { counterparts, missingFrom } from "../verdict/comparison.ts";
 import { compareCertainty, merge, type Detection, type Detector } from "../verdict/finding.ts";
@@ -268,6 +269,7 @@ function toDetection(
   const [question = "lanes"] = askStartTime(pool.product, arrived);
   return {
     ...merge(areTwoRafts(state) ? "pools" : "raft", name),
+    subject: aboutSidesIn(name),
     certainty: certainty === "certain" && isRaftUnread && hasUnreadRows ? "likely" : certainty,
     sentence: joinMessages([whatIsThere(group, pool), RAFT_STATES[state]]),
     evidence: [

@@ -7,6 +7,7 @@ import { hostOf } from "../../view/ring.ts";
 import { laterArrivals } from "../evidence/arrivals.ts";
 import { isClient, isPresent, type Member } from "../evidence/member.ts";
 import type { MemberEvent } from "../evidence/memberEvents.ts";
+import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";
 import { grouped, isRing, type Pool, type Pools } from "../verdict/pools.ts";
 import { namesOf } from "../verdict/words.ts";
@@ -22,7 +23,8 @@ export const sharedAddress: Detector = {
     yield* onLoopback(pool, members);
 
     for (const [ip, onHost] of grouped(members, (member) => member.ip)) {
-      if (isUnspecified(ip)) yield { ...unspecified(ip, pool.from, onHost), members: onHost };
+      if (isUnspecified(ip))
+        yield { ...unspecified(ip, pool.from, onHost), subject: aboutMembers(onHost), members: onHost };
       // A catalog has no ports, and several agents may run on one host.
       else if (onHost.length > 1 && pool.isCatalog !== true)
         for (const sharing of groupBy(onHost, ({ port }) => port).values())
@@ -42,6 +44,7 @@ export const sharedAddress: Detector = {
       else if (countNames(sharing) > 1)
         yield {
           ...badAddress(ip, from),
+          subject: aboutNames(sharing.map(({ name }) => name)),
           sentence: msg`${namesOf(sharing)} advertise one address of Docker's bridge, ${ip}.`,
           checks: ["members"],
         };
@@ -60,6 +63,7 @@ function* onLoopback({ from, present }: Pool, members: readonly Member[]): Gener
   yield {
     ...badAddress(ip, from),
     sentence: msg`${namesOf(local)} ${local.length}{advertises|advertise} a loopback address, which members on other hosts can't reach.`,
+    subject: aboutMembers(local),
     members: local,
   };
 }
@@ -80,13 +84,20 @@ function* atOneAddress(ip: string, members: readonly Member[], pool: Pool, all: 
   // srv-old has failed and srv-new runs. The old name may still have a vote, or keep the new one from joining.
   if (isTakenOver && countNames(failed) === 1) {
     const sentence = msg`${namesOf(failed)} has failed, and ${namesOf(living)} runs at its address, ${ip}: the host was renamed, or the address was reused.`;
-    yield { ...badAddress(ip, pool.from), kind: "renamed", sentence, members: failed };
+    yield {
+      ...badAddress(ip, pool.from),
+      kind: "renamed",
+      subject: aboutMembers(failed),
+      sentence,
+      members: failed,
+    };
     return;
   }
 
   // web-1 and web-2 both advertise 172.17.0.2:8301.
   yield {
     ...badAddress(ip, pool.from),
+    subject: aboutMembers(members),
     certainty: living.filter(({ port }) => port !== 0).length > 1 ? "certain" : "likely",
     sentence: msg`${namesOf(members)} advertise one address, ${ip}.`,
     checks: [msg`check whether the failed one still runs: its host may have taken the name of the other`],
@@ -115,7 +126,7 @@ function countNames(members: readonly { readonly name: string }[]): number {
   return new Set(members.map(({ name }) => name)).size;
 }
 
-function badAddress(ip: string, from: string): Omit<Detection, "sentence"> {
+function badAddress(ip: string, from: string): Omit<Detection, "sentence" | "subject"> {
   return {
     id: `address/${ip}`,
     kind: "sharedAddress",
@@ -127,6 +138,7 @@ function badAddress(ip: string, from: string): Omit<Detection, "sentence"> {
 function unspecified(ip: string, from: string, members: readonly { readonly name: string }[]): Detection {
   return {
     ...badAddress(ip, from),
+    subject: aboutNames(members.map(({ name }) => name)),
     certainty: "certain",
     sentence: msg`${namesOf(members)} ${countNames(members)}{advertises|advertise} ${ip}, where no member can be reached.`,
   };

@@ -2,6 +2,7 @@
 import { msg } from "../../base/message.ts";
 import { clusterName, isWanSelf } from "../evidence/member.ts";
 import { isNodeId } from "../evidence/raft.ts";
+import { aboutMembers } from "../evidence/subjects.ts";
 import type { Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";
 import { namedAll } from "../verdict/words.ts";
@@ -20,6 +21,7 @@ export const sharedNodeId: Detector = {
       yield {
         id: `nodeId/${nodeId}`,
         kind: "sharedNodeId",
+        subject: aboutMembers(members),
         certainty: "certain",
         sentence: msg`${namedAll(members)} have the same node ID, so the servers register only one of them.`,
         evidence: [msg`${from}: each has the tag id=${nodeId}`],

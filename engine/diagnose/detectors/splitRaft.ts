@@ -1,6 +1,7 @@
 /** Servers of one cluster that each began a Raft of their own. That isn't a merge: there is no other side. */
 import { listed, msg } from "../../base/message.ts";
 import { distinctRafts } from "../evidence/raft.ts";
+import { aboutSidesIn } from "../evidence/subjects.ts";
 import type { Detector } from "../verdict/finding.ts";
 import { raftGroups } from "../verdict/raftGroups.ts";
 import { namesOf } from "../verdict/words.ts";
@@ -16,6 +17,7 @@ export const splitRaft: Detector = {
       yield {
         id: `raft/split/${name}`,
         kind: "splitRaft",
+        subject: aboutSidesIn(name),
         certainty: outside.length === 0 ? "certain" : "likely",
         sentence:
           alone.length === 1

@@ -2,6 +2,7 @@
 import { addTo, groupBy, memoize } from "../../base/collections.ts";
 import { msg } from "../../base/message.ts";
 import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
+import { aboutMembers, aboutSides } from "../evidence/subjects.ts";
 import { assignBlame, isRecurring } from "./blame.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
@@ -94,6 +95,10 @@ export function blockedBetweenGroups(tally: Tally): Found[] {
     {
       kind: isAlone ? "udpBlocked" : "linkCut",
       certainty: "likely",
+      subject:
+        smaller.length === 1
+          ? aboutMembers(tally.named(smaller))
+          : aboutSides(tally.named(smaller), tally.named(larger)),
       members: smaller.length === 1 ? smaller : [],
       affected: isAlone ? [] : [...smaller, ...larger],
       sentence: isAlone

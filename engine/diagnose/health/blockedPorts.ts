@@ -4,6 +4,7 @@ import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { THIS_MACHINE, type Probe } from "../evidence/signals.ts";
+import { aboutMembers } from "../evidence/subjects.ts";
 import { assignBlame } from "./blame.ts";
 import { doubtsAbout, thisMachine, type Found } from "./cause.ts";
 import { isAnswered, isUnanswered, sendersOf, targetsOf, type Complaint, type Tally } from "./tally.ts";
@@ -72,6 +73,7 @@ function noUdpAnywhere(tally: Tally, members: readonly string[]): Found {
   return {
     kind: "udpBlocked",
     certainty: "possible",
+    subject: aboutMembers(tally.named(members)),
     members: [],
     affected: members,
     sentence: msg`No member answers over UDP. Either it is closed on all members, or between this machine and
@@ -149,6 +151,7 @@ function udpBlockedInLogs(tally: Tally): Found[] {
       {
         kind: "udpBlocked",
         certainty: "likely",
+        subject: aboutMembers(tally.named(members)),
         members: [],
         affected: members,
         sentence: msg`UDP is blocked between many members of the pool.`,

@@ -4,7 +4,9 @@ import type { Detection } from "../verdict/finding.ts";
 import type { Tally } from "./tally.ts";
 
 /** A detection with its members by name, as signals have them. */
-export interface Found extends Omit<Detection, "id" | "members" | "checks"> {
+export interface Found extends Omit<Detection, "id" | "members" | "checks" | "subject"> {
+  /** Its `members`, unless it is stated. A finding without members must state it. */
+  readonly subject?: Detection["subject"];
   /** The sick members, or both ends of a link. Empty if none is at fault, or the signals don't show which. */
   readonly members: readonly string[];
   /** Another cause that fits the signals too, and what would tell the two apart. */
@@ -36,6 +38,7 @@ export function doubtsAbout(tally: Tally, member: string): Message[] {
 export function thisMachine(affected: readonly string[], sentence: Message, evidence: Message): Found {
   return {
     kind: "thisMachine",
+    subject: { kind: "source", address: "" },
     certainty: "likely",
     members: [],
     affected,

@@ -2,6 +2,7 @@
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { clusterName, isPresent } from "../evidence/member.ts";
 import type { HealthMember } from "../evidence/signals.ts";
+import { aboutSides } from "../evidence/subjects.ts";
 import type { Found } from "./cause.ts";
 import { missingServers } from "./servers.ts";
 import { placeOf } from "./serverWords.ts";
@@ -55,7 +56,16 @@ export function excluded(tally: Tally): Found[] {
 
   const names = tally.names(members);
   const sentence = msg`The pool is split: ${names} run, but are cut off from the other members.`;
-  return [{ ...found, kind: "split", members: [], affected: members, sentence }];
+  return [
+    {
+      ...found,
+      kind: "split",
+      subject: aboutSides(tally.pool.members),
+      members: [],
+      affected: members,
+      sentence,
+    },
+  ];
 }
 
 export function cutOff(tally: Tally, member: string, evidence: Message): Found {

@@ -19,6 +19,7 @@ import {
   whomToStart,
 } from "./serverWords.ts";
 import type { HealthMember } from "../evidence/signals.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
 import { sortedNames, type Tally } from "./tally.ts";
 
 export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
@@ -192,6 +193,7 @@ function aboutServers(tally: Tally, servers: Servers): Omit<Found, "kind" | "sen
 
   return {
     certainty: isOneTooMany(servers) ? "possible" : certainty,
+    subject: aboutDatacenter(cluster),
     members: sortedNames(down),
     ...whomToStart(tally, servers),
     deadPeer: raft?.leader ? raft.missing[0] : undefined,

@@ -4,8 +4,8 @@
  * web-3 keeps crashing, so it also flaps, and makes web-1 refute. By the table, a crash loop supersedes flapping for
  * its members. So `flapping` looks again, without the signals by or about web-3.
  */
-import { memberByName } from "../evidence/member.ts";
 import type { PoolSignals } from "../evidence/signals.ts";
+import { aboutMembers } from "../evidence/subjects.ts";
 import type { Detection } from "../verdict/finding.ts";
 import { supersedes } from "../verdict/firstStep.ts";
 import type { Cause, Found } from "./cause.ts";
@@ -66,7 +66,8 @@ function toDetection(
 ): Detection {
   return {
     id: `${facts.kind}:${about ?? [...members].sort().join(",")}`,
-    members: members.map((name) => tally.members.get(name) ?? memberByName(name)),
+    members: tally.named(members),
+    subject: aboutMembers(tally.named(members)),
     who: tally.names(members.length > 0 ? members : affected),
     port: tally.port(members[0] ?? affected[0]),
     checks: typeof toBeCertain === "string" ? [] : [toBeCertain],

@@ -11,6 +11,14 @@ export function isOver({ isConfirmed }: Outage, { leader, running, size }: Serve
   return leader === undefined ? !isConfirmed && running >= size : leader !== "";
 }
 
+function isOutageIn(cluster: string, { kind, subject }: Finding): boolean {
+  return (
+    (kind === "quorumLost" || kind === "noLeader") &&
+    subject.kind === "datacenter" &&
+    subject.name === cluster
+  );
+}
+
 /** The outages that go on after an examination, at most one for each cluster. */
 export function outagesAfter(
   before: readonly Outage[],
@@ -20,7 +28,7 @@ export function outagesAfter(
   return servers.flatMap((summary) => {
     const { cluster, leader } = summary;
     const known = before.find((each) => each.cluster === cluster);
-    const latest = findings.find(({ outageIn }) => outageIn === cluster) ?? known;
+    const latest = findings.find((finding) => isOutageIn(cluster, finding)) ?? known;
     if (latest === undefined) return [];
 
     const isConfirmed = leader === "" || known?.isConfirmed === true;

@@ -3,6 +3,7 @@ import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import type { Listing } from "../evidence/signals.ts";
+import { aboutSides } from "../evidence/subjects.ts";
 import type { Found } from "./cause.ts";
 import { cutOff } from "./cutOff.ts";
 import type { Tally } from "./tally.ts";
@@ -53,6 +54,7 @@ export function split(tally: Tally): Found[] {
   return [
     {
       kind: "split",
+      subject: aboutSides(tally.named(affected)),
       certainty: "likely",
       members: [],
       affected,
@@ -79,6 +81,7 @@ export function notJoined(tally: Tally): Found[] {
   return [
     {
       kind: "notJoined",
+      subject: aboutSides(tally.named(a.alive), tally.named(b.alive)),
       certainty: hint === undefined ? "certain" : "possible",
       members: [],
       sentence: msg`The pool is split into two separate pools: ${larger} in one, ${smaller} in the other.`,
@@ -101,6 +104,7 @@ export function viewsDiffer(tally: Tally): Found[] {
   return [
     {
       kind: "viewsDiffer",
+      subject: aboutSides(tally.pool.members),
       certainty: differing.forMs >= SETTLED_MS ? "likely" : "possible",
       members: [],
       sentence: msg`The members don't agree on who is in the pool: they have ${groups.length} different views.`,

@@ -4,6 +4,7 @@ import { raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
 import { namesOf } from "../verdict/words.ts";
 import type { Found } from "./cause.ts";
 import { hasSettled, outageGoesOn, quorumLost, rpcPort } from "./down.ts";
@@ -16,7 +17,7 @@ import type { Tally } from "./tally.ts";
 export function noLeader(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap((servers) => {
     const [found] = [...noLeaderNow(tally, servers), ...outageGoesOn(tally, servers)];
-    return found === undefined ? [] : { ...found, outageIn: servers.cluster };
+    return found ?? [];
   });
 }
 
@@ -35,6 +36,7 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
   return [
     {
       kind: "noLeader",
+      subject: aboutDatacenter(servers.cluster),
       cause,
       certainty: haveAllAnswered && !mayLackVote ? "certain" : "likely",
       members: mayLackVote ? names : [],
@@ -145,7 +147,7 @@ function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[]
 
 /** A peer that isn't in the pool costs Raft a vote. Only a leader can remove it. */
 export function deadPeers(tally: Tally): Found[] {
-  return allServers(tally.pool).flatMap(({ raft, down }) => {
+  return allServers(tally.pool).flatMap(({ cluster, raft, down }) => {
     if (raft === undefined || raft.leader === "" || raft.isRecent) return [];
 
     const dead = raft.unlisted.filter(({ voter, leader }) => voter && !leader);
@@ -157,6 +159,7 @@ export function deadPeers(tally: Tally): Found[] {
     return {
       id: `raft/stranger/${addresses.join("/")}`,
       kind: "raftStranger",
+      subject: aboutDatacenter(cluster),
       certainty: "likely",
       members: [],
       sentence: msg`Raft counts on ${listed(addresses)}, but no member is there. This is an old address of one of your own servers, or a server of another cluster.`,

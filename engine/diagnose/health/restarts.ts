@@ -2,6 +2,7 @@
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasForceLeave } from "../../base/products.ts";
+import { aboutMembers } from "../evidence/subjects.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import { sendersOf, type Tally } from "./tally.ts";
 
@@ -104,6 +105,7 @@ export function flapping(tally: Tally): Found[] {
       {
         kind: "flapping",
         certainty: "likely",
+        subject: aboutMembers(tally.named(returning)),
         members: [],
         affected: returning,
         sentence: msg`Many members keep failing and coming back: ${tally.names(returning)}.`,

@@ -4,7 +4,7 @@ import { formatAddress } from "../../base/address.ts";
 import { listed, msg, type Message } from "../../base/message.ts";
 import { isDown } from "../../view/memberStates.ts";
 import { compareNames } from "../../view/nameOrder.ts";
-import { clusterName } from "../evidence/member.ts";
+import { clusterName, memberByName } from "../evidence/member.ts";
 import {
   THIS_MACHINE,
   type HealthMember,
@@ -94,6 +94,10 @@ export class Tally {
     const state = this.members.get(member)?.state;
     const doubts = this.count("suspected", member) + this.count("failed", member);
     return doubts + this.count("rise", member) > 0 || isDown(state);
+  }
+
+  named(names: readonly string[]): HealthMember[] {
+    return names.map((name) => this.members.get(name) ?? memberByName(name));
   }
 
   names(members: readonly string[]): Message {

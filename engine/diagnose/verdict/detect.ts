@@ -2,7 +2,8 @@
 import { memoize } from "../../base/collections.ts";
 import { distinct } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
-import { isMerge } from "../../view/findingKinds.ts";
+import { countsServers, isMerge } from "../../view/findingKinds.ts";
+import { datacentersIn } from "../../view/subject.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { differentData } from "../detectors/differentData.ts";
 import { federation } from "../detectors/federation.ts";
@@ -51,7 +52,14 @@ import {
 } from "../health/unreachable.ts";
 import { highLatency, lossSeenByPeers, lossSeenFromHere, slowMember } from "../health/unreliable.ts";
 import { checkFor } from "./checks.ts";
-import { compareCertainty, type Detection, type Detector, type Finding, type Report } from "./finding.ts";
+import {
+  areElsewhere,
+  compareCertainty,
+  type Detection,
+  type Detector,
+  type Finding,
+  type Candidate,
+} from "./finding.ts";
 import { leadsToCut, withFirstSteps } from "./firstStep.ts";
 import type { Pool, Pools } from "./pools.ts";
 import { poolSignals } from "./poolSignals.ts";
@@ -133,19 +141,26 @@ const FINDINGS_MAX = 200;
 
 /** All findings that the evidence supports, in the order in which to act on them. */
 export function detect(all: Pools): Finding[] {
-  const byId = new Map<string, Report>();
+  const byId = new Map<string, Candidate>();
   for (const detector of DETECTORS) {
-    const reports = typeof detector === "function" ? runCause(detector, all) : runDetector(detector, all);
-    for (const report of reports) {
-      const known = byId.get(report.id);
+    const candidates = typeof detector === "function" ? runCause(detector, all) : runDetector(detector, all);
+    for (const found of candidates) {
+      const candidate = withOwnId(found, byId.get(found.id));
+      const known = byId.get(candidate.id);
       if (known === undefined && byId.size >= FINDINGS_MAX) break;
-      byId.set(report.id, known === undefined ? report : combine(known, report));
+      byId.set(candidate.id, known === undefined ? candidate : combine(known, candidate));
     }
   }
   return withFirstSteps([...byId.values()]);
 }
 
-function* runCause(cause: Cause, all: Pools): Generator<Report> {
+/** Two datacenters may each have lost a server-1. */
+function withOwnId(found: Candidate, namesake: Candidate | undefined): Candidate {
+  if (namesake === undefined || !countsServers(found) || !areElsewhere(found, namesake)) return found;
+  return { ...found, id: `${found.id}@${datacentersIn(found.subject).join()}` };
+}
+
+function* runCause(cause: Cause, all: Pools): Generator<Candidate> {
   const inLan: string[] = [];
 
   for (const pool of poolSignals(all))
@@ -158,7 +173,7 @@ function* runCause(cause: Cause, all: Pools): Generator<Report> {
     }
 }
 
-function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): Generator<Report> {
+function* runDetector({ inPool, inRaft, inLog, inAll }: Detector, all: Pools): Generator<Candidate> {
   for (const pool of all.pools)
     for (const found of inPool?.(pool, all) ?? [])
       yield complete(limitCertainty(found, pool), pool.program, all);
@@ -179,7 +194,7 @@ function limitCertainty(found: Detection, { isLoose, isCatalog = false }: Pool):
   return { ...found, certainty: "likely", checks: [isCatalog ? "members" : "oneList"] };
 }
 
-function complete(found: Detection, ofSource: ProductId, all: Pools): Report {
+function complete(found: Detection, ofSource: ProductId, all: Pools): Candidate {
   const {
     kind,
     certainty,
@@ -200,8 +215,8 @@ function complete(found: Detection, ofSource: ProductId, all: Pools): Report {
   };
 }
 
-/** Of two reports with one id, the more certain one, with the evidence of both. */
-function combine(one: Report, other: Report): Report {
+/** Of two candidates with one id, the more certain one, with the evidence of both. */
+function combine(one: Candidate, other: Candidate): Candidate {
   const first = compareCertainty(one, other) <= 0 ? one : other;
   const second = first === one ? other : one;
   // Firewall rules come first only if the facts of both allow them.
@@ -211,6 +226,10 @@ function combine(one: Report, other: Report): Report {
     program,
     raft,
     mayBe,
+    subject:
+      datacentersIn(second.subject).length > datacentersIn(first.subject).length
+        ? second.subject
+        : first.subject,
     evidence: distinct([...first.evidence, ...second.evidence]).slice(0, EVIDENCE_MAX),
     members: first.members.length > 0 ? first.members : second.members,
   };

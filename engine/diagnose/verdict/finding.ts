@@ -1,4 +1,5 @@
 /** A finding: a sentence, how certain it is and why, and the first safe step. */
+import { formatAddress } from "../../base/address.ts";
 import { escapeControlChars } from "../../base/controlChars.ts";
 import { mapArguments, msg, type Message } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
@@ -14,13 +15,14 @@ import {
 import { KIND_LETTERS } from "../../view/publicNames.ts";
 import type { PlainFinding } from "../../view/report/inputs.ts";
 import type { Brief } from "../../view/report/parts.ts";
-import type { Subject } from "../../view/subject.ts";
+import { datacentersIn, type Subject } from "../../view/subject.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import type { LoggedWarning, RaftConfiguration } from "../evidence/evidence.ts";
 import type { Failure } from "../evidence/failure.ts";
 import type { AgentLog, RepeatedLine } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
 import type { RingPage } from "../evidence/pods.ts";
+import { aboutDatacenter, aboutNames } from "../evidence/subjects.ts";
 import { checksText, type Confirmation } from "./checks.ts";
 import type { Pool, Pools } from "./pools.ts";
 
@@ -47,13 +49,12 @@ export interface Finding extends Pick<Facts, "isEffect"> {
   readonly loggedIn?: string;
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
-  /** The datacenter or region that it finds without a leader. */
-  readonly outageIn?: string | undefined;
 }
 
 /** The facts used to choose and word a first step. */
 export interface Situation extends Facts {
   readonly kind: FindingKind;
+  readonly subject?: Subject;
   readonly members?: readonly Member[];
   /** What to call the members concerned, and those at the other end of a path. */
   readonly who?: Message;
@@ -76,7 +77,7 @@ export interface Situation extends Facts {
 }
 
 /** A finding before its step is chosen. */
-export type Report = Omit<Finding, "step" | "firstStep" | "brief" | "subject"> & Situation;
+export type Candidate = Omit<Finding, "step" | "firstStep" | "brief"> & Situation;
 
 type Optional = "checks" | "members" | "sinceMs" | "program";
 
@@ -84,7 +85,7 @@ type Optional = "checks" | "members" | "sinceMs" | "program";
  * What a detector reports. Empty lines of evidence are dropped. Without `sinceMs`, it began when the first of
  * its members was seen. Without `program`, that of the list or the log counts.
  */
-export type Detection = Omit<Report, Optional | "platform"> & Partial<Pick<Report, Optional>>;
+export type Detection = Omit<Candidate, Optional | "platform"> & Partial<Pick<Candidate, Optional>>;
 
 /** A detector looks at each list, each Raft configuration, each log, or once at all the evidence. */
 export interface Detector {
@@ -134,6 +135,7 @@ export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detectio
   return {
     id: `${kind}/${host}`,
     kind,
+    subject: subjectOfFailure(kind, failure),
     certainty: "likely",
     host,
     port,
@@ -143,11 +145,17 @@ export function aboutFailure(kind: FindingKind, failure: Failure): Omit<Detectio
   };
 }
 
+function subjectOfFailure(kind: FindingKind, { to, port }: Failure): Subject {
+  if (kind === "apiUnreachable") return { kind: "source", address: formatAddress({ ip: to, port }) };
+  return kind === "noLeader" || kind === "ringUnusable" ? aboutDatacenter("") : aboutNames([]);
+}
+
 export function aboutWarning(warning: LoggedWarning): Detection {
   const { id, means: sentence, todo } = warning;
   return {
     id: `log/${id}`,
     kind: "loggedError",
+    subject: aboutNames([]),
     certainty: "likely",
     sentence,
     evidence: [quoted(warning)],
@@ -164,6 +172,14 @@ export function compareCertainty(a: Pick<Finding, "certainty">, b: Pick<Finding,
 /** The merge that names the sides and the runbook. A less certain one may come first, for its advice. */
 export function surestMerge(findings: readonly Finding[]): Finding | undefined {
   return findings.filter(isMerge).sort(compareCertainty)[0];
+}
+
+/** Whether two findings are known to be about different datacenters. Then neither explains the other. */
+export function areElsewhere(a: Pick<Finding, "subject">, b: Pick<Finding, "subject">): boolean {
+  const [ofA = [], ofB = []] = [a, b].map(({ subject }) =>
+    subject.kind === "link" ? subject.between : datacentersIn(subject),
+  );
+  return ofA.length > 0 && ofB.length > 0 && !ofA.some((name) => ofB.includes(name));
 }
 
 export function isRaftAtRisk({ raft = "apart" }: Pick<Facts, "raft">): boolean {

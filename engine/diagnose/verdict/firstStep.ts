@@ -3,7 +3,6 @@ import { msg, type Message } from "../../base/message.ts";
 import { familyOf, hasRaft, type ProductId } from "../../base/products.ts";
 import {
   forbidsCut,
-  isMerge,
   KINDS,
   type FindingKind,
   type FirstStep,
@@ -11,10 +10,16 @@ import {
 } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Brief } from "../../view/report/parts.ts";
-import { distinctDatacenters, type Subject } from "../../view/subject.ts";
 import { SUPERSEDES } from "../../view/supersedes.ts";
 import { clusterName } from "../evidence/member.ts";
-import { compareCertainty, isRaftAtRisk, type Finding, type Report, type Situation } from "./finding.ts";
+import {
+  areElsewhere,
+  compareCertainty,
+  isRaftAtRisk,
+  type Finding,
+  type Candidate,
+  type Situation,
+} from "./finding.ts";
 import { FIRST } from "./steps.ts";
 import { caution, inFull, inReport, partsOf, type Parts } from "./stepParts.ts";
 
@@ -24,43 +29,37 @@ const SEPARATING: readonly FirstStep[] = ["cut", "labelRings", "labelAlertmanage
 const UNLESS_MEANT = caution(msg`If they are meant to share one pool, change nothing. Otherwise:`);
 
 /** Adds first steps, and sorts by certainty. Advice to copy Raft's folder comes first, because minutes count. */
-export function withFirstSteps(reports: readonly Report[]): Finding[] {
-  const kept = reports.filter((report) => !reports.some((other) => supersedes(other, report)));
+export function withFirstSteps(candidates: readonly Candidate[]): Finding[] {
+  const kept = candidates.filter(
+    (candidate) =>
+      !candidates.some((other) => supersedes(other, candidate) && !areElsewhere(other, candidate)),
+  );
   // If firewall rules would make any merge worse, that finding's step replaces every step that leads to them.
   const forbidding = kept.find(forbidsCut);
   return kept
-    .map((report) => ({ report, reason: leadsToCut(report) ? (forbidding ?? report) : report }))
+    .map((candidate) => ({
+      candidate,
+      reason: leadsToCut(candidate) ? (forbidding ?? candidate) : candidate,
+    }))
     .sort(
       (a, b) =>
         Number(isRaftAtRisk(b.reason)) - Number(isRaftAtRisk(a.reason)) ||
-        compareCertainty(a.report, b.report),
+        compareCertainty(a.candidate, b.candidate),
     )
-    .map(({ report, reason }) => {
+    .map(({ candidate, reason }) => {
       const { step, parts: own } = chooseStep(reason);
-      const mayBeMeant = SEPARATING.includes(step) && report.checks.includes("lanes");
+      const mayBeMeant = SEPARATING.includes(step) && candidate.checks.includes("lanes");
       const parts = mayBeMeant ? [UNLESS_MEANT, ...own] : own;
       return {
-        ...report,
+        ...candidate,
         step,
         firstStep: inFull(parts),
-        subject: subjectOf(report),
-        brief: briefOf(report, parts),
+        brief: briefOf(candidate, parts),
       };
     });
 }
 
-function subjectOf(report: Report): Subject {
-  const { members, outageIn } = report;
-  if (outageIn !== undefined) return { kind: "datacenter", name: outageIn };
-
-  const datacenters = distinctDatacenters(members.map(clusterName));
-  if (report.kind === "wanUnreachable" && report.scope === "datacenter")
-    return { kind: "datacenter", name: report.host ?? "" };
-  if (isMerge(report)) return { kind: "sides", datacenters };
-  return { kind: "members", names: members.map(({ name }) => name), datacenters };
-}
-
-function briefOf({ members }: Report, parts: Parts): Brief {
+function briefOf({ members }: Candidate, parts: Parts): Brief {
   return {
     names: members.map(({ name, pod }) => pod ?? name).sort(compareNames),
     step: inReport(parts),
@@ -84,18 +83,19 @@ export function stepForMergedRaft(kind: ProductId): Message {
 }
 
 /** Whether the sides are to be cut apart: at once, or as soon as the merge is confirmed. */
-export function leadsToCut(report: Report): boolean {
-  return chooseStep({ ...report, certainty: "certain" }).step === "cut";
+export function leadsToCut(candidate: Candidate): boolean {
+  return chooseStep({ ...candidate, certainty: "certain" }).step === "cut";
 }
 
-type Ranked = Pick<Report, "kind" | "certainty" | "isEffect">;
+type Ranked = Pick<Candidate, "kind" | "certainty" | "isEffect" | "mayBe">;
 
 /** Whether `winner` hides `loser`: as a whole, or as far as it follows from the winner's members. */
 export function supersedes(winner: Ranked, loser: Ranked, extent: "whole" | "itsMembers" = "whole"): boolean {
   return (SUPERSEDES[winner.kind] ?? []).some(
-    ({ kinds, onlyEffects, onlyItsMembers, atLeast = "possible", atMost = "certain" }) =>
+    ({ kinds, onlyEffects, onlyIfMayBe, onlyItsMembers, atLeast = "possible", atMost = "certain" }) =>
       kinds.includes(loser.kind) &&
       extent === (onlyItsMembers ? "itsMembers" : "whole") &&
+      (onlyIfMayBe === undefined || loser.mayBe === onlyIfMayBe) &&
       (!onlyEffects || (loser.isEffect && !winner.isEffect)) &&
       compareCertainty(winner, { certainty: atLeast }) <= 0 &&
       compareCertainty(loser, { certainty: atMost }) >= 0,

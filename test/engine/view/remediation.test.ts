@@ -1,5 +1,5 @@
 import { expect, it, describe } from "vitest";
-import { toPlain, type Report } from "../../../engine/diagnose/verdict/finding.ts";
+import { toPlain, type Candidate } from "../../../engine/diagnose/verdict/finding.ts";
 import { withFirstSteps } from "../../../engine/diagnose/verdict/firstStep.ts";
 import { edgeOfFinding, isIsolationNext, forceLeaveObstacle } from "../../../engine/view/remediation.ts";
 import { type FindingRow, type PoolView, stateCode, type MemberState } from "../../../engine/view/view.ts";
@@ -13,7 +13,7 @@ const finding = (change: Partial<FindingRow> = {}): FindingRow => {
 };
 
 /** Whether rules are next for a likely merge of Consul pools with these facts, beside other findings. */
-function isNextWith(facts: Partial<Report>, ...others: Partial<Report>[]): boolean {
+function isNextWith(facts: Partial<Candidate>, ...others: Partial<Candidate>[]): boolean {
   const texts = { sentence: "", evidence: [], checks: [], members: [], sinceMs: 0 };
   const plain = {
     ...texts,
@@ -22,6 +22,7 @@ function isNextWith(facts: Partial<Report>, ...others: Partial<Report>[]): boole
     program: "consul",
     platform: "unknown",
     raft: "apart",
+    subject: { kind: "sides", datacenters: [] },
   } as const;
   const findings = withFirstSteps(
     [facts, ...others].map((each, at) => ({ ...plain, id: String(at), ...each })),

@@ -109,7 +109,7 @@ describe("the answers on the RPC port", () => {
     "lead to the voter that is down, not to a removed server: %s",
     (said) => {
       const { findings, servers } = ask("ana", said);
-      expect(findings).toMatchObject([{ outageIn: "dc1", certainty: "likely" }]);
+      expect(findings).toMatchObject([{ subject: { kind: "datacenter", name: "dc1" }, certainty: "likely" }]);
       expect(textOf(findings[0]?.firstStep ?? "")).toContain("Start s2 with its data");
       expect(textOf(findings[0]?.sentence ?? "")).toMatch(/s1 runs, but has no vote|may not all have a vote/);
       expect(servers).toMatchObject([{ gone: ["s2"] }]);
