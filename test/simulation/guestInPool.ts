@@ -26,7 +26,7 @@ const INFO: PoolInfo = {
 const ADDRESS = { ip: "192.0.2.1", port: 40_000 };
 
 export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
-  readonly observer = new Observer(INFO);
+  readonly observer: Observer;
   /** Called with each event of the view. */
   onEvent: (event: PoolEvent) => void = () => undefined;
   private readonly transport: GuestTransport;
@@ -39,9 +39,11 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
     seed: { readonly node: { readonly address: Address } },
     random: number,
     intervalMs = 5_000,
+    info: Partial<PoolInfo> = {},
   ) {
+    this.observer = new Observer({ ...INFO, ...info });
     this.observer.contact.intervalMs = intervalMs;
-    const all = parseIp("10.0.0.0");
+    const all = parseIp(seed.node.address.ip.replace(/\..*/, ".0.0.0"));
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };
     this.transport = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);

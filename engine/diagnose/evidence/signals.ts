@@ -3,6 +3,7 @@
  * whether a guest, an API, a log or a member list supplied it. Members are identified by name.
  */
 import type { Message } from "../../base/message.ts";
+import { PRODUCTS } from "../../base/products.ts";
 import type { FindingKind } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import type { Member } from "./member.ts";
@@ -41,6 +42,20 @@ export interface Listing {
   readonly failed: readonly string[];
 }
 
+/** Whom a server lists as suspect or failed. Only in a watched pool that `spansDatacenters`. */
+export interface Doubts {
+  readonly kind: "doubts";
+  readonly reporter: string;
+  readonly missed: readonly string[];
+}
+
+export function spansDatacenters({ kind, poolType }: Pick<PoolSignals, "kind" | "poolType">): boolean {
+  return poolType === "wan" || PRODUCTS[kind].onlyServersGossip;
+}
+
+/** In such a pool, the servers behind a cut fail one by one, up to this far apart, ms. */
+export const WAN_SETTLED_MS = 120_000;
+
 /** The state of every member of one pool. Logs don't have that. */
 export interface States {
   readonly kind: "states";
@@ -67,6 +82,7 @@ export type Signal = Dated &
   (
     | Probe
     | Listing
+    | Doubts
     | States
     /** An agent joined at this address, under a new name or after it had left. */
     | { readonly kind: "started"; readonly address: string; readonly name: string }
@@ -102,7 +118,7 @@ export interface HealthMember extends Member {
   readonly label?: Message;
   /**
    * How long it has been in its state, ms; absent if that began before the pool was first read. Compare it only
-   * with other ages or with `SETTLED_MS`: after that time, a pool that is watched keeps its findings until it changes.
+   * with other ages, `SETTLED_MS` or `WAN_SETTLED_MS`: after that, a watched pool keeps its findings until it changes.
    */
   readonly forMs?: number | undefined;
   /** How long it has been listed, ms; absent if it was in the first list. */

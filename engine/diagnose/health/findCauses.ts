@@ -10,9 +10,12 @@ import type { Detection } from "../verdict/finding.ts";
 import { supersedes } from "../verdict/firstStep.ts";
 import type { Cause, Found } from "./cause.ts";
 import { Tally } from "./tally.ts";
+import { withoutAccusations } from "./wanCuts.ts";
 
 export function findCauses(causes: readonly Cause[], pool: PoolSignals): ReadonlyMap<Cause, Detection[]> {
-  const tally = new Tally(pool, new Set());
+  const asRead = new Tally(pool, new Set());
+  const judged = withoutAccusations(asRead);
+  const tally = judged === pool ? asRead : new Tally(judged, new Set());
   const atFirst = causes.map((cause) => ({ cause, found: cause(tally) }));
   const settled = new Map<Cause, readonly Found[]>();
 

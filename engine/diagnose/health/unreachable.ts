@@ -1,12 +1,13 @@
 /** Members that are running but can't be reached at the address that they advertise. */
-import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
-import { isDown, isInPool } from "../../view/memberStates.ts";
-import { clusterName } from "../evidence/member.ts";
-import type { HealthMember, Signal } from "../evidence/signals.ts";
+import { isDown } from "../../view/memberStates.ts";
+import type { HealthMember } from "../evidence/signals.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
-import { isUnanswered, targetsOf, type Tally } from "./tally.ts";
+import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
+import { isUnanswered, type Tally } from "./tally.ts";
+import { isStopped, namesIn, wanCuts, type WanCut } from "./wanCuts.ts";
 
 /** Addresses that usually work only on their own host. */
 const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
@@ -24,7 +25,7 @@ export function unreachableAddress(tally: Tally): Found[] {
   const local = HOST_LOCAL.flatMap(([pattern]) => unreachedIn(tally, troubled, pattern));
 
   // Its address looks fine, but nothing answers there. A whole datacenter is for `datacenterUnreachable`.
-  const lost = new Set(lostDatacenters(tally).flatMap(({ servers }) => servers.map(({ name }) => name)));
+  const lost = behindCuts(tally);
   const others = tally.subjects.filter(
     (name) => !local.includes(name) && !lost.has(name) && isRunningUnreached(tally, name),
   );
@@ -54,76 +55,6 @@ function unreachedIn(tally: Tally, troubled: readonly HealthMember[], network: R
   const healthy = members.filter(({ name, ip }) => ip !== "" && !tally.isDoubted(name));
   if (healthy.length === 0) return unreached.filter((name) => isTimingOutAlive(tally, name));
   return 2 * healthy.filter(({ ip }) => !network.test(ip)).length > healthy.length ? unreached : [];
-}
-
-function isContact(signal: Signal): boolean {
-  return signal.kind === "tcpOnly" || (signal.kind === "probe" && !isUnanswered(signal));
-}
-
-/** The member came back by itself, although connections to it time out. */
-function isTimingOutAlive(tally: Tally, member: string): boolean {
-  const isTimeout = tally.peerProbes(member, "tcp").some(({ outcome }) => outcome === "silent");
-  return isTimeout && tally.count("returned", member) > 0;
-}
-
-/**
- * The members that this one reaches over TCP only, because their UDP answers go to its advertised address.
- */
-function reachedOverTcpBy(tally: Tally, member: string): string[] {
-  return targetsOf(tally.all("tcpOnly").filter(({ from }) => from === member));
-}
-
-/** A member is assumed to be still running for this long after a sign of life, ms. */
-const STILL_RUNNING_MS = 15_000;
-
-/** Whether the member shows signs of life, while nothing answers at its address. */
-function isRunningUnreached(tally: Tally, member: string): boolean {
-  return tally.ownProbes(member).length === 0
-    ? isUnreachedInLogs(tally, member)
-    : isUnreachedFromHere(tally, member);
-}
-
-function isUnreachedInLogs(tally: Tally, member: string): boolean {
-  const signals = tally.about(member);
-  if (signals.some(reachesHost) || !signals.some(isSignOfLife)) return false;
-
-  // web-3 was declared failed, although its own connections to web-1 and web-2 work.
-  const failures = tally.count("failed", member);
-  if (failures > 0 && reachedOverTcpBy(tally, member).length >= 2) return true;
-
-  // It keeps failing and coming back, and connections to it time out.
-  return failures >= 3 && isTimingOutAlive(tally, member);
-}
-
-function isUnreachedFromHere(tally: Tally, member: string): boolean {
-  const signals = tally.about(member);
-  const lastContact = signals.map(reachesHost).lastIndexOf(true);
-  const since = signals.slice(lastContact + 1);
-
-  // Pings with the wrong key get no answer either, so TCP must have failed too.
-  if (!since.some((each) => each.kind === "probe" && each.over === "tcp")) return false;
-
-  // A member that has answered before may only be losing packets, so it must happen twice.
-  const times = since.filter((sign, at) => isSignOfLife(sign) && isMissedAfter(sign, since.slice(at))).length;
-  return times >= (lastContact < 0 ? 1 : 2) && tally.othersAnswering([member], "udp") > 0;
-}
-
-/** It refutes a suspicion, misses three probes right after that, and is suspected again. */
-function isMissedAfter(sign: Signal, later: readonly Signal[]): boolean {
-  const missed = later.filter(({ kind }) => kind === "probe");
-  const isPrompt = (missed[0]?.atMs ?? 0) - (sign.atMs ?? 0) <= STILL_RUNNING_MS;
-  return (
-    isPrompt && missed.length >= 3 && later.some(({ kind }) => kind === "failed" || kind === "suspected")
-  );
-}
-
-function isSignOfLife({ kind }: Signal): boolean {
-  return kind === "returned" || kind === "rise";
-}
-
-/** A host that refuses connections is reachable, and its agent is down. */
-function reachesHost(signal: Signal): boolean {
-  return isContact(signal) || (signal.kind === "probe" && signal.outcome === "refused");
 }
 
 function hostLocalAddress(tally: Tally, members: readonly string[]): Found {
@@ -180,81 +111,61 @@ export function alwaysSuspected(tally: Tally): Found[] {
   }));
 }
 
-interface LostDatacenter {
-  readonly place: string;
-  readonly isRegion: boolean;
-  readonly servers: readonly HealthMember[];
-}
-
-/**
- * A firewall in front of a datacenter silences all its servers at once, but the pool suspects them one by
- * one, and they refute that as long as their own connections work.
- */
-function lostDatacenters(tally: Tally): LostDatacenter[] {
-  const { onlyServersGossip } = PRODUCTS[tally.pool.kind];
-  if (tally.pool.poolType !== "wan" && !onlyServersGossip) return [];
-  const listed = tally.pool.members.filter(
-    (server) => clusterName(server) !== "" && isInPool(server.state) && !tally.explained.has(server.name),
-  );
-
-  // One server of dc2 is lost, and the others have at least missed their last ping.
-  const isLost = ({ name, state }: HealthMember): boolean =>
-    state === "failed" || isSilent(tally, name) || isRunningUnreached(tally, name);
-  const isMissed = (server: HealthMember): boolean =>
-    isLost(server) || tally.ownProbes(server.name).at(-1)?.outcome === "silent";
-  if (listed.every(isMissed)) return [];
-
-  const lostBy = (field: "region" | "datacenter"): LostDatacenter[] =>
-    [...groupBy(listed, ({ agent }) => agent[field])]
-      .filter(([place, servers]) => place !== "" && servers.some(isLost) && servers.every(isMissed))
-      .map(([place, servers]) => ({ place, servers, isRegion: field === "region" }));
-  const regions = lostBy("region");
-  // Nomad's datacenters are zones of one cluster, where the quorum matters most.
-  return regions.length > 0 || onlyServersGossip ? regions : lostBy("datacenter");
+function behindCuts(tally: Tally): Set<string> {
+  return new Set(wanCuts(tally).flatMap(({ far, accused }) => [...namesIn(far), ...accused]));
 }
 
 export function datacenterUnreachable(tally: Tally): Found[] {
-  return lostDatacenters(tally).map(({ place, isRegion, servers }) => {
-    const members = servers.map(({ name }) => name);
+  return wanCuts(tally).map((cut) => {
+    const { near, far, accused, isComplete } = cut;
+    const members = namesIn(far);
     const running = members.filter((name) => isRunningUnreached(tally, name));
-    const isStopped = members.every((name) => tally.wasStopped(name));
-    const subject = isRegion ? msg`The region ${place}` : msg`The datacenter ${place}`;
+    const isRunning = running.length > 0 || far.misses !== undefined;
+    const hasStopped = isStopped(tally, far);
 
     return {
       kind: "wanUnreachable",
-      certainty: "likely",
+      subject:
+        near === undefined ? aboutDatacenter(far.name) : { kind: "link", between: [near.name, far.name] },
+      certainty: isComplete ? "likely" : "possible",
       members,
-      sentence: isStopped ? msg`${subject} is down.` : msg`${subject} is out of reach over the WAN.`,
+      affected: accused,
+      sentence: hasStopped ? msg`All servers of ${far.name} are down.` : cutSentence(tally, cut, isRunning),
       evidence: [
-        servers.every(({ state }) => state === "failed")
-          ? msg`All its servers are listed as failed: ${tally.described(members)}.`
-          : msg`None of its servers answers: ${tally.described(members)}.`,
-        ...(isStopped ? [msg`Their hosts refuse connections.`] : []),
+        far.servers.every(({ state }) => state === "failed")
+          ? msg`All servers of ${far.name} are listed as failed: ${tally.described(members)}.`
+          : msg`These servers are missed over the WAN: ${tally.described(accused)}.`,
+        ...(hasStopped ? [msg`Their hosts refuse connections.`] : []),
         ...running.slice(0, 1).flatMap((name) => doubtsAbout(tally, name)),
       ],
       toBeCertain:
-        isStopped || running.length > 0
+        hasStopped || running.length > 0
           ? ""
-          : msg`Its servers may also be down. List the members on one of them.`,
-      ...(isStopped ? { missing: "stopped" } : { scope: "datacenter", host: place }),
+          : msg`The servers that are missed may also be down. List the members on one of them.`,
+      ...(hasStopped ? { missing: "stopped" } : { scope: "datacenter", host: far.name }),
     };
   });
 }
 
-/** Whether a doubted server's probes time out. Signs of life are slow: a WAN pool exchanges lists once a minute. */
-function isSilent(tally: Tally, member: string): boolean {
-  const probes = tally.ownProbes(member);
-  const missed = probes.slice(probes.map(({ outcome }) => outcome === "silent").lastIndexOf(false) + 1);
-  // A host whose agent is stopped refuses connections.
-  if (missed.length < 3 || !missed.some(({ over }) => over === "tcp")) return false;
-  return tally.isDoubted(member) && tally.othersAnswering([member], "udp") > 0;
+function cutSentence({ pool }: Tally, { near, far, isComplete }: WanCut, isRunning: boolean): Message {
+  const all =
+    PRODUCTS[pool.kind].clusterNoun === "region" ? msg`the other regions` : msg`the other datacenters`;
+  const others = near?.name ?? all;
+  if (isRunning)
+    return isComplete
+      ? msg`${far.name} is cut off from ${others}.`
+      : msg`${far.name} may be cut off from ${others}.`;
+  return isComplete
+    ? msg`${far.name} is down, or cut off from ${others}.`
+    : msg`${far.name} may be down, or cut off from ${others}.`;
 }
 
 export function silentWanServer(tally: Tally): Found[] {
   // Where only servers gossip, this pool is their only one, and a silent server is simply down.
   if (tally.pool.poolType !== "wan" || PRODUCTS[tally.pool.kind].onlyServersGossip) return [];
+  const lost = behindCuts(tally);
   return tally.subjects
-    .filter((name) => isSilent(tally, name))
+    .filter((name) => !lost.has(name) && isSilent(tally, name))
     .map((member) => {
       const name = tally.names([member]);
       return {

@@ -1,7 +1,7 @@
 /** Turns disagreements between reporters' member lists into signals, because the view shows only one side. */
 import type { Member } from "../../../diagnose/evidence/member.ts";
-import type { Listing, Signal } from "../../../diagnose/evidence/signals.ts";
-import { isGone } from "../../../view/memberStates.ts";
+import type { Doubts, Listing, Signal } from "../../../diagnose/evidence/signals.ts";
+import { isDown, isGone } from "../../../view/memberStates.ts";
 import { opposingReporters } from "../../../view/poolFacts.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
 import { stateOf, type MemberState, type PoolInfo, type Reporter } from "../../../view/view.ts";
@@ -31,6 +31,22 @@ export class Disagreements {
       .slice(0, REPORTERS_MAX);
     const lists = this.ofPods(reporters, nowMs) ?? sides.map((side) => this.listOf(side));
     return [...lists, ...this.excluded(latest, nowMs)];
+  }
+
+  doubts(): Doubts[] {
+    const { table } = this.viewBuilder;
+    return this.viewBuilder.get("reporters").flatMap(({ member, problem, states, incarnations }) => {
+      if (member === undefined || problem !== undefined) return [];
+
+      // An answer may be older than the member's refutation.
+      const isRefuted = (id: number): boolean =>
+        stateOf(table.columns.state[id]) === "alive" &&
+        (incarnations[id] ?? 0) < this.viewBuilder.incarnation(id);
+      const missed = [...states].flatMap((code, id) =>
+        isDown(stateOf(code)) && !isRefuted(id) ? table.name(id) : [],
+      );
+      return { kind: "doubts", reporter: table.name(member), missed };
+    });
   }
 
   /** Signals for pods whose lists differ. A difference that appears during observation must last `SETTLED_MS`. */

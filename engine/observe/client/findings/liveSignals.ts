@@ -4,7 +4,9 @@ import { areSame } from "../../../base/collections.ts";
 import { hasRaft } from "../../../base/products.ts";
 import { placedByName, type Member } from "../../../diagnose/evidence/member.ts";
 import {
+  spansDatacenters,
   THIS_MACHINE,
+  WAN_SETTLED_MS,
   type HealthMember,
   type Outage,
   type PoolSignals,
@@ -136,32 +138,35 @@ export class LiveSignals {
     );
 
     const listed = this.listMembers();
+    const info = this.viewBuilder.get("info");
+    // A gossip address doesn't say which product is there.
+    const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
+    const isWide = spansDatacenters({ kind, poolType: info.poolType });
+
     const recorded = this.recordedSignals();
     const signals = [
       ...this.keyRefusals(listed),
       ...this.alwaysSuspected(nowMs, listed),
       ...this.disagreements.signals(nowMs),
+      ...(isWide ? this.disagreements.doubts() : []),
     ];
 
     const raft = this.viewBuilder.get("raftAnswers") ?? [];
     const reporters = this.viewBuilder.get("reporters");
     const problems = this.viewBuilder.get("problems");
     const isComplete = !isIncomplete({ reporters, problems }) && !isRaftOnly({ problems });
-    const info = this.viewBuilder.get("info");
     const pods = podReporters(info, reporters).map(({ member, address }) => [member, address] as const);
 
     // The members' ages matter only in relation to each other, once the latest change has settled.
     const changedAtMs = this.viewBuilder.table.columns.stateSinceMs.reduce((a, b) => Math.max(a, b), 0);
     const knownUntilMs = this.contact.knownUntilMs(nowMs);
-    const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, SETTLED_MS)];
+    const age = [changedAtMs, Math.min(knownUntilMs - changedAtMs, isWide ? WAN_SETTLED_MS : SETTLED_MS)];
     const { last, outages } = this;
     const input = JSON.stringify([info, signals, raft, isComplete, pods, age, outages]);
 
     // A new array would have the pool examined again.
     if (input === last.input && areSame(last.listed, listed) && areSame(last.recorded, recorded)) return;
 
-    // A gossip address doesn't say which product is there.
-    const kind = listed.find(({ agent }) => hasRaft(agent.product))?.agent.product ?? info.kind;
     const members = this.withAges(knownUntilMs, listed, kind, new Map(pods));
     const all: Signal[] = [...recorded, ...signals, { kind: "states", members, isComplete, raft, outages }];
     this.last = {

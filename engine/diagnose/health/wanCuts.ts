@@ -1,0 +1,227 @@
+/**
+ * Finds where a pool of several datacenters or regions is cut. Each side then accuses the other's servers, one by one
+ * and for minutes. The datacenter that is at one end of all accusations is the one that is cut off:
+ *
+ *     fra misses sfo-1, ams misses sfo-2, sfo misses fra-3     sfo
+ *     fra misses sfo-1 and sfo-2                               the link, until a third datacenter tells
+ */
+import { groupBy, memoize } from "../../base/collections.ts";
+import { isDown, isInPool } from "../../view/memberStates.ts";
+import { SETTLED_MS } from "../../view/timings.ts";
+import { clusterName, isPresent } from "../evidence/member.ts";
+import {
+  spansDatacenters,
+  WAN_SETTLED_MS,
+  type Doubts,
+  type HealthMember,
+  type PoolSignals,
+  type Signal,
+} from "../evidence/signals.ts";
+import { allServers } from "./servers.ts";
+import { isRunningUnreached, isSilent } from "./silence.ts";
+import { isAnswered, type Tally } from "./tally.ts";
+
+export interface Site {
+  readonly name: string;
+  readonly servers: readonly HealthMember[];
+  /** Whom most of its servers list as suspect or failed; undefined if none of them was read. */
+  readonly misses: ReadonlySet<string> | undefined;
+}
+
+export interface WanCut {
+  readonly far: Site;
+  /** The other end, if nothing shows which of the two is at fault. */
+  readonly near?: Site;
+  /** One side has lost all servers of the other. */
+  readonly isComplete: boolean;
+  /** The servers, of any side, that are missed because of it. */
+  readonly accused: readonly string[];
+}
+
+interface Accusation {
+  readonly by: Site;
+  readonly of: Site;
+  readonly servers: readonly HealthMember[];
+  readonly isComplete: boolean;
+}
+
+export const wanCuts = memoize((tally: Tally): WanCut[] => {
+  const sites = sitesOf(tally);
+  const lost = sites.filter((site) => isLost(tally, site));
+  const stopped = lost.filter((site) => isStopped(tally, site));
+  const cut = oneCut(
+    tally,
+    sites.filter((site) => !stopped.includes(site)),
+  );
+  if (cut !== undefined) return [cut, ...stopped.map(lossOf)];
+  return sites.every(({ servers }) => servers.every((one) => isMissed(tally, one))) ? [] : lost.map(lossOf);
+});
+
+/** The pool as the other detectors should see it: a server that may only be behind a cut isn't down. */
+export function withoutAccusations(tally: Tally): PoolSignals {
+  const { pool } = tally;
+  const cuts = wanCuts(tally);
+  const unheard = sitesOf(tally).filter((site) => isChanging(site.servers) && !isHeard(tally, site));
+  const excused = new Set([
+    ...cuts.flatMap(({ accused }) => accused),
+    ...unheard.flatMap(namesIn).filter((name) => !tally.wasStopped(name)),
+  ]);
+  if (excused.size === 0) return pool;
+
+  const signals = pool.signals.flatMap((signal): Signal | [] => {
+    if (signal.kind === "list") return cuts.length > 0 ? [] : signal;
+    if (signal.kind === "excluded") return excused.has(signal.member) ? [] : signal;
+    if (signal.kind !== "states") return signal;
+
+    // The servers of a datacenter in which none runs aren't counted anyway.
+    const counted = new Set(signal.members.filter(isPresent).map(clusterName));
+    const members = signal.members.map((one): HealthMember =>
+      one.state === "failed" && excused.has(one.name) && counted.has(clusterName(one))
+        ? { ...one, state: "suspect" }
+        : one,
+    );
+    return { ...signal, members };
+  });
+  return { ...pool, signals };
+}
+
+export function isStopped(tally: Tally, { servers }: Site): boolean {
+  return servers.every(({ name }) => tally.wasStopped(name));
+}
+
+export function namesIn({ servers }: Pick<Site, "servers">): string[] {
+  return servers.map(({ name }) => name);
+}
+
+function lossOf(far: Site): WanCut {
+  return { far, isComplete: true, accused: namesIn(far) };
+}
+
+function oneCut(tally: Tally, sites: readonly Site[]): WanCut | undefined {
+  const all = accusationsAmong(tally, sites);
+  const accused = [...new Set(all.flatMap(namesIn))];
+  if (accused.length < 2 && !all.some(({ isComplete }) => isComplete)) return undefined;
+  if (!accused.some((name) => tally.isDoubted(name))) return undefined;
+
+  const [end, otherEnd] = sites.filter((site) => all.every(({ by, of }) => by === site || of === site));
+  if (end === undefined) return undefined;
+  const bystanders = sites.filter((site) => !all.some(({ by, of }) => by === site || of === site));
+  const complete = all.filter(({ isComplete }) => isComplete);
+  const servers = tally.named(accused);
+
+  if (otherEnd === undefined) {
+    const isAccused = all.some(({ of }) => of === end);
+    // fra has lost ams and sfo, but still reaches nyc.
+    if (!isAccused && bystanders.some((site) => isReached(tally, site, servers))) return undefined;
+    const isComplete = complete.some(({ of }) => of === end) || complete.length === sites.length - 1;
+    return { far: end, isComplete, accused };
+  }
+
+  const [near, far] = end.misses === undefined ? [otherEnd, end] : [end, otherEnd];
+  const isComplete = complete.length > 0;
+  const isFarAlone =
+    isComplete && far.misses === undefined && bystanders.some((site) => isReached(tally, site, servers));
+  return isFarAlone ? lossOf(far) : { near, far, isComplete, accused };
+}
+
+/** Whether a datacenter would be missed by now, if it were behind the same cut as the `lost` servers. */
+function isReached(tally: Tally, site: Site, lost: readonly HealthMember[]): boolean {
+  return !isChanging(lost, isHeard(tally, site) ? SETTLED_MS : WAN_SETTLED_MS);
+}
+
+function accusationsAmong(tally: Tally, sites: readonly Site[]): Accusation[] {
+  const all = sites.flatMap((by) => sites.flatMap((of) => accusation(tally, by, of) ?? []));
+  const isSpreading = isChanging(all.flatMap(({ servers }) => servers));
+  const accusers = new Set(all.map(({ by }) => by));
+  // A few servers may simply be down, unless their datacenter accuses others in turn, or has fallen silent.
+  return all.filter(
+    ({ of, isComplete }) => isComplete || accusers.has(of) || (isSpreading && !isHeard(tally, of)),
+  );
+}
+
+function accusation(tally: Tally, by: Site, of: Site): Accusation | undefined {
+  const { misses } = by;
+  if (by === of || misses === undefined) return undefined;
+  if (of.misses === undefined && isLost(tally, of)) return { by, of, servers: of.servers, isComplete: true };
+
+  const hasFallenSilent = namesIn(of).every(
+    (name) => missedLastProbe(tally, name) && tally.ownProbes(name).some(isAnswered),
+  );
+  const missed = of.servers.filter(({ name }) => hasFallenSilent || misses.has(name));
+  // A server that its own datacenter misses too has a trouble of its own.
+  const servers = missed.filter(({ name }) => of.misses?.has(name) !== true && !tally.wasStopped(name));
+  const isComplete = missed.length === of.servers.length && missed.some(({ state }) => state === "failed");
+  return servers.length === 0 ? undefined : { by, of, servers, isComplete };
+}
+
+/** Those that were read come first, in that order. Nomad's datacenters are zones of one cluster, so its regions count. */
+function sitesOf(tally: Tally): Site[] {
+  if (!spansDatacenters(tally.pool)) return [];
+  const listed = tally.pool.members.filter(
+    (server) => clusterName(server) !== "" && isInPool(server.state) && !tally.explained.has(server.name),
+  );
+  const byName = groupBy(listed, clusterName);
+  if (byName.size < 2) return [];
+
+  const answering = doubtsIn(tally).filter(({ reporter }) => !missedLastProbe(tally, reporter));
+  const read = groupBy(answering, ({ reporter }) => tally.named([reporter]).map(clusterName).join());
+  return [...new Set([...read.keys(), ...byName.keys()])].flatMap((name) => {
+    const servers = byName.get(name);
+    const lists = read.get(name);
+    return servers === undefined ? [] : { name, servers, misses: lists && missedByMost(lists) };
+  });
+}
+
+/** A list of an unknown server speaks for all that are alive in it. */
+function doubtsIn(tally: Tally): readonly Omit<Doubts, "kind">[] {
+  if (tally.all("doubts").length > 0) return tally.all("doubts");
+  return tally.all("states").flatMap(({ members }) => {
+    const missed = members.filter(({ state }) => isDown(state)).map(({ name }) => name);
+    return members.filter(({ state }) => state === "alive").map(({ name }) => ({ reporter: name, missed }));
+  });
+}
+
+function missedByMost(lists: readonly Pick<Doubts, "missed">[]): Set<string> {
+  const votes = groupBy(
+    lists.flatMap(({ missed }) => missed),
+    (name) => name,
+  );
+  return new Set([...votes].flatMap(([name, { length }]) => (2 * length > lists.length ? name : [])));
+}
+
+/** Whether anything but the lack of a failure shows that some of its servers can be reached. */
+function isHeard(tally: Tally, { name, servers, misses }: Site): boolean {
+  if (misses !== undefined || servers.some((one) => tally.ownProbes(one.name).slice(-1).some(isAnswered)))
+    return true;
+
+  const { raft } = allServers(tally.pool).find(({ cluster }) => cluster === name) ?? {};
+  // With a leader, most of its servers run, whatever gossip says.
+  const areMostMissed = 2 * servers.filter(({ state }) => isDown(state)).length > servers.length;
+  return raft !== undefined && !(raft.leader && areMostMissed);
+}
+
+function isChanging(servers: readonly HealthMember[], withinMs = WAN_SETTLED_MS): boolean {
+  return servers.some(
+    ({ state, forMs = Infinity }) => state === "suspect" || (state === "failed" && forMs < withinMs),
+  );
+}
+
+/**
+ * A firewall in front of a datacenter silences all its servers at once, but the pool suspects them one by
+ * one, and they refute that as long as their own connections work.
+ */
+function isLost(tally: Tally, { servers }: Site): boolean {
+  return servers.some((one) => isOutOfReach(tally, one)) && servers.every((one) => isMissed(tally, one));
+}
+
+function isOutOfReach(tally: Tally, { name, state }: HealthMember): boolean {
+  return state === "failed" || isSilent(tally, name) || isRunningUnreached(tally, name);
+}
+
+function isMissed(tally: Tally, server: HealthMember): boolean {
+  return isOutOfReach(tally, server) || missedLastProbe(tally, server.name);
+}
+
+function missedLastProbe(tally: Tally, name: string): boolean {
+  return tally.ownProbes(name).at(-1)?.outcome === "silent";
+}
