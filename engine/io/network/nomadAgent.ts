@@ -58,6 +58,8 @@ export class NomadAgent implements ApiAgent {
       ...raft,
       // Raft's answers are then those of another server.
       ...(region !== list.value.region && { self: undefined, apiHost: "" }),
+      // Without peers, nothing else shows which region they are about.
+      ...(region !== list.value.region && raft.status?.peers.length === 0 && { forwardedTo: region }),
       coordinates: [],
     });
   }
