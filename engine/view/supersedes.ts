@@ -87,7 +87,9 @@ export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>>
   pools: [EFFECTS, SYMPTOMS, SEPARATION, { kinds: ["pools"], atLeast: "certain", atMost: "likely" }],
   raft: [
     EFFECTS,
-    SYMPTOMS,
+    { ...SYMPTOMS, atLeast: "likely" },
+    // If nothing has merged, the outage is still there.
+    { kinds: SYMPTOMS.kinds.filter((kind) => kind !== "quorumLost") },
     SEPARATION,
     { kinds: ["pools", "raft"], atLeast: "certain", atMost: "likely" },
     { kinds: ["raft", "one-sided"], atLeast: "likely", atMost: "possible" },

@@ -4,6 +4,7 @@ import { distinct } from "../../base/message.ts";
 import type { ProductId } from "../../base/products.ts";
 import { countsServers, isMerge } from "../../view/findingKinds.ts";
 import { datacentersIn } from "../../view/subject.ts";
+import { cutRaft } from "../detectors/cutRaft.ts";
 import { declaredLanes } from "../detectors/declaredLanes.ts";
 import { differentData } from "../detectors/differentData.ts";
 import { federation } from "../detectors/federation.ts";
@@ -73,6 +74,7 @@ const DETECTORS: readonly (Detector | Cause)[] = [
   sharedRaft,
   declaredLanes,
   serverSets,
+  cutRaft,
   raftInLogs,
   otherProduct,
   oneSidedMerge,
