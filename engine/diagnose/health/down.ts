@@ -216,7 +216,8 @@ function standingOfMissing(servers: Servers): Found["missing"] {
 
   // There is only gossip to go by.
   if (peers === undefined) {
-    if (tolerance < 0 && running.length > 0) return "majority";
+    const isLeaderless = servers.raft?.leader === "" && !servers.raft.mayHaveLeader;
+    if (tolerance < 0 && running.length > 0 && !isLeaderless) return "majority";
     return mayBeNew(servers) ? "neverSeen" : "stopped";
   }
 

@@ -1,6 +1,6 @@
 /** What the servers' own answers show: no leader, a server that doesn't follow, or a peer without a server. */
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
-import { raftProductOf } from "../../base/products.ts";
+import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
 import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
@@ -17,8 +17,12 @@ import type { Tally } from "./tally.ts";
 export function noLeader(tally: Tally): Found[] {
   return allServers(tally.pool).flatMap((servers) => {
     const [found] = [...noLeaderNow(tally, servers), ...outageGoesOn(tally, servers)];
-    return found ?? [];
+    return found === undefined ? [] : { ...found, isReadFromAfar: isReadFromAfar(tally, servers) };
   });
+}
+
+function isReadFromAfar({ pool }: Tally, { raft }: Servers): boolean {
+  return isWanPool(pool.kind, pool.poolType) || raft?.answers[0]?.forwardedTo !== undefined;
 }
 
 function noLeaderNow(tally: Tally, servers: Servers): Found[] {
@@ -52,7 +56,7 @@ function noLeaderNow(tally: Tally, servers: Servers): Found[] {
         .slice(0, 5)
         .map(({ from, peers }) => msg`${from}: no leader, and ${peers.length}{one peer|# peers}.`),
       // Without a leader, `list-peers` may fail, and so may every token.
-      toBeCertain: msg`Run \`curl 'localhost:${String(ports.http)}/v1/status/leader?stale'\` on each server: one that is cut off knows no leader either.`,
+      toBeCertain: msg`Run \`curl 'localhost:${String(ports.http)}/v1/status/leader?stale'\` on each server of ${placeOf(servers)}: one that is cut off knows no leader either.`,
       port: rpcPort(tally, servers),
     },
   ];

@@ -70,6 +70,8 @@ export interface Situation extends Facts {
   readonly namespace?: string | undefined;
   /** The options with which a command reads the pool. */
   readonly source?: string;
+  /** It was read through another datacenter, so the same source won't do for a recovery. */
+  readonly isReadFromAfar?: boolean;
   /** A peer without a server, which the leader can remove. */
   readonly deadPeer?: RaftPeer | undefined;
   /** The ring that has `members` as its instances. */

@@ -14,7 +14,7 @@ import { isNodeId, peerName } from "../evidence/raft.ts";
 import { listPeers } from "./checks.ts";
 import type { Situation } from "./finding.ts";
 import { KEEP_SERVERS, NEVER_RETURN, recover, setting } from "./layerSteps.ts";
-import { caution, detail, say, type Part, type Parts, type StepWords } from "./stepParts.ts";
+import { caution, detail, say, withTarget, type Part, type Parts, type StepWords } from "./stepParts.ts";
 import { namesOf } from "./words.ts";
 
 /** How to replace an agent's gossip key. Restarting with another `encrypt` isn't enough. */
@@ -33,9 +33,10 @@ function gossipPort(port = 0): Message {
 const KEEP_OTHERS = caution(msg`Until then, don't restart or stop another server.`);
 
 /** Adds what must not be done while servers are missing. */
-function whileMissing({ kind, whoCount = 0 }: Situation, ...step: Parts): Parts {
+function whileMissing(situation: Situation, ...step: Parts): Parts {
+  const { kind, whoCount = 0 } = situation;
   if (kind === "quorumLost")
-    return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`)];
+    return [...step, ...recover(msg`Only if ${whoCount}{it is|they are} lost for good:`, situation)];
   return kind === "serversDown" ? [...step, KEEP_OTHERS] : step;
 }
 
@@ -58,11 +59,15 @@ function startUnlessRecovered(situation: Situation): Part {
 }
 
 /** Nomad removes a peer only by its ID. */
-export function removePeer(condition: Message, { program, deadPeer }: Situation): Parts {
+export function removePeer(condition: Message, situation: Situation): Parts {
+  const { program, deadPeer } = situation;
   const command = raftProductOf(program).raft.removePeer;
   return deadPeer !== undefined && isNodeId(deadPeer.id)
-    ? [say(condition, command.replace(/ID$/, deadPeer.id))]
-    : [say(condition, term(command)), say(msg`This shows its ID:`, listPeers(program))];
+    ? [say(condition, withTarget(command.replace(/ID$/, deadPeer.id), situation))]
+    : [
+        say(condition, withTarget(command, situation)),
+        say(msg`This shows its ID:`, withTarget(listPeers(program), situation)),
+      ];
 }
 
 /** `where` says which rules may be in the way. */
@@ -92,7 +97,7 @@ export const HEALTH_STEPS = {
     const { program, host = "", who = "", members = [], whoCount = members.length } = situation;
     return whileMissing(
       situation,
-      say(msg`Ask ${host} who leads:`, listPeers(program)),
+      say(msg`Ask ${host} who leads:`, withTarget(listPeers(program), situation)),
       say(msg`Only if none does, start ${who} with ${whoCount}{its|their} data.`),
       detail(msg`If one does, add empty servers instead, without \`bootstrap_expect\`.`),
     );
@@ -118,7 +123,7 @@ export const HEALTH_STEPS = {
     msg`Check whether the hosts of ${who} still exist. If they do, run ${CLI.diagnose} on the log of one of them.`,
   compareWithLan: ({ host = "", port }) => [
     say(
-      msg`If this lists all servers as alive in ${host}, open ${gossipPort(port)} between them, for TCP and UDP:`,
+      msg`Run this in ${host}. If it lists all servers as alive, open ${gossipPort(port)} between them, for TCP and UDP:`,
       term("consul members"),
     ),
     detail(msg`Otherwise check that datacenter's LAN pool first.`),
@@ -135,13 +140,16 @@ export const HEALTH_STEPS = {
     ),
     caution(msg`If it isn't, start its old servers with their data. Don't use peers.json.`),
   ],
-  correctPeers: recover(
-    msg`If another server has a leader, join that one. Otherwise, with the URL of each server:`,
-  ),
-  restoreAddresses: recover(msg`Give the servers their old addresses back. If they must keep the new ones:`),
+  correctPeers: (situation) =>
+    recover(
+      msg`If another server has a leader, join that one. Otherwise, with the URL of each server:`,
+      situation,
+    ),
+  restoreAddresses: (situation) =>
+    recover(msg`Give the servers their old addresses back. If they must keep the new ones:`, situation),
   awaitAddresses: ({ port = 0 }) => [
     say(
-      msg`Wait a minute: Consul follows servers that have moved. If \`consul info\` then shows no leader, open TCP port ${port} between them.`,
+      msg`Wait a minute: Consul follows servers that have moved. If \`consul info\` on them then shows no leader, open TCP port ${port} between them.`,
     ),
     KEEP_SERVERS,
   ],
@@ -168,7 +176,7 @@ export const HEALTH_STEPS = {
     const join = term(agentProductOf(kind).commands.join);
     if (hasRaft(kind))
       return [
-        say(msg`Compare the Raft peers of both sides first:`, listPeers(program)),
+        say(msg`Compare the Raft peers first, on a server of each side:`, listPeers(program)),
         caution(msg`If each side has its own leader, don't join them: one side would lose its data.`),
         detail(msg`Otherwise, join them with \`${join}\` and set \`retry_join\`.`),
       ];

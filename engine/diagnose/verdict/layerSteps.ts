@@ -12,7 +12,17 @@ import { quoteIfNeeded } from "../../base/shell.ts";
 import { isServer } from "../evidence/member.ts";
 import { askFor, listPeers } from "./checks.ts";
 import type { Situation } from "./finding.ts";
-import { caution, detail, say, type Part, type Parts, type StepWords } from "./stepParts.ts";
+import {
+  caution,
+  detail,
+  say,
+  targetOf,
+  whereToRun,
+  withTarget,
+  type Part,
+  type Parts,
+  type StepWords,
+} from "./stepParts.ts";
 
 /** Old servers form a quorum of their own, and then rejoin without what was written since. */
 export const NEVER_RETURN = msg`A server that is missing from peers.json must never return to that cluster with its old \`raft\` folder.`;
@@ -27,10 +37,13 @@ const UNNAMED_SETTINGS = {
 export const KEEP_SERVERS = caution(msg`Don't force-leave a server or delete its data.`);
 
 /** The last resort, under its condition. */
-export function recover(condition: Message): Parts {
+export function recover(condition: Message, situation: Situation): Parts {
+  const target = situation.isReadFromAfar ? targetOf(situation) : undefined;
   return [
     KEEP_SERVERS,
-    { ...say(condition, term("lanekeeper peers-json")), needsSource: true },
+    target === undefined
+      ? { ...say(condition, term("lanekeeper peers-json")), needsSource: true }
+      : say(condition, `lanekeeper peers-json URL_OF_A_SERVER_IN_${target}`),
     detail(NEVER_RETURN),
   ];
 }
@@ -89,9 +102,10 @@ function checkService(situation: Situation): Parts {
   ];
 }
 
-function readPeers(program: ProductId): Part {
+function readPeers(situation: Situation): Part {
+  const { program } = situation;
   return hasRaft(program)
-    ? say(msg`Run this on each server:`, listPeers(program))
+    ? say(msg`Run this on each server:`, withTarget(listPeers(program), situation))
     : say(msg`List Raft's peers on each server.`);
 }
 
@@ -148,13 +162,15 @@ export const LAYER_STEPS = {
   ],
   readOtherLog: ({ host = "" }) =>
     msg`Read the log of ${host} for the same time. The end that cuts a connection logs why.`,
-  reopenRpc: ({ program, port = 0 }) => [
-    { ...readPeers(program), only: "inFull" },
-    say(msg`Open port ${port} between the servers that run. If none has a leader, start the others again.`),
-    ...recover(msg`Only if they are lost for good:`),
+  reopenRpc: (situation) => [
+    { ...readPeers(situation), only: "inFull" },
+    say(
+      msg`Open port ${situation.port ?? 0} between the servers that run. If none has a leader, start the others again.`,
+    ),
+    ...recover(msg`Only if they are lost for good:`, situation),
   ],
-  readPeers: ({ program }) => [
-    readPeers(program),
+  readPeers: (situation) => [
+    readPeers(situation),
     say(msg`That shows whether the others have a leader, and who votes.`),
     caution(msg`Don't delete any data.`),
   ],
@@ -181,19 +197,20 @@ export const LAYER_STEPS = {
       say(msg`Start the agent, or set ${option} to where it listens. Then:`, askFor(program).members.command),
     ];
   },
-  removeOldName: ({ program, members: [old] = [] }) => {
+  removeOldName: (situation) => {
+    const { program, members: [old] = [] } = situation;
     const { commands } = PRODUCTS[program];
     // Stays English: it is a command.
     return old === undefined || commands === undefined || isServer(old)
       ? [
-          readPeers(program),
+          readPeers(situation),
           caution(
             msg`Force-leave the old name only if the other voters are a majority without this host: that can take the host out of Raft.`,
           ),
         ]
       : [
           say(
-            msg`Unless ${old.name} still runs on another host:`,
+            msg`Unless ${old.name} still runs on another host, run this in ${whereToRun(situation)}:`,
             `${commands.forceLeave} -prune ${quoteIfNeeded(old.name)}`,
           ),
         ];

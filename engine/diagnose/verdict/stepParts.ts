@@ -5,7 +5,9 @@
  *     [say(msg`If web-7 is gone for good:`, "consul force-leave web-7"), detail(msg`Agents try it for 72 hours.`)]
  */
 import { joinMessages, listed, msg, type Message, type Sentence } from "../../base/message.ts";
+import { raftProductOf } from "../../base/products.ts";
 import type { Step, StepPart } from "../../view/report/parts.ts";
+import { datacentersIn } from "../../view/subject.ts";
 import type { Situation } from "./finding.ts";
 
 export interface Part extends StepPart {
@@ -33,6 +35,26 @@ export function detail(text: Message, ...commands: readonly Message[]): Part {
 /** Stands in for details that can't be done without, and says where they are. */
 export function pointer(text: Message): Part {
   return { text, only: "inReport" };
+}
+
+/** The one datacenter or region that a step is about. The name comes from the network, so an odd one isn't printed. */
+export function targetOf({ subject }: Situation): string | undefined {
+  const [name, another] = subject === undefined ? [] : datacentersIn(subject);
+  if (name === undefined || another !== undefined) return undefined;
+  return /^\w[\w.-]*$/.test(name) ? name : "NAME";
+}
+
+/** For a command that agents forward. Without a target, it acts wherever the user's shell points. */
+export function withTarget(command: string, situation: Situation): string {
+  const target = targetOf(situation);
+  return target === undefined
+    ? command
+    : `${command} -${raftProductOf(situation.program).clusterNoun} ${target}`;
+}
+
+/** For a command that isn't forwarded. */
+export function whereToRun(situation: Situation): Message {
+  return targetOf(situation) ?? msg`this cluster`;
 }
 
 export function partsOf(words: StepWords, situation: Situation): Parts {

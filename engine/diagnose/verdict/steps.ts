@@ -13,7 +13,17 @@ import { isRaftAtRisk, type Situation } from "./finding.ts";
 import { HEALTH_STEPS, openUdp, removePeer, replaceKey } from "./healthSteps.ts";
 import { ingestersPage, LAYER_STEPS, setting } from "./layerSteps.ts";
 import { isRing } from "./pools.ts";
-import { caution, detail, inFull, pointer, say, type Part, type Parts, type StepWords } from "./stepParts.ts";
+import {
+  caution,
+  detail,
+  inFull,
+  pointer,
+  say,
+  whereToRun,
+  type Part,
+  type Parts,
+  type StepWords,
+} from "./stepParts.ts";
 
 /** A port that no product uses, so that a request can't reach a service running on the user's machine. */
 const FORWARDED_PORT = 17_946;
@@ -112,9 +122,12 @@ export const FIRST = {
     HOLD_STILL,
     say(msg`See whether they share Raft, on a server of each side:`, listPeers("consul")),
   ],
-  readWan: [
+  readWan: (situation) => [
     HOLD_STILL,
-    say(msg`Run this on a server, and diagnose its output:`, term("consul members -wan -detailed")),
+    say(
+      msg`Run this on a server of ${whereToRun(situation)}, and diagnose its output:`,
+      term("consul members -wan -detailed"),
+    ),
     detail(msg`It shows whether one agent joined or the whole LAN pool.`),
   ],
   ifTwoPools,
@@ -163,10 +176,10 @@ export const FIRST = {
         ]),
     NO_RULES,
   ],
-  forgetAddress: ({ members: [member] = [] }) => [
+  forgetAddress: (situation) => [
     say(
-      msg`If that member is coming back, start it now, so that it announces its new address. If it is gone for good:`,
-      `consul force-leave ${quoteIfNeeded(member?.name ?? "NAME")}`,
+      msg`If that member is coming back, start it now, to announce its new address. If it is gone for good, in ${whereToRun(situation)}:`,
+      `consul force-leave ${quoteIfNeeded(situation.members?.[0]?.name ?? "NAME")}`,
     ),
     detail(
       msg`Agents try a failed member's address for 72 hours. For lasting protection, give each installation its own gossip key.`,
