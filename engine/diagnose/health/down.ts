@@ -1,6 +1,6 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
-import { raftProductOf } from "../../base/products.ts";
+import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { isPresent, isWanSelf } from "../evidence/member.ts";
@@ -19,7 +19,7 @@ import {
   whomToStart,
 } from "./serverWords.ts";
 import type { HealthMember } from "../evidence/signals.ts";
-import { aboutDatacenter } from "../evidence/subjects.ts";
+import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import { sortedNames, type Tally } from "./tally.ts";
 
 export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
@@ -133,8 +133,11 @@ export function serversDown(tally: Tally): Found[] {
 }
 
 function tooFew(tally: Tally, servers: Servers): Found {
+  // It may still run and vote in its datacenter.
+  const isOneOffWan = isWanPool(tally.pool.kind, tally.pool.poolType) && servers.down.length === 1;
   return {
     ...aboutServers(tally, servers),
+    ...(isOneOffWan && { subject: aboutMembers(servers.down) }),
     kind: "serversDown",
     sentence: joinMessages([
       lacksLeader(servers) ? noLeaderSentence(placeOf(servers), servers.raft?.mayHaveLeader) : "",

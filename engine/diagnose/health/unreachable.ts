@@ -7,7 +7,7 @@ import { aboutDatacenter } from "../evidence/subjects.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
 import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
 import { isUnanswered, type Tally } from "./tally.ts";
-import { isStopped, namesIn, wanCuts, type WanCut } from "./wanCuts.ts";
+import { behindCuts, isStopped, namesIn, wanCuts, type WanCut } from "./wanCuts.ts";
 
 /** Addresses that usually work only on their own host. */
 const HOST_LOCAL: readonly (readonly [RegExp, () => Message])[] = [
@@ -109,10 +109,6 @@ export function alwaysSuspected(tally: Tally): Found[] {
     evidence: [msg`It has refuted ${times} suspicions since it started, at least one a minute.`],
     toBeCertain: msg`Try to connect to ${tally.address(member)} from another member's host.`,
   }));
-}
-
-function behindCuts(tally: Tally): Set<string> {
-  return new Set(wanCuts(tally).flatMap(({ far, accused }) => [...namesIn(far), ...accused]));
 }
 
 export function datacenterUnreachable(tally: Tally): Found[] {

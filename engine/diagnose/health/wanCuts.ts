@@ -19,7 +19,7 @@ import {
 } from "../evidence/signals.ts";
 import { allServers } from "./servers.ts";
 import { isRunningUnreached, isSilent } from "./silence.ts";
-import { isAnswered, type Tally } from "./tally.ts";
+import { isAnswered, isUnanswered, type Tally } from "./tally.ts";
 
 export interface Site {
   readonly name: string;
@@ -54,18 +54,23 @@ export const wanCuts = memoize((tally: Tally): WanCut[] => {
     sites.filter((site) => !stopped.includes(site)),
   );
   if (cut !== undefined) return [cut, ...stopped.map(lossOf)];
-  return sites.every(({ servers }) => servers.every((one) => isMissed(tally, one))) ? [] : lost.map(lossOf);
+  return sites.some((site) => !lost.includes(site) && isHeard(tally, site)) ? lost.map(lossOf) : [];
 });
+
+/** The servers that a cut explains, or may turn out to: nothing is heard of their datacenter, which is losing some. */
+export function behindCuts(tally: Tally): Set<string> {
+  const unheard = sitesOf(tally).filter((site) => isChanging(site.servers) && !isHeard(tally, site));
+  return new Set([
+    ...wanCuts(tally).flatMap(({ accused }) => accused),
+    ...unheard.flatMap(namesIn).filter((name) => !tally.wasStopped(name)),
+  ]);
+}
 
 /** The pool as the other detectors should see it: a server that may only be behind a cut isn't down. */
 export function withoutAccusations(tally: Tally): PoolSignals {
   const { pool } = tally;
   const cuts = wanCuts(tally);
-  const unheard = sitesOf(tally).filter((site) => isChanging(site.servers) && !isHeard(tally, site));
-  const excused = new Set([
-    ...cuts.flatMap(({ accused }) => accused),
-    ...unheard.flatMap(namesIn).filter((name) => !tally.wasStopped(name)),
-  ]);
+  const excused = behindCuts(tally);
   if (excused.size === 0) return pool;
 
   const signals = pool.signals.flatMap((signal): Signal | [] => {
@@ -126,7 +131,9 @@ function oneCut(tally: Tally, sites: readonly Site[]): WanCut | undefined {
 
 /** Whether a datacenter would be missed by now, if it were behind the same cut as the `lost` servers. */
 function isReached(tally: Tally, site: Site, lost: readonly HealthMember[]): boolean {
-  return !isChanging(lost, isHeard(tally, site) ? SETTLED_MS : WAN_SETTLED_MS);
+  const isSeenFromHere = lost.some(({ name }) => silentSinceMs(tally, name) !== undefined);
+  const answers = isSeenFromHere ? answersNow(tally, site) : undefined;
+  return answers ?? !isChanging(lost, isHeard(tally, site) ? SETTLED_MS : WAN_SETTLED_MS);
 }
 
 function accusationsAmong(tally: Tally, sites: readonly Site[]): Accusation[] {
@@ -144,18 +151,19 @@ function accusation(tally: Tally, by: Site, of: Site): Accusation | undefined {
   if (by === of || misses === undefined) return undefined;
   if (of.misses === undefined && isLost(tally, of)) return { by, of, servers: of.servers, isComplete: true };
 
-  const hasFallenSilent = namesIn(of).every(
-    (name) => missedLastProbe(tally, name) && tally.ownProbes(name).some(isAnswered),
+  const isUnheard = of.misses === undefined && answersNow(tally, of) === false;
+  const missed = of.servers.filter(
+    ({ name }) => misses.has(name) || (isUnheard && silentSinceMs(tally, name) !== undefined),
   );
-  const missed = of.servers.filter(({ name }) => hasFallenSilent || misses.has(name));
   // A server that its own datacenter misses too has a trouble of its own.
   const servers = missed.filter(({ name }) => of.misses?.has(name) !== true && !tally.wasStopped(name));
-  const isComplete = missed.length === of.servers.length && missed.some(({ state }) => state === "failed");
+  const hasAnyFailed = [...missed, ...by.servers].some(({ state }) => state === "failed");
+  const isComplete = missed.length === of.servers.length && hasAnyFailed;
   return servers.length === 0 ? undefined : { by, of, servers, isComplete };
 }
 
 /** Those that were read come first, in that order. Nomad's datacenters are zones of one cluster, so its regions count. */
-function sitesOf(tally: Tally): Site[] {
+const sitesOf = memoize((tally: Tally): readonly Site[] => {
   if (!spansDatacenters(tally.pool)) return [];
   const listed = tally.pool.members.filter(
     (server) => clusterName(server) !== "" && isInPool(server.state) && !tally.explained.has(server.name),
@@ -167,10 +175,11 @@ function sitesOf(tally: Tally): Site[] {
   const read = groupBy(answering, ({ reporter }) => tally.named([reporter]).map(clusterName).join());
   return [...new Set([...read.keys(), ...byName.keys()])].flatMap((name) => {
     const servers = byName.get(name);
-    const lists = read.get(name);
-    return servers === undefined ? [] : { name, servers, misses: lists && missedByMost(lists) };
+    if (servers === undefined) return [];
+    const lists = answersNow(tally, { servers }) === false ? undefined : read.get(name);
+    return { name, servers, misses: lists && missedByMost(lists) };
   });
-}
+});
 
 /** A list of an unknown server speaks for all that are alive in it. */
 function doubtsIn(tally: Tally): readonly Omit<Doubts, "kind">[] {
@@ -191,13 +200,31 @@ function missedByMost(lists: readonly Pick<Doubts, "missed">[]): Set<string> {
 
 /** Whether anything but the lack of a failure shows that some of its servers can be reached. */
 function isHeard(tally: Tally, { name, servers, misses }: Site): boolean {
-  if (misses !== undefined || servers.some((one) => tally.ownProbes(one.name).slice(-1).some(isAnswered)))
-    return true;
+  if (misses !== undefined || answersNow(tally, { servers }) === true) return true;
 
   const { raft } = allServers(tally.pool).find(({ cluster }) => cluster === name) ?? {};
   // With a leader, most of its servers run, whatever gossip says.
   const areMostMissed = 2 * servers.filter(({ state }) => isDown(state)).length > servers.length;
   return raft !== undefined && !(raft.leader && areMostMissed);
+}
+
+/** Answers from before the first server fell silent don't count. Undefined if this machine hasn't asked. */
+function answersNow(tally: Tally, site: Pick<Site, "servers">): boolean | undefined {
+  const latest = namesIn(site).flatMap((name) => tally.ownProbes(name).slice(-1));
+  if (latest.length === 0) return undefined;
+  return latest.some((probe) => !isUnanswered(probe) && (probe.atMs ?? Infinity) >= firstSilenceMs(tally));
+}
+
+const firstSilenceMs = memoize((tally: Tally): number => {
+  const times = tally.probed.flatMap((name) => silentSinceMs(tally, name) ?? []);
+  return times.length === 0 ? -Infinity : Math.min(...times);
+});
+
+/** Undefined for a server that answers this machine, or never has. */
+function silentSinceMs(tally: Tally, name: string): number | undefined {
+  const probes = tally.ownProbes(name);
+  const answered = probes.map(isAnswered).lastIndexOf(true);
+  return answered >= 0 && missedLastProbe(tally, name) ? probes[answered + 1]?.atMs : undefined;
 }
 
 function isChanging(servers: readonly HealthMember[], withinMs = WAN_SETTLED_MS): boolean {

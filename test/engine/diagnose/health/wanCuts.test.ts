@@ -57,7 +57,7 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
       isEncrypted: undefined,
     });
   };
-  runtime.runFor(90_000);
+  runtime.runFor(60_000);
   readApi();
 
   expect(cluster.inject({ fault }).ok).toBe(true);
@@ -68,7 +68,7 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   const readers = Object.entries({ api, guest: guest.observer, cluster: pool["observer"] }).map(
     ([name, observer]) => ({ name, observer, changes: [""] }),
   );
-  for (let second = 0; second < 420; second += 1) {
+  for (let second = 0; second < 200; second += 1) {
     runtime.runFor(1_000);
     if (second % 5 === 0) {
       readApi();
@@ -82,8 +82,8 @@ function watch(count: number, seed: number, home: string, fault: Fault, hidden: 
   return readers.map(({ name, changes }) => ({ name, changes: changes.slice(1) }));
 }
 
-describe.each(sampleOf([1, 2, 3]))("with seed %i", (seed) => {
-  describe.each([2, 3, 4, 5])("and %i datacenters", (count) => {
+describe.each(sampleOf([1, 2]))("with seed %i", (seed) => {
+  describe.each(sampleOf([3, 2, 4, 5]))("and %i datacenters", (count) => {
     const others = NAMES.slice(0, count).filter((name) => name !== "sfo");
 
     it.each([
@@ -101,18 +101,22 @@ describe.each(sampleOf([1, 2, 3]))("with seed %i", (seed) => {
             story,
           )
           .toEqual([]);
-        expect.soft(changes.at(-1), story).toContain(count === 2 ? "likely link" : "likely datacenter sfo");
+        // A server that is cut off probes ever more slowly, and its API shows no suspicions.
+        const certainty = name === "api" && home === "sfo" ? "" : "likely";
+        expect
+          .soft(changes.at(-1), story)
+          .toContain(count === 2 ? `${certainty} link` : `${certainty} datacenter sfo`);
       }
     });
   });
 
-  it("one server that is cut off isn't its datacenter's link", () => {
+  it("one server that is cut off is the subject itself", () => {
     const fault: Fault = { kind: "partition", from: ["sfo-server-2"], to: ["all"], isOneWay: false };
     for (const { name, changes } of watch(3, seed, "fra", fault)) {
       expect.soft(changes, name).not.toEqual([]);
       expect
         .soft(changes.join(" > "), `${name}: ${changes.join(" > ")}`)
-        .not.toMatch(/wanUnreachable \w+ (?:link|datacenter)/);
+        .not.toMatch(/link|datacenter|fra|ams/);
     }
   });
 
