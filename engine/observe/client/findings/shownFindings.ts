@@ -40,7 +40,7 @@ export class ShownFindings {
       this.notify(nowMs, finding, { kind: "healthEnded", detail });
     }
     const lingering = missing.filter((known) => this.lingers(nowMs, known, found));
-    const current = found.map((finding) => this.announce(nowMs, finding));
+    const current = found.map((finding) => this.announce(nowMs, this.steadied(finding)));
     this.known = new Map([...current, ...lingering].map((known) => [known.finding.id, known]));
     const shown = [...current, ...lingering.filter(({ finding }) => isAboutHealth(finding))];
     return shown.map(({ finding, sinceMs }) => ({
@@ -48,6 +48,15 @@ export class ShownFindings {
       members: finding.members.flatMap(({ name }) => this.viewBuilder.table.find(name) ?? []),
       sinceMs,
     }));
+  }
+
+  /** The lists of two sides are read in turn, so a cut that was established can look partial again. */
+  private steadied(finding: Finding): Finding {
+    if (!isWanCut(finding) || finding.certainty !== "possible") return finding;
+    const earlier = this.known.get(finding.id)?.finding;
+    return earlier?.certainty === "likely" && earlier.subject.kind === finding.subject.kind
+      ? earlier
+      : finding;
   }
 
   /** False once the finding has ended, or another cause has taken its place. */

@@ -159,7 +159,7 @@ describe("Raft's peers", () => {
   it("are read before a majority starts with its data, because the others may have been recovered", () => {
     const [finding] = findingsIn(evidence([servers("aff")]));
     expect(textOf(finding?.firstStep ?? "")).toMatch(
-      /^Ask s1 who leads: `.*list-peers -stale`\. Only if none does, start/,
+      /^Ask s1 who leads: `.*list-peers -stale -datacenter dc1`\. Only if none does, start/,
     );
   });
 

@@ -63,7 +63,7 @@ describe("the answers on the RPC port", () => {
     ],
     ["two forgotten", "a", "1::123", "quorumLost startPeers"],
     ["two empty replacements", "a--aa", "1::123 4:: 5::", "quorumLost startPeers"],
-    ["an empty replacement alone", "affa", "4::", "quorumLost startIfLeaderless"],
+    ["an empty replacement alone", "affa", "4::", "quorumLost startUnlessRecovered"],
     ["new addresses", "---aaa", "4::123 5::123 6::123", "noLeader awaitAddresses"],
     ["a leader that Raft has at its old address", "---aaa", "5:4:156", ""],
     ["a leader after a recovery", "aff", "1:1:1", "serversDown addEmptyServers"],

@@ -101,6 +101,7 @@ describe.each(sampleOf([1, 2]))("with seed %i", (seed) => {
             story,
           )
           .toEqual([]);
+        expect.soft(story).not.toMatch(/likely datacenter.*possible/);
         // A server that is cut off probes ever more slowly, and its API shows no suspicions.
         const certainty = name === "api" && home === "sfo" ? "" : "likely";
         expect
