@@ -42,7 +42,7 @@ export function isServer(view: PoolView, id: MemberId): boolean {
   const role = roleOf(view, id);
   if (role !== "") return role === "server";
   if (isWanPool(view.info.kind, view.info.poolType)) return true;
-  // A recording has only its findings.
+  // An older recording has only its findings.
   return (
     view.servers?.some(({ gone }) => gone?.includes(memberName(view, id))) === true || isMissed(view, id)
   );

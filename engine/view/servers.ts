@@ -80,7 +80,7 @@ export interface ServerSummary {
   readonly isNoneBehind?: boolean;
 }
 
-/** A recording, or a datacenter that is only named, has no counts. */
+/** An older recording, or a datacenter that is only named, has no counts. */
 export type Leadership = Pick<ServerSummary, "cluster" | "leader" | "areFollowersRead"> &
   Partial<ServerSummary>;
 

@@ -240,8 +240,9 @@ export interface PoolView {
   readonly vitals?: Vitals;
   /** One entry per API that was asked, also for a guest beside it; absent or empty with gossip alone. */
   readonly raft?: readonly ReportedRaft[];
-  /** The latest answers of the servers and APIs, and what they add up to. Recordings have neither. */
+  /** The latest answers of the servers and APIs. Absent in recordings. */
   readonly raftAnswers?: readonly RaftAnswer[];
+  /** What those answers add up to. Absent in older recordings. */
   readonly servers?: readonly ServerSummary[];
   /**
    * The last server whose election Consul announced by gossip; absent in recordings. No announcement says that a

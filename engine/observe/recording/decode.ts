@@ -4,14 +4,17 @@ import { type Sentence, t } from "../../base/message.ts";
 import { allocateColumns, COLUMN_LIST, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import { EVENT_KINDS, type PoolEvent } from "../../view/event.ts";
+import type { ServerSummary } from "../../view/servers.ts";
 import { type FindingRow, NO_TRAFFIC, type PoolInfo, type PoolView, type Reporter } from "../../view/view.ts";
 import {
   savedName,
   type DeltaLine,
   type EventLine,
   type LineColumns,
+  type LineFinding,
   type LineReporter,
   type LineSentence,
+  type LineServers,
   type ViewLine,
 } from "./lineSchemas.ts";
 import { fromPublicKind, fromPublicFields } from "../../view/publicNames.ts";
@@ -67,6 +70,7 @@ export class LineDecoder {
       ...(line.isSilent === true && { isSilent: true }),
       traffic: line.traffic ?? NO_TRAFFIC,
       ...(raft === undefined ? {} : { raft: raft.map(fromPublicFields) }),
+      ...(line.servers && { servers: line.servers.map(decodeServers) }),
     });
   }
 
@@ -83,6 +87,7 @@ export class LineDecoder {
       edges,
       findings,
       raft,
+      servers,
       ...lists
     } = line;
 
@@ -107,6 +112,7 @@ export class LineDecoder {
         edges: edges?.map(fromPublicFields),
         raft: raft?.map(fromPublicFields),
         findings: findings?.map(decodeFinding),
+        servers: servers?.map(decodeServers),
         kind: undefined,
         sentences: undefined,
       }),
@@ -199,8 +205,12 @@ export function decodeSentence({ pattern, facts }: LineSentence): Sentence {
   return { pattern, args: facts.map((arg) => (typeof arg === "object" ? decodeSentence(arg) : arg)) };
 }
 
-function decodeFinding(finding: FindingRow): FindingRow {
-  return { ...finding, kind: fromPublicKind(finding.kind) };
+function decodeFinding({ subject, ...finding }: LineFinding): FindingRow {
+  return { ...finding, kind: fromPublicKind(finding.kind), ...(subject && { subject }) };
+}
+
+function decodeServers({ leader, mayFail, ...rest }: LineServers): ServerSummary {
+  return { ...rest, leader, mayFail };
 }
 
 function memberColumns(saved: LineColumns, rows: number, atMs: number): MemberColumns {

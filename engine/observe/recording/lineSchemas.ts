@@ -120,6 +120,28 @@ const coordinate = v.object({
   height: number,
 });
 
+const subject = v.variant("kind", [
+  v.object({ kind: v.literal("members"), names: v.array(text), datacenters: v.array(text) }),
+  v.object({ kind: v.literal("datacenter"), name: text }),
+  v.object({ kind: v.literal("link"), between: v.tuple([text, text]) }),
+  v.object({ kind: v.literal("sides"), datacenters: v.array(text) }),
+  v.object({ kind: v.literal("source"), address: text }),
+]);
+
+const serverSummary = v.object({
+  cluster: text,
+  size: number,
+  running: number,
+  gone: v.exactOptional(v.array(text)),
+  leader: v.optional(text),
+  mayHaveLeader: v.exactOptional(v.boolean()),
+  isPastElection: v.exactOptional(v.boolean()),
+  suspectPort: v.optional(number),
+  mayFail: v.optional(number),
+  areFollowersRead: v.boolean(),
+  isNoneBehind: v.exactOptional(v.boolean()),
+});
+
 const lists = {
   accusations: v.optional(
     v.array(v.object({ accused: member, accuser: member, sinceMs: time, incarnation: count })),
@@ -151,6 +173,8 @@ const lists = {
         needsLanes: v.exactOptional(v.literal(true)),
         mayCut: v.exactOptional(v.literal(true)),
         firstStep: text,
+        // A later release may have more kinds of subjects.
+        subject: v.fallback(v.optional(subject), undefined),
         members,
         sinceMs: time,
       }),
@@ -188,6 +212,7 @@ const lists = {
       }),
     ),
   ),
+  servers: v.optional(v.array(serverSummary)),
   coordinates: v.optional(v.array(v.tuple([member, coordinate]))),
   sentences,
 };
@@ -204,6 +229,8 @@ const viewLine = v.object({
   ...lists,
 });
 export type ViewLine = v.InferOutput<typeof viewLine>;
+export type LineFinding = NonNullable<ViewLine["findings"]>[number];
+export type LineServers = v.InferOutput<typeof serverSummary>;
 
 /** The changes since the line before. */
 const deltaLine = v.object({

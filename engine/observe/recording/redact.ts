@@ -9,6 +9,8 @@ import { mapArguments } from "../../base/message.ts";
 import { textColumns, type MemberColumns } from "../../view/columns.ts";
 import type { ViewDelta } from "../../view/delta.ts";
 import type { PoolEvent } from "../../view/event.ts";
+import type { ServerSummary } from "../../view/servers.ts";
+import type { Subject } from "../../view/subject.ts";
 import type { PoolInfo, PoolView, ReportedRaft } from "../../view/view.ts";
 import { Pseudonyms } from "./pseudonyms.ts";
 import { mapMessages, type RecordedUpdate } from "./updateSink.ts";
@@ -74,7 +76,7 @@ export class Redactor {
     );
   }
 
-  private lists({ info, reporters, edges, findings, raft }: Lists): Lists {
+  private lists({ info, reporters, edges, findings, raft, servers }: Lists): Lists {
     const idOf = (id: string): string => redactText(id, this.names, isFixedPartOfId);
     return {
       ...(info === undefined ? {} : { info: this.info(info) }),
@@ -82,6 +84,7 @@ export class Redactor {
         ? {}
         : { reporters: reporters.map((each) => ({ ...each, address: this.names.ofAddress(each.address) })) }),
       ...(raft === undefined ? {} : { raft: raft.map((each) => this.raft(each)) }),
+      ...(servers === undefined ? {} : { servers: servers.map((each) => this.servers(each)) }),
       ...(edges === undefined
         ? {}
         : {
@@ -96,7 +99,11 @@ export class Redactor {
       ...(findings === undefined
         ? {}
         : {
-            findings: findings.map((finding) => ({ ...finding, id: idOf(finding.id) })),
+            findings: findings.map((finding) => ({
+              ...finding,
+              id: idOf(finding.id),
+              ...(finding.subject && { subject: this.subject(finding.subject) }),
+            })),
           }),
     };
   }
@@ -127,6 +134,43 @@ export class Redactor {
       })),
     };
   }
+
+  private servers({ cluster, leader, gone, ...counts }: ServerSummary): ServerSummary {
+    return {
+      ...counts,
+      cluster: this.datacenter(cluster),
+      leader: leader && this.member(leader),
+      ...(gone && { gone: gone.map(this.member) }),
+    };
+  }
+
+  private subject(subject: Subject): Subject {
+    const { kind } = subject;
+    switch (kind) {
+      case "members":
+        return {
+          kind,
+          names: subject.names.map(this.member),
+          datacenters: subject.datacenters.map(this.datacenter),
+        };
+      case "datacenter":
+        return { kind, name: this.datacenter(subject.name) };
+      case "link":
+        return { kind, between: [this.datacenter(subject.between[0]), this.datacenter(subject.between[1])] };
+      case "sides":
+        return { kind, datacenters: subject.datacenters.map(this.datacenter) };
+      case "source":
+        return { kind, address: this.names.ofAddress(subject.address) };
+      default:
+        return unreachable(subject);
+    }
+  }
+
+  /** A Raft peer that is no member is named by its address. */
+  private readonly member = (name: string): string => this.names.find(name) ?? this.names.ofAddress(name);
+
+  /** It has to match the tags of its members. */
+  private readonly datacenter = (name: string): string => this.names.ofTag(name);
 
   private event(event: PoolEvent): PoolEvent {
     return { ...event, member: this.names.of(event.member), by: this.names.ofAddress(event.by) };

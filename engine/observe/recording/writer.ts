@@ -30,7 +30,6 @@ const NOT_RECORDED = {
   census: undefined,
   lastElected: undefined,
   raftAnswers: undefined,
-  servers: undefined,
 };
 
 export interface WriterOptions {

@@ -173,3 +173,16 @@ describe("marks of events", () => {
     expect(trouble.reduce((a, b) => a + b)).toBe(100);
   });
 });
+
+it("shows the leader of the moment, forwards and backwards", () => {
+  const sample = new SampleRecording();
+  const servers = { cluster: "frankfurt", size: 1, running: 0, mayFail: undefined, areFollowersRead: false };
+  sample.observer.viewBuilder.set("servers", [{ ...servers, leader: "" }]);
+  sample.take(1_000);
+
+  const { player } = opened(linesOf(sample.entries));
+  player.moveTo(START_MS + 1_000);
+  expect(player.view.servers).toMatchObject([{ leader: "" }]);
+  player.moveTo(START_MS);
+  expect(player.view.servers).toMatchObject([{ leader: "ledger-db-1" }]);
+});

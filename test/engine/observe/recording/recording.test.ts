@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { History } from "../../../../engine/observe/recording/history.ts";
 import { msg, textOf } from "../../../../engine/base/message.ts";
 import { Observer } from "../../../../engine/observe/client/observer.ts";
 import { LineDecoder } from "../../../../engine/observe/recording/decode.ts";
@@ -9,9 +10,11 @@ import { Redactor } from "../../../../engine/observe/recording/redact.ts";
 import type { RecordedUpdate } from "../../../../engine/observe/recording/updateSink.ts";
 import { RecordingWriter } from "../../../../engine/observe/recording/writer.ts";
 import { ViewFold } from "../../../../engine/view/delta.ts";
+import type { ServerSummary } from "../../../../engine/view/servers.ts";
+import type { Subject } from "../../../../engine/view/subject.ts";
 import { memberRow, type PoolView } from "../../../../engine/view/view.ts";
 import { samplePool } from "../../../webview/samplePool.ts";
-import { INFO, sampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
+import { INFO, sampleRecording, SampleRecording, SECRETS, START_MS } from "./sampleRecording.ts";
 import { worded } from "../../../support/worded.ts";
 import { runsOf } from "../../../support/longRun.ts";
 
@@ -344,5 +347,78 @@ describe("the reader", () => {
       ),
       { numRuns: runsOf(2_000) },
     );
+  });
+});
+
+describe("the servers and the subjects of findings", () => {
+  const remote: Required<ServerSummary> = {
+    cluster: "planted-dc",
+    size: 3,
+    running: 1,
+    gone: ["planted-server"],
+    leader: "10.77.0.1:8300",
+    mayHaveLeader: false,
+    isPastElection: true,
+    suspectPort: 8300,
+    mayFail: 0,
+    areFollowersRead: true,
+    isNoneBehind: true,
+  };
+  const servers = [remote, { ...remote, leader: "" }, { ...remote, leader: undefined }];
+  const subjects: Subject[] = [
+    { kind: "members", names: ["ledger-db-1", "planted-client"], datacenters: ["frankfurt"] },
+    { kind: "datacenter", name: "planted-a" },
+    { kind: "link", between: ["planted-b", "planted-c"] },
+    { kind: "sides", datacenters: ["planted-d"] },
+    { kind: "source", address: "https://planted.example:8501/planted" },
+  ];
+
+  function updates(): RecordedUpdate[] {
+    const sample = new SampleRecording();
+    const texts = { id: "", kind: "crashed", sentence: "", evidence: [], toBeCertain: "", firstStep: "" };
+    const finding = { ...texts, certainty: "certain", members: [], sinceMs: START_MS } as const;
+    sample.observer.viewBuilder.set("servers", servers);
+    sample.observer.viewBuilder.set(
+      "findings",
+      subjects.map((subject) => ({ ...finding, subject })),
+    );
+    sample.take(1_000);
+    return sample.entries;
+  }
+
+  it("are kept for each moment, also in a saved history", () => {
+    const history = new History(1e9);
+    for (const entry of updates()) history.handle(entry);
+    const { entries } = read(written(history.entries()));
+
+    expect(lastView(entries.slice(0, 1))?.servers).toMatchObject([{ leader: "ledger-db-1" }]);
+    expect(lastView(entries)?.servers).toEqual(servers);
+    expect(lastView(entries)?.findings.map(({ subject }) => subject)).toEqual(subjects);
+  });
+
+  it("get the pseudonyms of the members, also for names that no member has", () => {
+    const lines = written(updates(), new Uint8Array(16));
+    expect(lines.join()).not.toMatch(/planted|10\.77\.|ledger|frankfurt/);
+
+    const { entries } = read(lines);
+    const view = lastView(entries) ?? expect.unreachable();
+    const { name, datacenter } = memberRow(view, 0);
+    expect(lastView(entries.slice(0, 1))?.servers).toMatchObject([{ leader: name, cluster: datacenter }]);
+    expect(view.servers?.map(({ leader }) => leader)).toEqual([
+      expect.stringMatching(/:8300$/),
+      "",
+      undefined,
+    ]);
+    expect(view.findings[0]?.subject).toEqual({
+      kind: "members",
+      names: [name, expect.any(String)],
+      datacenters: [datacenter],
+    });
+  });
+
+  it("don't end the reading if a later release has another kind of subject", () => {
+    const { reader, entries } = read(written(updates()).map((line) => line.replace('"link"', '"rack"')));
+    expect(reader.report).toBeUndefined();
+    expect(lastView(entries)?.findings[2]).not.toHaveProperty("subject");
   });
 });
