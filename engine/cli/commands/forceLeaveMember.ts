@@ -1,10 +1,11 @@
 /** `lanekeeper force-leave NAME`: prints the one command that removes a failed member. */
 import { t } from "../../base/message.ts";
-import { hasWanPool } from "../../base/products.ts";
+import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
-import { isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { examine } from "../../diagnose/verdict/examine.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
+import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
 import type { Roster } from "../../remediate/firewall/roster.ts";
 import { leaveOne, leavePasted } from "../../remediate/runbook/leaveOne.ts";
@@ -13,27 +14,84 @@ import { readRoster, sourcesOf, type RosterOptions, type RosterSource } from "..
 import { verbatim } from "../secretGuard.ts";
 import { exitWith, warn } from "../terminal.ts";
 
+/** A member, with the list that has it and the options that read that list. */
+interface Listed {
+  readonly member: RosterMember;
+  readonly source: RosterSource;
+  readonly options: RosterOptions;
+}
+
 export async function forceLeaveMember(name: string, options: RosterOptions): Promise<number> {
   const source = await readRoster(options);
   if (!source.ok) return exitWith(2, source.error);
-  const { roster, view, evidence } = source.value;
+  const { roster } = source.value;
   if (roster.kind === "ring") return exitWith(1, RING_WAY);
-  const member = roster.members.find((each) => each.name === name);
-  if (member === undefined) {
-    if (await isInWanPool(name, source.value, options))
-      return forceLeaveMember(name, { ...options, poolType: "wan" });
 
-    // Nomad and Consul's WAN pool add the region or datacenter to a name.
-    const longer = roster.members.filter((each) => each.name.startsWith(`${name}.`));
-    const hint = longer.length === 0 ? failedText(roster) : t`Did you mean ${namesText(longer)}?`;
-    return exitWith(1, t`${roster.name} lists no member named ${name}. ${hint}`);
-  }
-  if (member.state !== "failed") return exitWith(1, notFailedText(roster, member));
+  const own = listedIn(source.value, options);
+  const hasName = ({ member }: Listed): boolean => member.name === name;
+  const here = own.find(hasName);
+  if (here?.member.state === "failed") return printLeave(here);
 
-  const leave =
+  const wan = await listedInWan(source.value, options);
+  const all = [...own, ...wan];
+  const alike = all.filter((each) => otherName(each) === name);
+  // ACLs may hide the member that is meant.
+  const isOnlyOne = alike.length === 1 && all.every((each) => each.source.roster.isPartial !== true);
+  const found = all.find(hasName) ?? (isOnlyOne ? alike[0] : undefined);
+  if (found?.member.state === "failed") return printLeave(found);
+
+  const failed = failedText(roster, all);
+  const commands = alike.filter(({ member }) => member.state === "failed").map(commandText);
+  if (found !== undefined) return exitWith(1, [notFailedText(found.member, failed), ...commands].join(" "));
+
+  const similar = all.filter((each) => alike.includes(each) || each.member.name.startsWith(`${name}.`));
+  const hint =
+    similar.length === 0 ? failed : t`Did you mean ${namesText(similar.map(({ member }) => member))}?`;
+  if (similar.length + wan.length === 0 && hasWanPool(roster.kind) && roster.poolType !== "wan")
+    commands.push(
+      t`If it is a server of another datacenter, run \`lanekeeper force-leave ${quoteIfNeeded(name)} URL\` with a server's URL.`,
+    );
+  return exitWith(1, [t`${roster.name} lists no member named ${name}. ${hint}`, ...commands].join(" "));
+}
+
+function listedIn(source: RosterSource, options: RosterOptions): Listed[] {
+  return source.roster.members.map((member) => ({ member, source, options }));
+}
+
+/** A server's API has the WAN pool's list too. */
+async function listedInWan({ roster, view }: RosterSource, given: RosterOptions): Promise<Listed[]> {
+  if (!hasWanPool(roster.kind) || given.poolType !== undefined || view?.info.attach !== "api") return [];
+
+  const options = { ...given, poolType: "wan" } as const;
+  const wan = await readRoster(options);
+  return wan.ok ? listedIn(wan.value, options) : [];
+}
+
+/** `web` for `web.dc1` in Nomad and in Consul's WAN pool, and `web.dc1` for `web` in its LAN pool. */
+function otherName({ member, source: { roster } }: Listed): string | undefined {
+  if (!hasRaft(roster.kind)) return undefined;
+  const { name } = member;
+  const cluster = clusterName(member);
+  if (hasWanPool(roster.kind) && roster.poolType !== "wan")
+    return cluster === "" ? undefined : wanName(name, cluster);
+
+  // A failed member may have lost its tags.
+  return nodeOfWanName(name, cluster || name.slice(name.lastIndexOf(".") + 1));
+}
+
+function commandText({ member: { name }, source: { view }, options }: Listed): string {
+  const from = sourcesOf(options);
+  const words =
     view === undefined
-      ? leavePasted(source.value, member, examine(evidence).findings)
-      : leaveOne(view, member.id);
+      ? [...from.map(quoteIfNeeded), ...(options.poolType ? ["--plane", options.poolType] : [])].join(" ")
+      : new PoolWords(from[0], { poolType: "lan", ...options, cidr: [] }).reading(view);
+  return t`If you mean ${name}, run \`lanekeeper force-leave ${quoteIfNeeded(name)} ${words}\`.`;
+}
+
+function printLeave({ member, source, options }: Listed): number {
+  const { view, evidence } = source;
+  const leave =
+    view === undefined ? leavePasted(source, member, examine(evidence).findings) : leaveOne(view, member.id);
   if (!leave.ok) {
     const from = sourcesOf(options);
     const check =
@@ -48,7 +106,7 @@ export async function forceLeaveMember(name: string, options: RosterOptions): Pr
 }
 
 /** A stray server may have taken over Raft, so only a runbook can say that it is safe to stop. */
-function notFailedText(roster: Roster, member: RosterMember): string {
+function notFailedText(member: RosterMember, failed: string): string {
   const { name, state } = member;
   const plan = `lanekeeper unmix plan --from URL --a OTHER_MEMBERS --b ${quoteIfNeeded(name)} -o unmix`;
 
@@ -61,25 +119,12 @@ function notFailedText(roster: Roster, member: RosterMember): string {
 
   const runs = t`${name} is ${state}, not failed, and a member that runs comes back at once.`;
   return isServer(member)
-    ? t`${runs} It is a server, so stopping it can cost the quorum or data: first run \`lanekeeper check-pool\`. If it joined by mistake, a runbook removes it: \`${plan}\`. ${failedText(roster)}`
-    : t`${runs} Stop its agent, and run this again when it is listed as failed. ${failedText(roster)}`;
+    ? t`${runs} It is a server, so stopping it can cost the quorum or data: first run \`lanekeeper check-pool\`. If it joined by mistake, a runbook removes it: \`${plan}\`. ${failed}`
+    : t`${runs} Stop its agent, and run this again when it is listed as failed. ${failed}`;
 }
 
-/** A server's API has the WAN pool's list too, in which names end with the datacenter. */
-async function isInWanPool(
-  name: string,
-  { roster, view }: RosterSource,
-  options: RosterOptions,
-): Promise<boolean> {
-  const mayBeThere = hasWanPool(roster.kind) && options.poolType === undefined && name.includes(".");
-  if (!mayBeThere || view?.info.attach !== "api") return false;
-
-  const wan = await readRoster({ ...options, poolType: "wan" });
-  return wan.ok && wan.value.roster.members.some((member) => member.name === name);
-}
-
-function failedText({ members, isPartial }: Roster): string {
-  const failed = members.filter(({ state }) => state === "failed");
+function failedText({ isPartial }: Roster, all: readonly Listed[]): string {
+  const failed = all.map(({ member }) => member).filter(({ state }) => state === "failed");
   const listed =
     failed.length === 0 ? t`No member is listed as failed.` : t`Listed as failed: ${namesText(failed)}.`;
   return isPartial === true ? t`${listed} ACLs may hide others: see --token-file.` : listed;

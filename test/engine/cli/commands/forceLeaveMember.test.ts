@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runBuilt } from "../../../support/standInApi.ts";
+import { runBuilt, serveApi } from "../../../support/standInApi.ts";
 
 const LIST = `Node  Address        Status  Type    Build  Protocol  DC
 s1    10.1.0.1:8301  alive   server  1.8.7  2         dc1
@@ -57,4 +57,52 @@ t1    00000000-0000-4000-8000-000000000004  10.2.0.1:8300  follower  true   3
     out: "",
     err: expect.stringContaining("can cost the quorum"),
   });
+});
+
+it("finds a member by its name with its datacenter, and with no other", async () => {
+  expect(await forceLeave("s3.dc1")).toMatchObject({ code: 0, out: "consul force-leave s3\n" });
+  expect(await forceLeave("s3.dc2")).toEqual({
+    code: 1,
+    out: "",
+    err: expect.stringContaining("`lanekeeper force-leave s3.dc2 URL`"),
+  });
+});
+
+/** The API of s1 in fra. */
+function serveFederation(alive: string[], failed: string[], isFiltered = false): Promise<string> {
+  const wan = ["s1.fra", ...alive, ...failed].map((name, at) => ({
+    Name: name,
+    Addr: `127.0.0.${at + 1}`,
+    Port: 1,
+    Status: failed.includes(name) ? 4 : 1,
+    Tags: { role: "consul", dc: name.split(".")[1], build: "1.21.4:" },
+  }));
+  return serveApi(({ url = "" }, response) => {
+    if (isFiltered) response.setHeader("X-Consul-Results-Filtered-By-ACLs", "true");
+    if (url.startsWith("/v1/agent/members"))
+      response.end(JSON.stringify(url.includes("wan") ? wan : [{ ...wan[0], Name: "s1" }]));
+    else if (url === "/v1/agent/self") response.end(JSON.stringify({ Config: { NodeName: "s1" } }));
+    else response.writeHead(403).end();
+  });
+}
+
+it.each(["a1", "a1.ams"])("finds %s, a server of another datacenter", async (name) => {
+  const url = await serveFederation(["a2.ams", "a3.ams"], ["a1.ams"]);
+  expect(await runBuilt(["force-leave", name, url])).toMatchObject({
+    code: 0,
+    out: "consul force-leave -wan a1.ams\n",
+  });
+});
+
+it.each([
+  ["in the own datacenter", "s1", [], false],
+  ["in a third datacenter", "a1", ["a1.lon"], false],
+  ["that ACLs may hide", "a1", [], true],
+])("names the command instead of guessing, with a namesake %s", async (_, name, others, isFiltered) => {
+  const url = await serveFederation(["a2.ams", "a3.ams", ...others], [`${name}.ams`], isFiltered);
+  const { err, ...answer } = await runBuilt(["force-leave", name, url]);
+  expect(answer).toEqual({ code: 1, out: "" });
+
+  const [, words = ""] = /`lanekeeper (force-leave [^`]+)`/.exec(err) ?? [];
+  expect(await runBuilt(words.split(" "))).toMatchObject({ out: `consul force-leave -wan ${name}.ams\n` });
 });
