@@ -11,7 +11,7 @@ import type { Relation } from "./model/relation.ts";
 import type { Location } from "./model/source.ts";
 
 /** What a rule yields: a location and a message. The session adds the rule's name, line and column. */
-export interface Report {
+export interface RuleReport {
   readonly at: Location;
   readonly message: string;
   /** Tells apart several reports of one rule at one place, such as for each system of an umbrella chart. */
@@ -66,8 +66,8 @@ export interface AgentRule {
  */
 export type Rule = RuleFacts &
   (
-    | (AgentRule & { readonly scope: "agent"; check(agent: Agent, texts: Texts): Iterable<Report> })
-    | (AgentRule & { readonly scope: "joins"; check(agent: Agent, fleet: Fleet): Iterable<Report> })
-    | { readonly scope: "lane"; check(lane: ConfigLane, fleet: Fleet): Iterable<Report> }
-    | { readonly scope: "fleet"; check(fleet: Fleet): Iterable<Report> }
+    | (AgentRule & { readonly scope: "agent"; check(agent: Agent, texts: Texts): Iterable<RuleReport> })
+    | (AgentRule & { readonly scope: "joins"; check(agent: Agent, fleet: Fleet): Iterable<RuleReport> })
+    | { readonly scope: "lane"; check(lane: ConfigLane, fleet: Fleet): Iterable<RuleReport> }
+    | { readonly scope: "fleet"; check(fleet: Fleet): Iterable<RuleReport> }
   );

@@ -6,7 +6,7 @@ import type { JoinContact } from "./model/contacts.ts";
 import type { Fleet } from "./model/fleet.ts";
 import { areCertain } from "./model/relation.ts";
 import type { SourceOf } from "./model/source.ts";
-import type { AgentRule, Report, Rule } from "./rule.ts";
+import type { AgentRule, Rule, RuleReport } from "./rule.ts";
 
 interface AgentReports {
   readonly own: readonly Reported[];
@@ -22,7 +22,7 @@ interface LaneReports {
   readonly reports: readonly Reported[];
 }
 
-type Reported = readonly [rule: Rule, report: Report];
+type Reported = readonly [rule: Rule, report: RuleReport];
 
 export class RuleRunner {
   /** An `Agent` never changes: after an edit there is a new one, and the rules run again. */
@@ -101,7 +101,7 @@ function isReal({ isDev }: Agent): boolean {
 
 function collectReports<R extends Rule>(
   rules: readonly R[],
-  check: (rule: R) => Iterable<Report>,
+  check: (rule: R) => Iterable<RuleReport>,
 ): Reported[] {
   const found: Reported[] = [];
   for (const rule of rules) for (const report of check(rule)) found.push([rule, report]);
@@ -109,7 +109,7 @@ function collectReports<R extends Rule>(
 }
 
 /** Returns undefined if the report's file isn't open, which should never happen. */
-function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding | undefined {
+function toFinding(rule: Rule, report: RuleReport, sources: SourceOf): LintFinding | undefined {
   const source = sources(report.at.path);
   if (source === undefined) return undefined;
 
@@ -135,7 +135,10 @@ function toFinding(rule: Rule, report: Report, sources: SourceOf): LintFinding |
   };
 }
 
-function severityOf(rule: Rule, { severity = rule.severity, restsOn = [] }: Report): LintFinding["severity"] {
+function severityOf(
+  rule: Rule,
+  { severity = rule.severity, restsOn = [] }: RuleReport,
+): LintFinding["severity"] {
   return severity === "error" && !areCertain(restsOn) ? "warning" : severity;
 }
 

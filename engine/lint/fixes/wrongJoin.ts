@@ -5,7 +5,7 @@ import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { isSameLocation } from "../model/source.ts";
-import type { Report } from "../rule.ts";
+import type { RuleReport } from "../rule.ts";
 import { removeJoin } from "./edits.ts";
 
 /**
@@ -17,7 +17,7 @@ export function wrongJoinFixes(
   theirs: readonly Agent[],
   fleet: Fleet,
   others: readonly Fix[] = [],
-): Pick<Report, "fix" | "choices"> {
+): Pick<RuleReport, "fix" | "choices"> {
   if (theirs.some(({ joins }) => joins.some(({ at }) => isSameLocation(at, join.at)))) return {};
   const edits = [removeJoin(join, fleet)];
   return { fix: { title: t`Remove this address`, edits, isSafe: false, reveals: "any" }, choices: others };

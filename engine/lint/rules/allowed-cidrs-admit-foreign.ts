@@ -13,7 +13,7 @@ import {
 import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { Location } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 const KEY = "serf_lan_allowed_cidrs";
 
@@ -39,7 +39,11 @@ export const allowedCidrsAdmitForeign: Rule = {
   },
 };
 
-function* reportsOf(entry: AllowListEntry, fleet: Fleet, foreign: Foreigner | undefined): Iterable<Report> {
+function* reportsOf(
+  entry: AllowListEntry,
+  fleet: Fleet,
+  foreign: Foreigner | undefined,
+): Iterable<RuleReport> {
   const { range, text, origin } = entry;
   if (range === undefined) return;
   if (range.prefixBits === 0) {
@@ -112,7 +116,7 @@ const lanAddresses = memoize((agent: Agent): readonly Foreigner[] => {
 });
 
 /** Reports datacenters without the list, while another one of the site has it. */
-function* unguarded(agents: readonly Agent[], fleet: Fleet): Iterable<Report> {
+function* unguarded(agents: readonly Agent[], fleet: Fleet): Iterable<RuleReport> {
   const withList = agents.filter(isGuarded);
   if (withList.length === 0) return;
   for (const lane of fleet.lanes) {

@@ -13,7 +13,7 @@ import {
 import { agentsOfDatacenter, datacenterKey, type Fleet } from "../model/fleet.ts";
 import { reachableIp } from "../model/gossip.ts";
 import type { Location } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const allowedCidrsExcludeOwnPool: Rule = {
   code: "GM601",
@@ -45,7 +45,7 @@ function* reportsOf(
   key: AllowListKey,
   fleet: Fleet,
   shutOutBy: (list: AllowList) => readonly Expected[],
-): Iterable<Report> {
+): Iterable<RuleReport> {
   const list = allowListOf(agent, key);
   if (list === undefined) return;
   for (const { origin, text, problem } of list.entries) {
@@ -59,7 +59,12 @@ function* reportsOf(
   if (first !== undefined) yield shutOutReport(list, first, shutOut, fleet);
 }
 
-function shutOutReport(list: AllowList, first: Expected, shutOut: readonly Expected[], fleet: Fleet): Report {
+function shutOutReport(
+  list: AllowList,
+  first: Expected,
+  shutOut: readonly Expected[],
+  fleet: Fleet,
+): RuleReport {
   const ips = [...new Set(shutOut.map(({ ip }) => ip))];
   const edit = editToAllow(list, ips, fleet);
   const title = ips.length === 1 ? t`Allow ${first.ip}` : t`Allow these ${ips.length} addresses`;

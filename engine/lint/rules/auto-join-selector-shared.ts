@@ -7,7 +7,7 @@ import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys } from "../model/gossip.ts";
 import type { Join } from "../model/join.ts";
 import { areTwoEnvironments, environmentWord } from "../model/site.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 
 export const autoJoinSelectorShared: Rule = {
@@ -50,7 +50,7 @@ const ACCOUNT_KEYS = ["project_name", "project", "project_id", "subscription_id"
  * Reports a selector that two environments share. That is harmless in separate cloud accounts, so the report is a
  * warning only if the selector names the account, the region, or another environment.
  */
-function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): Iterable<Report> {
+function* acrossEnvironments(use: Use, rivals: readonly Use[], fleet: Fleet): Iterable<RuleReport> {
   const { agent, join, autoJoin } = use;
   const isNamed = (site: string): boolean =>
     selectingValues(autoJoin).some(([, value]) => namesSite(value, site));

@@ -5,7 +5,7 @@ import type { GossipProduct } from "../model/agent.ts";
 import { isKnownProvider, missingSelectors, type AutoJoin } from "../model/autoJoin.ts";
 import type { Join } from "../model/join.ts";
 import { hasPlaceholder } from "../model/placeholder.ts";
-import type { Report, Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 export const autoJoinUnfiltered: Rule = {
   code: "GM501",
@@ -20,7 +20,12 @@ export const autoJoinUnfiltered: Rule = {
   },
 };
 
-function* reportsOf(join: Join, autoJoin: AutoJoin, product: GossipProduct, texts: Texts): Iterable<Report> {
+function* reportsOf(
+  join: Join,
+  autoJoin: AutoJoin,
+  product: GossipProduct,
+  texts: Texts,
+): Iterable<RuleReport> {
   const { provider, repeated, values } = autoJoin;
   // A placeholder in a value hides only that value, but a bare placeholder may expand to the whole filter.
   if ([...values.keys()].some((key) => !/^[a-z0-9_]+$/i.test(key)) || hasPlaceholder(provider)) return;
@@ -43,7 +48,7 @@ function* reportsOf(join: Join, autoJoin: AutoJoin, product: GossipProduct, text
   }
 }
 
-function* missing(join: Join, autoJoin: AutoJoin, texts: Texts): Iterable<Report> {
+function* missing(join: Join, autoJoin: AutoJoin, texts: Texts): Iterable<RuleReport> {
   const [stray] = autoJoin.stray;
   if (stray !== undefined) {
     yield {

@@ -10,7 +10,7 @@ import {
   type AutoJoin,
 } from "../model/autoJoin.ts";
 import type { Fleet } from "../model/fleet.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { wanSelectors } from "./auto-join-wan-selector-in-lan.ts";
 
 export const autoJoinWithoutDatacenter: Rule = {
@@ -49,7 +49,7 @@ export const autoJoinWithoutDatacenter: Rule = {
 };
 
 /** Reports a server whose datacenter is named after its zone, but whose auto-join finds servers in all zones. */
-function* zoneReports(agent: Agent, fleet: Fleet): Iterable<Report> {
+function* zoneReports(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   const { product, cluster, joins, isDev } = agent;
   const finder = joins.find(({ list, target }) => list === "lan" && target.kind === "autoJoin");
   if (product !== "consul" || isDev || cluster.kind !== "unknown" || finder === undefined) return;

@@ -3,7 +3,7 @@ import { msg, t } from "../../base/message.ts";
 import { setValue } from "../fixes/edits.ts";
 import { isPlaceholderName } from "../model/placeholder.ts";
 import type { Known } from "../model/source.ts";
-import type { Report, Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 export const datacenterNameForm: Rule = {
   code: "GM301",
@@ -23,7 +23,7 @@ export const datacenterNameForm: Rule = {
 };
 
 /** Source: consul agent/config/builder.go, validateBasicName. */
-function check(setting: Known<string>, texts: Texts): Report | undefined {
+function check(setting: Known<string>, texts: Texts): RuleReport | undefined {
   const { value: name, at } = setting;
   if (name === "" || isPlaceholderName(name)) return undefined;
 

@@ -6,7 +6,7 @@ import { PRODUCTS } from "../../base/products.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, known, type Known, type Located } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { switchSetting } from "../sources/settings.ts";
 
 export const duplicateNodeIdentity: Rule = {
@@ -51,7 +51,7 @@ function mayServeSeveralServers(agent: Agent): boolean {
   return isServer === true && !isDev && joinsPeers && !hasOwnAddress;
 }
 
-function ifShared(server: Agent): Report[] {
+function ifShared(server: Agent): RuleReport[] {
   return identitiesOf(server).map(([what, { at, value }]) => ({
     at,
     severity: "information",

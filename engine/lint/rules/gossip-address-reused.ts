@@ -6,7 +6,7 @@ import type { Fleet } from "../model/fleet.ts";
 import { haveDifferentKeys, reachableIp } from "../model/gossip.ts";
 import { isLinkLocal } from "../model/host.ts";
 import { known, type Known } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const gossipAddressReused: Rule = {
   code: "GM604",
@@ -40,7 +40,7 @@ function* withinCluster(
   { agent, ip, port }: Claim,
   others: readonly Claim[],
   fleet: Fleet,
-): Iterable<Report> {
+): Iterable<RuleReport> {
   const twin = others.find(
     (other) =>
       other.agent.isServer === agent.isServer &&
@@ -58,7 +58,7 @@ function* withinCluster(
 }
 
 /** Compares the addresses that agents in containers advertise with those that their platform assigns. */
-function* addressesOfOthers(fleet: Fleet): Iterable<Report> {
+function* addressesOfOthers(fleet: Fleet): Iterable<RuleReport> {
   const agents = fleet.index.filter(hasContainerAddress);
   const byContainerIp = new Map<string, Agent>();
   for (const agent of agents)

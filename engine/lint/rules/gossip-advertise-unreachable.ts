@@ -9,7 +9,7 @@ import { advertisedAddress, boundAddress, ipOfSetting } from "../model/gossip.ts
 import { isLoopbackHost, isUnspecified } from "../model/host.ts";
 import type { Join, JoinList } from "../model/join.ts";
 import { known, type Located } from "../model/source.ts";
-import type { Report, Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 export const gossipAdvertiseUnreachable: Rule = {
   code: "GM605",
@@ -37,7 +37,7 @@ export const gossipAdvertiseUnreachable: Rule = {
 const DOCKERS_OWN = /^172\.17\.0\./;
 
 /** By default Consul advertises the container's address, which only its own host can reach. */
-function* bridgedReports(agent: Agent): Iterable<Report> {
+function* bridgedReports(agent: Agent): Iterable<RuleReport> {
   const port = agent.settings.history(BRIDGED).at(-1);
   if (port === undefined || !agent.isClosed) return;
   const outside = agent.joins.find(({ target }) =>
@@ -59,7 +59,7 @@ function* reportsOf(
   isAdvertised: boolean,
   poolTypes: readonly JoinList[],
   texts: Texts,
-): Iterable<Report> {
+): Iterable<RuleReport> {
   const ip = ipOfSetting(asText(address));
   if (address === undefined || ip === undefined) return;
 
@@ -84,7 +84,7 @@ function* reportsOf(
   );
 }
 
-function report(agent: Agent, address: Located<unknown>, message: string, texts: Texts): Report {
+function report(agent: Agent, address: Located<unknown>, message: string, texts: Texts): RuleReport {
   const { at } = address;
   if (!["consul", "nomad"].includes(agent.product) || isRendered(address)) return { at, message };
   const edits = [setValue(address, "{{ GetPrivateIP }}", texts)];

@@ -5,7 +5,7 @@ import { agentName, clusterOf, type Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import { acceptsJoin } from "../model/gossip.ts";
 import { known } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const gossipVerificationOff: Rule = {
   code: "GM405",
@@ -17,7 +17,7 @@ export const gossipVerificationOff: Rule = {
   check: reportsOf,
 };
 
-function* reportsOf(agent: Agent, fleet: Fleet): Iterable<Report> {
+function* reportsOf(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   if (!mayHaveKey(agent)) return;
 
   for (const [key, effect] of EFFECTS) {

@@ -7,7 +7,7 @@ import type { Agent } from "../model/agent.ts";
 import { advertisedAddress, boundAddress, gossipAddress, ipOfSetting, isPublicIp } from "../model/gossip.ts";
 import { isSockaddrTemplate } from "../model/placeholder.ts";
 import type { Known, Located } from "../model/source.ts";
-import type { Report, Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 export const lanGossipOnPublicAddress: Rule = {
   code: "GM606",
@@ -28,7 +28,7 @@ export const lanGossipOnPublicAddress: Rule = {
   },
 };
 
-function* addressReports(agent: Agent, texts: Texts): Iterable<Report> {
+function* addressReports(agent: Agent, texts: Texts): Iterable<RuleReport> {
   const address = gossipAddress(agent);
   if (address === undefined) return;
   const ip = ipOfSetting(address);
@@ -50,7 +50,12 @@ function isWanAddressOfPrivateBind(agent: Agent, ip: string): boolean {
   return advertisedAddress(agent) !== undefined && ipOfSetting(wan as Known<string>) === ip;
 }
 
-function report({ settings, isServer }: Agent, address: Located<string>, texts: Texts, what: string): Report {
+function report(
+  { settings, isServer }: Agent,
+  address: Located<string>,
+  texts: Texts,
+  what: string,
+): RuleReport {
   const { at, written } = address;
   const isWanFree = !settings.has("advertise_addr_wan");
   const hint = isWanFree

@@ -10,7 +10,7 @@ import { isAnsweredNearby, isLoopbackHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import { siteOf } from "../model/site.ts";
 import { wrongJoinFixes } from "../fixes/wrongJoin.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const lanJoinSharedSeed: Rule = {
   code: "GM102",
@@ -53,7 +53,7 @@ export const lanJoinSharedSeed: Rule = {
  * Reports joins to a machine in another environment's inventory. Environments may reuse addresses, so an address counts
  * only if a single inventory lists it.
  */
-function* acrossInventories(fleet: Fleet): Iterable<Report> {
+function* acrossInventories(fleet: Fleet): Iterable<RuleReport> {
   if (fleet.records.length === 0) return;
 
   const records = new Map<string, NameRecord[]>();

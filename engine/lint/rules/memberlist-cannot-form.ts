@@ -7,7 +7,7 @@ import type { Join } from "../model/join.ts";
 import { areTwoSystems, clusterLabel, memberlistAgents, systemName } from "../model/memberlistSystem.ts";
 import { configFolderOf } from "../model/relation.ts";
 import { known } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { WITHOUT_UDP } from "../sources/compose.ts";
 import { RING_REPLICAS } from "../sources/memberlist.ts";
 
@@ -28,7 +28,7 @@ export const memberlistCannotForm: Rule = {
   },
 };
 
-function* withoutJoins(agent: Agent, agents: readonly Agent[]): Iterable<Report> {
+function* withoutJoins(agent: Agent, agents: readonly Agent[]): Iterable<RuleReport> {
   const replicas = agent.settings.scalar(RING_REPLICAS);
   const count = Number(known(replicas) ?? 1);
   if (replicas === undefined || !(count > 1) || !agent.isClosed) return;
@@ -65,7 +65,7 @@ function isOneHost({ target }: Join): boolean {
 }
 
 /** Source: dskit kv/memberlist/memberlist_client.go, which joins only at its start unless it is told to rejoin. */
-function* withOneSeed(agent: Agent, agents: readonly Agent[]): Iterable<Report> {
+function* withOneSeed(agent: Agent, agents: readonly Agent[]): Iterable<RuleReport> {
   const [seed] = agent.joins;
   const count = Number(known(agent.settings.scalar(RING_REPLICAS)) ?? 1);
   if (seed === undefined || !isOneHost(seed) || !(count > 1) || !agent.isClosed) return;
@@ -80,7 +80,7 @@ function* withOneSeed(agent: Agent, agents: readonly Agent[]): Iterable<Report> 
 }
 
 /** Files of one system that join the same address under two labels. */
-function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<Report> {
+function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   const label = clusterLabel(agent);
   if (label === undefined) return;
 
@@ -106,7 +106,7 @@ function* withOtherLabel(agent: Agent, fleet: Fleet): Iterable<Report> {
   }
 }
 
-function* withoutUdp(agent: Agent, fleet: Fleet): Iterable<Report> {
+function* withoutUdp(agent: Agent, fleet: Fleet): Iterable<RuleReport> {
   const port = agent.settings.scalar(WITHOUT_UDP);
   const outside = agent.joins.find(
     (join) =>

@@ -18,7 +18,7 @@ import { foreignNamespaceOf, staysInEnvironment } from "../model/namespaces.ts";
 import type { Fix } from "../finding.ts";
 import { setValue } from "../fixes/edits.ts";
 import { wrongJoinFixes } from "../fixes/wrongJoin.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const memberlistJoinOtherSystem: Rule = {
   code: "GM1004",
@@ -61,7 +61,7 @@ function* reportsOf(
   host: string,
   agents: readonly Agent[],
   fleet: Fleet,
-): Iterable<Report> {
+): Iterable<RuleReport> {
   const foreign = foreignNamespaceOf(join, agent, fleet);
   if (foreign !== undefined) {
     const { namespace, other } = foreign;

@@ -15,7 +15,7 @@ import {
 } from "../model/memberlistSystem.ts";
 import { known } from "../model/source.ts";
 import { parseConfig } from "../parse/language.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { MISPLACED_LABEL, ringBlockOf, ringPlaces } from "../sources/charts.ts";
 
 const VERIFICATION = "cluster_label_verification_disabled";
@@ -56,7 +56,7 @@ function hasTwin(agent: Agent, fleet: Fleet): boolean {
   );
 }
 
-function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterable<Report> {
+function* reportsOf(agent: Agent, isAmongOthers: boolean, fleet: Fleet): Iterable<RuleReport> {
   const list = agent.settings.history("join_members").at(-1);
   if (list === undefined) return;
 
@@ -88,7 +88,7 @@ function adviceOf(agent: Agent, { written, from }: Assignment): string {
 }
 
 /** The fix for a ring that uses its chart's default join list. Needs exactly one insertion point in the values file. */
-function fixInValues(agent: Agent, fleet: Fleet): Pick<Report, "fix"> {
+function fixInValues(agent: Agent, fleet: Fleet): Pick<RuleReport, "fix"> {
   const { system } = agent;
   const { path } = agent.home;
   if (!/\.ya?ml$/.test(path)) return {};
@@ -109,10 +109,10 @@ function fixInValues(agent: Agent, fleet: Fleet): Pick<Report, "fix"> {
  */
 function fixOf(
   agent: Agent,
-  { path, span }: Report["at"],
+  { path, span }: RuleReport["at"],
   fleet: Fleet,
   newParents: readonly string[] = [],
-): Pick<Report, "fix"> {
+): Pick<RuleReport, "fix"> {
   const verification = agent.settings.scalar(VERIFICATION);
   const isPrepared = verification !== undefined && String(known(verification)) === "true";
   const label = [agent.system, agent.site].filter((part) => part !== "").join("-");

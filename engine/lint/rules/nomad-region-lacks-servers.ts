@@ -9,7 +9,7 @@ import {
   type Agent,
 } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const nomadRegionLacksServers: Rule = {
   code: "GM905",
@@ -44,7 +44,7 @@ export const nomadRegionLacksServers: Rule = {
 };
 
 /** Without addresses in the files, only a count suggests the mistake: another region lacks exactly this server. */
-function* oddOneOut(server: Agent, region: string, fleet: Fleet): Iterable<Report> {
+function* oddOneOut(server: Agent, region: string, fleet: Fleet): Iterable<RuleReport> {
   const users = fleet.contacts.of(server).flatMap(({ seed }) => fleet.contacts.usersOf(seed));
   const others = [...new Set(users)].filter((user) => user !== server && isNomadServer(user));
   const [first] = others;

@@ -8,7 +8,7 @@ import { datacenterKey, type Fleet } from "../model/fleet.ts";
 import { isLoopbackHost } from "../model/host.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import type { Location } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const primaryDatacenterMismatch: Rule = {
   code: "GM307",
@@ -55,7 +55,7 @@ interface Opinion {
   readonly at: Location;
 }
 
-function fixOf(opinion: Opinion, majority: string | undefined, fleet: Fleet): Pick<Report, "fix"> {
+function fixOf(opinion: Opinion, majority: string | undefined, fleet: Fleet): Pick<RuleReport, "fix"> {
   if (majority === undefined || !opinion.isExplicit) return {};
   const setting = opinion.server.primary ?? { at: opinion.at, text: opinion.primary };
   return {
@@ -103,7 +103,7 @@ function joinsDissenter({ server, primary }: Opinion, opinions: readonly Opinion
   return opinions.some((other) => other.primary !== primary && targets.includes(other.server));
 }
 
-function* unknownPrimaries({ lanes, index }: Fleet): Iterable<Report> {
+function* unknownPrimaries({ lanes, index }: Fleet): Iterable<RuleReport> {
   const names = new Set(lanes.filter(({ product }) => product === "consul").map(({ name }) => name));
   if (names.size < 2) return;
   for (const { primary } of index.filter(hasPrimary)) {

@@ -6,7 +6,7 @@ import { segmentsOf, type Agent } from "../model/agent.ts";
 import { agentsOfDatacenter, type Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { known } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const segmentJoinMismatch: Rule = {
   code: "GM607",
@@ -23,7 +23,7 @@ export const segmentJoinMismatch: Rule = {
   },
 };
 
-function* joinReports(agent: Agent, segment: string, fleet: Fleet): Iterable<Report> {
+function* joinReports(agent: Agent, segment: string, fleet: Fleet): Iterable<RuleReport> {
   for (const join of agent.joins) {
     if (join.list !== "lan" || join.target.kind !== "host") continue;
     const servers = serversBehind(join, agent, fleet);
@@ -64,7 +64,7 @@ function listenerText(servers: readonly Agent[], port: number): string {
 }
 
 /** Reports segments that share a port on one address. */
-function* portReports(agent: Agent): Iterable<Report> {
+function* portReports(agent: Agent): Iterable<RuleReport> {
   const taken = new Map<string, string>();
   const listener = (bind: string | undefined, port: number): string => `${bind ?? ""}:${port}`;
   if (agent.ports.lan !== undefined) taken.set(listener(undefined, agent.ports.lan), "`ports.serf_lan`");

@@ -5,7 +5,7 @@ import type { Agent, GossipProduct } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
 import type { Join } from "../model/join.ts";
 import { poolOf, wrongJoinFixes } from "../fixes/wrongJoin.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 
 export const serfJoinForeignProduct: Rule = {
   code: "GM803",
@@ -39,7 +39,7 @@ function namesForeignPort({ product, joins }: Agent): boolean {
   );
 }
 
-function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<Report> {
+function* reportsOf(agent: Agent, join: Join, fleet: Fleet): Iterable<RuleReport> {
   if (join.target.kind !== "host") return;
   const { host, port } = join.target;
   const joinedPort = port ?? (join.list === "wan" ? CONSUL.wanPort : PRODUCTS[agent.product].gossipPort);

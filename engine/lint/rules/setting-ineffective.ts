@@ -4,7 +4,7 @@ import { parseGoDurationMs } from "../../base/time.ts";
 import { lan, wan } from "../../protocol/swim/config.ts";
 import { isNomad, keyLocation, type Agent } from "../model/agent.ts";
 import { known } from "../model/source.ts";
-import type { Report, Rule } from "../rule.ts";
+import type { Rule, RuleReport } from "../rule.ts";
 import { MISPLACED_JOIN } from "../sources/helm.ts";
 import { effective, switchSetting } from "../sources/settings.ts";
 
@@ -34,7 +34,7 @@ const NOMAD_BLOCKS: ReadonlyMap<string, readonly string[]> = new Map([
 /** Blocks whose keys the user or a plugin chooses. */
 const FREE_FORM = /\b(?:meta|options|plugin|host_volume|host_network)\./;
 
-function* misplacedInNomad({ settings, isServer }: Agent): Iterable<Report> {
+function* misplacedInNomad({ settings, isServer }: Agent): Iterable<RuleReport> {
   const misplaced = new Set<string>();
   for (const key of settings.keys()) {
     const name = key.slice(key.lastIndexOf(".") + 1);
@@ -55,7 +55,7 @@ function* misplacedInNomad({ settings, isServer }: Agent): Iterable<Report> {
   }
 }
 
-function joinOfIdleClient({ settings, isServer, isClosed, joins }: Agent): Report[] {
+function joinOfIdleClient({ settings, isServer, isClosed, joins }: Agent): RuleReport[] {
   const isClient = effective(switchSetting(settings, "client.enabled"), false) !== false;
   if (isClient || isServer !== true || !isClosed || joins.some(({ list }) => list === "lan")) return [];
   return joins.slice(0, 1).map((join) => ({
@@ -65,7 +65,7 @@ function joinOfIdleClient({ settings, isServer, isClosed, joins }: Agent): Repor
 }
 
 /** Source: hashicorp/nomad#28554. */
-function* removedFromNomad({ settings }: Agent): Iterable<Report> {
+function* removedFromNomad({ settings }: Agent): Iterable<RuleReport> {
   const old = ["retry_join", "start_join", "retry_max", "retry_interval"].flatMap(
     (name) => settings.history(`server.${name}`).find(({ from }) => from === "file") ?? [],
   );
@@ -79,7 +79,7 @@ function* removedFromNomad({ settings }: Agent): Iterable<Report> {
   };
 }
 
-function misplacedInChart({ settings }: Agent): Report[] {
+function misplacedInChart({ settings }: Agent): RuleReport[] {
   return settings.history(MISPLACED_JOIN).map((setting) => ({
     at: keyLocation(setting),
     message: t`The chart doesn't read \`${setting.written}\` here. Use \`client.join\`, or \`retry_join\` in \`server.extraConfig\`.`,
@@ -87,7 +87,7 @@ function misplacedInChart({ settings }: Agent): Report[] {
 }
 
 /** Source: memberlist state.go, probeNode, which stops waiting for any answer when the interval is over. */
-function* longProbeTimeout({ settings, isClosed }: Agent, pool: "lan" | "wan"): Iterable<Report> {
+function* longProbeTimeout({ settings, isClosed }: Agent, pool: "lan" | "wan"): Iterable<RuleReport> {
   const timeout = settings.scalar(`gossip_${pool}.probe_timeout`);
   const interval = settings.scalar(`gossip_${pool}.probe_interval`);
   const at = (timeout ?? interval)?.at;

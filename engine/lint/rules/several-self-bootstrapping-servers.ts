@@ -12,7 +12,7 @@ import type { Join } from "../model/join.ts";
 import type { ConfigLane } from "../model/lane.ts";
 import { mayBeOneAgent } from "../model/relation.ts";
 import { isSameLocation, known, type Known, type Location } from "../model/source.ts";
-import type { Report, Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 export const severalSelfBootstrappingServers: Rule = {
   code: "GM306",
@@ -30,7 +30,7 @@ export function rivalLeaders(fleet: Fleet): Agent[] {
   return fleet.agents.filter((agent) => places.has(bootstrapsAlone(agent)?.at));
 }
 
-function* reportsIn(fleet: Fleet): Iterable<Report> {
+function* reportsIn(fleet: Fleet): Iterable<RuleReport> {
   for (const lane of fleet.lanes.filter(hasSeveralAlone))
     for (const cluster of new Set(lane.servers.map((server) => fleet.clusters.of(server))))
       yield* reportsOf(
@@ -42,7 +42,7 @@ function* reportsIn(fleet: Fleet): Iterable<Report> {
 }
 
 /** One file often serves all servers. Then only its join list shows how many there are. */
-function* withUndescribedPeers(server: Agent, fleet: Fleet): Iterable<Report> {
+function* withUndescribedPeers(server: Agent, fleet: Fleet): Iterable<RuleReport> {
   const setting = bootstrapsAlone(server);
   if (setting === undefined || !fleet.clusters.isOnlyServer(server)) return;
 
@@ -73,7 +73,7 @@ function isSelfElecting(agent: Agent): boolean {
 }
 
 /** `lan-join-second-cluster` reports joins between the servers of two clusters. */
-function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iterable<Report> {
+function* reportsOf(lane: ConfigLane, all: readonly Agent[], fleet: Fleet): Iterable<RuleReport> {
   const servers = all
     .filter((server) => bootstrapsAlone(server) !== undefined)
     .filter((server, at, others) => !others.slice(0, at).some((other) => mayBeOneAgent(server, other)));

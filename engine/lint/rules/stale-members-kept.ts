@@ -7,7 +7,7 @@ import type { Agent } from "../model/agent.ts";
 import { gossipAddress } from "../model/gossip.ts";
 import { isSockaddrTemplate } from "../model/placeholder.ts";
 import { known } from "../model/source.ts";
-import type { Report, Rule, Texts } from "../rule.ts";
+import type { Rule, RuleReport, Texts } from "../rule.ts";
 
 const HOUR_MS = 3_600_000;
 const TIMEOUTS = ["reconnect_timeout", "reconnect_timeout_wan"];
@@ -27,7 +27,7 @@ export const staleMembersKept: Rule = {
   },
 };
 
-function* longTimeouts({ settings }: Agent, hoursMax: number, texts: Texts): Iterable<Report> {
+function* longTimeouts({ settings }: Agent, hoursMax: number, texts: Texts): Iterable<RuleReport> {
   for (const key of TIMEOUTS) {
     const setting = settings.scalar(key);
     const text = String(known(setting) ?? "");
@@ -48,7 +48,7 @@ function comesAndGoes(agent: Agent): boolean {
   return isSockaddrTemplate(text) || agent.joins.some(({ target }) => target.kind === "autoJoin");
 }
 
-function* silentLeaves({ settings }: Agent, texts: Texts): Iterable<Report> {
+function* silentLeaves({ settings }: Agent, texts: Texts): Iterable<RuleReport> {
   for (const [key, silent] of [
     ["leave_on_terminate", "false"],
     ["skip_leave_on_interrupt", "true"],

@@ -7,7 +7,7 @@ import { fromStoredMember, toStoredMember, type StoredMember } from "../firewall
 import type { SideKey } from "../../diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "./case.ts";
 import type { IsolationRow, RaftMember } from "./observation.ts";
-import type { Report } from "./shortCure/report.ts";
+import type { ServerReport } from "./shortCure/report.ts";
 import {
   fromPublicKind,
   KIND_LETTERS,
@@ -228,7 +228,7 @@ export interface Journal {
   /** Kind `raft`: the Raft id of each server, by member id, as read before anything was changed. */
   readonly raftIds: Readonly<Record<string, string>>;
   /** The short cure: the newest report of each server, for the open step. */
-  readonly reports?: readonly Report[] | undefined;
+  readonly reports?: readonly ServerReport[] | undefined;
   readonly decision?: Decision | undefined;
   /** Absent if no server has reported its data. */
   readonly data?: Readonly<Record<SideKey, SideData>> | undefined;

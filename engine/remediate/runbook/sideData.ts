@@ -9,10 +9,13 @@ import { otherSide, SIDES, type RunbookCase } from "./case.ts";
 import type { DataState, Journal, SideData } from "./journal.ts";
 import { placedReading } from "./raftChecks.ts";
 import { savedReports, unsavedServers } from "./shortCure/members.ts";
-import { currentFile, leaderIn, reportsOn, type LogPosition, type Report } from "./shortCure/report.ts";
+import { currentFile, leaderIn, reportsOn, type LogPosition, type ServerReport } from "./shortCure/report.ts";
 import { newestClean, ownSnapshots } from "./shortCure/snapshots.ts";
 
-export function judgeData(runbookCase: RunbookCase, reports: readonly Report[]): Record<SideKey, SideData> {
+export function judgeData(
+  runbookCase: RunbookCase,
+  reports: readonly ServerReport[],
+): Record<SideKey, SideData> {
   const judge = (side: SideKey): SideData => {
     if (marksDoubt(runbookCase, reports) !== undefined) return { state: "unknown" };
 
@@ -26,7 +29,7 @@ export function judgeData(runbookCase: RunbookCase, reports: readonly Report[]):
 }
 
 /** Why the marks prove nothing. */
-export function marksDoubt(runbookCase: RunbookCase, reports: readonly Report[]): Message | undefined {
+export function marksDoubt(runbookCase: RunbookCase, reports: readonly ServerReport[]): Message | undefined {
   const { names } = runbookCase;
 
   // A merge can't replace the data of both sides.
@@ -44,7 +47,11 @@ export function marksDoubt(runbookCase: RunbookCase, reports: readonly Report[])
 }
 
 /** What the server of one of the reports holds. */
-export function dataOn(runbookCase: RunbookCase, reports: readonly Report[], report: Report): DataState {
+export function dataOn(
+  runbookCase: RunbookCase,
+  reports: readonly ServerReport[],
+  report: ServerReport,
+): DataState {
   const side = runbookCase.members[report.agent]?.side ?? "apart";
   if (side === "apart") return "unknown";
 
@@ -69,7 +76,7 @@ export function dataOn(runbookCase: RunbookCase, reports: readonly Report[], rep
  *     its data    term 3, index 19105
  *     the log     term 8, index 17212
  */
-function isFrozen(runbookCase: RunbookCase, reports: readonly Report[], report: Report): boolean {
+function isFrozen(runbookCase: RunbookCase, reports: readonly ServerReport[], report: ServerReport): boolean {
   const { term, index = 0 } = currentFile(report) ?? {};
   const leader = leaderIn(report);
 
@@ -93,7 +100,7 @@ function combine(ofServers: readonly DataState[]): DataState {
   return has("unknown") ? "unknown" : (ofServers[0] ?? "unknown");
 }
 
-function hasMark(report: Report, side: SideKey): boolean {
+function hasMark(report: ServerReport, side: SideKey): boolean {
   return currentFile(report)?.marks.includes(side) === true;
 }
 

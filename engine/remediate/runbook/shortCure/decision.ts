@@ -12,11 +12,11 @@ import { memberNames } from "../checks.ts";
 import type { DataState, Decision, Journal } from "../journal.ts";
 import { dataOn, judgeData, marksDoubt } from "../sideData.ts";
 import { runningServers, runningVoters } from "./members.ts";
-import { currentFile, replicasIn, reportsOn, type Report } from "./report.ts";
+import { currentFile, replicasIn, reportsOn, type ServerReport } from "./report.ts";
 import { choiceAmong, ownSnapshots } from "./snapshots.ts";
 
 /** The error says why no agent may be stopped. Every running server must have reported. */
-export function decide(journal: Journal, reports: readonly Report[]): Result<Decision, Message> {
+export function decide(journal: Journal, reports: readonly ServerReport[]): Result<Decision, Message> {
   const sides = new Sides(journal, reports);
   const doubt = sides.doubt();
   if (doubt !== undefined) return fail(doubt);
@@ -57,7 +57,7 @@ class Sides {
 
   constructor(
     private readonly journal: Journal,
-    private readonly reports: readonly Report[],
+    private readonly reports: readonly ServerReport[],
   ) {
     this.members = journal.case.members;
     this.names = journal.case.names;
@@ -67,7 +67,7 @@ class Sides {
     this.leader = others.length === 0 ? this.members[id] : undefined;
   }
 
-  of(side: SideKey): Report[] {
+  of(side: SideKey): ServerReport[] {
     return reportsOn(this.journal.case, this.reports, side);
   }
 
@@ -97,7 +97,7 @@ class Sides {
 
     // A server whose log has stalled keeps an old configuration, in which the leader doesn't vote.
     const following = reports.filter(hasVotingLeader);
-    const hasItsPlace = ({ agent }: Report): boolean =>
+    const hasItsPlace = ({ agent }: ServerReport): boolean =>
       following.every(({ peers }) =>
         peers.some(({ id, voter }) => id === agent && (voter || this.replicas.includes(agent))),
       );
@@ -153,7 +153,7 @@ class Sides {
     return runningVoters(this.journal, side, this.replicas);
   }
 
-  private holding(reports: readonly Report[], ...states: DataState[]): Report[] {
+  private holding(reports: readonly ServerReport[], ...states: DataState[]): ServerReport[] {
     return reports.filter((report) => states.includes(dataOn(this.journal.case, this.reports, report)));
   }
 
@@ -163,11 +163,11 @@ class Sides {
     return peers.flatMap(({ id = -1 }) => this.members[id] ?? []).filter((member) => member.side === side);
   }
 
-  private namesOf(reports: readonly Report[]): Message {
+  private namesOf(reports: readonly ServerReport[]): Message {
     return memberNames(reports.flatMap(({ agent }) => this.members[agent] ?? []));
   }
 }
 
-function hasVotingLeader({ peers }: Report): boolean {
+function hasVotingLeader({ peers }: ServerReport): boolean {
   return peers.some(({ leader, voter }) => leader && voter);
 }

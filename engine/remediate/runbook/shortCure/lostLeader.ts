@@ -7,11 +7,11 @@ import { memberNames } from "../checks.ts";
 import type { Journal } from "../journal.ts";
 import { placedReading } from "../raftChecks.ts";
 import { runningServers } from "./members.ts";
-import { leaderIn, type Report } from "./report.ts";
+import { leaderIn, type ServerReport } from "./report.ts";
 import { ownSnapshots } from "./snapshots.ts";
 
 /** What to do if no server has a leader. Undefined if one has, or if nothing shows that Raft is shared. */
-export function lostLeaderText(journal: Journal, reports: readonly Report[]): Message | undefined {
+export function lostLeaderText(journal: Journal, reports: readonly ServerReport[]): Message | undefined {
   const [report] = withoutLeader(journal, reports);
   if (report === undefined || reports.some((each) => leaderIn(each) !== undefined)) return undefined;
 
@@ -28,7 +28,7 @@ export function lostLeaderText(journal: Journal, reports: readonly Report[]): Me
 }
 
 /** What to do if some servers have no leader, although there is one. They couldn't leave Raft. */
-export function cutOffText(journal: Journal, reports: readonly Report[]): Message | undefined {
+export function cutOffText(journal: Journal, reports: readonly ServerReport[]): Message | undefined {
   const leader = reports.flatMap((report) => leaderIn(report)?.id ?? [])[0];
   const servers = withoutLeader(journal, reports)
     .filter(({ peers }) => peers.some(({ id, voter }) => voter && id === leader))
@@ -39,13 +39,13 @@ export function cutOffText(journal: Journal, reports: readonly Report[]): Messag
     : msg`The leader doesn't reach ${memberNames(servers)}. ${reopenText(journal, reports)}`;
 }
 
-function withoutLeader(journal: Journal, reports: readonly Report[]): Report[] {
+function withoutLeader(journal: Journal, reports: readonly ServerReport[]): ServerReport[] {
   return reports
     .filter((report) => leaderIn(report) === undefined)
     .filter(({ agent, peers }) => isShared(placedReading(journal.case, { server: agent, peers })));
 }
 
-function reopenText(journal: Journal, reports: readonly Report[]): Message {
+function reopenText(journal: Journal, reports: readonly ServerReport[]): Message {
   const { names, poolKind } = journal.case;
   const ports = new Set(runningServers(journal).map((server) => String(rpcPortOf(server, poolKind))));
   const unsaved = SIDES.filter((side) => ownSnapshots(journal.case, reports, side).length === 0);

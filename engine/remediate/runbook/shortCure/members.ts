@@ -4,7 +4,7 @@ import { caseSplit, otherSide, type CaseMember, type RunbookCase } from "../case
 import { downMembers, type Decision, type Journal, type Snapshot } from "../journal.ts";
 import { sharedCluster } from "../../../diagnose/evidence/raft.ts";
 import { clusterName, isServer } from "../../../diagnose/evidence/member.ts";
-import { reportsOn, type Report } from "./report.ts";
+import { reportsOn, type ServerReport } from "./report.ts";
 import { offeredFiles } from "./snapshots.ts";
 
 /** The members of both sides, without Nomad's servers of other regions. */
@@ -49,18 +49,22 @@ export function isLoneLeaver(journal: Journal, { stays }: Pick<Decision, "stays"
 }
 
 /** The reports for the open step. */
-export function reportsOf({ reports = [] }: Journal, task: Report["task"]): Report[] {
+export function reportsOf({ reports = [] }: Journal, task: ServerReport["task"]): ServerReport[] {
   return reports.filter((report) => report.task === task);
 }
 
 /** The report of a server that was stopped since no longer counts. */
-export function savedReports(journal: Journal): Report[] {
+export function savedReports(journal: Journal): ServerReport[] {
   const down = downMembers(journal);
   return reportsOf(journal, "save").filter(({ agent }) => !down.has(agent));
 }
 
 /** A server that sends a new report runs, whatever gossip or the user said before. A firewall may have hidden it. */
-export function withReturnedServers(journal: Journal, added: readonly Report[], savedAtMs: number): Journal {
+export function withReturnedServers(
+  journal: Journal,
+  added: readonly ServerReport[],
+  savedAtMs: number,
+): Journal {
   const known = new Set((journal.reports ?? []).map(filesOf));
   const stoppedSince = journal.said.filter(({ atMs }) => atMs > savedAtMs).map(({ member }) => member);
   const running = runningServers(journal).map(({ id }) => id);
@@ -77,11 +81,11 @@ export function withReturnedServers(journal: Journal, added: readonly Report[], 
   return { ...journal, case: { ...journal.case, members }, said };
 }
 
-function filesOf({ agent, files }: Report): string {
+function filesOf({ agent, files }: ServerReport): string {
   return [agent, ...files.map(({ path }) => path)].join("\n");
 }
 
-export function checkReportsOn(journal: Journal, side: SideKey): Report[] {
+export function checkReportsOn(journal: Journal, side: SideKey): ServerReport[] {
   return reportsOn(journal.case, reportsOf(journal, "check"), side);
 }
 

@@ -14,7 +14,7 @@ import {
   type Leaving,
 } from "./commands.ts";
 import { holderOf, runningMembers, runningServers, runningVoters, stayingSide } from "./members.ts";
-import { leaderIn, type Report } from "./report.ts";
+import { leaderIn, type ServerReport } from "./report.ts";
 
 export function awaiting(servers: readonly CaseMember[]): Check {
   return { isDone: false, progress: msg`waiting for the output of ${memberNames(servers)}`, missing: [] };
@@ -30,7 +30,7 @@ export function failing(missing: readonly Message[]): Check {
 }
 
 /** The problems of one server. A lost leader is reported alone, because it has to be repaired first. */
-export function serverProblems(journal: Journal, decision: Leaving, report: Report): Message[] {
+export function serverProblems(journal: Journal, decision: Leaving, report: ServerReport): Message[] {
   const { members } = journal.case;
   const { agent, peers, listed, isClientPaused = false } = report;
   const side = members[agent]?.side;
@@ -72,7 +72,7 @@ export function notRestoredText(journal: Journal, decision: Decision): Message {
 }
 
 /** The members and voters that a side has lost. Clients of the side that stays may come and go. */
-export function sideProblems(journal: Journal, side: SideKey, report: Report): Message[] {
+export function sideProblems(journal: Journal, side: SideKey, report: ServerReport): Message[] {
   if (leaderIn(report) === undefined) return [];
   const name = journal.case.names[side];
   const expected =

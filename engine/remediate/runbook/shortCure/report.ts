@@ -37,7 +37,7 @@ export interface SavedFile extends LogPosition {
 /** `backup` is a file that the user has named. */
 export const RESTORE_SOURCES = ["newest", "clean", "backup"] as const;
 
-export interface Report {
+export interface ServerReport {
   /** Id of the server. */
   readonly agent: number;
   readonly task: "save" | "check";
@@ -67,19 +67,23 @@ export interface Report {
   readonly isClientPaused?: boolean;
 }
 
-export function reportsOn({ members }: RunbookCase, reports: readonly Report[], side: SideKey): Report[] {
+export function reportsOn(
+  { members }: RunbookCase,
+  reports: readonly ServerReport[],
+  side: SideKey,
+): ServerReport[] {
   return reports.filter(({ agent }) => members[agent]?.side === side);
 }
 
-export function currentFile({ files }: Report): SavedFile | undefined {
+export function currentFile({ files }: ServerReport): SavedFile | undefined {
   return files.find(({ isCurrent }) => isCurrent);
 }
 
-export function leaderIn({ peers }: Report): RaftMember | undefined {
+export function leaderIn({ peers }: ServerReport): RaftMember | undefined {
   return peers.find(({ leader }) => leader);
 }
 
-export function replicasIn(reports: readonly Report[]): number[] {
+export function replicasIn(reports: readonly ServerReport[]): number[] {
   return [...new Set(reports.flatMap(({ replicas = [] }) => replicas))];
 }
 
@@ -90,14 +94,14 @@ const LOG_END = /^log (\d{1,15})-(\d{1,15})$/m;
 const NAMES_MAX = 20;
 
 /** Parses all reports in the text, if any. A truncated or damaged report is an error. */
-export function readReports(text: string, runbookCase: RunbookCase): Result<Report[], string> {
+export function readReports(text: string, runbookCase: RunbookCase): Result<ServerReport[], string> {
   const [, ...parts] = text
     .split("\n")
     .map((line) => line.trim())
     .join("\n")
     .split(BEGIN);
 
-  const reports: Report[] = [];
+  const reports: ServerReport[] = [];
   // For each report, `split` gives the three groups of `BEGIN`, and the text that follows.
   for (const [task, runbook, agent, rest = ""] of chunks(parts, 4)) {
     const server = runbookCase.members[Number(agent)];
@@ -124,9 +128,9 @@ export function readReports(text: string, runbookCase: RunbookCase): Result<Repo
 function readBody(
   body: string,
   agent: number,
-  task: Report["task"],
+  task: ServerReport["task"],
   runbookCase: RunbookCase,
-): Report | undefined {
+): ServerReport | undefined {
   const [facts = "", tables = ""] = body.split(/^== lists$/m);
   const lines = facts.split("\n");
   const isRefused = lines.includes("token refused");
@@ -185,7 +189,7 @@ function sidesIn(letters: string): SideKey[] {
 function readMembers(
   lists: readonly MemberList[],
   runbookCase: RunbookCase,
-): Pick<Report, "alive" | "listed" | "unknownMembers" | "datacenters"> {
+): Pick<ServerReport, "alive" | "listed" | "unknownMembers" | "datacenters"> {
   const shared = sharedCluster(caseSplit(runbookCase)) ?? "";
   const idOf = memberIdLookup(runbookCase);
   const rows = lists.flatMap(({ members, poolType }) =>

@@ -9,14 +9,14 @@ import type { SideKey } from "../../../diagnose/census/sides.ts";
 import { otherSide, type RunbookCase } from "../case.ts";
 import type { Decision, Journal, Snapshot } from "../journal.ts";
 import { waitText } from "../windows.ts";
-import { reportsOn, type Report, type SavedFile } from "./report.ts";
+import { reportsOn, type ServerReport, type SavedFile } from "./report.ts";
 
 export type Choice = Pick<Decision, "file" | "cleanFile">;
 
 /** The snapshots with a side's own data, on its own servers. */
 export function ownSnapshots(
   runbookCase: RunbookCase,
-  reports: readonly Report[],
+  reports: readonly ServerReport[],
   side: SideKey,
 ): Snapshot[] {
   const other = otherSide(side);
@@ -84,7 +84,7 @@ export function offeredFiles({ file, cleanFile }: Choice): Snapshot[] {
 export function withNewerFiles(
   journal: Journal,
   decision: Decision,
-  reports: readonly Report[],
+  reports: readonly ServerReport[],
 ): Result<Decision, string> {
   const { members, names } = journal.case;
   const { cleanFile: _replaced, ...kept } = decision;
@@ -138,7 +138,10 @@ export function costText(journal: Journal, { stays, file, cleanFile }: Decision)
 }
 
 /** The snapshot that was restored. Undefined if the user named another file, or the reports leave it open. */
-export function restoredFile({ file, cleanFile }: Choice, reports: readonly Report[]): Snapshot | undefined {
+export function restoredFile(
+  { file, cleanFile }: Choice,
+  reports: readonly ServerReport[],
+): Snapshot | undefined {
   const [source, ...others] = new Set(reports.flatMap(({ restoredFrom }) => restoredFrom ?? []));
   if (others.length > 0 || source === "backup") return undefined;
   // The script of an earlier release doesn't say which.

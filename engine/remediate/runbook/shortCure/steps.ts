@@ -35,7 +35,7 @@ import {
   withReturnedServers,
 } from "./members.ts";
 import { awaiting, failing, notRestoredText, serverProblems, sideProblems } from "./problems.ts";
-import type { Report } from "./report.ts";
+import type { ServerReport } from "./report.ts";
 import { save } from "./saveStep.ts";
 import { KEY_FILE, PAUSE_FILE } from "./script.ts";
 import { costText, dataTime, isFrozenFile, restoredFile, withNewerFiles } from "./snapshots.ts";
@@ -105,7 +105,7 @@ const copy: Step = {
 export function withReports(
   journal: Journal,
   step: Step | undefined,
-  added: readonly Report[],
+  added: readonly ServerReport[],
   savedAtMs: number,
 ): Result<Journal, string> {
   const { decision, verified } = journal;

@@ -22,7 +22,7 @@ import {
   unsavedServers,
 } from "./members.ts";
 import { awaiting, failing, serverProblems, sideProblems } from "./problems.ts";
-import { leaderIn, replicasIn, reportsOn, type Report } from "./report.ts";
+import { leaderIn, replicasIn, reportsOn, type ServerReport } from "./report.ts";
 import { choiceAmong, dataTime, ownSnapshots } from "./snapshots.ts";
 
 /**
@@ -88,7 +88,7 @@ function startAgainText(journal: Journal, side: SideKey): Message {
 function quorumObstacle(
   { members, names }: RunbookCase,
   stays: SideKey,
-  ofStaying: readonly Report[],
+  ofStaying: readonly ServerReport[],
 ): Message | undefined {
   const [leader, ...others] = new Set(ofStaying.flatMap((report) => leaderIn(report)?.id ?? []));
   const ofLeader = ofStaying.find((report) => report.agent === leader && leaderIn(report) !== undefined);
