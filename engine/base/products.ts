@@ -455,6 +455,14 @@ export function raftProductOf(kind: ProductId): RaftProduct {
   return kind === "nomad" ? NOMAD : CONSUL;
 }
 
+/** The port that the server advertises, or else its product's usual one. */
+export function rpcPortOf(
+  server: { readonly agent: { readonly rpcPort: number } } | undefined,
+  kind: ProductId,
+): number {
+  return server?.agent.rpcPort || raftProductOf(kind).raft.port;
+}
+
 /** Whose commands to print about members. Agents that show no sign of their product are taken for Serf's. */
 export function agentProductOf(kind: PoolKind): AgentProduct {
   return hasRaft(kind) ? raftProductOf(kind) : SERF;

@@ -1,4 +1,5 @@
 /** Interprets a typed address, lists the kinds of pool, and finds seeds in the workspace. No VS Code here. */
+import { portIn } from "../../engine/base/hostPort.ts";
 import { CONSUL, gossipPortOf, NOMAD, PRODUCTS, raftProductOf, SERF } from "../../engine/base/products.ts";
 import {
   coveringRanges,
@@ -183,7 +184,7 @@ export function readSource(
 /** Guesses by the scheme, then by upstream's default ports. */
 function likelyKinds(text: string): readonly SourceKind[] {
   if (/^[a-z]+:\/\//i.test(text)) return ["consulHttp"];
-  const port = Number(/:(\d+)$/.exec(text)?.[1] ?? 0);
+  const port = portIn(text) ?? 0;
   if ([...Object.values(CONSUL.api.ports), NOMAD.api.ports.http].includes(port))
     return ["consulHttp", "gossip", "serfRpc"];
   if (port === SERF.rpcPort) return ["serfRpc", "gossip", "consulHttp"];
@@ -226,7 +227,7 @@ export function workspaceSeeds(fleet: FleetSummary | undefined): readonly FoundS
 
 /** The kind of pool that the seed's port suggests, as a label. */
 export function seedKind({ address }: FoundSeed): string {
-  return guessPool(Number(/:(\d+)$/.exec(address)?.[1] ?? 0)).label;
+  return guessPool(portIn(address) ?? 0).label;
 }
 
 /** A seed is tried at once, unless several kinds of pool share its port. */

@@ -1,6 +1,7 @@
 /**
  * Listens to a pool's messages, and turns each into a line of the table once, when it comes; filters only select lines.
  */
+import { ipOf } from "../../engine/base/hostPort.ts";
 import { memberName, memberRow, type MemberId, type PoolView } from "../../engine/view/view.ts";
 import type { WireAnswer, WireMessage, WireRequest } from "../../engine/view/wireMessages.ts";
 import { isOf, saidBy, typeText, type MessageGroup } from "./words.ts";
@@ -95,7 +96,7 @@ export class Endpoints {
   at(view: PoolView, address: string): MessageEnd {
     if (address === "") return GUEST;
     if (!this.byAddress.has(address) && this.revision !== view.revision) this.read(view);
-    const member = this.byAddress.get(address) ?? this.byIp.get(address.slice(0, address.lastIndexOf(":")));
+    const member = this.byAddress.get(address) ?? this.byIp.get(ipOf(address));
     return { name: member === undefined ? address : memberName(view, member), member };
   }
 
@@ -105,7 +106,7 @@ export class Endpoints {
     this.byIp.clear();
     for (let id = 0; id < view.count; id += 1) {
       const { address } = memberRow(view, id);
-      const ip = address.slice(0, address.lastIndexOf(":"));
+      const ip = ipOf(address);
       this.byAddress.set(address, id);
       this.byIp.set(ip, this.byIp.has(ip) ? undefined : id);
     }

@@ -1,4 +1,5 @@
 /** What the lines about probes, suspicions and keys say about a member's health. */
+import { ipOf } from "../../base/hostPort.ts";
 import type { Symptom } from "../evidence/logFact.ts";
 import type { Names } from "./entry.ts";
 import type { Meaning } from "./lookup.ts";
@@ -23,7 +24,7 @@ function failedConnection({ member = "", reason = "" }: Names): BareSymptom | un
 
 function undecryptable({ reason = "", from = "" }: Names): BareSymptom | undefined {
   if (!/no installed keys could decrypt/i.test(reason)) return undefined;
-  return { kind: "undecryptable", member: "", ip: from.replace(/^\[?(.*?)\]?:\d+$/, "$1") };
+  return { kind: "undecryptable", member: "", ip: ipOf(from) };
 }
 
 /** By the id of the catalog's entry. */

@@ -1,5 +1,5 @@
 /** The lines that may end a trouble, and which other agent a line is about. */
-import { ipOf } from "../evidence/raft.ts";
+import { ipOf } from "../../base/hostPort.ts";
 import type { BareFact } from "./entry.ts";
 
 export type TurnKind =

@@ -1,6 +1,7 @@
 /**
  * Derives hints about a member's cluster from its name. Names are only conventions, so they prove nothing.
  */
+import { environmentInMembers } from "../../base/names.ts";
 import { hostOf } from "../../view/ring.ts";
 
 /** Words that name a product or a role, which both sides have. */
@@ -33,25 +34,6 @@ function splitWords(name: string): string[] {
   return name.toLowerCase().split(/[^a-z\d]+/);
 }
 
-/** The spellings of each environment, the usual one first. */
-const ENVIRONMENTS = [
-  ["dev", "devel", "develop", "development"],
-  ["test", "tst", "testing"],
-  ["uat", "acc", "acceptance"],
-  ["int", "integration"],
-  ["stage", "stg", "stag", "staging"],
-  ["preprod", "preproduction"],
-  ["prod", "prd", "production", "live"],
-  ["sandbox", "sbx"],
-  ["perf", "loadtest"],
-  ["qa"],
-  ["demo"],
-  ["lab"],
-];
-const USUAL_SPELLING = new Map(
-  ENVIRONMENTS.flatMap((spellings) => spellings.map((each) => [each, spellings[0]])),
-);
-
 /** `prod` of `production-consul-1`; "" if the name has no word for an environment, or several. */
 export function environmentOf(name: string): string {
   if (name === "") return "";
@@ -64,7 +46,7 @@ export function environmentOf(name: string): string {
 function environmentOfWord(word: string): string {
   if (/^env\d+$/.test(word)) return word;
   const letters = /^([a-z]+)\d*$/.exec(word)?.[1] ?? "";
-  return USUAL_SPELLING.get(letters) ?? "";
+  return environmentInMembers(letters) ?? "";
 }
 
 /** Words that tell zones or generations of one cluster apart. */

@@ -2,6 +2,7 @@
  * Who is on which side. A lane is what a selector such as `dc1,10.1.0.0/16,dev-*` stands for, in `--lane`, `--a`,
  * `--b` and the editor alike. A side is a lane, plus the members that somebody put there by hand.
  */
+import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress, parseCidr, parseIp, rangesContain, type Cidr } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import { t } from "../../base/message.ts";
@@ -13,7 +14,6 @@ import { hasLeft } from "../../view/memberStates.ts";
 import { hostOf } from "../../view/ring.ts";
 import type { PoolKind, RaftPeer } from "../../view/view.ts";
 import { clusterName, type Member, type RosterMember } from "../evidence/member.ts";
-import { ipOf } from "../evidence/raft.ts";
 
 /** A member is in the lane if any one entry fits it. */
 export interface Lane {

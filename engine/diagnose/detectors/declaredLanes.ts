@@ -1,4 +1,5 @@
 /** Members of two declared lanes in one pool are a merge, whatever else is known. */
+import { ipOf } from "../../base/hostPort.ts";
 import { msg } from "../../base/message.ts";
 import { CONSUL, hasRaft } from "../../base/products.ts";
 import type { Facts, MergeKind } from "../../view/findingKinds.ts";
@@ -9,7 +10,7 @@ import { isInLane, type Lane, type Placed } from "../census/sides.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import type { Member } from "../evidence/member.ts";
 import { factsOf, type MemberEvent } from "../evidence/memberEvents.ts";
-import { ipOf, mayShareRaft } from "../evidence/raft.ts";
+import { mayShareRaft } from "../evidence/raft.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { mayBeBridgeList, type Pool, type Pools } from "../verdict/pools.ts";

@@ -1,4 +1,5 @@
 /** Many members joined at once, as the members of another pool do. */
+import { ipOf } from "../../base/hostPort.ts";
 import { subnetOf } from "../../base/address.ts";
 import { listed, msg } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
@@ -15,7 +16,6 @@ import {
   STARTING_MS,
   type MassJoin,
 } from "../evidence/memberEvents.ts";
-import { ipOf } from "../evidence/raft.ts";
 import { aboutSides, aboutSidesInLog } from "../evidence/subjects.ts";
 import { askStartTime } from "../verdict/checks.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";

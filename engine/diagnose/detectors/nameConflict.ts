@@ -1,4 +1,5 @@
 /** Trouble with names: two living agents claim one, or the name of a removed member comes back. */
+import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import { listed, msg } from "../../base/message.ts";
@@ -13,7 +14,6 @@ import {
   type FactOf,
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
-import { ipOf } from "../evidence/raft.ts";
 import { aboutMembers, aboutNames } from "../evidence/subjects.ts";
 import { areTwoViews, counterparts, membersByName } from "../verdict/comparison.ts";
 import type { Detection, Detector } from "../verdict/finding.ts";

@@ -1,4 +1,5 @@
 /** One side lists the other, but not the reverse. Only the lists of both sides, or a log, can show that. */
+import { withoutPort } from "../../base/hostPort.ts";
 import { ENGLISH, listed, msg, textOf } from "../../base/message.ts";
 import { stateBetween } from "../census/raftBetween.ts";
 import { isListedTogether } from "../census/raftState.ts";
@@ -94,10 +95,6 @@ function* betweenLists(larger: Pool, smaller: Pool, { evidence }: Pools): Genera
       refusal ? msg`that side's log: line ${refusal.line}, ${refusal.text}, ${refusals.length} times` : "",
     ],
   };
-}
-
-function withoutPort(address: string): string {
-  return address.replace(/:\d+$/, "");
 }
 
 /** An agent whose gossip is refused here again and again must list this agent as a member. */

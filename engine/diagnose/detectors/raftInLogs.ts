@@ -1,4 +1,5 @@
 /** What logs show of Raft: peers with their own history, or a foreign leader. */
+import { ipOf } from "../../base/hostPort.ts";
 import { listed, msg, term } from "../../base/message.ts";
 import type { AgentLog, LogFact } from "../evidence/logFact.ts";
 import {
@@ -8,7 +9,6 @@ import {
   strangersWithHistory,
   type FactOf,
 } from "../evidence/memberEvents.ts";
-import { ipOf } from "../evidence/raft.ts";
 import { aboutSidesInLog } from "../evidence/subjects.ts";
 import { merge, type Detection, type Detector } from "../verdict/finding.ts";
 import { grouped } from "../verdict/pools.ts";

@@ -1,4 +1,5 @@
 /** A refused join merges nothing, but shows that an agent has another pool in its join list. */
+import { withoutPort } from "../../base/hostPort.ts";
 import { listed, msg } from "../../base/message.ts";
 import type { AgentLog, Refusal } from "../evidence/logFact.ts";
 import { factsOf, type FactOf } from "../evidence/memberEvents.ts";
@@ -23,7 +24,7 @@ export const refusedJoins: Detector = {
     const isForeign = ({ refusal }: Refused): boolean => OF_ANOTHER_POOL.includes(refusal);
     // 10.2.0.1 tried to join this agent.
     const incoming = factsOf(log, "refusedHere").filter((fact) => isForeign(fact) && fact.from !== "");
-    for (const { refused, addresses } of byReason(incoming, ({ from }) => from.replace(/:\d+$/, "")))
+    for (const { refused, addresses } of byReason(incoming, ({ from }) => withoutPort(from)))
       yield refusedHere(log, refused, addresses);
 
     // This agent tried to join 10.2.0.1.

@@ -1,8 +1,8 @@
 /** Who joined and left according to a log, and which members joined together. */
+import { ipOf } from "../../base/hostPort.ts";
 import { parseIp, subnetOf } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
 import type { AgentLog, LogFact } from "./logFact.ts";
-import { ipOf } from "./raft.ts";
 
 export type FactOf<Kind extends LogFact["kind"]> = LogFact & { readonly kind: Kind };
 /** A fact that names a member and its address. */

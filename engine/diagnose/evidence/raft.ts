@@ -1,13 +1,7 @@
 /** Matches Raft's peers with members, and finds out whether two groups of servers can share a Raft. */
+import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
-import {
-  hasRaft,
-  isWanPool,
-  NOMAD,
-  raftProductOf,
-  type PoolKind,
-  type PoolType,
-} from "../../base/products.ts";
+import { hasRaft, isWanPool, NOMAD, rpcPortOf, type PoolKind, type PoolType } from "../../base/products.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import type { RaftAnswer, WrongEntry } from "../../view/servers.ts";
 import type { RaftPeer, ReportedRaft } from "../../view/view.ts";
@@ -30,11 +24,7 @@ export function peerName({ node, address }: RaftPeer): string {
 
 /** The address at which Raft reaches a server: that of its gossip, with the port from its tags or the usual one. */
 export function rpcAddressOf({ ip, agent }: Pick<Member, "ip" | "agent">): string {
-  return formatAddress({ ip, port: rpcPortOf({ agent }) });
-}
-
-export function rpcPortOf({ agent }: Pick<Member, "agent">): number {
-  return agent.rpcPort || raftProductOf(agent.product).raft.port;
+  return formatAddress({ ip, port: rpcPortOf({ agent }, agent.product) });
 }
 
 /** Node IDs decide where both have one, because two sites may use the same private addresses. */
@@ -120,11 +110,6 @@ export function configurationsOf({
 
 export function isOfNomad({ peers }: Peers): boolean {
   return peers.some(({ address }) => address.endsWith(`:${NOMAD.raft.port}`));
-}
-
-/** The IP of `ip:port`. */
-export function ipOf(address: string): string {
-  return address.slice(0, address.lastIndexOf(":")).replace(/^\[|\]$/g, "");
 }
 
 const PRINTED_PEER = /\{Suffrage:(\w+) ID:([^\s{]+) Address:([^\s{}]+)\}/g;

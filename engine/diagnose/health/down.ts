@@ -1,14 +1,15 @@
 /** The plainest troubles, which one member list shows: servers or a whole network are down. */
 import { joinMessages, msg, term, type Message } from "../../base/message.ts";
-import { isWanPool, raftProductOf } from "../../base/products.ts";
+import { isWanPool, raftProductOf, rpcPortOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { SETTLED_MS } from "../../view/timings.ts";
 import { isPresent, isWanSelf } from "../evidence/member.ts";
 import { isPeer } from "../evidence/raft.ts";
+import type { HealthMember } from "../evidence/signals.ts";
+import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
 import type { Found } from "./cause.ts";
 import { failedNetworks, type FailedNetwork } from "./failedNetworks.ts";
 import { isOver } from "./outages.ts";
-import { knownVoters, lacksLeader, missingServers, peersOf, summaryOf, type Servers } from "./servers.ts";
 import {
   headCount,
   placeOf,
@@ -18,8 +19,7 @@ import {
   whoIsDown,
   whomToStart,
 } from "./serverWords.ts";
-import type { HealthMember } from "../evidence/signals.ts";
-import { aboutDatacenter, aboutMembers } from "../evidence/subjects.ts";
+import { knownVoters, lacksLeader, missingServers, peersOf, summaryOf, type Servers } from "./servers.ts";
 import { sortedNames, type Tally } from "./tally.ts";
 
 export function hasSettled({ forMs = Infinity }: { readonly forMs?: number | undefined }): boolean {
@@ -87,7 +87,7 @@ export function outageGoesOn(tally: Tally, servers: Servers): Found[] {
 }
 
 export function rpcPort({ pool }: Tally, { running: [server] }: Servers): number {
-  return server?.agent.rpcPort || raftProductOf(pool.kind).raft.port;
+  return rpcPortOf(server, pool.kind);
 }
 
 /** All members in 10.1.3.0/24 have failed, and those in 10.1.1.0/24 are alive. */

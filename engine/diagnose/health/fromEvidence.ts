@@ -1,4 +1,5 @@
 /** Turns member lists and logs into signals. */
+import { nameStem } from "../../base/names.ts";
 import { subnetOf } from "../../base/address.ts";
 import { groupBy } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
@@ -102,7 +103,7 @@ export function listingInLog({ reporter, symptoms = [] }: AgentLog): Listing {
 /** A hint that these lists are of one pool, if all their members look alike. */
 export function onePoolHint(members: readonly Member[]): Message | undefined {
   const traits = members.map(({ name, ip, port, agent }) =>
-    [name.replace(/\d+/g, "#"), subnetOf(ip), port, agent.datacenter, agent.region, agent.segment].join(" "),
+    [nameStem(name), subnetOf(ip), port, agent.datacenter, agent.region, agent.segment].join(" "),
   );
   const ip = members[0]?.ip ?? "";
   if (ip === "" || new Set(traits).size > 1) return undefined;

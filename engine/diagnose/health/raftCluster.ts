@@ -1,10 +1,10 @@
 /** What the answers of one cluster's servers add up to: its leader, its peers, and who follows. */
+import { ipOf } from "../../base/hostPort.ts";
 import { groupBy } from "../../base/collections.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { RaftAnswer, RaftPeer } from "../../view/servers.ts";
 import { isPresent, isServer, isWanSelf } from "../evidence/member.ts";
 import {
-  ipOf,
   isPeer,
   isSameServer,
   leaderOf,

@@ -1,9 +1,10 @@
 /** What the servers' own answers show: no leader, a server that doesn't follow, or a peer without a server. */
+import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, type Message } from "../../base/message.ts";
 import { isWanPool, raftProductOf } from "../../base/products.ts";
 import { noLeaderSentence } from "../../view/servers.ts";
 import { expectedServers } from "../evidence/member.ts";
-import { ipOf, peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
+import { peerName, UNKNOWN_NODE } from "../evidence/raft.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import { namesOf } from "../verdict/words.ts";
 import type { Found } from "./cause.ts";

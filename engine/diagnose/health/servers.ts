@@ -1,11 +1,12 @@
 /** The one model of a cluster's servers. What they say about Raft outranks any count from gossip. */
+import { nameStem } from "../../base/names.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
-import { hasRaft } from "../../base/products.ts";
+import { hasRaft, rpcPortOf } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { RaftPeer, ServerSummary } from "../../view/servers.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
-import { isSameServer, rpcPortOf } from "../evidence/raft.ts";
+import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
 import { intendedSize } from "./clusterSize.ts";
 import { haveAllMoved, healthOf, isAnswerOf, raftClusterOf, type RaftCluster } from "./raftCluster.ts";
@@ -67,7 +68,10 @@ export function summaryOf(servers: Servers): ServerSummary {
     gone: [...new Set([...gone, ...down])].map(({ name }) => name),
     leader: raft?.leader,
     mayHaveLeader: raft?.mayHaveLeader === true,
-    ...(raft?.leader === "" && { isPastElection: !raft.isRecent, suspectPort: server && rpcPortOf(server) }),
+    ...(raft?.leader === "" && {
+      isPastElection: !raft.isRecent,
+      suspectPort: server && rpcPortOf(server, server.agent.product),
+    }),
     mayFail: raft?.leader && raft.areVotersRead ? tolerance : undefined,
     areFollowersRead: running.length > 0 && raft?.unheard.length === 0,
     isNoneBehind:
@@ -135,10 +139,9 @@ function withoutMembers(cluster: string, answers: States["raft"], states: States
 function likelyVoters(members: readonly HealthMember[], untagged: readonly HealthMember[]): HealthMember[] {
   const servers = members.filter((member) => isServer(member) && member.agent.isNonVoter !== true);
   if (untagged.length === 0) return servers;
-  const stemOf = ({ name }: HealthMember): string => name.replace(/\d+/g, "#");
-  const stems = new Set(servers.map(stemOf));
-  for (const other of members) if (!servers.includes(other)) stems.delete(stemOf(other));
-  return [...servers, ...untagged.filter((member) => stems.has(stemOf(member)))];
+  const stems = new Set(servers.map(({ name }) => nameStem(name)));
+  for (const other of members) if (!servers.includes(other)) stems.delete(nameStem(other.name));
+  return [...servers, ...untagged.filter((member) => stems.has(nameStem(member.name)))];
 }
 
 function countServers(

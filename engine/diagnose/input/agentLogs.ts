@@ -1,11 +1,11 @@
 /** Sorts log messages into the logs of their agents, and bounds what is kept of them. */
+import { ipOf } from "../../base/hostPort.ts";
 import { copyText, memoize } from "../../base/collections.ts";
 import { hasRaft } from "../../base/products.ts";
 import type { BareFact } from "../catalog/entry.ts";
 import type { BareSymptom } from "../catalog/symptoms.ts";
 import type { TextLine } from "../evidence/evidence.ts";
 import type { AgentLog, LogFact, RaftStart } from "../evidence/logFact.ts";
-import { ipOf } from "../evidence/raft.ts";
 import type { Block } from "./block.ts";
 import type { Cursor, LogLine } from "./line.ts";
 import { timeIn } from "./logLine.ts";

@@ -1,4 +1,5 @@
 /** Decides for each logged failure whether it is over, still goes on, or can't be judged. */
+import { ipOf } from "../../base/hostPort.ts";
 import { groupBy } from "../../base/collections.ts";
 import { CALL_ENDINGS, type Ending } from "../catalog/entry.ts";
 import type { Evidence } from "../evidence/evidence.ts";
@@ -6,7 +7,6 @@ import { OF_CONNECTION, OF_TLS, roleOf, type Failure } from "../evidence/failure
 import { REPEATED_MIN, type AgentLog } from "../evidence/logFact.ts";
 import { isPresent, isServer } from "../evidence/member.ts";
 import { ownName } from "../evidence/memberEvents.ts";
-import { ipOf } from "../evidence/raft.ts";
 import type { LoggedFailure } from "../input/failures.ts";
 import type { Paste } from "../input/paste.ts";
 import type { History } from "./history.ts";

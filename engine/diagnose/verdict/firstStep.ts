@@ -11,7 +11,6 @@ import {
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Brief } from "../../view/report/parts.ts";
 import { SUPERSEDES } from "../../view/supersedes.ts";
-import { clusterName } from "../evidence/member.ts";
 import {
   areElsewhere,
   compareCertainty,

@@ -1,4 +1,5 @@
 /** What rules out an all-clear: unread lines, and lists that are incomplete or disagree. */
+import { ipOf } from "../../base/hostPort.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { CLI } from "../../view/commandWords.ts";
@@ -11,7 +12,6 @@ import type { Coverage, TextLine } from "../evidence/evidence.ts";
 import { isClient, isLanSelf, isServer, type Member } from "../evidence/member.ts";
 import { showsMembers } from "../evidence/memberEvents.ts";
 import { isOutOfRing } from "../evidence/pods.ts";
-import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
 import { ASK, askFor, askMembers, type Ask } from "./checks.ts";
 import { counterparts, membersByName, missingFrom } from "./comparison.ts";

@@ -3,6 +3,7 @@
  *
  * Invariant: a trouble must have ended in every run that has it, and for every peer that it names.
  */
+import { ipOf } from "../../base/hostPort.ts";
 import { addTo, memoize } from "../../base/collections.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft } from "../../base/products.ts";
@@ -20,7 +21,6 @@ import {
   strangersWithHistory,
   type MemberEvent,
 } from "../evidence/memberEvents.ts";
-import { ipOf } from "../evidence/raft.ts";
 import type { Paste } from "../input/paste.ts";
 import { isAfter, type Latest, type Moment, type Run } from "../input/runs.ts";
 

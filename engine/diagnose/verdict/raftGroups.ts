@@ -1,4 +1,6 @@
 /** Finds the servers of a pool that should share a Raft, and those that bootstrapped their own instead. */
+import { ipOf } from "../../base/hostPort.ts";
+import { nameStem } from "../../base/names.ts";
 import { memoize } from "../../base/collections.ts";
 import type { Message } from "../../base/message.ts";
 import { hasRaft, hasWanPool, isWanPool } from "../../base/products.ts";
@@ -8,7 +10,7 @@ import { stateBetween } from "../census/raftBetween.ts";
 import { isInLane } from "../census/sides.ts";
 import type { RaftConfiguration } from "../evidence/evidence.ts";
 import { isLanSelf, isServer, type Member } from "../evidence/member.ts";
-import { distinctRafts, ipOf, isPeer, mayShareRaft } from "../evidence/raft.ts";
+import { distinctRafts, isPeer, mayShareRaft } from "../evidence/raft.ts";
 import { isRaftAtRisk } from "./finding.ts";
 import { byCluster, grouped, type Pool, type Pools } from "./pools.ts";
 import { copyFirst } from "./steps.ts";
@@ -87,12 +89,8 @@ function findSelfElected(rafts: readonly GroupRaft[]): Member[] {
 
   // [db-1 db-2] [db-3] is one cluster, by name or by address. [db-1 db-2] [laptop] isn't.
   const ips = new Set(main.peers.map(({ address }) => ipOf(address)));
-  const stems = new Set(main.members.map(withoutNumbers));
-  return alone.every((server) => ips.has(server.ip) || stems.has(withoutNumbers(server))) ? alone : [];
-}
-
-function withoutNumbers({ name }: Member): string {
-  return name.replace(/\b\d\w*|\d+/g, "");
+  const stems = new Set(main.members.map(({ name }) => nameStem(name)));
+  return alone.every((server) => ips.has(server.ip) || stems.has(nameStem(server.name))) ? alone : [];
 }
 
 export function raftBetween(

@@ -2,6 +2,7 @@
  * Works out how to reach an agent's API, from flags and from the environment variables of the agents' own
  * command lines. A flag takes precedence over its variable.
  */
+import { withoutPort } from "../../base/hostPort.ts";
 import { reasonOf } from "../files/fileReason.ts";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
@@ -294,8 +295,7 @@ async function tlsIdentity(
   const prefix = raftProductOf(owner).api.variablePrefix;
   const files = tlsFilesOf(flags, environment, owner);
   const serverName = flags.tlsServerName ?? environment[`${prefix}_TLS_SERVER_NAME`] ?? "";
-  const identity: Record<string, string> =
-    serverName === "" ? {} : { serverName: serverName.replace(/^([^:]+):\d+$/, "$1") };
+  const identity: Record<string, string> = serverName === "" ? {} : { serverName: withoutPort(serverName) };
 
   for (const [name, file] of Object.entries(files)) {
     if (file === undefined || file === "") continue;

@@ -2,8 +2,8 @@
  * A load balancer passes each request, or each connection, to another agent. While they all name one leader, any of
  * them will do. Otherwise their answers must not be taken for one agent's view, so this asks again to find out.
  */
+import { ipOf } from "../../base/hostPort.ts";
 import type { RaftKind } from "../../base/products.ts";
-import { ipOf } from "../../diagnose/evidence/raft.ts";
 import { severalAgents } from "../../observe/client/connection/apiProblems.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { PoolProblem } from "../../view/view.ts";

@@ -4,9 +4,9 @@
  * Invariants: only servers in the allowed ranges are asked, on the named agent's port and against its CA. They get only
  * the status routes, and never a token or a login.
  */
+import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
 import { clusterName, isServer } from "../../diagnose/evidence/member.ts";
-import { ipOf } from "../../diagnose/evidence/raft.ts";
 import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import { contactable } from "../../observe/client/connection/ranges.ts";
 import { agentFacts } from "../../protocol/products/agentFacts.ts";

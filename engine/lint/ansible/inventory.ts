@@ -1,6 +1,7 @@
 /**
  * Reads static inventories, in INI or YAML: hosts, groups, and the variables that are written beside them.
  */
+import { withoutPort } from "../../base/hostPort.ts";
 import { memoize } from "../../base/collections.ts";
 import { Source, type Location } from "../model/source.ts";
 import type { ConfigNode } from "../parse/tree.ts";
@@ -105,7 +106,7 @@ function readIni(source: Source): InventoryEntry[] | undefined {
       if (first === undefined || !/^[\w[][\w.:[\]-]*$/.test(first[0])) return undefined;
       if (!pairs.every(([pair]) => /^\w+=/.test(pair))) return undefined;
 
-      const name = first[0].replace(/^([^:]+):\d+$/, "$1");
+      const name = withoutPort(first[0]);
       const host = { name, at: source.where(first[1], first[1] + name.length) };
       entries.push(
         kind === "children" ? { group, child: name } : { group, host, layer: iniLayer(source, pairs, true) },

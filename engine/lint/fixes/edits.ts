@@ -3,11 +3,11 @@
  * command line. Comments, whitespace and commas elsewhere stay unchanged. Each edit declares what it changes,
  * and `verifyFixes.ts` rejects a fix that changes anything else.
  */
+import { withoutPort } from "../../base/hostPort.ts";
 import { unreachable } from "../../base/assert.ts";
 import type { Fix, SettingChange, TextEdit } from "../finding.ts";
 import type { Agent } from "../model/agent.ts";
 import type { Fleet } from "../model/fleet.ts";
-import { ipOfHost } from "../model/host.ts";
 import type { Join } from "../model/join.ts";
 import type { Scalar, SettingLocation, Location } from "../model/source.ts";
 import type { Texts } from "../rule.ts";
@@ -44,7 +44,7 @@ export function copyKey(
 /** Gives the address another port, or none. */
 export function setPort(join: Join, port: number | undefined): TextEdit {
   const { path, span } = join.at;
-  const host = hostOf(join);
+  const host = withoutPort(join.text);
   const behind = port === undefined ? "" : `:${port}`;
   return {
     path,
@@ -52,11 +52,6 @@ export function setPort(join: Join, port: number | undefined): TextEdit {
     text: behind,
     changes: [{ kind: "values", from: [join.text], to: [`${host}${behind}`] }],
   };
-}
-
-/** The address without its port. */
-function hostOf({ text }: Join): string {
-  return ipOfHost(text) === undefined ? text.replace(/:\d+$/, "") : text;
 }
 
 /** Renames a setting or flag. `flag` is the new name in its flag form. */
@@ -165,7 +160,7 @@ export function moveJoin(
   texts: Texts,
 ): TextEdit[] {
   const { path } = join.at;
-  const address = port === undefined ? hostOf(join) : `${hostOf(join)}:${port}`;
+  const address = port === undefined ? withoutPort(join.text) : `${withoutPort(join.text)}:${port}`;
   const moved = (key: string): SettingChange[] => [{ kind: "values", from: [join.text], to: [address], key }];
   const ported = address === join.text ? [] : [{ ...setPort(join, port), changes: [] }];
 

@@ -1,4 +1,5 @@
 /** One entry of a join list: an address that an agent contacts to enter its pool. */
+import { withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import type { ListItem } from "./assignments.ts";
 import { looksLikeAutoJoin, readAutoJoin, type AutoJoin } from "./autoJoin.ts";
@@ -134,7 +135,7 @@ function problemOf(text: string): JoinTarget | undefined {
  */
 export function addressesIn(text: string): readonly string[] | undefined {
   const parts = text.split(/[\s,;]+/).filter((part) => part !== "");
-  const hosts = parts.map((part) => part.replace(/:\d+$/, ""));
+  const hosts = parts.map(withoutPort);
   if (hosts.every((host) => ipOfHost(host) !== undefined)) return parts;
   const areNames = hosts.every((host) => /^[a-z0-9](?:[a-z0-9._-]*[a-z0-9])?$/i.test(host));
   const hasCommas = /^[^\s,;]+(?:\s*[,;]\s*[^\s,;]+)*$/.test(text);
@@ -180,7 +181,7 @@ function portProblem(text: string): JoinTarget | undefined {
 }
 
 function ipv4Problem(text: string): JoinTarget | undefined {
-  const host = text.replace(/:\d+$/, "");
+  const host = withoutPort(text);
   const looksLikeIpv4 = /^\d+(?:\.\d+)+$/.test(host);
   return looksLikeIpv4 && ipOfHost(host) === undefined
     ? malformed(t`looks like an IPv4 address but isn't valid`)

@@ -1,4 +1,5 @@
 /** Decides which memberlist configs (Loki, Tempo, Mimir, Cortex and others) belong to the same system. */
+import { withoutPort } from "../../base/hostPort.ts";
 import { t } from "../../base/message.ts";
 import { capital } from "../../view/formatting.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
@@ -122,10 +123,8 @@ export function otherTeamAt(host: string, agent: Agent, agents: readonly Agent[]
  * The host of a join member, without the prefix that says how to look it up. Source: dskit dns/provider.go.
  */
 export function joinMemberHost(text: string): string | undefined {
-  const host = text
-    .trim()
+  const host = withoutPort(text.trim())
     .replace(/^dns(?:srv(?:noa)?)?\+/, "")
-    .replace(/:\d+$/, "")
     .replace(/\.$/, "")
     .toLowerCase();
   return /^[\w.:[\]-]+$/.test(host) ? host : undefined;

@@ -2,6 +2,7 @@
  * Finds Nomad servers that discover each other through Consul: `server_auto_join` joins every server that
  * registers the same service.
  */
+import { withoutPort } from "../../base/hostPort.ts";
 import { folderOf } from "../fileNames.ts";
 import { isNomad, isNomadServer, type Agent } from "./agent.ts";
 import type { Fleet } from "./fleet.ts";
@@ -44,9 +45,8 @@ export function registrationsOf(fleet: Fleet): Registration[] {
 }
 
 function hostIn(address: string): string {
-  return address
+  return withoutPort(address)
     .replace(/^[a-z]+:\/\//i, "")
-    .replace(/:\d+$/, "")
     .toLowerCase();
 }
 

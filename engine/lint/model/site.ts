@@ -2,6 +2,7 @@
  * Derives an agent's environment (its site) from its path. `environments/prod/…` and `environments/stage/…`
  * are separate clusters, and may reuse addresses. Files outside such a folder are in the site `""`.
  */
+import { environmentInFiles } from "../../base/names.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
 import { folderOf, fromParent } from "../fileNames.ts";
 import type { AgentSource } from "./agent.ts";
@@ -11,30 +12,6 @@ const PARENTS = new Set(["environments", "envs", "env", "inventories", "overlays
 
 /** `stacks/servers` and `stacks/clients` are parts of one cluster. */
 const ROLE = /^(?:(?:consul|nomad)[-_]?)?(?:servers?|clients?|agents?|workers?)?$/i;
-
-/** Synonyms for environments. */
-const ENVIRONMENT_NAMES: ReadonlyMap<string, string> = new Map([
-  ["prod", "prod"],
-  ["production", "prod"],
-  ["prd", "prod"],
-  ["nonprod", "nonprod"],
-  ["stag", "staging"],
-  ["stage", "staging"],
-  ["staging", "staging"],
-  ["stg", "staging"],
-  ["test", "test"],
-  ["testing", "test"],
-  ["tst", "test"],
-  ["acceptance", "uat"],
-  ["qa", "qa"],
-  ["dev", "dev"],
-  ["development", "dev"],
-  ["uat", "uat"],
-  ["preprod", "preprod"],
-  ["sandbox", "sandbox"],
-  ["lab", "lab"],
-  ["demo", "demo"],
-]);
 
 /**
  * The site of a file: `prod`, or `""` where no folder names one. `examples` are folders with a fleet of their
@@ -196,8 +173,8 @@ function environmentOf(folders: readonly string[]): string {
       const name = below.toLowerCase();
       // `clusters/eu/prod` and `clusters/eu/dev` are two environments.
       const inner =
-        environmentWord(name) === undefined ? ENVIRONMENT_NAMES.get(folders[index + 2] ?? "") : undefined;
-      return ENVIRONMENT_NAMES.get(name) ?? (inner === undefined ? name : `${name}-${inner}`);
+        environmentWord(name) === undefined ? environmentInFiles(folders[index + 2] ?? "") : undefined;
+      return environmentInFiles(name) ?? (inner === undefined ? name : `${name}-${inner}`);
     }
     const word = environmentWord(folder);
     // `demo` and `lab` may name a whole project, as in `consul-demo/prod`.
@@ -211,7 +188,7 @@ function environmentOf(folders: readonly string[]): string {
 export function environmentWord(name: string): string | undefined {
   const baseName = name.slice(name.lastIndexOf("/") + 1).toLowerCase();
   for (const part of baseName.replace(/\b(pre|non)[-_]prod/, "$1prod").split(/[-_.]/)) {
-    const word = ENVIRONMENT_NAMES.get(part);
+    const word = environmentInFiles(part);
     if (word !== undefined) return word;
   }
   return undefined;

@@ -1,4 +1,5 @@
 /** GM212: a malformed join address. */
+import { withoutPort } from "../../base/hostPort.ts";
 import { HIDDEN } from "../../base/hideSecrets.ts";
 import { msg, series, t } from "../../base/message.ts";
 import { AGENT_KINDS } from "../../base/products.ts";
@@ -63,7 +64,7 @@ function isBareIpv6({ text, target }: Join): boolean {
 /** Removes a URL's port, which is that of the HTTP API, unless it is a gossip port. */
 function withoutHttpPort(address: string, { text }: Join): string {
   return /^https?:/i.test(text) && !/:(?:830[12]|464[78]|7946)$/.test(address)
-    ? address.replace(/(?<!:[^\]]*):\d+$/, "")
+    ? withoutPort(address)
     : address;
 }
 

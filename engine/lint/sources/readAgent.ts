@@ -1,4 +1,5 @@
 /** Turns a draft's settings into an `Agent`, with the defaults of its product. */
+import { portIn } from "../../base/hostPort.ts";
 import { unreachable } from "../../base/assert.ts";
 import { CONSUL, NOMAD, PRODUCTS, SERF } from "../../base/products.ts";
 import { RING_SYSTEMS } from "../../view/ring.ts";
@@ -353,7 +354,7 @@ function ringPorts(draft: AgentDraft, settings: Assignments): AgentPorts {
 function alertmanagerPorts(settings: Assignments): AgentPorts {
   const { gossipPort, httpPort } = PRODUCTS.alertmanager;
   const address = effective(textSetting(settings, "bind_addr"), `:${gossipPort}`);
-  const lan = Number(/:(\d+)$/.exec(address ?? "")?.[1]) || undefined;
+  const lan = portIn(address ?? "") || undefined;
 
   const isUsual = lan === gossipPort && httpPort !== undefined;
   return { lan, wan: undefined, others: new Map(isUsual ? [[httpPort, "HTTP"]] : []) };

@@ -2,6 +2,7 @@
  * Helpers that the readers of all products share, to convert settings into names, numbers, addresses and join
  * lists.
  */
+import { portIn, withoutPort } from "../../base/hostPort.ts";
 import type { AgentAddress, ClusterName } from "../model/agent.ts";
 import type { Assignments } from "../model/assignments.ts";
 import { canonicalHost, ipOfHost, isUnspecified } from "../model/host.ts";
@@ -86,7 +87,7 @@ export function literalAddress(
 ): readonly AgentAddress[] {
   if (setting?.known !== true) return [];
   const text = String(setting.value).trim();
-  const host = ipOfHost(text) !== undefined ? text : text.replace(/:\d+$/, "");
+  const host = withoutPort(text);
   if (host === "" || isPlaceholderAddress(host) || isSockaddrTemplate(host) || isUnspecified(host)) return [];
   return [addressOf(host, poolType, "", setting.at)];
 }
@@ -117,8 +118,5 @@ function addressOf(
 /** The port of an address such as `10.0.0.1:7946`. */
 export function portBehind(setting: Located<Scalar> | undefined): number | undefined {
   if (setting?.known !== true) return undefined;
-  const text = String(setting.value).trim();
-  if (ipOfHost(text) !== undefined) return undefined;
-  const port = /:(\d{1,5})$/.exec(text)?.[1];
-  return port === undefined ? undefined : Number(port);
+  return portIn(String(setting.value).trim());
 }

@@ -46,8 +46,3 @@ export function copyKeystore(kind: PoolKind): string[] {
   // Stays English: it is a command.
   return [`[ ! -d "${folder}" ] || cp -a "${folder}" "${folder}.copy-$(date +%s)"`];
 }
-
-/** The port that the server advertises, or else its product's usual one. */
-export function rpcPortOf(server: Pick<CaseMember, "agent"> | undefined, kind: PoolKind): number {
-  return server?.agent.rpcPort || raftProductOf(kind).raft.port;
-}

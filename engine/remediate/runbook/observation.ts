@@ -2,6 +2,7 @@
  * An observation is what was read from both sides, in terms of a case's member ids. Steps are checked against
  * it.
  */
+import { ipOf } from "../../base/hostPort.ts";
 import { t, type Message } from "../../base/message.ts";
 import type { Evidence, MemberList } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isPresent, isServer, type Member } from "../../diagnose/evidence/member.ts";
@@ -386,7 +387,7 @@ export function raftMembers(runbookCase: RunbookCase, peers: readonly RaftPeer[]
   const aliases = wanAliases(runbookCase);
   const members = runbookCase.members.filter(({ id }) => !aliases.has(id));
   return peers.map((peer) => {
-    const host = peer.address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
+    const host = ipOf(peer.address);
     const atHost = members.filter(
       (member) => isServer(member) && addressesOf(member).some(({ ip }) => ip !== "" && ip === host),
     );

@@ -1,12 +1,12 @@
 /** Recovery from a lost quorum: when peers.json may be written, what it lists, and the steps around it. */
+import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
 import { paragraph, script, title, type Block, type Document } from "../../base/document.ts";
 import { joinMessages, listed, msg, textOf, type Message } from "../../base/message.ts";
-import { raftProductOf, type PoolKind, type RaftKind } from "../../base/products.ts";
+import { raftProductOf, rpcPortOf, type PoolKind, type RaftKind } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { clusterName, isPresent, isServer, type Member } from "../../diagnose/evidence/member.ts";
 import {
-  ipOf,
   isNodeId,
   isPeer,
   isSameServer,
@@ -24,7 +24,6 @@ import {
   copyKeystore,
   DATA_DIR_NOTE,
   hostNames,
-  rpcPortOf,
   RUN_NOTE,
   serverFolder,
   startLine,

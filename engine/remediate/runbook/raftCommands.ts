@@ -3,7 +3,7 @@
  * test/netns/consulRaftRunbook and nomadRaft run them, as printed, on merged clusters.
  */
 import { msg, t } from "../../base/message.ts";
-import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf } from "../../base/products.ts";
+import { hasWanPool, membersCommandOf, PRODUCTS, raftProductOf, rpcPortOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI } from "../../view/commandWords.ts";
 import { isServer } from "../../diagnose/evidence/member.ts";
@@ -16,7 +16,6 @@ import {
   DATA_DIR_NOTE,
   hostNames,
   onEach,
-  rpcPortOf,
   RUN_NOTE,
   serverFolder,
   startLine,

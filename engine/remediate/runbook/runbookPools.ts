@@ -3,6 +3,7 @@
  * own address. Other pools, above all test clusters, may have the same names and addresses, and must not
  * close a step.
  */
+import { ipOf } from "../../base/hostPort.ts";
 import { formatAddress } from "../../base/address.ts";
 import { listed, t } from "../../base/message.ts";
 import { sideFinder } from "../../diagnose/census/sides.ts";
@@ -146,10 +147,7 @@ function knownReporters(view: PoolView, own: OwnPool, runbookCase: RunbookCase):
 
 /** The host of `10.1.0.4:7373`, `[fd00::4]:7373` or `https://10.1.0.4:8501`. */
 function hostOf(address: string): string {
-  return address
-    .replace(/^\w+:\/\//, "")
-    .replace(/:\d+\/?$/, "")
-    .replace(/^\[|\]$/g, "");
+  return ipOf(address.replace(/^\w+:\/\/|\/$/g, ""));
 }
 
 /** Such as `dc1 LAN (10.1.0.4:8301)`. The first reporter is the one that the user named. */

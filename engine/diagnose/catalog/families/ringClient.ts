@@ -1,4 +1,5 @@
 /** The memberlist client that Loki, Tempo, Mimir and similar systems share: it keeps their rings, and gossips over TCP. */
+import { ipOf } from "../../../base/hostPort.ts";
 import { family, NOT_JOINED } from "../entry.ts";
 import { ringMember, splitAddresses } from "../facts.ts";
 
@@ -180,7 +181,7 @@ export const RING_CLIENT = family("Loki, Tempo or Mimir", [
     source: "metallb internal/speakerlist; prometheus/alertmanager cluster/delegate.go",
     fact: ({ member: name, address }, message) => {
       if (name === undefined || address === undefined) return undefined;
-      const ip = message.startsWith("Notify") ? address.replace(/:\d+$/, "") : address;
+      const ip = message.startsWith("Notify") ? ipOf(address) : address;
       if (/^NotifyJoin|event=(?:NodeJoin|0)\b/.test(message)) return { kind: "memberJoined", name, ip };
       return /^NotifyLeave|event=(?:NodeLeave|1)\b/.test(message)
         ? { kind: "memberLeft", name, ip }

@@ -1,5 +1,6 @@
 /** A message for each way in which reading an agent's API fails: what happened, where, and what to do. */
 
+import { portIn } from "../../../base/hostPort.ts";
 import { joinMessages, listed, msg, term, type Message } from "../../../base/message.ts";
 import { CONSUL, NOMAD, productOfPort, PRODUCTS, SERF } from "../../../base/products.ts";
 import type { PoolProblem } from "../../../view/view.ts";
@@ -330,7 +331,7 @@ export function notSerfRpc(address: string, what: Message): PoolProblem {
 /** Names the service that usually listens on this port, unless it is the expected one. */
 function withUsualService(address: string, message: Message): Message {
   const hostAndPort = hostPort(address);
-  const port = Number(hostAndPort.slice(hostAndPort.lastIndexOf(":") + 1));
+  const port = portIn(hostAndPort) ?? 0;
   const isMeant = address.includes("://") ? HTTP_PORTS.includes(port) : port === SERF.rpcPort;
   const service = isMeant ? undefined : (usualService(hostAndPort) ?? usualGossip(port));
   return service === undefined ? message : joinMessages([message, msg`That is usually ${service}.`]);

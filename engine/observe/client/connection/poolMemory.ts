@@ -1,5 +1,5 @@
 /** What a watch keeps of a pool for its next start: a few members to ask, and the sides of a merge. */
-import { ipOf } from "../../../diagnose/evidence/raft.ts";
+import { ipOf } from "../../../base/hostPort.ts";
 import { ORIGINS } from "../../../view/columns.ts";
 import type { PoolMemory } from "../../../view/poolProtocol.ts";
 import { isForeign, roleOf } from "../../../view/role.ts";

@@ -1,4 +1,5 @@
 /** A message for each way in which observing a pool fails: what happened, where, and what to do. */
+import { portIn } from "../../../base/hostPort.ts";
 import { isLoopback, parseHostPort } from "../../../base/address.ts";
 import { hideSecrets } from "../../../base/hideSecrets.ts";
 import type { Outbox, StreamEnd } from "../../../base/machine.ts";
@@ -373,7 +374,7 @@ const COMMON_SERVICES: Readonly<Record<number, string>> = { 22: "SSH", 80: "HTTP
 
 /** The service that usually listens on the port of `ip:port`, if any is known. */
 export function usualService(address: string): Message | undefined {
-  const port = Number(address.slice(address.lastIndexOf(":") + 1));
+  const port = portIn(address) ?? 0;
   for (const { name, services } of Object.values(PRODUCTS)) {
     const service = services[port];
     if (service !== undefined) return msg`${term(name)}'s ${term(service)} port`;

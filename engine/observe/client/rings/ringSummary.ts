@@ -3,7 +3,8 @@
  * and which members were running long before they appeared. Keys alone don't prove a merge, because pools
  * keep each other's keys after they are separated.
  */
-import { parseHostPort, parseIp } from "../../../base/address.ts";
+import { withoutPort } from "../../../base/hostPort.ts";
+import { parseIp } from "../../../base/address.ts";
 import { addTo } from "../../../base/collections.ts";
 import type { Origin } from "../../../view/columns.ts";
 import { hostOf, ringBit, startOfPeer, systemOfRings } from "../../../view/ring.ts";
@@ -88,8 +89,7 @@ export function summarizeRings({ of, instances, partitions }: RingStore, rows: P
 }
 
 function ipOf({ address }: RingInstance): string {
-  const parsed = parseHostPort(address, 0);
-  const ip = parseIp(parsed.ok ? parsed.value.host : address.replace(/:0$/, "").replace(/^\[|\]$/g, ""));
+  const ip = parseIp(withoutPort(address));
   return ip.ok ? ip.value : "";
 }
 

@@ -1,7 +1,7 @@
 /** A shared Raft whose servers have no leader, usually because a firewall rule has cut it in two. */
+import { rpcPortOf } from "../../../base/products.ts";
 import { joinMessages, listed, msg, type Message } from "../../../base/message.ts";
 import { isShared } from "../../../diagnose/census/raftState.ts";
-import { rpcPortOf } from "../agentText.ts";
 import { SIDES } from "../case.ts";
 import { memberNames } from "../checks.ts";
 import type { Journal } from "../journal.ts";

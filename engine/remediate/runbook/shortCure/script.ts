@@ -8,11 +8,11 @@
  * Invariant: the printed commands and the files in `$work` also fit the scripts of earlier releases.
  */
 import { formatAddress } from "../../../base/address.ts";
-import { raftProductOf, type RaftProduct } from "../../../base/products.ts";
+import { raftProductOf, rpcPortOf, type RaftProduct } from "../../../base/products.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { isServer } from "../../../diagnose/evidence/member.ts";
 import type { RuleFile } from "../../firewall/format.ts";
-import { rpcPortOf, serverFolder } from "../agentText.ts";
+import { serverFolder } from "../agentText.ts";
 import { otherSide, type CaseMember, type RunbookCase } from "../case.ts";
 import type { Journal, Snapshot } from "../journal.ts";
 import { cureMembers, holderOf, isLoneLeaver, stayingSide } from "./members.ts";

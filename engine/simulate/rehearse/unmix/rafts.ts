@@ -5,10 +5,10 @@
  * reconcile. Source: consul leader.go, shouldHandleMember, handleLeftMember, joinConsulServer; nomad
  * leader.go, reconcileMember.
  */
+import { rpcPortOf } from "../../../base/products.ts";
 import type { SideKey } from "../../../diagnose/census/sides.ts";
 import type { CaseMember, RunbookCase } from "../../../remediate/runbook/case.ts";
 import type { RaftReading } from "../../../remediate/runbook/observation.ts";
-import { rpcPortOf } from "../../../remediate/runbook/agentText.ts";
 import type { SimulatedPool } from "./simulatedPool.ts";
 import { clusterName } from "../../../diagnose/evidence/member.ts";
 

@@ -1,0 +1,20 @@
+/** Takes `host:port` apart without checking it. Unlike `address.ts`, it needs no library, so the webview may use it. */
+
+const PORT = /:\d+$/;
+const BARE_IPV6 = /^[\da-f]*:[\da-f]*:[\da-f:]*$/i;
+
+/** For a text that may have no port. The last group of `fd00::1` isn't one, and `[fd00::1]` keeps its brackets. */
+export function withoutPort(text: string): string {
+  return BARE_IPV6.test(text) ? text : text.replace(PORT, "");
+}
+
+/** The port that `withoutPort` removes. */
+export function portIn(text: string): number | undefined {
+  const digits = text.slice(withoutPort(text).length + 1);
+  return digits === "" ? undefined : Number(digits);
+}
+
+/** The IP of `ip:port`, without brackets. Logs also print IPv6 as `fd00::1:8301`. */
+export function ipOf(address: string): string {
+  return address.replace(PORT, "").replace(/^\[|\]$/g, "");
+}
