@@ -147,7 +147,10 @@ export default {
     forbid(
       "webview-sees-the-view-only",
       { path: "^webview/" },
-      { path: "^(extension|engine)/", pathNot: ["^engine/view/", PRODUCTS, MAKE_REPORT] },
+      {
+        path: "^(extension|engine)/",
+        pathNot: ["^engine/view/", PRODUCTS, MAKE_REPORT, "^engine/base/hostPort\\.ts$"],
+      },
     ),
     forbid("no-cycles", {}, { circular: true }),
   ],

@@ -26,10 +26,10 @@ export interface CensusGroup {
 export interface CensusQuestion {
   readonly id: string;
   readonly sentence: Message;
-  /** The selectors of the groups that could each be a cluster. */
+  /** The selectors of the groups that could each be a cluster. Empty if only the number of servers is in question. */
   readonly sides: readonly string[];
   /** What to know before answering with no; "" if nothing. */
   readonly caution: Message;
-  /** The same for a report, if the groups may share Raft. */
+  /** What a report advises. */
   readonly step?: Step;
 }

@@ -26,7 +26,7 @@ export function sidesIn(view: PoolView, datacenter: string, meant: readonly stri
   const edge = view.edges.find(({ from, to }) => from === datacenter && to === datacenter);
   if (edge !== undefined) return named(view, ofMerge ?? endsOf(view, edge));
   const halves = halvesOf(view);
-  if (halves.length > 0 || question === undefined || meant.includes(question.id)) return halves;
+  if (halves.length > 0 || !question?.sides.length || meant.includes(question.id)) return halves;
   return named(view, ofMerge ?? censusGroups(view));
 }
 

@@ -53,7 +53,9 @@
 {#each meant as { finding, sides } (finding)}
   <p use:passFocus>
     <span class="quiet">
-      {t`You said that ${sides[0] ?? ""} and ${sides[1] ?? ""} are meant to be one pool.`}
+      {sides.length === 0
+        ? t`You said that these servers are meant to be one pool.`
+        : t`You said that ${sides[0] ?? ""} and ${sides[1] ?? ""} are meant to be one pool.`}
     </span>
     <Button
       label={t`Undo`}

@@ -5,6 +5,7 @@
  */
 import { groupBy } from "../../base/collections.ts";
 import { expectedServers, isServer, type Member } from "../evidence/member.ts";
+import { isSameServer } from "../evidence/raft.ts";
 import { groupNames } from "../../view/groupNames.ts";
 import type { RaftPeer } from "../../view/view.ts";
 import { isIngester } from "./names.ts";
@@ -146,15 +147,39 @@ const USUAL_SERVERS = 3;
 export function isWhole(group: readonly Member[], all: readonly Member[]): boolean {
   if (all.some(isServer)) {
     const servers = group.filter(isServer);
-    return servers.some((server) => servers.length >= (expectedServers(server) || USUAL_SERVERS));
+    return servers.some((server) => servers.length >= setSize(server));
   }
   return all.some(isIngester) ? group.some(isIngester) : group.length > 1;
 }
 
-/** Whether the servers are enough for two clusters: six that expect three, or three and one that elects itself. */
-export function hasTwoServerSets(members: readonly Member[]): boolean {
-  const expected = members.filter(isServer).map((server) => expectedServers(server) || USUAL_SERVERS);
-  return expected.length >= Math.min(...expected) + Math.max(...expected);
+/** The size of the set that a server belongs to. */
+export function setSize(server: Member): number {
+  return expectedServers(server) || USUAL_SERVERS;
+}
+
+/**
+ * Whether the servers of one datacenter are enough for two clusters: exactly twice as many voters as each expects.
+ * Pasted text may lack tags and votes, so there every unusual number counts. A cluster has an odd number of servers up
+ * to seven, and one more during a replacement.
+ */
+export function hasTwoServerSets(
+  servers: readonly Member[],
+  peers: readonly RaftPeer[],
+  isPasted: boolean,
+): boolean {
+  const count = servers.length;
+  const isUnusual =
+    count === 6 || count > 7 || servers.some(({ agent: { expect } }) => expect > 1 && count >= 2 * expect);
+  if (isPasted && isUnusual) return true;
+
+  const voters = servers.filter((server) => mayVote(server, peers));
+  return voters.length > 0 && voters.every((server) => voters.length === 2 * setSize(server));
+}
+
+/** A server that these peers lack may vote in a Raft of its own. */
+function mayVote(server: Member, peers: readonly RaftPeer[]): boolean {
+  const own = peers.filter((peer) => isSameServer(peer, server));
+  return own.length === 0 ? server.agent.isNonVoter !== true : own.some(({ voter }) => voter);
 }
 
 /** Reported traits rank highest, then groupings whose groups are all whole, then those with more traits. */

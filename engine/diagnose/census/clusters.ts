@@ -9,7 +9,7 @@ import { isAfterPause, joinedHere } from "../evidence/arrivals.ts";
 import type { Pause } from "../evidence/evidence.ts";
 import { NO_POD } from "../evidence/pods.ts";
 import { clusterName, isServer, sidesByOrigin, type Member } from "../evidence/member.ts";
-import { hasTwoServerSets, isWhole, takeCensus, type Group, type Grouping } from "./census.ts";
+import { isWhole, setSize, takeCensus, type Group, type Grouping } from "./census.ts";
 import { hasRingRole, isIngester, stemWords } from "./names.ts";
 import { networkOf, PREFIXES, type Trait } from "./traits.ts";
 
@@ -65,10 +65,16 @@ export function sidesOfPause(
       if (came.length === 0 || !isWhole(came, members)) continue;
 
       const own = members.filter(({ firstSeenMs = 0 }) => firstSeenMs <= pause.fromMs);
-      const mayBeTwo = came.some(isServer) ? hasTwoServerSets([...own, ...came]) : !came.every(joinedHere);
+      const mayBeTwo = came.some(isServer) ? isOldSetKept([...own, ...came]) : !came.every(joinedHere);
       if (own.length > 0 && mayBeTwo) return { own, came };
     }
   return undefined;
+}
+
+/** Six servers that expect three, or three and one that elects itself, are more than a replacement leaves. */
+function isOldSetKept(members: Members): boolean {
+  const sizes = members.filter(isServer).map(setSize);
+  return sizes.length >= Math.min(...sizes) + Math.max(...sizes);
 }
 
 function isBy({ by }: Grouping, ...traits: Trait[]): boolean {

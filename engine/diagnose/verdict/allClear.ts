@@ -15,7 +15,7 @@ import {
   type Case,
   type Gap,
 } from "./gaps.ts";
-import { emptyLanes, failedLanes, openQuestions, serversOutsideRaft, tooManyServers } from "./groupGaps.ts";
+import { emptyLanes, failedLanes, openQuestions, serversOutsideRaft } from "./groupGaps.ts";
 import { gapsInLogs, unfinishedStarts } from "./logGaps.ts";
 import type { NextStart } from "./nextStart.ts";
 import { unusedPods } from "./podGaps.ts";
@@ -29,7 +29,6 @@ const CONDITIONS: readonly ((given: Case) => Iterable<Gap>)[] = [
   incompleteLists,
   // The lists agree with each other, with Raft, the lanes and the pods.
   unexplainedDifferences,
-  tooManyServers,
   serversOutsideRaft,
   serversOutsideWan,
   failedLanes,

@@ -200,7 +200,7 @@ const WARNINGS_MAX = 10;
 /** The census whose question is still open. A finding that is at least likely has answered it. */
 function openQuestion({ censuses, findings }: Diagnosis): Diagnosis["censuses"][number] | undefined {
   const isAnswered = findings.some((finding) => isMerge(finding) && finding.certainty !== "possible");
-  return isAnswered ? undefined : censuses.find(({ question }) => question !== undefined);
+  return isAnswered ? undefined : censuses.find(({ question }) => question?.sides.length);
 }
 
 const CENSUSES_MAX = 4;

@@ -1,15 +1,11 @@
 /** What only the user can say: whether groups of members belong together. */
-import { groupBy } from "../../base/collections.ts";
 import { either, msg, textOf } from "../../base/message.ts";
 import { hasRaft, poolKindOf } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
-import { areInOneLane, isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
-import { isServer, type Member } from "../evidence/member.ts";
-import { NO_POD } from "../evidence/pods.ts";
+import { isInLane, peerPlace, type Lane, type Placed } from "../census/sides.ts";
 import { askFor, type Ask } from "./checks.ts";
 import type { Case, Gap, ReadText } from "./gaps.ts";
-import type { Pool } from "./pools.ts";
 import { raftGroups } from "./raftGroups.ts";
 import { namesOf } from "./words.ts";
 
@@ -29,50 +25,19 @@ export function askWithLanes(
 /** As a lane, this says that all members are meant to be one pool. */
 export const ONE_POOL = "*";
 
-export function openQuestions({ censuses, texts }: Case): Gap[] {
-  const questions = new Map(censuses.flatMap(({ question }) => (question ? [[question.id, question]] : [])));
-  return [...questions.values()].map(({ sentence, sides }) => ({
-    kind: "question",
-    what: sentence,
-    ask: askWithLanes(sides, texts),
-  }));
-}
-
-/** srv-1 to srv-6 look alike, so the census has no question, but they are enough for two clusters. */
-export function* tooManyServers({ censuses, lanes, evidence, texts }: Case): Generator<Gap> {
-  const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
-
+export function openQuestions({ censuses, evidence, texts }: Case): Gap[] {
+  const isSizeKnown = evidence.raft.length > 0 || evidence.counts.some(({ isDeployed }) => isDeployed);
+  const gaps = new Map<string, Gap>();
   for (const { pool, question } of censuses) {
-    if (question !== undefined) continue;
+    if (question === undefined) continue;
 
-    // Alertmanagers count as servers, unless the text says how many there should be.
-    const servers =
-      pool.program === "alertmanager" && !isCounted ? pool.present : pool.present.filter(isServer);
-    const canRaftTell = hasRaft(poolKindOf(pool.program)) && !isCounted && evidence.raft.length === 0;
-
-    for (const members of groupBy(servers, ({ agent }) => agent.region || agent.datacenter).values()) {
-      if (!areTooMany(pool, members) || areInOneLane(lanes, members) || areOneRelease(members)) continue;
-      yield {
-        kind: "question",
-        what: msg`${pool.from}: ${namesOf(members)} are ${members.length} in all, enough for two clusters. If they are meant to be one, say so with ${CLI.oneLane}.`,
-        ask: canRaftTell ? askFor(pool.program).raft : askWithLanes([ONE_POOL], texts),
-      };
-    }
+    const { id, sentence, sides } = question;
+    const canRaftTell = sides.length === 0 && hasRaft(poolKindOf(pool.program)) && !isSizeKnown;
+    const lanes = sides.length === 0 ? [ONE_POOL] : sides;
+    const ask = canRaftTell ? askFor(pool.program).raft : askWithLanes(lanes, texts);
+    gaps.set(id, { kind: "question", what: sentence, ask });
   }
-}
-
-function areOneRelease(members: readonly Member[]): boolean {
-  const [release = "", ...others] = new Set(members.map((member) => member.release));
-  return others.length === 0 && release !== "" && release !== NO_POD;
-}
-
-/** A cluster has an odd number of servers up to seven, and one more during a replacement. */
-function areTooMany({ program }: Pool, servers: readonly Member[]): boolean {
-  const count = servers.length;
-  if (program === "alertmanager") return count > 3;
-  return (
-    count === 6 || count > 7 || servers.some(({ agent: { expect } }) => expect > 1 && count >= 2 * expect)
-  );
+  return [...gaps.values()];
 }
 
 /** The list has srv-1 to srv-4, and Raft only srv-1 to srv-3. */

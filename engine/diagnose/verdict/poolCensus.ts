@@ -1,19 +1,24 @@
 /** The census of each pool that the evidence shows: in a list, or else in a Raft configuration or a log. */
 import { cidrContains, formatCidr, parseIp, rangeAround } from "../../base/address.ts";
-import { memoize } from "../../base/collections.ts";
-import { msg } from "../../base/message.ts";
+import { groupBy, memoize } from "../../base/collections.ts";
+import { joinMessages, msg } from "../../base/message.ts";
 import { NO_FACTS, type AgentFacts } from "../../protocol/products/agentFacts.ts";
-import type { CensusView } from "../../view/census.ts";
+import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
+import type { CensusQuestion, CensusView } from "../../view/census.ts";
+import { CLI } from "../../view/commandWords.ts";
+import { hasTwoServerSets } from "../census/census.ts";
 import { describe, summarizeCensus } from "./censusSummary.ts";
-import { ALL_READ, type RaftConfiguration } from "../evidence/evidence.ts";
-import { isClient, isServer, type Member } from "../evidence/member.ts";
+import { ALL_READ, type Evidence, type RaftConfiguration } from "../evidence/evidence.ts";
+import { clusterName, isClient, isServer, type Member } from "../evidence/member.ts";
 import type { AgentLog } from "../evidence/logFact.ts";
 import { factsOf, memberEvents, serversAmong } from "../evidence/memberEvents.ts";
+import { NO_POD } from "../evidence/pods.ts";
 import { isOfNomad } from "../evidence/raft.ts";
 import { hasRaft } from "../../base/products.ts";
 import { memberKey } from "./comparison.ts";
-import { peerPlace } from "../census/sides.ts";
+import { areInOneLane, peerPlace, type Lane } from "../census/sides.ts";
 import { grouped, toPool, type Pool, type Pools } from "./pools.ts";
+import { namesOf } from "./words.ts";
 
 export interface PoolCensus extends CensusView {
   readonly pool: Pool;
@@ -47,11 +52,67 @@ function takeCensuses(all: Pools): PoolCensus[] {
     countIfNew(members.map(({ ip, name }) => ip || name)),
   );
 
-  return [...fromLists.map(withLikelyServers), ...others].map((pool) => {
-    const census = summarizeCensus(pool, evidence.raft, lanes);
-    const isOpen = census.question === undefined && lanes.length === 0 && evidence.signals.length === 0;
-    return { ...census, ...(isOpen ? askAboutLoneClients(pool) : {}), pool };
-  });
+  // A question with sides may have urgent advice, so one without comes last.
+  return [...fromLists.map(withLikelyServers), ...others]
+    .map((pool) => ({ ...censusOf(pool, evidence, lanes), pool }))
+    .sort((a, b) => Number(a.question?.sides.length === 0) - Number(b.question?.sides.length === 0));
+}
+
+/** The groups of a pool, and the first question that they raise. */
+export function censusOf(pool: Pool, evidence: Evidence, lanes: readonly Lane[] = []): CensusView {
+  const census = summarizeCensus(pool, evidence.raft, lanes);
+  if (census.question !== undefined) return census;
+
+  const ofClients = lanes.length === 0 && isPasted(evidence) ? askAboutLoneClients(pool) : undefined;
+  if (ofClients !== undefined) return ofClients;
+
+  const question = askAboutServers(pool, evidence, lanes);
+  return question === undefined ? census : { ...census, question };
+}
+
+function isPasted({ signals }: Evidence): boolean {
+  return signals.length === 0;
+}
+
+/** srv-1 to srv-6 look alike, but they are enough for two clusters. So is an upgrade, so nothing here is urgent. */
+function askAboutServers(pool: Pool, evidence: Evidence, lanes: readonly Lane[]): CensusQuestion | undefined {
+  const sets = doubledSets(pool, evidence).filter((set) => !areInOneLane(lanes, set) && !areOneRelease(set));
+  if (sets.length === 0) return undefined;
+
+  // An answer holds for these servers only, in their LAN pool and in the WAN pool.
+  const nodes = sets.flat().map((server) => nodeOfWanName(server.name, clusterName(server)) ?? server.name);
+  const counts = sets.map(
+    (set) =>
+      msg`${namesOf([...set].sort((a, b) => (a.name < b.name ? -1 : 1)))} are ${set.length} in all, enough for two clusters.`,
+  );
+  const text = isPasted(evidence)
+    ? msg`If they are meant to be one, say so with ${CLI.oneLane}.`
+    : msg`An upgrade looks like this until the old servers leave. If nobody added servers, find out where they came from before you stop any.`;
+  return {
+    id: `census/servers/${nodes.sort().join()}`,
+    sentence: joinMessages([...counts, msg`Are they meant to be one pool?`]),
+    sides: [],
+    caution: "",
+    step: [{ text }],
+  };
+}
+
+const USUAL_ALERTMANAGERS = 3;
+
+function doubledSets({ program, present }: Pool, evidence: Evidence): (readonly Member[])[] {
+  if (program === "alertmanager") {
+    const isCounted = evidence.counts.some(({ isDeployed }) => isDeployed);
+    return isPasted(evidence) && !isCounted && present.length > USUAL_ALERTMANAGERS ? [present] : [];
+  }
+
+  const peers = evidence.raft.flatMap((raft) => raft.peers);
+  const sets = groupBy(present.filter(isServer), ({ agent }) => agent.region || agent.datacenter);
+  return [...sets.values()].filter((servers) => hasTwoServerSets(servers, peers, isPasted(evidence)));
+}
+
+function areOneRelease(members: readonly Member[]): boolean {
+  const [release = "", ...others] = new Set(members.map((member) => member.release));
+  return others.length === 0 && release !== "" && release !== NO_POD;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Gathers the evidence of an observed pool, has it examined when it changes, and writes the result to the view. */
 import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/evidence/evidence.ts";
-import { proposeSides, summarizeCensus } from "../../../diagnose/verdict/censusSummary.ts";
+import { proposeSides } from "../../../diagnose/verdict/censusSummary.ts";
+import { censusOf } from "../../../diagnose/verdict/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
@@ -178,7 +179,7 @@ export class LiveFindings {
     if (haveMembersChanged) this.show("edges", pool === undefined ? [] : edgesOf(pool));
 
     if (pool !== undefined && count > 0 && this.isCensusStale && nowMs >= this.censusDueAtMs) {
-      const census = withMemberIds(summarizeCensus(pool, evidence.raft), pool);
+      const census = withMemberIds(censusOf(pool, evidence), pool);
       const merge = this.viewBuilder.get("findings").find(hasTwoSides);
       const sides = merge && proposeSides(pool, evidence.raft, new Set(merge.members));
       this.show("census", { ...census, ...sides });

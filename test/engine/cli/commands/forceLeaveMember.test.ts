@@ -75,7 +75,7 @@ function serveFederation(alive: string[], failed: string[], isFiltered = false):
     Addr: `127.0.0.${at + 1}`,
     Port: 1,
     Status: failed.includes(name) ? 4 : 1,
-    Tags: { role: "consul", dc: name.split(".")[1], build: "1.21.4:" },
+    Tags: { role: "consul", dc: name.split(".")[1], id: name, port: "1", vsn: "2", build: "1.21.4:" },
   }));
   return serveApi(({ url = "" }, response) => {
     if (isFiltered) response.setHeader("X-Consul-Results-Filtered-By-ACLs", "true");
