@@ -105,6 +105,10 @@ function questionsOf({ view, meant }: ClusterPool, cluster: WholeCluster): Reaso
   const question = view.census?.question;
   if (question === undefined || meant.some(({ finding }) => finding === question.id)) return [];
 
+  // The WAN pool has the same servers, and so the same question.
+  const asker = cluster.pools.find((pool) => pool.view.census?.question?.id === question.id);
+  if (asker?.view !== view) return [];
+
   const stray = isWanBeside(view, cluster) ? strayThatLeft(view, cluster.pools) : undefined;
   if (stray !== undefined) return [stillInWan(stray)];
 

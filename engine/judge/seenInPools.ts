@@ -31,9 +31,9 @@ export const seenIn = memoize((view: PoolView): Seen => {
   const product = tags["build"] === undefined ? undefined : productOfRole(tags["role"]);
 
   const servers = leadershipIn(view);
-  // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded.
+  // Without a list, the agent's own datacenter is the one whose answer wasn't forwarded. A recording doesn't say.
   const isForwarded = (cluster: string): boolean =>
-    view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) === true;
+    view.raftAnswers?.some(({ forwardedTo }) => forwardedTo === cluster) ?? view.servers !== undefined;
   const own = servers
     .filter(({ cluster, running }) => running || !isForwarded(cluster))
     .map(({ cluster }) => cluster);

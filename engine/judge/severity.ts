@@ -103,7 +103,9 @@ function toneFor(reason: Reason, status: Mark): Tone {
 
   const isSplit = (finding?.kind ?? kind) === "split";
   if (status === "error") return kind !== "doubt" && (isSplit || isOutage(reason)) ? "outage" : "trouble";
-  return ["failed", "suspect", "offWan", "serverCrashed", "serverLeft"].includes(kind) ? "trouble" : "doubt";
+
+  const missing = ["failed", "suspect", "offWan", "wanUnreachable", "serverCrashed", "serverLeft"];
+  return missing.includes(finding?.kind ?? kind) ? "trouble" : "doubt";
 }
 
 /** Whether a whole datacenter or ring has stopped serving. One server that is off the WAN stops nothing. */

@@ -98,6 +98,13 @@ function memberStates(cluster: WholeCluster, isExplained: IsExplained): Reason[]
   ];
 }
 
+const MUTUAL_SUSPICIONS: Reason = {
+  kind: "offWan",
+  subject: { kind: "sides", datacenters: [] },
+  sentence: msg`Servers of several datacenters are suspected over the WAN.`,
+  label: msg`suspicions over the WAN`,
+};
+
 /** Servers that are alive in their LAN pool, but not in the WAN pool. */
 function offWan(cluster: WholeCluster, isExplained: IsExplained): Reason[] {
   const rows = cluster.offWan.filter((row) => !cluster.placesOf(row).some(isExplained));
@@ -105,8 +112,12 @@ function offWan(cluster: WholeCluster, isExplained: IsExplained): Reason[] {
   const servers = rows.map((row) => namedAt(cluster.view, row));
 
   // A suspicion is often refuted, and its accuser may be the one at fault.
-  const status = inWan.every((place) => stateAt(place) === "suspect") ? "warning" : "error";
-  return ofMembers("offWan", servers).map((reason) => ({ ...reason, effect: { check: "wan", status } }));
+  const reasons = ofMembers("offWan", servers);
+  if (inWan.some((place) => stateAt(place) !== "suspect")) return reasons;
+
+  const effect = { check: "wan", status: "warning" } as const;
+  const isOfSeveral = new Set(servers.map((server) => server.cluster)).size > 1;
+  return (isOfSeveral ? [MUTUAL_SUSPICIONS] : reasons).map((reason) => ({ ...reason, effect }));
 }
 
 function namedAt(view: PoolView, id: MemberId): Named {

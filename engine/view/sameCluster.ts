@@ -8,6 +8,7 @@ import { PRODUCTS } from "../base/products.ts";
 import { serversOf } from "./federation.ts";
 import { isActive } from "./memberStates.ts";
 import { isAnswering, isRaftOnly } from "./poolFacts.ts";
+import { rpcAddressOf } from "./role.ts";
 import type { RaftAnswer } from "./servers.ts";
 import { findMember, memberRow, type MemberRow, type PoolView, type ReportedRaft } from "./view.ts";
 
@@ -99,4 +100,18 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
     answers.push(...(api.raftAnswers ?? []));
   }
   return { configurations, answers };
+}
+
+/**
+ * What an API in another datacenter has heard from the servers that this pool lists. Only together do they show that
+ * ams has no leader, and which of its servers are down.
+ */
+export function forwardedFor(view: PoolView, api: PoolView): RaftAnswer[] {
+  const servers = serversOf(view);
+  const isListed = ({ forwardedTo, peers }: RaftAnswer): boolean =>
+    servers.some(
+      ({ id, datacenter }) =>
+        datacenter === forwardedTo && peers.some(({ address }) => address === rpcAddressOf(view, id)),
+    );
+  return isAnswering(api) ? (api.raftAnswers ?? []).filter(isListed) : [];
 }

@@ -5,6 +5,7 @@ import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfMember } from "../../engine/protocol/serf/members.ts";
 import { decodeTags, type ListedMember } from "../../engine/protocol/serf/tags.ts";
 import type { ClusterAgent } from "../../engine/simulate/testCluster/agent.ts";
+import { forwardedFor } from "../../engine/view/sameCluster.ts";
 import type { PoolType, PoolView } from "../../engine/view/view.ts";
 
 export const READ_EVERY_MS = 10_000;
@@ -43,6 +44,12 @@ export class AgentApi {
       coordinates: [],
       ...raft,
     });
+  }
+
+  /** As a watch passes on what the LAN pool's API has heard from other datacenters. */
+  hearFrom(api: AgentApi, nowMs: number): void {
+    const answers = forwardedFor(this.view(nowMs), api.view(nowMs));
+    this.observer.raft.handleShared(nowMs, { configurations: [], answers });
   }
 
   view(nowMs: number): PoolView {

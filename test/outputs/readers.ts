@@ -46,6 +46,7 @@ function byApi(cluster: Cluster, datacenter: string, way: Reader["way"]): Reader
     poll: (cutOff) => {
       lan.read(runtime.wallMs, way === "lists" ? {} : raftAnswers(cluster, datacenter, cutOff));
       wan.read(runtime.wallMs);
+      if (way !== "lists") wan.hearFrom(lan, runtime.wallMs);
     },
     readings: () => ({ own: lan.view(runtime.wallMs), others: [wan.view(runtime.wallMs)] }),
   };

@@ -71,7 +71,8 @@ function truthOf({ fault, names, victim }: Plan, { datacenter, way }: Reader, is
   return {
     victims: fault.inside === "merge" ? [...victims, STRANGER] : victims,
     bystanders: names.filter((name) => !victims.includes(name)),
-    nearEnd: fault.wan && datacenter,
+    // Without Raft, servers that fail one by one look like the start of a cut.
+    nearEnd: fault.wan || (way === "lists" && !isSettled) ? datacenter : undefined,
     isOneClient: shows === "failed client",
     shows: isSettled ? shows : undefined,
   };

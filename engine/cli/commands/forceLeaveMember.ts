@@ -3,7 +3,6 @@ import { t } from "../../base/message.ts";
 import { hasRaft, hasWanPool } from "../../base/products.ts";
 import { quoteIfNeeded } from "../../base/shell.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
-import { examine } from "../../diagnose/verdict/examine.ts";
 import { RING_WAY } from "../../diagnose/verdict/steps.ts";
 import { nodeOfWanName, wanName } from "../../protocol/products/wanNames.ts";
 import { namesText } from "../../remediate/firewall/refusal.ts";
@@ -90,8 +89,7 @@ function commandText({ member: { name }, source: { view }, options }: Listed): s
 
 function printLeave({ member, source, options }: Listed): number {
   const { view, evidence } = source;
-  const leave =
-    view === undefined ? leavePasted(source, member, examine(evidence).findings) : leaveOne(view, member.id);
+  const leave = view === undefined ? leavePasted(source, member, evidence) : leaveOne(view, member.id);
   if (!leave.ok) {
     const from = sourcesOf(options);
     const check =

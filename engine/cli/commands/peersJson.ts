@@ -4,9 +4,8 @@ import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { toTerminal } from "../../base/terminal.ts";
 import type { ClusterAccess } from "../../io/network/clusterAccess.ts";
+import { recoverySteps, serversToRecover, withLeadersOf } from "../../remediate/runbook/lostQuorum.ts";
 import type { PoolView } from "../../view/view.ts";
-import { serversToRecover, withLeadersOf } from "../../remediate/runbook/lostQuorum.ts";
-import { planRecovery, recoveryDocument } from "../../remediate/runbook/peersJson.ts";
 import { readRoster, withSources, type RosterOptions } from "../input/rosterSource.ts";
 import { WatchedCluster } from "../input/watchedCluster.ts";
 import { apiOptions, cidrOption, keyFileOption, viaOption } from "../options.ts";
@@ -40,11 +39,10 @@ async function printRecovery(options: RosterOptions): Promise<number> {
   const found = serversToRecover(source.value, region);
   if (!found.ok) return exitWith(2, textOf(found.error));
 
-  const { kind, servers, leaders } = found.value;
-  const recovery = planRecovery(kind, servers, leaders);
+  const recovery = recoverySteps(found.value);
   if (!recovery.ok) return exitWith(1, t`no peers.json. ${recovery.error}`);
   const { stdout } = streams();
-  stdout.write(toTerminal(recoveryDocument(kind, recovery.value), terminalOf(stdout)));
+  stdout.write(toTerminal(recovery.value, terminalOf(stdout)));
   return 0;
 }
 

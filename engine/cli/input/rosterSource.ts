@@ -2,9 +2,17 @@
 import { existsSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { cidrContains, formatCidr } from "../../base/address.ts";
-import { fail, ok, type Result } from "../../base/result.ts";
 import { joinMessages, listed, msg, series, t, textOf } from "../../base/message.ts";
-import { examine } from "../../diagnose/verdict/examine.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
+import { sideArguments } from "../../diagnose/census/sidePairs.ts";
+import { assign, parseLane, parseSides, splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
+import { networkOf, PREFIXES } from "../../diagnose/census/traits.ts";
+import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
+import { clusterName, isPresent, type RosterMember } from "../../diagnose/evidence/member.ts";
+import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
+import { readGiven } from "../../io/files/debugArchive.ts";
+import { decodeText, readStream } from "../../io/files/decodeText.ts";
+import { openText } from "../../io/files/readText.ts";
 import { ownAddresses } from "../../io/network/addresses.ts";
 import { apiOf, hasApi } from "../../io/network/apiAccess.ts";
 import { attachPool } from "../../io/network/attach.ts";
@@ -15,28 +23,25 @@ import {
   type ClusterAccess,
   type PoolAccess,
 } from "../../io/network/clusterAccess.ts";
-import { readGiven } from "../../io/files/debugArchive.ts";
-import { decodeText, readStream } from "../../io/files/decodeText.ts";
-import { openText } from "../../io/files/readText.ts";
-import { joinEvidence, NO_EVIDENCE, type Evidence } from "../../diagnose/evidence/evidence.ts";
 import type { FirewallFormatId } from "../../remediate/firewall/format.ts";
 import { lanWanMerge, namesText } from "../../remediate/firewall/refusal.ts";
 import {
   rosterOfEvidence,
   rosterOfView,
-  type Roster,
   type ReportedList,
+  type Roster,
 } from "../../remediate/firewall/roster.ts";
-import { clusterName, isPresent, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { sideChoices } from "../../remediate/firewall/sideChoices.ts";
-import { sideArguments } from "../../diagnose/census/sidePairs.ts";
-import { isMerge, type MergeKind } from "../../view/findingKinds.ts";
-import { assign, parseLane, parseSides, splitMembers, type SidesRule } from "../../diagnose/census/sides.ts";
-import { mayBeRing, poolsOf } from "../../diagnose/verdict/pools.ts";
+import {
+  kindRefusal,
+  mergesShownBy,
+  openCase,
+  type CaseFinding,
+  type RunbookCase,
+} from "../../remediate/runbook/case.ts";
+import type { MergeKind } from "../../view/findingKinds.ts";
 import { capital } from "../../view/formatting.ts";
-import { networkOf, PREFIXES } from "../../diagnose/census/traits.ts";
-import { openCase, kindRefusal, type CaseFinding, type RunbookCase } from "../../remediate/runbook/case.ts";
-import type { PoolType, PoolKind, PoolView } from "../../view/view.ts";
+import type { PoolKind, PoolType, PoolView } from "../../view/view.ts";
 import { problemText, warn, type CommandProblem } from "../terminal.ts";
 import { withDefaultPool } from "./poolArguments.ts";
 
@@ -322,11 +327,10 @@ export async function readCase(
   return fail({ code: 1, text: `${opened.error}${how}` });
 }
 
-function findingsOf({ view, evidence }: RosterSource, { a, b }: SideOptions): readonly CaseFinding[] {
-  if (view !== undefined) return view.findings.filter(isMerge);
+function findingsOf(source: RosterSource, { a, b }: SideOptions): readonly CaseFinding[] {
   const lanes = [a, b].flatMap((text) => {
     const lane = parseLane(text);
     return lane.ok ? [lane.value] : [];
   });
-  return examine(evidence, lanes).findings.filter(isMerge);
+  return mergesShownBy(source, lanes);
 }

@@ -32,7 +32,7 @@ export interface WanCut {
   readonly far: Site;
   /** The other end, if nothing shows which of the two is at fault. */
   readonly near?: Site;
-  /** One side has lost all servers of the other. */
+  /** All servers of some datacenter are lost to another. */
   readonly isComplete: boolean;
   /** The servers, of any side, that are missed because of it. */
   readonly accused: readonly string[];
@@ -111,19 +111,17 @@ function oneCut(tally: Tally, sites: readonly Site[]): WanCut | undefined {
   const [end, otherEnd] = sites.filter((site) => all.every(({ by, of }) => by === site || of === site));
   if (end === undefined) return undefined;
   const bystanders = sites.filter((site) => !all.some(({ by, of }) => by === site || of === site));
-  const complete = all.filter(({ isComplete }) => isComplete);
+  const isComplete = all.some((each) => each.isComplete);
   const servers = tally.named(accused);
 
   if (otherEnd === undefined) {
     const isAccused = all.some(({ of }) => of === end);
     // fra has lost ams and sfo, but still reaches nyc.
     if (!isAccused && bystanders.some((site) => isReached(tally, site, servers))) return undefined;
-    const isComplete = complete.some(({ of }) => of === end) || complete.length === sites.length - 1;
     return { far: end, isComplete, accused };
   }
 
   const [near, far] = end.misses === undefined ? [otherEnd, end] : [end, otherEnd];
-  const isComplete = complete.length > 0;
   const isFarAlone =
     isComplete && far.misses === undefined && bystanders.some((site) => isReached(tally, site, servers));
   return isFarAlone ? lossOf(far) : { near, far, isComplete, accused };

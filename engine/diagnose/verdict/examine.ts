@@ -36,6 +36,7 @@ export function toExamined({ all, findings, servers }: Examination, gaps: readon
   const subject = { kind: "sides", datacenters: seen.clusters } as const;
   const questions = censusesOf(all)
     .flatMap(({ question }) => question ?? [])
+    .sort((a, b) => b.sides.length - a.sides.length)
     .map(({ sentence, step }): Gap => ({ kind: "question", sentence, step, subject }));
 
   return {

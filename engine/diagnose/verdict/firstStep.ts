@@ -10,13 +10,13 @@ import {
 } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Brief } from "../../view/report/parts.ts";
-import { SUPERSEDES } from "../../view/supersedes.ts";
+import { SUPERSEDES } from "./supersedes.ts";
 import {
   areElsewhere,
   compareCertainty,
   isRaftAtRisk,
-  type Finding,
   type Candidate,
+  type Finding,
   type Situation,
 } from "./finding.ts";
 import { FIRST } from "./steps.ts";

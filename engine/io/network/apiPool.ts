@@ -1,16 +1,17 @@
 /** A pool that is observed through one agent's API. It polls the agent, and an `Observer` builds the view. */
-import { fail, type Result } from "../../base/result.ts";
 import { t } from "../../base/message.ts";
+import { fail, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
-import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { raftOnly } from "../../observe/client/connection/apiProblems.ts";
 import { readScale } from "../../observe/client/guest/budget.ts";
+import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { Observer } from "../../observe/client/observer.ts";
 import type { PoolSource } from "../../observe/client/poolSource.ts";
-import type { AgentMetrics, AgentMetricsAnswer } from "../../view/vitals.ts";
 import { NO_KEYRING, type KeyringAnswer } from "../../view/keyring.ts";
 import type { ProbeAnswer } from "../../view/poolProtocol.ts";
-import { NO_TRAFFIC, type PoolInfo, type PoolProblem, type OwnTraffic } from "../../view/view.ts";
+import type { SharedRaft } from "../../view/sameCluster.ts";
+import { NO_TRAFFIC, type OwnTraffic, type PoolInfo, type PoolProblem } from "../../view/view.ts";
+import type { AgentMetrics, AgentMetricsAnswer } from "../../view/vitals.ts";
 import { now, wallMs } from "../clock.ts";
 import { FedPool } from "./poolFeed.ts";
 
@@ -84,6 +85,11 @@ export class ApiPool extends FedPool implements PoolSource {
 
   hasRaftData(): Promise<boolean | undefined> {
     return this.agent.hasRaftData?.() ?? Promise.resolve(undefined);
+  }
+
+  setRaft(raft: SharedRaft): void {
+    this.observer.raft.handleShared(wallMs(), raft);
+    this.notify();
   }
 
   detach(): Promise<void> {

@@ -1,19 +1,19 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
-import { raftFor, type SharedRaft } from "../../view/sameCluster.ts";
+import { forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, type ObservedCluster } from "./clusterFinder.ts";
 import { FederatedPools, type Unread } from "./federatedPools.ts";
-import { isNamed, isReachedAlike, type Session, type SessionHost } from "./session.ts";
+import { isNamed, isReachedAlike, namedId, type Session, type SessionHost } from "./session.ts";
 
 const NOTHING_SHARED: SharedRaft = { configurations: [], answers: [] };
 
 export class ClusterWatch<Own extends Session> {
   private readonly finder: ClusterFinder;
   private readonly federatedPools: FederatedPools<Own>;
-  /** What each guest was last told of Raft, as JSON. */
+  /** What each pool was last told of Raft, as JSON. */
   private readonly shared = new WeakMap<Own, string>();
 
   constructor(
@@ -39,13 +39,19 @@ export class ClusterWatch<Own extends Session> {
     return this.federatedPools.unreadOf(named);
   }
 
-  /** What the APIs of a guest's cluster say about Raft, which gossip doesn't show. */
+  /** What the APIs of a pool's cluster say about Raft, which its member list doesn't show. */
   raftFor({ pool, view }: Own): SharedRaft {
-    if (view?.info.attach !== "shadow") return NOTHING_SHARED;
-    const apis = [...this.host.list(), ...this.host.raftReaders()]
-      .filter((api) => !api.hasEnded && isReachedAlike(api.pool, pool))
+    if (view === undefined) return NOTHING_SHARED;
+    const sessions = [...this.host.list(), ...this.host.raftReaders()];
+    const apis = sessions
+      .filter((api) => !api.hasEnded && isNamed(api.pool) && isReachedAlike(api.pool, pool))
       .flatMap((api) => api.view ?? []);
-    return raftFor(view, apis);
+    const own = view.info.attach === "shadow" ? raftFor(view, apis) : NOTHING_SHARED;
+    if (isNamed(pool) || own.answers.length > 0) return own;
+
+    const named = sessions.find((each) => each.pool.id === namedId(pool.id))?.view;
+    const api = named && apis.find((each) => isApiOf(named, each));
+    return api === undefined ? own : { configurations: [], answers: forwardedFor(view, api) };
   }
 
   private shareRaftWith(session: Own): void {

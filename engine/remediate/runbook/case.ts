@@ -1,17 +1,29 @@
 /** The merge that a runbook undoes: its kind, each member's side, and the firewall format. Plain JSON. */
 import type { Address } from "../../base/address.ts";
 import { memoize } from "../../base/collections.ts";
-import { CONSUL, hasWanPool } from "../../base/products.ts";
-import { wanName } from "../../protocol/products/wanNames.ts";
-import { fail, ok, type Result } from "../../base/result.ts";
 import { t, type Message } from "../../base/message.ts";
-import { CLI, withValues } from "../../view/commandWords.ts";
+import { CONSUL, hasWanPool } from "../../base/products.ts";
+import { fail, ok, type Result } from "../../base/result.ts";
 import { sharedRaft, stateBetween } from "../../diagnose/census/raftBetween.ts";
 import { isListedTogether } from "../../diagnose/census/raftState.ts";
-import type { FirewallFormatId } from "../firewall/format.ts";
-import { agentCount, type Roster } from "../firewall/roster.ts";
+import {
+  namesOfSplit,
+  splitMembers,
+  type Lane,
+  type SideKey,
+  type SidesRule,
+  type Split,
+} from "../../diagnose/census/sides.ts";
+import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, kindOfSide, type RosterMember } from "../../diagnose/evidence/member.ts";
 import { mayShareRaft, sharedCluster } from "../../diagnose/evidence/raft.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
+import { wanName } from "../../protocol/products/wanNames.ts";
+import { CLI, withValues } from "../../view/commandWords.ts";
+import { isMerge, type Certainty, type MergeKind } from "../../view/findingKinds.ts";
+import { isGone } from "../../view/memberStates.ts";
+import type { PoolKind, PoolType, PoolView } from "../../view/view.ts";
+import type { FirewallFormatId } from "../firewall/format.ts";
 import { fingerprint, lineText, slug } from "../firewall/plainText.ts";
 import {
   isFederation,
@@ -23,17 +35,8 @@ import {
   sharedRaftText,
   unreadRows,
 } from "../firewall/refusal.ts";
-import {
-  namesOfSplit,
-  splitMembers,
-  type SideKey,
-  type SidesRule,
-  type Split,
-} from "../../diagnose/census/sides.ts";
-import type { Certainty, MergeKind } from "../../view/findingKinds.ts";
-import { isGone } from "../../view/memberStates.ts";
+import { agentCount, type Roster } from "../firewall/roster.ts";
 import { ambiguousNames } from "./forceLeave.ts";
-import type { PoolType, PoolKind } from "../../view/view.ts";
 
 /** One agent. `id` is its position in `RunbookCase.members`. */
 export interface CaseMember extends RosterMember {
@@ -88,6 +91,15 @@ export interface CaseFinding {
   readonly kind: string;
   readonly certainty: Certainty;
   readonly sentence: Message;
+}
+
+/** Every merge in a live pool, or else in pasted text. */
+export function mergesShownBy(
+  { view, evidence }: { readonly view: PoolView | undefined; readonly evidence: Evidence },
+  lanes: readonly Lane[] = [],
+): CaseFinding[] {
+  const findings: readonly CaseFinding[] = (view ?? examine(evidence, lanes)).findings;
+  return findings.filter(isMerge);
 }
 
 export interface CaseOptions {

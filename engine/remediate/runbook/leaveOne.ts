@@ -3,8 +3,9 @@ import { t } from "../../base/message.ts";
 import { hasRaft, isWanPool } from "../../base/products.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { membersAgainstRest } from "../../diagnose/census/sides.ts";
+import type { Evidence } from "../../diagnose/evidence/evidence.ts";
 import { clusterName, isServer, type RosterMember } from "../../diagnose/evidence/member.ts";
-import type { Finding } from "../../diagnose/verdict/finding.ts";
+import { examine } from "../../diagnose/verdict/examine.ts";
 import { nodeOfWanName } from "../../protocol/products/wanNames.ts";
 import { serverLeaveRisk, withListsSince } from "../../view/remediation.ts";
 import type { MemberId, PoolView } from "../../view/view.ts";
@@ -37,8 +38,9 @@ export function leaveOne(view: PoolView, id: MemberId): Result<OneLeave, LeaveRe
 export function leavePasted(
   source: LeaveSource,
   member: RosterMember,
-  findings: readonly Finding[],
+  evidence: Evidence,
 ): Result<OneLeave, LeaveRefusal> {
+  const { findings } = examine(evidence);
   const risk = isServer(member) ? serverLeaveRisk(findings) : "";
   if (risk !== "") return refuse(risk, true);
   const hasNamesake = findings.some(

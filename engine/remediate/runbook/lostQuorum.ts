@@ -1,5 +1,5 @@
 /** Finds the servers that a recovery with peers.json is about, for the command line and the editor. */
-import { pageTitle, paragraph } from "../../base/document.ts";
+import { pageTitle, paragraph, type Document } from "../../base/document.ts";
 import { toMarkdown } from "../../base/markdown.ts";
 import { msg, type Message } from "../../base/message.ts";
 import { hasRaft, isWanPool, type RaftKind } from "../../base/products.ts";
@@ -10,6 +10,7 @@ import { serversIn, type Servers } from "../../diagnose/health/servers.ts";
 import { isApiOf } from "../../view/sameCluster.ts";
 import type { PoolView } from "../../view/view.ts";
 import { rosterOfView, type Roster } from "../firewall/roster.ts";
+import { mergesShownBy, type CaseFinding } from "./case.ts";
 import { planRecovery, recoveryDocument } from "./peersJson.ts";
 
 interface Source {
@@ -18,11 +19,19 @@ interface Source {
   readonly evidence: Evidence;
 }
 
+interface LostQuorum {
+  readonly kind: RaftKind;
+  readonly servers: Servers;
+  readonly leaders: readonly string[];
+  /** Set if its Raft may have the servers of two clusters. */
+  readonly merge: CaseFinding | undefined;
+}
+
 /** Without the name of a datacenter or region, it takes the one that has no leader. */
 export function serversToRecover(
   { roster, view, evidence }: Source,
   place = "",
-): Result<{ kind: RaftKind; servers: Servers; leaders: readonly string[] }, Message> {
+): Result<LostQuorum, Message> {
   const { kind, poolType, members, unread, isPartial = false } = roster;
   const isCutShort =
     evidence.lists.some((list) => list.isPartial) ||
@@ -50,7 +59,20 @@ export function serversToRecover(
     kind,
     servers,
     leaders: [...evidence.leaders, ...forwarded.flatMap(({ leader }) => leader || [])],
+    merge: mergesShownBy({ view, evidence }).find((merge) => merge.kind === "raft"),
   });
+}
+
+/** The steps of the recovery, or why there is none. After a merge, the servers that are left may hold the other side's data. */
+export function recoverySteps({ kind, servers, leaders, merge }: LostQuorum): Result<Document, Message> {
+  const recovery = planRecovery(kind, servers, leaders);
+  if (!recovery.ok) return recovery;
+
+  const steps = recoveryDocument(kind, recovery.value);
+  if (merge === undefined) return ok(steps);
+
+  const warning = msg`${merge.sentence} If two clusters have merged, a recovery can keep the wrong side's data. Then copy Raft's folder on every server, and use the runbook (\`lanekeeper unmix plan\`) instead.`;
+  return merge.certainty === "possible" ? ok([paragraph(warning), ...steps]) : fail(warning);
 }
 
 /** A guest's view leaves out an API's leader that may be outdated. A recovery has to hear of it. */
@@ -75,11 +97,7 @@ export function recoveryPage(own: PoolView, place: string, others: readonly Pool
       msg`A recovery needs the member list of a running server of ${name}. Start the servers that are left, and observe one of them.`,
     );
 
-  const { kind, servers, leaders } = found.value;
-  const recovery = planRecovery(kind, servers, leaders);
+  const recovery = recoverySteps(found.value);
   if (!recovery.ok) return refuse(recovery.error);
-  return toMarkdown([
-    pageTitle(msg`Recover ${name} with peers.json`),
-    ...recoveryDocument(kind, recovery.value),
-  ]);
+  return toMarkdown([pageTitle(msg`Recover ${name} with peers.json`), ...recovery.value]);
 }

@@ -15,11 +15,10 @@ export type Outcome = (typeof OUTCOMES)[number];
 
 export function outcomeOf(report: Report): Outcome {
   if (hasProblem(report, "merge")) return "merged";
-  if (
-    report.status === "error" ||
-    hasProblem(report, "problem", "offWan", "serverCrashed", "failed", "suspect")
-  )
-    return "trouble";
+
+  // A server that has just left may be restarting.
+  const isTrouble = report.problems.some(({ kind, tone }) => tone === "trouble" && kind !== "serverLeft");
+  if (isTrouble || report.status === "error") return "trouble";
   return reasonsOf(report).length > 0 ? "unknown" : "well";
 }
 

@@ -42,9 +42,9 @@ export class KnownRaft {
     this.findings.evaluate(nowMs);
   }
 
-  /** Takes what a guest receives from APIs of the same cluster. */
+  /** Takes what other APIs of the same cluster have said. */
   handleShared(nowMs: number, { configurations, answers }: SharedRaft): void {
-    this.viewBuilder.set("raft", configurations);
+    if (this.viewBuilder.get("info").attach !== "api") this.viewBuilder.set("raft", configurations);
     this.shared = answers;
     if (this.publish(nowMs)) this.findings.evaluate(nowMs);
   }

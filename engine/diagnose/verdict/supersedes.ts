@@ -1,5 +1,5 @@
 /** The one table of which finding hides which. None hides a finding about another datacenter. */
-import type { Certainty, Facts, FindingKind } from "./findingKinds.ts";
+import type { Certainty, Facts, FindingKind } from "../../view/findingKinds.ts";
 
 /** A finding with certainty `atLeast` or higher hides findings of `kinds` with certainty `atMost` or lower. */
 interface Rule {
