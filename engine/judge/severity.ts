@@ -36,7 +36,10 @@ export function rate({ reasons, seen }: Gathered): Pick<Report, "problems" | "no
   // A merge answers the question whether some groups are one pool.
   const isMerged = reasons.some(({ finding }) => finding !== undefined && isMerge(finding));
   const open = reasons.filter(({ kind }) => kind !== "question" || !isMerged);
-  const rated = open.map((reason) => toProblem(reason, seen)).sort(byUrgency);
+  const rated = open
+    .map((reason) => toProblem(reason, seen))
+    .map(withToneOfOutage)
+    .sort(byUrgency);
 
   // Once no member answers, only a merge is known to last.
   const isSilent = reasons.some(({ kind }) => kind === "silent");
@@ -63,6 +66,22 @@ function toProblem(reason: Reason, seen: Seen): Problem {
     tone: reason.tone ?? toneFor(reason, status),
   };
   return { ...problem, label: reason.label ?? labelOf(problem) };
+}
+
+/**
+ * Findings come in the order in which to act on them. One that comes before an outage in the same place, such as a
+ * wrong address of its servers, is taken for a part of it, and so keeps its turn.
+ */
+function withToneOfOutage(problem: Problem, at: number, all: readonly Problem[]): Problem {
+  const places = datacentersIn(problem.subject);
+  const isItsOutage = ({ tone, live, subject }: Problem): boolean =>
+    tone === "outage" &&
+    live?.view === problem.live?.view &&
+    subject.kind !== "link" &&
+    (places.length === 0 || datacentersIn(subject).every((name) => places.includes(name)));
+  return problem.kind === "problem" && all.slice(at + 1).some(isItsOutage)
+    ? { ...problem, tone: "outage" }
+    : problem;
 }
 
 function statusOf(reason: Reason, seen: Seen): Mark {
@@ -126,7 +145,7 @@ function byUrgency(a: Problem, b: Problem): number {
   return (
     MARKS.indexOf(a.status) - MARKS.indexOf(b.status) ||
     first((problem) => problem.kind === "merge" || isMergeInDoubt(problem)) ||
-    first(({ tone, finding }) => tone === "outage" && finding?.isEffect !== true) ||
+    first(({ tone }) => tone === "outage") ||
     first(({ check }) => check !== "wan") ||
     rankOfKind(a) - rankOfKind(b) ||
     doubtOf(a) - doubtOf(b)

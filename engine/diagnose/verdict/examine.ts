@@ -43,7 +43,6 @@ export function toExamined({ all, findings, servers }: Examination, gaps: readon
     findings: findings.map((finding) => ({
       ...toPlain(finding),
       isByLooks: finding.isByLooks,
-      isEffect: finding.isEffect,
     })),
     seen,
     gaps: [...questions, ...countedAsFailed(all), ...gaps],

@@ -31,7 +31,6 @@ function toPublicFinding({
   brief: _brief,
   subject: _subject,
   isByLooks: _isByLooks,
-  isEffect: _isEffect,
   ...finding
 }: PlainFinding): PlainFinding {
   return {

@@ -10,8 +10,6 @@ export interface PlainFinding extends Omit<FindingRow, "members" | "sinceMs"> {
   readonly members: readonly string[];
   /** Only the names or networks of the members suggest it. */
   readonly isByLooks?: boolean | undefined;
-  /** One agent logged a failure, and nothing shows why. */
-  readonly isEffect?: boolean | undefined;
 }
 
 /** What rules out an all-clear without a finding: mostly something that wasn't read, or a question to the user. */

@@ -1,6 +1,6 @@
 /**
  * The report in the words and numbers that scripts rely on: JSON's values, exit codes, and the piped `Verdict:` line.
- * They are released, so they keep their meaning. One rule holds for all: an error is never "can't tell".
+ * They are released, so they keep their meaning. An error isn't "can't tell", but for the one question of `diagnose`.
  */
 import { t, type Message } from "../../base/message.ts";
 import { isOnlyInformation } from "../findingKinds.ts";
@@ -117,7 +117,8 @@ export function toDiagnoseVerdict(report: Report): DiagnoseVerdict {
   const reasons = reasonsOf(report);
   const found = reasons.filter(({ finding }) => finding && !finding.isByLooks && !isOnlyInformation(finding));
   if (found.some(({ kind }) => kind === "merge")) return "mix";
-  if (found.length > 0 || report.status === "error") return "problem";
+  const hasError = reasons.some(({ status, finding }) => status === "error" && !finding?.isByLooks);
+  if (found.length > 0 || hasError) return "problem";
 
   const isMemberDown = ({ kind, names }: Problem): boolean =>
     (kind === "failed" || kind === "suspect") && names.length > 0;

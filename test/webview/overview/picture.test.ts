@@ -214,7 +214,11 @@ describe("a merge", () => {
   });
   const asked = {
     ...namesakes,
-    census: { by: [], groups, question: { id: "q", sentence: "", sides: [], caution: "" } },
+    census: {
+      by: [],
+      groups,
+      question: { id: "q", sentence: "", sides: ["prod-*", "stage-*"], caution: "" },
+    },
   };
 
   it("that is older than the first list has neither a time nor a culprit", () => {
