@@ -65,8 +65,6 @@ function withoutFinding({ kind, check, status, step }: Problem, { toSettle, toWa
         text: msg`Check routes and firewalls between the two sides. Don't force-leave the failed members: they are running.`,
       },
     ];
-  if (kind === "offWan")
-    return [{ text: msg`Open the WAN gossip port between all servers, for TCP and UDP.` }];
   return toWait ?? [{ text: msg`Check again in a minute. If it lasts, read the logs of those agents.` }];
 }
 

@@ -1,5 +1,5 @@
 /** Which findings of a cluster's pools count. Two pools that see one trouble give one problem. */
-import { shownDatacenter } from "../view/datacenters.ts";
+import { ownDatacenter, shownDatacenter } from "../view/datacenters.ts";
 import {
   countsServers,
   forbidsCut,
@@ -9,11 +9,11 @@ import {
   kindRow,
 } from "../view/findingKinds.ts";
 import { CERTAINTIES } from "../view/kindRow.ts";
-import { isOver, mergedSides } from "../view/poolFacts.ts";
+import { isIncomplete, isOver, mergedSides } from "../view/poolFacts.ts";
 import { distinctDatacenters, type Subject } from "../view/subject.ts";
-import { memberName, shownName, type MemberId } from "../view/view.ts";
+import { memberName, shownName, type MemberId, type PoolView } from "../view/view.ts";
 import { stateAt, WholeCluster, type PoolFinding } from "../view/wholeCluster.ts";
-import { ofFinding, type Reason } from "./reason.ts";
+import { isAbout, ofFinding, type Reason } from "./reason.ts";
 
 export function findingsThatCount(cluster: WholeCluster): PoolFinding[] {
   const kept: PoolFinding[] = [];
@@ -59,15 +59,28 @@ function recordedSubject({ view, finding }: PoolFinding, names: readonly string[
     : { kind: "members", names, datacenters };
 }
 
+/** For a WAN pool's count of a datacenter's servers, that datacenter's own pool, if its list is current and whole. */
+export function lanThatCounts(
+  { view: wan, finding }: PoolFinding,
+  { pools }: WholeCluster,
+): PoolView | undefined {
+  if (wan.info.poolType !== "wan" || !countsServers(finding) || finding.kind === "noLeader") return undefined;
+
+  const isItsOwn = (view: PoolView): boolean =>
+    view.info.poolType === "lan" && isAbout(finding, ownDatacenter(view));
+  return pools.find(({ view, isStale }) => isItsOwn(view) && !isStale && !isIncomplete(view))?.view;
+}
+
 /** Whether to drop a health finding. Only the best-ranked pool may count servers, or say why members are down. */
-function isOverruled({ view, finding }: PoolFinding, cluster: WholeCluster): boolean {
+function isOverruled(found: PoolFinding, cluster: WholeCluster): boolean {
+  const { view, finding } = found;
   if (!isAboutHealth(finding) || cluster.pools.length === 1) return false;
 
   const isKnownBetter = (id: MemberId): boolean =>
     cluster.betterPlaces({ view, id }).some((other) => countsServers(finding) || stateAt(other) !== "alive");
 
-  // No other pool can know better about a finding without members, unless this one has gone silent.
-  if (finding.members.length === 0) return cluster.isOutdated(view);
+  if (finding.members.length === 0)
+    return cluster.isOutdated(view) || lanThatCounts(found, cluster) !== undefined;
 
   // The WAN pool marks the servers of an unreachable datacenter as failed one by one.
   const lost = view.findings.flatMap(({ kind, certainty, members }) =>

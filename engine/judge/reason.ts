@@ -1,5 +1,6 @@
 /** A problem before it is rated: what a finding, a member's state or a gap says, and about what. */
 import { listed, msg, type Message } from "../base/message.ts";
+import { shownDatacenter } from "../view/datacenters.ts";
 import { kindRow } from "../view/findingKinds.ts";
 import { compareNames } from "../view/nameOrder.ts";
 import type { Gap, PlainFinding } from "../view/report/inputs.ts";
@@ -7,7 +8,7 @@ import type { ProblemKind } from "../view/report/parts.ts";
 import type { Problem } from "../view/report/report.ts";
 import type { DownMember, Seen } from "../view/seen.ts";
 import { datacentersIn, distinctDatacenters } from "../view/subject.ts";
-import type { PoolView } from "../view/view.ts";
+import { shownName, type MemberId, type PoolView } from "../view/view.ts";
 
 export interface Reason extends Gap, Partial<Pick<Problem, "names" | "finding" | "live" | "label" | "tone">> {
   /** The watched pool that it comes from, unless it comes from the combined member list. */
@@ -42,6 +43,10 @@ function weigh({ kind, certainty }: PlainFinding): ProblemKind {
 
 /** A member as a sentence names it. `cluster` is its datacenter. */
 export type Named = Pick<DownMember, "name" | "cluster">;
+
+export function namedAt(view: PoolView, id: MemberId): Named {
+  return { name: shownName(view, id), cluster: shownDatacenter(view, id) };
+}
 
 const STATES = {
   failed: (who, count) => msg`${who} ${count}{has|have} failed.`,

@@ -4,19 +4,12 @@ import { isMissed, shownDatacenter } from "../view/datacenters.ts";
 import { isGone } from "../view/memberStates.ts";
 import { hasCrashed, hasServerJustLeft, opposingReporters, returnedIds } from "../view/poolFacts.ts";
 import { distinctDatacenters } from "../view/subject.ts";
-import {
-  idsWith,
-  shownName,
-  stateCode,
-  stateOf,
-  type MemberId,
-  type MemberState,
-  type PoolView,
-} from "../view/view.ts";
-import { stateAt, WholeCluster, type ClusterPool, type Place } from "../view/wholeCluster.ts";
+import { idsWith, stateCode, stateOf, type MemberId, type MemberState, type PoolView } from "../view/view.ts";
+import { WholeCluster, type ClusterPool, type Place } from "../view/wholeCluster.ts";
+import { offWan } from "./offWan.ts";
 import { findingsThatCount, ofPoolFinding } from "./poolFindings.ts";
 import { gapsOf } from "./poolGaps.ts";
-import { ofMembers, type Gathered, type Named, type Reason } from "./reason.ts";
+import { namedAt, ofMembers, type Gathered, type Named, type Reason } from "./reason.ts";
 import { seenInCluster } from "./seenInPools.ts";
 
 export function gatherWatched(cluster: WholeCluster): Gathered {
@@ -77,9 +70,7 @@ function splitOf({ view, nowMs }: ClusterPool): Reason[] {
   ];
 }
 
-type IsExplained = (place: Place) => boolean;
-
-function memberStates(cluster: WholeCluster, isExplained: IsExplained): Reason[] {
+function memberStates(cluster: WholeCluster, isExplained: (place: Place) => boolean): Reason[] {
   const { view, pools } = cluster;
   const nowMs = pools[0]?.nowMs ?? view.atMs;
   const rowsIn = (state: MemberState): MemberId[] => idsWith(view, view.columns.state, stateCode(state));
@@ -96,30 +87,4 @@ function memberStates(cluster: WholeCluster, isExplained: IsExplained): Reason[]
     ...ofMembers("serverLeft", named(justLeft)),
     ...ofMembers("returned", named(returnedIds(view, nowMs))),
   ];
-}
-
-const MUTUAL_SUSPICIONS: Reason = {
-  kind: "offWan",
-  subject: { kind: "sides", datacenters: [] },
-  sentence: msg`Servers of several datacenters are suspected over the WAN.`,
-  label: msg`suspicions over the WAN`,
-};
-
-/** Servers that are alive in their LAN pool, but not in the WAN pool. */
-function offWan(cluster: WholeCluster, isExplained: IsExplained): Reason[] {
-  const rows = cluster.offWan.filter((row) => !cluster.placesOf(row).some(isExplained));
-  const inWan = rows.flatMap((row) => cluster.otherPlaces(cluster.placeOf(row)));
-  const servers = rows.map((row) => namedAt(cluster.view, row));
-
-  // A suspicion is often refuted, and its accuser may be the one at fault.
-  const reasons = ofMembers("offWan", servers);
-  if (inWan.some((place) => stateAt(place) !== "suspect")) return reasons;
-
-  const effect = { check: "wan", status: "warning" } as const;
-  const isOfSeveral = new Set(servers.map((server) => server.cluster)).size > 1;
-  return (isOfSeveral ? [MUTUAL_SUSPICIONS] : reasons).map((reason) => ({ ...reason, effect }));
-}
-
-function namedAt(view: PoolView, id: MemberId): Named {
-  return { name: shownName(view, id), cluster: shownDatacenter(view, id) };
 }

@@ -8,6 +8,7 @@ import { MARKS } from "../../base/document.ts";
 import { EVENT_KINDS } from "../../view/event.ts";
 import { isAnswering, isSeenWhole } from "../../view/poolFacts.ts";
 import { toPublicKind } from "../../view/publicNames.ts";
+import { isCompared } from "../../view/report/places.ts";
 import { outcomeOf, OUTCOMES } from "../../view/report/released.ts";
 import { mergesIn, shareOf, type Problem, type Report } from "../../view/report/report.ts";
 import { datacentersIn } from "../../view/subject.ts";
@@ -346,11 +347,11 @@ function memberCounts({ labels, view }: Seen): Sample[] {
 function findingCounts({ labels, view, report }: Seen): Sample[] {
   // Only the report has what comparing this pool with another has shown.
   const reported = report.problems.flatMap(({ live }) =>
-    live?.view.info.id === view.info.id ? live.finding : [],
+    live?.view.info.id === view.info.id && isCompared(live) ? live.finding : [],
   );
 
   const counts = new Map<string, Sample>();
-  for (const { kind, certainty } of new Set([...view.findings, ...reported])) {
+  for (const { kind, certainty } of [...view.findings, ...reported]) {
     const key = `${kind} ${certainty}`;
     if (counts.size >= FINDINGS_MAX && !counts.has(key)) continue;
     counts.set(

@@ -2,7 +2,8 @@ import { expect, it } from "vitest";
 import { textOf } from "../../../engine/base/message.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { NO_EVENTS, type PoolEvent } from "../../../engine/view/event.ts";
-import { outcomeOf } from "../../../engine/view/report/released.ts";
+import { liveAmong } from "../../../engine/view/report/places.ts";
+import { outcomeOf, toCheckVerdict, toObserveCode } from "../../../engine/view/report/released.ts";
 import { findingsIn } from "../../../engine/view/report/report.ts";
 import { uncheckedBy } from "../../../engine/view/report/unchecked.ts";
 import { countStates, memberName, memberRow } from "../../../engine/view/view.ts";
@@ -212,4 +213,25 @@ it.each([
   const report = reportOn(poolOf("lan", { east: lan }), wan);
   expect(outcomeOf(report)).toBe("unknown");
   expect(report.problems.map((reason) => textOf(reason.sentence))).toContain(sentence);
+});
+
+it.each([
+  ["has lost", "east-s1 east-s2:failed"],
+  ["has never listed", "east-s1"],
+])("takes a running server that the WAN pool %s for one error, with an alarm", (_, east) => {
+  const subject = { kind: "datacenter", name: "east" } as const;
+  const wan = withFinding(poolOf("wan", { east }), "serversDown", /s2/, { subject });
+  const report = reportOn(EAST, wan);
+
+  const finding = { id: wan.findings[0]?.id, kind: "wanUnreachable" };
+  expect(report.problems).toMatchObject([{ check: "wan", names: ["east-s2"], live: { finding } }]);
+  expect([toCheckVerdict(report), toObserveCode(report, "trouble")]).toEqual(["problem", 4]);
+});
+
+it("gives a dead server one finding, and both of its pools a share in it", () => {
+  const servers = { east: "east-s1 east-s2:failed east-s3" };
+  const lan = withFinding(poolOf("lan", servers), "serversDown", /s2/);
+  const report = reportOn(lan, withFinding(poolOf("wan", servers), "serversDown", /s2/));
+  expect(liveAmong(report.problems).map(({ live }) => live.view)).toEqual([lan]);
+  expect([...report.shares.values()].map(({ status }) => status)).toEqual(["error", "error"]);
 });

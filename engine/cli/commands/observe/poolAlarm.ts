@@ -64,7 +64,8 @@ export class PoolAlarm {
     const found = [
       ...problems
         .filter(
-          ({ kind }) => kind === "merge" || kind === "pastMerge" || (wantsTrouble && kind === "problem"),
+          ({ kind, status }) =>
+            kind === "merge" || kind === "pastMerge" || (wantsTrouble && status === "error"),
         )
         .flatMap(({ live }) => live ?? []),
       ...(wantsTrouble && isSilent ? [{ view, finding: silence(view) }] : []),
