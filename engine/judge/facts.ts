@@ -99,14 +99,22 @@ function mayFailText(count: number): Message {
 }
 
 function leader(each: Leadership, { kind }: Seen, how: Hints): Facts {
-  const { leader, mayHaveLeader } = each;
+  const { leader, mayHaveLeader, proof, isAutopilotRead } = each;
   if (leader === undefined)
     return notChecked(how.leader ?? msg`run \`${raftProductOf(kind).raft.listPeers}\``);
+  if (leader !== "" && isOnlyNamed(each))
+    return { status: "unchecked", facts: msg`${leader} is named; not checked: whether requests reach it` };
+  if (leader !== "" && proof === "reached" && !isAutopilotRead)
+    return { status: "ok", facts: msg`${leader}; without Autopilot's API, its commits weren't checked` };
   if (leader !== "") return { status: "ok", facts: leader };
   return {
     status: leaderStatus(each),
     facts: mayHaveLeader ? msg`none known to the servers that answered` : msg`none`,
   };
+}
+
+function isOnlyNamed({ proof }: Leadership): boolean {
+  return proof !== undefined && proof !== "reached";
 }
 
 /** `ams (3 of 3 servers, led by ams-server-1)` */
@@ -146,6 +154,7 @@ function remoteServers(each: Leadership): Facts {
   });
 
   if (leader === undefined) return withCount("unchecked", msg`for its leader, check it there`);
+  if (leader !== "" && isOnlyNamed(each)) return withCount("unchecked", msg`led by ${leader}, unconfirmed`);
   return withCount(leaderStatus(each), leader === "" ? msg`no leader` : msg`led by ${leader}`);
 }
 

@@ -33,6 +33,11 @@ const FINDINGS: Readonly<Partial<Record<string, (words: Words) => Message>>> = {
     isCertain
       ? msg`There is no leader in ${place}, so writes fail`
       : msg`There is probably no leader in ${place}, so writes fail`,
+  leaderUnreachable: ({ place }) =>
+    msg`The agent's requests don't reach the leader of ${place}, so its writes fail`,
+  forwardingFails: ({ place }) => msg`Requests from ${place} reach no other datacenter`,
+  commitsStalled: ({ place, who, count }) =>
+    msg`Writes fail in ${place}: ${who} ${count}{stands|stand} still behind the leader`,
   serversDown: ({ place, who, count }) =>
     count === 0
       ? msg`${place} has too few servers`
@@ -83,7 +88,8 @@ function withoutTrouble(problems: readonly Problem[], rows: readonly CheckRow[],
   const count = Math.max(1, seen.clusters.length);
   const open = (headline: Message) => ({ status: "unchecked", headline }) as const;
 
-  if (seen.alive === 0 || problems.some(({ check }) => check !== "leader"))
+  const hasFailed = seen.servers.some(({ failure }) => failure !== undefined);
+  if (seen.alive === 0 || hasFailed || problems.some(({ check }) => check !== "leader"))
     return open(msg`Can't tell whether ${place} ${count}{is|are} healthy`);
   if (isUnchecked(rows, "leader")) return open(msg`Gossip in ${place} is healthy; the leader wasn't checked`);
   if (isUnchecked(rows, "servers"))
@@ -131,6 +137,8 @@ function trouble(problem: Problem, seen: Seen, named: readonly string[]): Messag
     const isCertain = certainty === "certain";
     if (kind === "pools" || kind === "raft") return merged(kind, isCertain, place, sides);
     if (kind === "wanUnreachable" && subject.kind !== "members") return sentence;
+    if (kind === "forwardingFails" && subject.kind === "link")
+      return msg`Requests from ${subject.between[0]} don't reach ${subject.between[1]}`;
 
     const title = count === 0 ? msg`${titleOf(kind)} in ${place}` : msg`${titleOf(kind)} in ${place}: ${who}`;
     if (certainty === "possible") return msg`${title}?`;

@@ -76,7 +76,10 @@ function compose(gathered: Gathered, hints: Hints, without: readonly Check[]): R
     problems,
     notes,
     step: nextStep(problems, seen, isListRead, hints),
-    isRead: isListRead && (!hasRaft(seen.kind) || ownServers(seen).every(isLeaderRead)),
+    isRead:
+      isListRead &&
+      (!hasRaft(seen.kind) ||
+        ownServers(seen).every((each) => isLeaderRead(each) && each.failure === undefined)),
     isCalm: isCalm(problems, seen),
     seen,
     shares: new Map(),

@@ -104,10 +104,12 @@ export function seenInCluster({ pools, view }: WholeCluster): Seen {
   };
 }
 
-/** Whether nothing of the pool is current. An API without a member list may still say that nobody leads. */
+/** Whether nothing of the pool is current. An API without a member list may still say that nobody leads, or that it reaches no leader. */
 export function isSilent({ view, isStale, isFailing }: ClusterPool): boolean {
   const saysNoLeader =
-    !isFailing && isRaftOnly(view) && leadershipIn(view).some(({ leader }) => leader === "");
+    !isFailing &&
+    isRaftOnly(view) &&
+    leadershipIn(view).some(({ leader, proof }) => leader === "" || proof === "broken");
   return isStale && !saysNoLeader;
 }
 

@@ -3,6 +3,7 @@ import { joinMessages, msg, type Message } from "../base/message.ts";
 import { countsServers } from "../view/findingKinds.ts";
 import { leadershipOf } from "../view/seen.ts";
 import { noLeaderSentence, type Leadership } from "../view/servers.ts";
+import { withFailedRequests } from "./failedRequests.ts";
 import { isAbout, type Gathered, type Reason } from "./reason.ts";
 import { isOutage, leaderStatus } from "./severity.ts";
 
@@ -10,7 +11,7 @@ export function withServers({ reasons, seen }: Gathered): Gathered {
   const kept = reasons.filter((reason) => !reasons.some((other) => tellsMore(other, reason)));
   const datacenters = new Set(seen.servers.map(({ cluster }) => cluster));
   const added = [...datacenters].flatMap((name) => unreported(leadershipOf(name, seen), kept));
-  return { reasons: [...kept, ...added], seen };
+  return withFailedRequests({ reasons: [...kept, ...added], seen });
 }
 
 /** fra's API says that ams has no leader, and another pool says which servers of ams are down. */

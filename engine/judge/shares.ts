@@ -26,8 +26,10 @@ function concerns(reason: Reason, view: PoolView, cluster: WholeCluster): boolea
 
   // A LAN pool has its own datacenter, and what its API says about the leaders of the others.
   const { clusters, servers } = seenIn(view);
-  const leaderless = servers.filter(({ leader }) => leader === "").map(({ cluster }) => cluster);
-  const known = subject.kind === "datacenter" ? [...clusters, ...leaderless] : clusters;
+  const troubled = servers
+    .filter(({ leader, failure }) => leader === "" || failure !== undefined)
+    .map(({ cluster }) => cluster);
+  const known = subject.kind === "datacenter" ? [...clusters, ...troubled] : clusters;
   if (!isWan) return known.length === 0 || known.some((name) => isAbout(reason, name));
 
   // The WAN pool has the servers of all.

@@ -17,6 +17,7 @@ const RAFT_AT_RISK = [
 ] as const;
 
 const HEALTH = { severity: "trouble", isAboutHealth: true } as const;
+const WRITES_FAIL = { ...HEALTH, check: "leader", isOutage: true, endsAtOnce: true } as const;
 /** Restarting a server with its old data is safe only while it is still a Raft peer. */
 const MISSING_SERVERS = [
   { missing: "peers", step: "startPeers" },
@@ -245,6 +246,10 @@ export const KINDS = {
     ],
     step: "readPeers",
   },
+  leaderUnreachable: { ...WRITES_FAIL, title: msg`Leader not reached`, step: "checkRpcPath" },
+  forwardingFails: { ...WRITES_FAIL, title: msg`Forwarding fails`, check: "wan", step: "checkRpcPath" },
+  commitsStalled: { ...WRITES_FAIL, title: msg`Writes stalled`, step: "freeFollowers" },
+  repeatedElections: { ...WRITES_FAIL, title: msg`Repeated elections`, step: "steadyServers" },
   notFollowing: {
     ...HEALTH,
     title: msg`Server doesn't follow`,

@@ -102,6 +102,26 @@ export function raftFor(view: PoolView, apis: readonly PoolView[]): SharedRaft {
   return { configurations, answers };
 }
 
+/** An API that isn't shown has no other way to say that it has stopped answering. */
+export function failureFor(view: PoolView, api: PoolView): RaftAnswer[] {
+  const agent = agentIn(view, api);
+  const { address, problem } = api.reporters[0] ?? {};
+  if (problem === undefined || isRaftOnly(api) || agent === undefined || !isActive(agent.state)) return [];
+
+  const last = api.raftAnswers?.[0]?.proof;
+  const proof = last?.outcome === "broken" ? last : ({ outcome: "failed", reason: problem.message } as const);
+  return [
+    {
+      from: `Raft (${address})`,
+      member: agent.name,
+      apiHost: agent.ip,
+      peers: [],
+      hasOnlyProof: true,
+      proof,
+    },
+  ];
+}
+
 /**
  * What an API in another datacenter has heard from the servers that this pool lists. Only together do they show that
  * ams has no leader, and which of its servers are down.
@@ -113,5 +133,7 @@ export function forwardedFor(view: PoolView, api: PoolView): RaftAnswer[] {
       ({ id, datacenter }) =>
         datacenter === forwardedTo && peers.some(({ address }) => address === rpcAddressOf(view, id)),
     );
-  return isAnswering(api) ? (api.raftAnswers ?? []).filter(isListed) : [];
+  const answers = isAnswering(api) ? (api.raftAnswers ?? []).filter(isListed) : [];
+  // The path to them begins at the API's agent, so its own pool reports on that.
+  return answers.map(({ proof: _proof, ...answer }) => answer);
 }

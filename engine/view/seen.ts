@@ -79,7 +79,9 @@ export function leadershipOf(cluster: string, { servers }: Seen): Leadership {
   const all = servers.filter((each) => each.cluster === cluster);
   const best = all.find(({ leader }) => leader === "") ?? all.find(isLeaderRead);
   const { size = 0, running = 0 } = [best, ...all].find((each) => each?.size) ?? {};
-  return { cluster, leader: undefined, areFollowersRead: false, ...best, size, running };
+  const { proof, failure } = all.find((each) => each.failure !== undefined) ?? {};
+  const failed = { ...(proof && { proof }), ...(failure !== undefined && { failure }) };
+  return { cluster, leader: undefined, areFollowersRead: false, ...best, ...failed, size, running };
 }
 
 export function namesIn(down: readonly DownMember[], wanted: DownMember["state"]): string[] {

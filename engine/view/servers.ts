@@ -38,6 +38,27 @@ export interface RaftAnswer {
   readonly isOfSeveral?: boolean | undefined;
   /** The other datacenter or region that the agent asked for us. Its peers may have addresses that we don't know. */
   readonly forwardedTo?: string | undefined;
+  /** Only from an API. */
+  readonly proof?: LeaderProof | undefined;
+  /** No server answered the agent, so `peers` means nothing. See `isAnswered`. */
+  readonly hasOnlyProof?: true;
+  /** Absent if it was refused, or not asked. `health` then has only the trouble that was last read. */
+  readonly autopilot?: { readonly mayFail?: number | undefined; readonly failure?: Message } | undefined;
+  /** How many elections followed each other closely, if a rolling restart can't explain them. */
+  readonly elections?: number | undefined;
+}
+
+/** `unchecked`: refused or absent. `broken`: it keeps failing on the way from the agent to the leader. */
+export const PROOF_OUTCOMES = ["broken", "failed", "reached", "unchecked"] as const;
+
+/** What became of a request that only the leader can answer. */
+export interface LeaderProof {
+  readonly outcome: (typeof PROOF_OUTCOMES)[number];
+  readonly reason?: Message;
+}
+
+export function isAnswered({ hasOnlyProof }: RaftAnswer): boolean {
+  return hasOnlyProof !== true;
 }
 
 export function isFromRpcPort({ apiHost, forwardedTo }: RaftAnswer): boolean {
@@ -78,6 +99,11 @@ export interface ServerSummary {
   readonly areFollowersRead: boolean;
   /** Autopilot finds every running server healthy, and no log stands still. Without writes, that proves less. */
   readonly isNoneBehind?: boolean;
+  /** Absent unless an API was asked to reach the leader. */
+  readonly proof?: LeaderProof["outcome"];
+  readonly isAutopilotRead?: boolean;
+  /** Why the request to the leader failed, or else that to Autopilot. */
+  readonly failure?: string;
 }
 
 /** An older recording, or a datacenter that is only named, has no counts. */

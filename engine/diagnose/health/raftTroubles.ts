@@ -138,7 +138,7 @@ export function notFollowing(tally: Tally): Found[] {
   });
 }
 
-function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[] {
+export function signsOfNotFollowing({ answers }: RaftCluster, count: number): Message[] {
   const { health = [] } = answers.find((answer) => answer.health !== undefined) ?? {};
   const stuck = health.flatMap(({ address, stuckAt }) =>
     stuckAt === undefined

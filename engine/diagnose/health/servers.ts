@@ -1,10 +1,17 @@
 /** The one model of a cluster's servers. What they say about Raft outranks any count from gossip. */
 import { nameStem } from "../../base/names.ts";
 import { groupBy, memoize } from "../../base/collections.ts";
+import { textOf } from "../../base/message.ts";
 import { hasRaft, rpcPortOf } from "../../base/products.ts";
 import type { Facts } from "../../view/findingKinds.ts";
 import { isGone } from "../../view/memberStates.ts";
-import type { RaftPeer, ServerSummary } from "../../view/servers.ts";
+import {
+  isAnswered,
+  PROOF_OUTCOMES,
+  type RaftAnswer,
+  type RaftPeer,
+  type ServerSummary,
+} from "../../view/servers.ts";
 import { clusterName, expectedServers, isClient, isPresent, isServer } from "../evidence/member.ts";
 import { isSameServer } from "../evidence/raft.ts";
 import type { HealthMember, PoolSignals, States } from "../evidence/signals.ts";
@@ -29,6 +36,8 @@ export interface Servers {
   readonly tolerance: number;
   /** Undefined if no server has said anything. `tolerance` is an estimate then. */
   readonly raft: RaftCluster | undefined;
+  /** The answers of the APIs that tried to reach its leader. */
+  readonly attempts: readonly RaftAnswer[];
   readonly states: States;
 }
 
@@ -77,6 +86,25 @@ export function summaryOf(servers: Servers): ServerSummary {
     isNoneBehind:
       raft?.notFollowing.length === 0 &&
       raft.unheard.every((server) => healthOf(server, raft.answers).includes(true)),
+    ...proofOf(servers),
+  };
+}
+
+function proofOf({ attempts }: Servers): Pick<ServerSummary, "proof" | "isAutopilotRead" | "failure"> {
+  const [worst] = PROOF_OUTCOMES.flatMap((outcome) =>
+    attempts.flatMap(({ proof }) => (proof?.outcome === outcome ? proof : [])),
+  );
+  if (worst === undefined) return {};
+
+  const autopilots = attempts.flatMap(({ autopilot }) => autopilot ?? []);
+  const isAutopilotRead = autopilots.some(({ failure }) => failure === undefined);
+  const hasFailed = worst.outcome === "broken" || worst.outcome === "failed";
+  const failure = hasFailed ? worst.reason : autopilots.find((each) => each.failure)?.failure;
+  return {
+    // Only the leader answers for Autopilot.
+    proof: isAutopilotRead && !hasFailed ? "reached" : worst.outcome,
+    isAutopilotRead,
+    ...(failure !== undefined && { failure: textOf(failure) }),
   };
 }
 
@@ -116,10 +144,16 @@ export function serversIn(states: States): Servers[] {
     const own = states.raft
       .filter(({ forwardedTo }) => forwardedTo === undefined)
       .filter((answer) => (answer.member === "" && clusters.length === 1) || isAnswerOf(answer, members));
-    const answers = own.length > 0 ? own : states.raft.filter(({ forwardedTo }) => forwardedTo === cluster);
+    const forwarded = states.raft.filter(({ forwardedTo }) => forwardedTo === cluster);
+    const isOwn = own.some(isAnswered);
     const servers = [...members.filter((member) => !isClient(member)), ...untagged];
-    const raft = raftClusterOf(answers, servers, states.isComplete && own.length > 0);
-    return countServers(cluster, likelyVoters(members, untagged), untagged, raft, states);
+    const raft = raftClusterOf(
+      (isOwn ? own : forwarded).filter(isAnswered),
+      servers,
+      states.isComplete && isOwn,
+    );
+    const attempts = [...own, ...forwarded].filter(({ proof }) => proof);
+    return { ...countServers(cluster, likelyVoters(members, untagged), untagged, raft, states), attempts };
   });
 
   // A LAN pool has no member of the datacenters that it is federated with.
@@ -132,7 +166,8 @@ export function serversIn(states: States): Servers[] {
 }
 
 function withoutMembers(cluster: string, answers: States["raft"], states: States): Servers {
-  return countServers(cluster, [], [], raftClusterOf(answers, [], false), states);
+  const raft = raftClusterOf(answers.filter(isAnswered), [], false);
+  return { ...countServers(cluster, [], [], raft, states), attempts: answers.filter(({ proof }) => proof) };
 }
 
 /** Every server may vote unless its tag denies it, and so may a member without tags that is named like the servers. */
@@ -150,7 +185,7 @@ function countServers(
   allUntagged: readonly HealthMember[],
   raft: RaftCluster | undefined,
   states: States,
-): Servers {
+): Omit<Servers, "attempts"> {
   const { isComplete } = states;
   const running = servers.filter(isPresent);
   const gone = servers.filter(({ state }) => isGone(state));
@@ -195,7 +230,7 @@ export function isStillVoter(server: HealthMember, raft: RaftCluster | undefined
   return voters.some((peer) => isSameServer(peer, server));
 }
 
-function toleranceOf({ peers, leader, missing, moved, notFollowing }: RaftCluster): number {
+function toleranceOf({ answers, peers, leader, missing, moved, notFollowing }: RaftCluster): number {
   const voters = peers.filter(({ voter }) => voter);
   const isVoter = (server: HealthMember): boolean => voters.some((peer) => isSameServer(peer, server));
 
@@ -204,8 +239,9 @@ function toleranceOf({ peers, leader, missing, moved, notFollowing }: RaftCluste
   const silent = Math.max(0, missing.filter(({ voter }) => voter).length - unmatched);
   if (!leader) return spareVotes(voters.length, silent);
 
-  // A leader proves a quorum, however few servers seem to follow it.
-  return Math.max(0, spareVotes(voters.length, silent + notFollowing.filter(isVoter).length));
+  // Below 0 would mean that the leader is lost. One that too few follow is a finding of its own.
+  const counted = spareVotes(voters.length, silent + notFollowing.filter(isVoter).length);
+  return Math.max(0, Math.min(counted, ...answers.flatMap(({ autopilot }) => autopilot?.mayFail ?? [])));
 }
 
 function spareVotes(votes: number, silent: number): number {

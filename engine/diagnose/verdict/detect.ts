@@ -43,6 +43,7 @@ import { aloneInList, excluded } from "../health/cutOff.ts";
 import { networkDown, serversDown } from "../health/down.ts";
 import { missingKey } from "../health/missingKey.ts";
 import { notJoined, split, viewsDiffer } from "../health/partitions.ts";
+import { brokenPaths, commitsStalled, repeatedElections } from "../health/failingWrites.ts";
 import { deadPeers, noLeader, notFollowing } from "../health/raftTroubles.ts";
 import { crashLoop, flapping, vanished } from "../health/restarts.ts";
 import {
@@ -105,6 +106,9 @@ const DETECTORS: readonly (Detector | Cause)[] = [
   notJoined, //             lists that should agree have no member in common
   viewsDiffer, //           lists that should agree have only some members in common
   noLeader, //              the servers know no leader, or at most half of the voters run
+  repeatedElections, //     the leader changes more often than a rolling restart explains
+  commitsStalled, //        most voters stand still behind the leader
+  brokenPaths, //           an agent's requests don't reach a leader
   networkDown, //           all members of one network have failed together
   silentWanServer, //       is suspected in the WAN pool, and answers nothing
   serversDown, //           fewer servers run than the cluster should have

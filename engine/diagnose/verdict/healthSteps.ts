@@ -153,6 +153,18 @@ export const HEALTH_STEPS = {
     ),
     KEEP_SERVERS,
   ],
+  checkRpcPath: ({ who = "", others = "", port = 0 }) => [
+    say(msg`Check TCP port ${port} from ${who} to ${others}, then the servers' load and logs.`),
+    KEEP_SERVERS,
+  ],
+  freeFollowers: ({ who = "", port = 0 }) => [
+    say(msg`Check the disk and log of ${who}, then TCP port ${port} from the leader.`),
+    KEEP_SERVERS,
+  ],
+  steadyServers: ({ port = 0 }) => [
+    say(msg`Check the servers' disks and CPU, and TCP port ${port} between them.`),
+    KEEP_SERVERS,
+  ],
   reachFollower: ({ who = "", port = 0 }) => [
     say(
       msg`Check TCP port ${port} between ${who} and the other servers, in both directions, then the log, certificate, and disk there.`,

@@ -21,6 +21,7 @@ const EFFECTS = {
 } as const;
 /** The finding is about the same log lines as the catalog's own words, and knows more. */
 const ITS_LINES = { kinds: ["loggedError"] } as const;
+const WRITES_FAIL = ["repeatedElections", "commitsStalled", "leaderUnreachable"] as const;
 /** The symptoms of a merge. */
 const SYMPTOMS = {
   kinds: [
@@ -28,6 +29,7 @@ const SYMPTOMS = {
     "raftStranger",
     "quorumLost",
     "noLeader",
+    ...WRITES_FAIL,
     "notFollowing",
     "serversDown",
     "ringUnusable",
@@ -111,7 +113,7 @@ export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>>
 
   nameConflict: [EFFECTS, ITS_LINES, UNREACHABLE],
   moved: [EFFECTS, ITS_LINES],
-  splitRaft: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown"] }],
+  splitRaft: [EFFECTS, ITS_LINES, { kinds: ["notJoined", "quorumLost", "serversDown", "repeatedElections"] }],
   foreignJoin: [EFFECTS, ITS_LINES],
   sharedAddress: [EFFECTS, ITS_LINES, UNREACHABLE],
   renamed: [EFFECTS, ITS_LINES, UNREACHABLE],
@@ -122,17 +124,19 @@ export const SUPERSEDES: Readonly<Partial<Record<FindingKind, readonly Rule[]>>>
 
   quorumLost: [
     EFFECTS,
-    { kinds: ["noLeader", "raftStranger", "mixedPeerIds"] },
+    { kinds: ["noLeader", "raftStranger", "mixedPeerIds", ...WRITES_FAIL] },
     ofItsMembers(...DOWN),
     GUESSED_WAN,
   ],
   noLeader: [
     EFFECTS,
     { kinds: ["noLeader"], onlyEffects: true },
-    { kinds: ["raftStranger", "mixedPeerIds"] },
+    { kinds: ["raftStranger", "mixedPeerIds", ...WRITES_FAIL] },
     ofItsMembers(...DOWN),
     GUESSED_WAN,
   ],
+  repeatedElections: [EFFECTS, { kinds: ["commitsStalled", "leaderUnreachable", "notFollowing"] }],
+  commitsStalled: [EFFECTS, { kinds: ["leaderUnreachable", "notFollowing"] }],
   notFollowing: [EFFECTS, ofItsMembers(...UNRELIABLE)],
   serversDown: [EFFECTS, ofItsMembers(...UNRELIABLE)],
   networkDown: [EFFECTS, ofItsMembers("serversDown", "vanished", ...UNRELIABLE), GUESSED_WAN],

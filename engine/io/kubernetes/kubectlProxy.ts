@@ -23,7 +23,7 @@ import { KUBECTL_LIMITS, kubectlCall, type KubeRequest } from "./kubectlRuns.ts"
 
 const NAME = String.raw`\w[\w.:-]*`;
 const CONSUL_PAGES =
-  "agent/(members|self|metrics)|operator/(raft/configuration|autopilot/health|keyring)|status/(leader|peers)|coordinate/nodes|regions";
+  "agent/(members|self|metrics)|operator/(raft/configuration|autopilot/health|keyring)|status/(leader|peers)|catalog/node/none|coordinate/nodes|regions";
 /** The only paths that the proxy forwards. Even a GET can have effects: `/ingester/shutdown` stops an ingester. */
 const PATHS = [
   "/version",

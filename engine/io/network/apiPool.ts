@@ -1,8 +1,9 @@
 /** A pool that is observed through one agent's API. It polls the agent, and an `Observer` builds the view. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { t } from "../../base/message.ts";
 import { fail, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
-import { raftOnly } from "../../observe/client/connection/apiProblems.ts";
+import { isRefusal, raftOnly } from "../../observe/client/connection/apiProblems.ts";
 import { readScale } from "../../observe/client/guest/budget.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import { Observer } from "../../observe/client/observer.ts";
@@ -36,11 +37,15 @@ export interface ApiPoolOptions {
   /** Between two rounds of requests, ms. It grows with the pool. */
   readonly intervalMs: number;
   readonly membersMax?: number | undefined;
+  /** Whether health is judged from the first look, which must then tell a passing failure from a lasting one. */
+  readonly isJudged?: boolean;
 }
 
 /** The minimum time between two rounds, and the maximum while the agent doesn't answer, ms. */
 const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
+/** How long the first look may go on asking, to see whether a failure lasts. */
+const DECISION_MS_MAX = 25_000;
 
 export class ApiPool extends FedPool implements PoolSource {
   private timer: NodeJS.Timeout | undefined;
@@ -49,6 +54,7 @@ export class ApiPool extends FedPool implements PoolSource {
   private size = 0;
   private isRaftOnly = false;
   private isStopped = false;
+  private isUndecided = false;
 
   constructor(
     private readonly agent: ApiAgent,
@@ -60,7 +66,12 @@ export class ApiPool extends FedPool implements PoolSource {
 
   /** Asks for the first time. Resolves with the problem, or undefined if the agent answered. */
   async start(): Promise<PoolProblem | undefined> {
-    const problem = await this.ask();
+    const until = now() + (this.options.isJudged ? DECISION_MS_MAX : 0);
+    let problem = await this.ask();
+    for (let round = 1; this.isUndecided && !this.isStopped && now() < until; round += 1) {
+      await sleep(round * INTERVAL_MS_MIN);
+      problem = await this.ask();
+    }
     this.askLater();
     return problem;
   }
@@ -102,6 +113,7 @@ export class ApiPool extends FedPool implements PoolSource {
   private async ask(): Promise<PoolProblem | undefined> {
     const reading = await this.agent.read(now()).catch(brokenAgent);
     if (this.isStopped) return undefined;
+    this.isUndecided = reading.ok && reading.value.isUndecided === true;
     this.failures = reading.ok ? 0 : this.failures + 1;
 
     const problem = reading.ok ? reading.value.whyNoList : reading.error;
@@ -155,20 +167,19 @@ export class FailedRequests {
   private readonly failedUntil = new Map<string, { at: Instant; problem: PoolProblem }>();
 
   /**
-   * Sends the request, unless `what` has failed within the last minute. In that case it returns the same
+   * Sends the request, unless `what` was refused within the last minute. In that case it returns the same
    * problem.
    */
   async ask<T>(
     what: string,
     now: Instant,
     ask: () => Promise<Result<T, PoolProblem>>,
-    isLasting: (problem: PoolProblem) => boolean = () => true,
   ): Promise<Result<T, PoolProblem>> {
     const failed = this.failedUntil.get(what);
     if (failed !== undefined && now < failed.at) return fail(failed.problem);
     const answer = await ask();
     if (answer.ok) this.failedUntil.delete(what);
-    else if (isLasting(answer.error))
+    else if (isRefusal(answer.error))
       this.failedUntil.set(what, { at: now + AGAIN_MS, problem: answer.error });
     return answer;
   }

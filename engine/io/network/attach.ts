@@ -212,13 +212,20 @@ function loginOf(
 
 async function startPolling(request: AttachRequest, agent: ApiAgent): Promise<Result<ApiPool, PoolProblem>> {
   const { intervalMs, membersMax, watch } = request;
-  const pool = new ApiPool(agent, { info: poolInfo(request, undefined), intervalMs, membersMax });
+  const pool = new ApiPool(agent, {
+    info: poolInfo(request, undefined),
+    intervalMs,
+    membersMax,
+    isJudged: watch !== undefined,
+  });
   const problem = await pool.start();
   if (problem === undefined) return ok(pool);
 
   // While there is a leader, a list that fails is the user's to mend, unless gossip gives one.
   const { raftAnswers = [] } = pool.snapshot();
-  const isUseful = raftAnswers.some(({ leader }) => leader === "" || watch === "besideGossip");
+  const isUseful = raftAnswers.some(
+    ({ leader, proof }) => leader === "" || proof?.outcome === "broken" || watch === "besideGossip",
+  );
   return unlessFailed(pool, isUseful ? undefined : problem);
 }
 

@@ -33,7 +33,7 @@ export class ConsulAgent implements ApiAgent {
   private readonly raft: RaftReader;
   private coordinatesDueAt: Instant = -Infinity;
   private metricsDueAt: Instant = -Infinity;
-  private metricsHeld: AgentMetrics | undefined;
+  private metricsHeld: Result<AgentMetrics, PoolProblem> | undefined;
   /** The list that we returned last. `ConsulHttp` returns the same object for the same bytes. */
   private lastList: readonly ListedMember[] | undefined;
 
@@ -56,7 +56,7 @@ export class ConsulAgent implements ApiAgent {
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
     const { status, list: first } = await this.raft.begin(now, () => this.list());
-    if (!first.ok) return this.raft.readWithoutList(status, first.error);
+    if (!first.ok) return this.raft.readWithoutList(now, status, first.error);
 
     const [self, coordinates] = await Promise.all([
       this.failed.ask("self", now, () => this.http.self()),
@@ -65,7 +65,7 @@ export class ConsulAgent implements ApiAgent {
     const counted = this.counted(self);
     // A member may have joined between the two requests, in which case a second list includes it.
     const list = first.value.members.length < (counted ?? 0) ? await this.list() : first;
-    if (!list.ok) return this.raft.readWithoutList(status, list.error);
+    if (!list.ok) return this.raft.readWithoutList(now, status, list.error);
 
     const { members } = list.value;
     const ownPeers = self.ok ? namedPeers(self.value, members) : [];
@@ -96,10 +96,10 @@ export class ConsulAgent implements ApiAgent {
 
   /** The agent updates its metrics every ten seconds; until then we return the last answer. */
   async metrics(now: Instant): Promise<Result<AgentMetrics, PoolProblem>> {
-    if (this.metricsHeld !== undefined && now < this.metricsDueAt) return ok(this.metricsHeld);
+    if (this.metricsHeld !== undefined && now < this.metricsDueAt) return this.metricsHeld;
     this.metricsDueAt = now + METRICS_EVERY_MS;
     const metrics = await this.failed.ask("metrics", now, () => this.http.metrics(this.poolType));
-    this.metricsHeld = metrics.ok ? metrics.value : undefined;
+    this.metricsHeld = metrics;
     return metrics;
   }
 
@@ -131,13 +131,14 @@ export class ConsulAgent implements ApiAgent {
     now: Instant,
     self: Result<ConsulSelf, PoolProblem>,
     members: readonly ListedMember[],
-  ): Promise<string[]> {
+  ): Promise<Result<string[], PoolProblem>> {
     const all = await this.failed.ask("datacenters", now, () => this.http.datacenters());
-    if (!all.ok || all.value.length < 2) return [];
+    if (!all.ok) return all;
+    if (all.value.length < 2) return ok([]);
 
     const ofLan = this.poolType === "lan" ? tagValue(members[0]?.tags ?? [], "dc") : undefined;
     const own = self.ok ? self.value.datacenter : ofLan;
-    return all.value.filter((name) => name !== own).sort();
+    return ok(all.value.filter((name) => name !== own).sort());
   }
 
   /**

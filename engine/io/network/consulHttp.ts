@@ -4,12 +4,14 @@
  * is not parsed again.
  */
 import { hideSecrets, hideValues } from "../../base/hideSecrets.ts";
+import { asRecord, field, parseJson } from "../../base/foreignJson.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { Secret } from "../../base/secret.ts";
 import { msg, textOf } from "../../base/message.ts";
 import type { RaftKind } from "../../base/products.ts";
 import {
   readAgentMembers,
+  readClusterHealth,
   readClusterNames,
   readCoordinates,
   readHasRaftData,
@@ -19,16 +21,15 @@ import {
   readPeers,
   readRaft,
   readSelf,
-  readServerHealth,
+  type ClusterHealth,
   type ConsulRaftPeer,
   type ConsulSelf,
   type NomadMembers,
   type SerfStats,
-  type ServerHealth,
 } from "../../protocol/products/agentJson.ts";
 import { readAgentMetrics } from "../../protocol/products/agentMetrics.ts";
 import { buildOf, isAtLeast } from "../../protocol/products/mergeGuards.ts";
-import { httpRefusal, notConsul } from "../../observe/client/connection/apiProblems.ts";
+import { httpRefusal, isFailure, notConsul } from "../../observe/client/connection/apiProblems.ts";
 import { readKeyrings } from "../../observe/client/connection/keyringJson.ts";
 import { isWellFormed, type RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { VivaldiCoordinate } from "../../protocol/serf/coordinate.ts";
@@ -48,8 +49,7 @@ const FILTERED_HEADER_SINCE = [1, 11, 0] as const;
 /** Such agents send it with every answer, so it shows that no proxy drops their headers. */
 const POLICY_HEADER = "x-consul-default-acl-policy";
 
-export interface Autopilot {
-  readonly servers: readonly ServerHealth[];
+export interface Autopilot extends ClusterHealth {
   /** The agent's time, ms since 1970. */
   readonly atMs: number;
 }
@@ -66,9 +66,14 @@ export interface ConsulMemberList {
 
 /** For requests that must not delay the member list. Without a leader, Consul takes 7 s to answer them. */
 export const ASIDE_TIMEOUT_MS = 2_500;
-/** For requests that cross the WAN. */
-const FORWARDED_TIMEOUT_MS = 5_000;
-/** Answers with 429 while a server is unhealthy. */
+/** For requests that the agent passes on. During an election, Consul holds them for 7 s before it says so. */
+const FORWARDED_TIMEOUT_MS = 9_000;
+/**
+ * Only the leader answers these, and needs no token. Consul's confirms its quorum first. Nomad has no such read, but
+ * passes on whatever isn't `stale`.
+ */
+const LEADER_PATHS = { consul: "/v1/catalog/node/none?consistent&", nomad: "/v1/status/leader?" };
+/** Answers with 429 while a server is unhealthy. So does a rate limit, but without the servers. */
 const HEALTH_PATH = "/v1/operator/autopilot/health";
 /** Long, because listing keys queries all members and waits for unresponsive ones. */
 const KEYRING_TIMEOUT_MS = 60_000;
@@ -103,6 +108,7 @@ export class ConsulHttp {
   /** Whether a request has failed with the present token and certificates. */
   private wasRefused = false;
   private statusNeedsToken = false;
+  private leaderNeedsToken = false;
 
   constructor(
     private readonly base: URL,
@@ -156,9 +162,16 @@ export class ConsulHttp {
     const list = await this.members(false);
     if (list.ok) return ok("consul");
     if (this.isNomad) return ok("nomad");
+    if (list.error.kind === "timeout" && (await this.answersForItself())) return ok("consul");
     if (list.error.kind !== "forbidden" && list.error.kind !== "notAgent") return list;
     if (await this.hasRegions()) return ok("nomad");
     return list.error.kind === "notAgent" ? list : ok(undefined);
+  }
+
+  /** With ACLs, even the member list waits for a server. This route of Consul 1.16 and later doesn't. */
+  async answersForItself(): Promise<boolean> {
+    const version = await this.read("/v1/agent/version", parseJson, ASIDE_TIMEOUT_MS, this.proxyHeaders());
+    return version.ok && field(asRecord(version.value), "HumanVersion") !== undefined;
   }
 
   async hasRegions(): Promise<boolean> {
@@ -224,7 +237,7 @@ export class ConsulHttp {
 
   /** The same of another datacenter or region. The agent would forward a token there, and it may be a stranger's. */
   async statusIn(product: RaftKind, cluster: string): Promise<Result<RaftStatus, PoolProblem>> {
-    const query = `?stale&${product === "nomad" ? "region" : "dc"}=${encodeURIComponent(cluster)}`;
+    const query = `?stale&${clusterQuery(product, cluster)}`;
     if (!this.statusNeedsToken) {
       const status = await this.readStatus(query, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
       if (!isTurnedAway(status) || !(await this.ownStatusNeedsToken())) return status;
@@ -234,13 +247,33 @@ export class ConsulHttp {
     return this.readStatus(query, FORWARDED_TIMEOUT_MS);
   }
 
+  /** A request that must reach the agent's own leader. */
+  async askLeader(product: RaftKind): Promise<Result<unknown, PoolProblem>> {
+    const path = this.inRegion(LEADER_PATHS[product]);
+    if (!this.leaderNeedsToken) {
+      const answer = await this.read(path, parseJson, FORWARDED_TIMEOUT_MS, this.proxyHeaders());
+      if (answer.ok || isFailure(answer.error) || this.token === undefined) return answer;
+    }
+
+    const answer = await this.read(path, parseJson, FORWARDED_TIMEOUT_MS);
+    this.leaderNeedsToken ||= answer.ok;
+    return answer;
+  }
+
+  /** The same for another datacenter or region. It has the token only if `statusIn` needed it. */
+  askLeaderIn(product: RaftKind, cluster: string): Promise<Result<unknown, PoolProblem>> {
+    const path = LEADER_PATHS[product] + clusterQuery(product, cluster);
+    const login = this.statusNeedsToken ? this.loginHeaders() : this.proxyHeaders();
+    return this.read(path, parseJson, FORWARDED_TIMEOUT_MS, login);
+  }
+
   /** What the leader knows of each server. */
   async autopilot(): Promise<Result<Autopilot, PoolProblem>> {
     const answer = await this.ask(this.inRegion(`${HEALTH_PATH}?`), ASIDE_TIMEOUT_MS);
     if (!answer.ok) return answer;
-    const servers = this.parse(HEALTH_PATH, answer.value, readServerHealth);
+    const health = this.parse(HEALTH_PATH, answer.value, readClusterHealth);
     const atMs = Date.parse(answer.value.headers.date ?? "") || wallMs();
-    return servers.ok ? ok({ servers: servers.value, atMs }) : servers;
+    return health.ok ? ok({ ...health.value, atMs }) : health;
   }
 
   coordinates(): Promise<Result<readonly (readonly [string, VivaldiCoordinate])[], PoolProblem>> {
@@ -369,7 +402,8 @@ export class ConsulHttp {
     this.wasRefused ||= !answer.ok;
     if (!answer.ok) return fail(this.client.explainFailure(this.url, answer.error));
     const { status, body, headers } = answer.value;
-    if (status === 200 || (status === 429 && path.startsWith(HEALTH_PATH))) return answer;
+    if (status === 200 || (status === 429 && path.startsWith(HEALTH_PATH) && body.includes('"Servers"')))
+      return answer;
 
     this.wasRefused = true;
     // Hide our credentials before the text is shortened. It also ends up in views and recordings.
@@ -422,6 +456,10 @@ export class ConsulHttp {
     this.kept.set(path, { body, value: value.value });
     return value;
   }
+}
+
+function clusterQuery(product: RaftKind, cluster: string): string {
+  return `${product === "nomad" ? "region" : "dc"}=${encodeURIComponent(cluster)}`;
 }
 
 /** A proxy may refuse a request, hide the agent, or redirect to its login page. */

@@ -49,7 +49,7 @@ export interface HttpLimits {
 /** Enough for about 250,000 members. */
 export const HTTP_LIMITS: HttpLimits = { timeoutMs: 10_000, bodyBytesMax: 64 * 1_048_576 };
 
-/** Connections to one agent at the same time. */
+/** Requests that are sent to one agent together, and connections that are kept. */
 export const SOCKETS_MAX = 4;
 
 /** What is needed to ask an agent. In Kubernetes, `kubectl` stands in for the `HttpClient`. */
@@ -81,7 +81,8 @@ export class HttpClient {
     private readonly tunnel?: Tunnel,
   ) {
     this.isTls = base.protocol === "https:";
-    const kept = { keepAlive: true, maxSockets: SOCKETS_MAX, signal: this.ended.signal };
+    // No request waits for a connection: behind others that hang, it would time out too.
+    const kept = { keepAlive: true, maxFreeSockets: SOCKETS_MAX, signal: this.ended.signal };
     this.agent = tunnel === undefined ? agentFor(base, kept) : ok(agentThrough(tunnel, this.isTls, kept));
     const proxy = tunnel === undefined ? proxyFor(base) : undefined;
     this.proxy = proxy?.ok === true ? proxy.value?.host : undefined;

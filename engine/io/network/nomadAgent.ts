@@ -35,11 +35,11 @@ export class NomadAgent implements ApiAgent {
 
   async read(now: Instant): Promise<Result<AgentReading, PoolProblem>> {
     const { status, list } = await this.raft.begin(now, () => this.http.nomadMembers());
-    if (!list.ok) return this.raft.readWithoutList(status, list.error);
+    if (!list.ok) return this.raft.readWithoutList(now, status, list.error);
 
     const { members, self } = list.value;
     const region = this.http.region ?? list.value.region;
-    const federated = () => Promise.resolve(runningRegions(members).filter((name) => name !== region));
+    const federated = () => Promise.resolve(ok(runningRegions(members).filter((name) => name !== region)));
     const [stats, raft] = await Promise.all([
       this.failed.ask("self", now, () => this.http.nomadStats()),
       this.raft.read({ now, status, members, federated }),
@@ -59,7 +59,7 @@ export class NomadAgent implements ApiAgent {
       // Raft's answers are then those of another server.
       ...(region !== list.value.region && { self: undefined, apiHost: "" }),
       // Without peers, nothing else shows which region they are about.
-      ...(region !== list.value.region && raft.status?.peers.length === 0 && { forwardedTo: region }),
+      ...(region !== list.value.region && !raft.status?.peers.length && { forwardedTo: region }),
       coordinates: [],
     });
   }

@@ -9,6 +9,8 @@ import { fail, ok, type Result } from "../../base/result.ts";
 import type { Instant } from "../../base/time.ts";
 import type { AgentReading } from "../../observe/client/members/answer.ts";
 import {
+  datacentersUnknown,
+  isFailure,
   leaderUnknown,
   refusedWithoutLeader,
   votersUnknown,
@@ -18,18 +20,18 @@ import type { RaftReport } from "../../observe/client/raft/raftAnswers.ts";
 import type { RaftStatus } from "../../protocol/products/statusCalls.ts";
 import type { ListedMember } from "../../protocol/serf/tags.ts";
 import { DATACENTERS_MAX } from "../../view/federation.ts";
+import type { LeaderProof, PeerHealth } from "../../view/servers.ts";
 import type { PoolProblem, RaftPeer } from "../../view/view.ts";
 import type { FailedRequests } from "./apiPool.ts";
 import { BalancerCheck } from "./balancerCheck.ts";
-import type { Autopilot, ConsulHttp } from "./consulHttp.ts";
+import { ASIDE_TIMEOUT_MS, type Autopilot, type ConsulHttp } from "./consulHttp.ts";
 import { SOCKETS_MAX } from "./http.ts";
+import { LeaderProbe } from "./leaderProbe.ts";
 import type { OtherServers } from "./otherServers.ts";
 
 type Answer<Value> = Result<Value, PoolProblem>;
-type RaftFacts = Pick<
-  AgentReading,
-  "raft" | "status" | "health" | "problems" | "otherReports" | "apiHost" | "isOfSeveral"
->;
+type RaftFacts = Omit<RaftReport, "reporter" | "self"> &
+  Pick<AgentReading, "problems" | "otherReports" | "isUndecided">;
 
 /** What the rest of a round has shown. */
 export interface Round {
@@ -39,12 +41,18 @@ export interface Round {
   /** The peers in the agent's own statistics, which it gives without a leader too. */
   readonly ownPeers?: readonly RaftPeer[];
   /** The other datacenters or regions. */
-  readonly federated: () => Promise<readonly string[]>;
+  readonly federated: () => Promise<Answer<readonly string[]>>;
 }
 
 export class RaftReader {
   private readonly followers = new Followers();
   private readonly balancer: BalancerCheck;
+  private readonly ownLeader: LeaderProbe;
+  /** By datacenter or region, as they were last listed. */
+  private otherLeaders = new Map<string, LeaderProbe>();
+  /** What Autopilot last found wrong. It stands until Autopilot is read again. */
+  private unhealthy: readonly PeerHealth[] | undefined;
+  private rounds = 0;
   private hadLeader = true;
 
   /** Only a watch has `otherServers`. Without it, this reads the agent's own Raft, once. */
@@ -55,6 +63,10 @@ export class RaftReader {
     private readonly otherServers?: OtherServers,
   ) {
     this.balancer = new BalancerCheck(http, kind);
+    this.ownLeader = new LeaderProbe(
+      () => http.status(ASIDE_TIMEOUT_MS),
+      (now) => failed.ask("proof", now, () => http.askLeader(kind)),
+    );
   }
 
   /** Begins a round: asks who leads, and beside that for the member list. */
@@ -62,10 +74,10 @@ export class RaftReader {
     now: Instant,
     askForList: () => Promise<Answer<List>>,
   ): Promise<{ status: Answer<RaftStatus>; list: Answer<List> }> {
+    this.rounds += 1;
     if (await this.http.renewSecrets()) this.failed.forget();
 
-    const isRefusal = ({ kind }: PoolProblem): boolean => kind === "forbidden";
-    const readList = () => this.failed.ask("members", now, askForList, isRefusal);
+    const readList = () => this.failed.ask("members", now, askForList);
     const [first, list] = await Promise.all([this.http.status(), readList()]);
     const status = first.ok && this.otherServers ? ok(await this.balancer.confirm(first.value)) : first;
 
@@ -82,8 +94,23 @@ export class RaftReader {
   /** Ends a round that has a member list. */
   async read(round: Round): Promise<RaftFacts> {
     const status = round.status.ok ? round.status.value : undefined;
-    const own = { status, apiHost: this.http.host, ...(await this.readVoters(round, status)) };
-    if (this.otherServers === undefined) return own;
+    const [proof, voters] = await Promise.all([
+      this.prove(round.now, round.status),
+      this.readVoters(round, status),
+    ]);
+    const own = {
+      status,
+      proof,
+      apiHost: this.http.host,
+      health: this.unhealthy,
+      ...voters,
+      // The broken path is why the other requests failed.
+      ...(proof.outcome === "broken" && {
+        problems: voters.problems.filter(({ kind }) => kind !== "partial"),
+      }),
+    };
+    const hasFailed = proof.outcome === "failed" || voters.autopilot?.failure !== undefined;
+    if (this.otherServers === undefined) return { ...own, isUndecided: this.isUndecided(hasFailed) };
 
     this.otherServers.learn(round.members, status);
     const several = this.balancer.problem;
@@ -94,13 +121,18 @@ export class RaftReader {
     return {
       ...own,
       ...(several && { isOfSeveral: true }),
+      isUndecided: this.isUndecided(hasFailed || federated.hasFailed),
       otherReports: [...ofServers, ...federated.reports],
       problems: [...(several ? [several] : own.problems), ...federated.problems],
     };
   }
 
   /** Ends a round whose member list failed. A watch goes on for as long as any server says who leads. */
-  async readWithoutList(answer: Answer<RaftStatus>, failure: PoolProblem): Promise<Answer<AgentReading>> {
+  async readWithoutList(
+    now: Instant,
+    answer: Answer<RaftStatus>,
+    failure: PoolProblem,
+  ): Promise<Answer<AgentReading>> {
     const status = answer.ok ? answer.value : undefined;
     const several = status && this.balancer.problem;
     const whyNoList = several ?? this.causeOf(failure, answer);
@@ -108,7 +140,9 @@ export class RaftReader {
 
     this.otherServers.learn([], status);
     const otherReports = status?.leader ? [] : await this.otherServers.ask();
-    if (status === undefined && otherReports.length === 0) return fail(whyNoList);
+    const isAgentUp = answer.ok || (await this.isBeyondAgent(answer.error));
+    const proof = isAgentUp ? await this.prove(now, answer) : undefined;
+    if (!isAgentUp && otherReports.length === 0) return fail(whyNoList);
 
     return ok({
       ...NO_LIST,
@@ -117,12 +151,31 @@ export class RaftReader {
       ...(several && { isOfSeveral: true }),
       whyNoList,
       status,
+      proof,
+      health: this.unhealthy,
+      isUndecided: isAgentUp && this.ownLeader.path.isUndecided,
       otherReports,
     });
   }
 
   end(): void {
     this.otherServers?.end();
+  }
+
+  private async isBeyondAgent({ kind, cause }: PoolProblem): Promise<boolean> {
+    return cause === "rpc" || (kind === "timeout" && (await this.http.answersForItself()));
+  }
+
+  private async prove(now: Instant, status: Answer<RaftStatus>): Promise<LeaderProof> {
+    await this.ownLeader.send(now, status);
+    await this.ownLeader.firstResult();
+    return this.ownLeader.proofFor(status);
+  }
+
+  private isUndecided(hasFailed: boolean): boolean {
+    const probes = [this.ownLeader, ...this.otherLeaders.values()];
+    if (this.ownLeader.path.proof?.outcome === "broken") return false;
+    return (hasFailed && this.rounds === 1) || probes.some(({ path }) => path.isUndecided);
   }
 
   /** An agent that reaches no leader can't look up tokens, so it refuses good ones or makes them wait. */
@@ -147,47 +200,79 @@ export class RaftReader {
     // Consul needs one permission for both, and logs each refusal.
     const mayAskAutopilot = Boolean(status?.leader) && (raft.ok || kind === "nomad");
     const autopilot = mayAskAutopilot ? await this.readAutopilot(now) : undefined;
-    const health = autopilot && this.followers.healthOf(autopilot.servers, autopilot.atMs);
-    if (raft.ok) return { raft: raft.value, health, problems: [] };
+    const facts = autopilot?.ok ? this.factsOf(autopilot.value, status) : failureOf(autopilot ?? raft);
+    if (raft.ok) return { raft: raft.value, ...facts, problems: [] };
     if (!round.status.ok) return { problems: [leaderUnknown("", round.status.error)] };
 
     // Nomad shows its configuration to management tokens only.
-    const peers = autopilot?.servers.map(({ peer }) => peer) ?? [];
-    if (haveSameAddresses(peers, round.status.value)) return { raft: peers, health, problems: [] };
-    return { health, problems: [votersUnknown(raft.error, round.status.value.leader)] };
+    const peers = autopilot?.ok ? autopilot.value.servers.map(({ peer }) => peer) : [];
+    if (haveSameAddresses(peers, round.status.value)) return { raft: peers, ...facts, problems: [] };
+    return { ...facts, problems: [votersUnknown(raft.error, round.status.value.leader)] };
   }
 
-  private async readAutopilot(now: Instant): Promise<Autopilot | undefined> {
+  private async readAutopilot(now: Instant): Promise<Answer<Autopilot>> {
     const answer = await this.failed.ask("health", now, () => this.http.autopilot());
-    if (!answer.ok) return undefined;
+    if (!answer.ok) return answer;
 
-    this.followers.update(now, answer.value.servers);
-    if (this.otherServers === undefined || !this.followers.needsSecondReading) return answer.value;
+    const { servers, atMs } = answer.value;
+    this.followers.update(now, servers);
+    this.unhealthy = this.followers.healthOf(servers, atMs).filter(({ isHealthy }) => !isHealthy);
+    if (this.otherServers === undefined || !this.followers.needsSecondReading) return answer;
 
     await sleep(SECOND_READING_MS);
-    return (await this.readAutopilot(now + SECOND_READING_MS)) ?? answer.value;
+    return this.readAutopilot(now + SECOND_READING_MS);
   }
 
-  /** The agent forwards each question to a server of that datacenter or region. */
-  private async readFederated({ now, federated }: Round) {
+  private factsOf({ servers, atMs, mayFail, term }: Autopilot, status: RaftStatus | undefined) {
+    const isSameLeader = servers.some(({ peer }) => peer.leader && peer.address === status?.leader);
+    const health = this.followers.healthOf(servers, atMs);
+    return { health, autopilot: { mayFail }, term: isSameLeader ? term : undefined };
+  }
+
+  /** The agent forwards each question to a server of that datacenter or region, through one of its own. */
+  private async readFederated({ now, status: own, federated }: Round) {
+    const names = own.ok || !isFailure(own.error) ? await federated() : undefined;
+    if (names?.ok)
+      this.otherLeaders = new Map(
+        names.value.slice(0, DATACENTERS_MAX).map((name) => [name, this.probeOf(name)]),
+      );
+
+    const probes = names === undefined ? [] : [...this.otherLeaders.values()];
+    for (const some of chunks(probes, SOCKETS_MAX)) await Promise.all(some.map((probe) => probe.send(now)));
+    await Promise.all(probes.map((probe) => probe.firstResult()));
+
     const reports: RaftReport[] = [];
-    const problems: PoolProblem[] = [];
-    const ask = async (cluster: string) => ({
-      cluster,
-      status: await this.failed.ask(`leader/${cluster}`, now, () => this.http.statusIn(this.kind, cluster)),
-    });
-
-    // A request that waits for a connection would use up its time.
-    for (const clusters of chunks((await federated()).slice(0, DATACENTERS_MAX), SOCKETS_MAX)) {
-      for (const { cluster, status } of await Promise.all(clusters.map(ask))) {
-        const reporter = `${this.http.url}, ${cluster}`;
-        if (status.ok)
-          reports.push({ reporter, self: undefined, status: status.value, forwardedTo: cluster });
-        else problems.push(leaderUnknown(cluster, status.error));
-      }
+    const problems = names?.ok === false && isFailure(names.error) ? [datacentersUnknown(names.error)] : [];
+    const hasFailed = problems.length > 0 || probes.some(({ path }) => path.proof?.outcome === "failed");
+    for (const [cluster, probe] of this.otherLeaders) {
+      const { status } = probe;
+      if (status === undefined) continue;
+      if (!status.ok && !isFailure(status.error)) problems.push(leaderUnknown(cluster, status.error));
+      reports.push({
+        reporter: `${this.http.url}, ${cluster}`,
+        self: undefined,
+        status: names !== undefined && status.ok ? status.value : undefined,
+        proof: probe.proofFor(status),
+        forwardedTo: cluster,
+      });
     }
-    return { reports, problems };
+    return { reports, problems, hasFailed };
   }
+
+  private probeOf(cluster: string): LeaderProbe {
+    const { http, failed, kind } = this;
+    return (
+      this.otherLeaders.get(cluster) ??
+      new LeaderProbe(
+        (now) => failed.ask(`leader/${cluster}`, now, () => http.statusIn(kind, cluster)),
+        (now) => failed.ask(`proof/${cluster}`, now, () => http.askLeaderIn(kind, cluster)),
+      )
+    );
+  }
+}
+
+function failureOf(answer: Answer<unknown>): Pick<RaftFacts, "autopilot"> {
+  return !answer.ok && isFailure(answer.error) ? { autopilot: { failure: answer.error.message } } : {};
 }
 
 const NO_LIST = {

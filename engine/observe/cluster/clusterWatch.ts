@@ -1,7 +1,7 @@
 /** Reads clusters from all that the user has named: finds their further pools, groups them, and shares Raft among them. */
 import { t } from "../../base/message.ts";
 import { serversOf } from "../../view/federation.ts";
-import { forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
+import { failureFor, forwardedFor, isApiOf, raftFor, type SharedRaft } from "../../view/sameCluster.ts";
 import { isFromRpcPort } from "../../view/servers.ts";
 import { missingRanges } from "../client/connection/ranges.ts";
 import { ClusterFinder, type ObservedCluster } from "./clusterFinder.ts";
@@ -47,7 +47,11 @@ export class ClusterWatch<Own extends Session> {
       .filter((api) => !api.hasEnded && isNamed(api.pool) && isReachedAlike(api.pool, pool))
       .flatMap((api) => api.view ?? []);
     const own = view.info.attach === "shadow" ? raftFor(view, apis) : NOTHING_SHARED;
-    if (isNamed(pool) || own.answers.length > 0) return own;
+    if (own.answers.length > 0) return own;
+    if (isNamed(pool)) {
+      const unshown = apis.filter((api) => this.host.raftReaders().some((reader) => reader.view === api));
+      return { ...own, answers: unshown.flatMap((api) => failureFor(view, api)) };
+    }
 
     const named = sessions.find((each) => each.pool.id === namedId(pool.id))?.view;
     const api = named && apis.find((each) => isApiOf(named, each));

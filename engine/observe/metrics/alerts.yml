@@ -36,6 +36,13 @@ groups:
           description: >-
             Run `lanekeeper check-pool`: it names the missing servers, and says when they may start with their data. Don't
             force-leave a server or delete its data.
+      - alert: GossipWritesFail
+        expr: max by (pool) (lanekeeper_findings{kind=~"leaderUnreachable|forwardingFails|commitsStalled|repeatedElections", certainty=~"certain|likely"}) > 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Writes through {{ $labels.pool }} probably fail, although a leader is named."
+          description: The output of `lanekeeper observe` names the path or the servers. Don't force-leave a server or delete its data.
       - alert: GossipServerDown
         expr: max by (pool) (lanekeeper_findings{kind=~"serversDown|notFollowing", certainty=~"certain|likely"}) > 0
         for: 2m

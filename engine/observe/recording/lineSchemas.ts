@@ -3,6 +3,7 @@
  * are untrusted input, so every line is validated, and the types are derived from the schemas.
  */
 import * as v from "valibot";
+import { PROOF_OUTCOMES } from "../../view/servers.ts";
 import { POOL_KINDS } from "../../base/products.ts";
 import { COLUMN_LIST, type ColumnKind } from "../../view/columns.ts";
 import { MEMBER_STATES } from "../../view/view.ts";
@@ -140,6 +141,9 @@ const serverSummary = v.object({
   mayFail: v.optional(number),
   areFollowersRead: v.boolean(),
   isNoneBehind: v.exactOptional(v.boolean()),
+  proof: v.exactOptional(v.picklist(PROOF_OUTCOMES)),
+  isAutopilotRead: v.exactOptional(v.boolean()),
+  failure: v.exactOptional(text),
 });
 
 const lists = {

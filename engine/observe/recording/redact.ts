@@ -135,12 +135,13 @@ export class Redactor {
     };
   }
 
-  private servers({ cluster, leader, gone, ...counts }: ServerSummary): ServerSummary {
+  private servers({ cluster, leader, gone, failure, ...counts }: ServerSummary): ServerSummary {
     return {
       ...counts,
       cluster: this.datacenter(cluster),
       leader: leader && this.member(leader),
       ...(gone && { gone: gone.map(this.member) }),
+      ...(failure !== undefined && { failure: "" }),
     };
   }
 

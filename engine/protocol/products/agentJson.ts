@@ -196,20 +196,31 @@ export interface ServerHealth {
   readonly sinceMs: number;
 }
 
+export interface ClusterHealth {
+  readonly servers: readonly ServerHealth[];
+  /** How many servers may fail, and the leader's term. Undefined where Autopilot has no figures yet. */
+  readonly mayFail: number | undefined;
+  readonly term: number | undefined;
+}
+
 /** `/v1/operator/autopilot/health`. */
-export function readServerHealth(text: string): Result<readonly ServerHealth[], string> {
+export function readClusterHealth(text: string): Result<ClusterHealth, string> {
   const json = parseJson(text);
   if (!json.ok) return json;
-  const servers = asList(field(asRecord(json.value), "Servers")) ?? [];
-  return ok(
-    servers.map(asRecord).map((server) => ({
+  const servers = (asList(field(asRecord(json.value), "Servers")) ?? []).map(asRecord);
+  const mayFail = field(asRecord(json.value), "FailureTolerance");
+  const leader = servers.find((server) => readPeer(server).leader);
+  return ok({
+    servers: servers.map((server) => ({
       peer: readPeer(server),
       index: lastIndexOf(server),
       lastContact: asText(field(server, "LastContact")) ?? "",
       isHealthy: field(server, "Healthy") === true,
       sinceMs: isoMs(asText(field(server, "StableSince")) ?? "") ?? 0,
     })),
-  );
+    mayFail: typeof mayFail === "number" ? mayFail : undefined,
+    term: asUint(field(leader, "LastTerm"), Number.MAX_SAFE_INTEGER) || undefined,
+  });
 }
 
 /** Nomad's `/v1/regions`, or Consul's `/v1/catalog/datacenters`. Neither needs a token. */

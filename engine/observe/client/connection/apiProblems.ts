@@ -162,18 +162,32 @@ export function httpRefusal(
     return problem("stalled", msg`${url} gets too many requests to answer ${path} (429).`, FEWER_REQUESTS);
   }
   if (status >= 500) {
-    return problem(
-      "stalled",
-      msg`${url} could not answer ${path} (${status}: ${text}).`,
-      msg`See the agent's log.`,
-    );
+    const message = msg`${url} could not answer ${path} (${status}: ${text}).`;
+    if (status === 500 && RPC_FAILURE.test(text))
+      return { ...problem("stalled", message, CHECK_SERVERS), cause: "rpc" };
+
+    const isAbsent = status === 501 || text.includes("raft_protocol set to 3");
+    return {
+      ...problem("stalled", message, msg`See the agent's log.`),
+      ...(isAbsent && { cause: "absent" }),
+    };
   }
 
-  return problem(
-    "notAgent",
-    msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`,
-    CHECK_API_PORT,
-  );
+  const message = msg`${url} has no ${path} (${status}), so it isn't a Consul HTTP API.`;
+  return { ...problem("notAgent", message, CHECK_API_PORT), ...(status !== 408 && { cause: "absent" }) };
+}
+
+/** A server's own errors, such as "No cluster leader", begin with "rpc error" too. A proxy's never do. */
+const RPC_FAILURE =
+  /^rpc error.*(?:(?:dial|read|write) tcp|i\/o (?:timeout|deadline)|EOF|session shutdown|(?:keepalive|write) timeout|didn't get connection)|Remote DC has no server currently reachable/;
+
+/** A fact that wasn't read is refused, absent, or failed. Only the last says that something may be wrong. */
+export function isFailure(why: PoolProblem): boolean {
+  return !isRefusal(why) && why.kind !== "refused" && why.cause !== "absent";
+}
+
+export function isRefusal({ kind }: PoolProblem): boolean {
+  return kind === "forbidden" || kind === "rights";
 }
 
 /** Adds to a problem that its request went through the proxy at `proxy`, HOST:PORT. */
@@ -254,6 +268,10 @@ export function leaderUnknown(cluster: string, { message, advice }: PoolProblem)
   const unknown =
     cluster === "" ? msg`Raft's leader and peers are unknown` : msg`The leader of ${cluster} is unknown`;
   return problem("partial", msg`${unknown}: ${message}`, advice);
+}
+
+export function datacentersUnknown({ message, advice }: PoolProblem): PoolProblem {
+  return problem("partial", msg`The list of datacenters wasn't read: ${message}`, advice);
 }
 
 /** Leader and peers were read, but not Raft's configuration. `leader` is "" if there is none. */
@@ -354,6 +372,7 @@ const CHECK_RPC_PORT = msg`Check host and port: Serf's RPC listens on 7373 (-rpc
 const CHECK_ROUTE = msg`Check the route and the firewall between this machine and the agent.`;
 const PLAIN_PORT = msg`Use its HTTPS port; or http:// for this port, and no TLS for it in CONSUL_HTTP_SSL, CONSUL_HTTP_ADDR and NOMAD_ADDR.`;
 const CHECK_SLOW = msg`Ask another agent if this one is busy; else check the route and the firewall between this machine and the agent.`;
+const CHECK_SERVERS = msg`Check the RPC port from this agent to the servers: 8300 for Consul, 4647 for Nomad.`;
 const GIVE_CA = msg`Give the certificate of the CA that signed it. Lanekeeper always verifies certificates, even if CONSUL_HTTP_SSL_VERIFY or NOMAD_SKIP_VERIFY turn that off.`;
 const GIVE_NAME = msg`Give the name in the certificate, such as server.dc1.consul, as the server name.`;
 const GIVE_CLIENT = msg`Give a client certificate and its key, signed by the agents' CA.`;

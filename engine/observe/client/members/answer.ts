@@ -193,6 +193,8 @@ export interface AgentReading extends RaftReport {
   readonly members: readonly ListedMember[] | undefined;
   /** Set if there is no member list. The reading then has only what servers say about Raft. */
   readonly whyNoList?: PoolProblem;
+  /** A request has failed, and another round will show whether that lasts. */
+  readonly isUndecided?: boolean;
   /** What other servers say about Raft, those of other datacenters too. */
   readonly otherReports?: readonly RaftReport[];
   /** Why members may be missing from the list; undefined if it is complete. */

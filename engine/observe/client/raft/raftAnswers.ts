@@ -8,11 +8,15 @@ import {
 } from "../../../diagnose/evidence/member.ts";
 import { leaderOf, rpcAddressOf, UNKNOWN_NODE } from "../../../diagnose/evidence/raft.ts";
 import type { RaftStatus } from "../../../protocol/products/statusCalls.ts";
-import type { RaftAnswer, RaftPeer } from "../../../view/servers.ts";
+import { isAnswered, type RaftAnswer, type RaftPeer } from "../../../view/servers.ts";
 import { SETTLED_MS } from "../../../view/timings.ts";
+import { Elections } from "./elections.ts";
 
 /** What one agent was asked about Raft. Each part is undefined if it wasn't read. */
-export interface RaftReport extends Pick<RaftAnswer, "health" | "apiHost" | "forwardedTo" | "isOfSeveral"> {
+export interface RaftReport extends Pick<
+  RaftAnswer,
+  "health" | "apiHost" | "forwardedTo" | "isOfSeveral" | "proof" | "autopilot"
+> {
   /** The address that was asked, as users see it. */
   readonly reporter: string;
   /** Name of the member that answered; undefined if it does not say. */
@@ -20,6 +24,8 @@ export interface RaftReport extends Pick<RaftAnswer, "health" | "apiHost" | "for
   /** Raft's configuration, which needs a token. */
   readonly raft?: readonly RaftPeer[] | undefined;
   readonly status?: RaftStatus | undefined;
+  /** The term of the leader that `status` names. */
+  readonly term?: number | undefined;
 }
 
 /**
@@ -32,45 +38,56 @@ const REPORTERS_MAX = 1_000;
 export class RaftAnswers {
   /** By reporter: the gist of its last answer, and since when it has answered so. */
   private readonly history = new Map<string, { readonly gist: string; readonly sinceMs: number }>();
+  private readonly elections = new Map<string, Elections>();
 
   update(nowMs: number, reports: readonly RaftReport[], listMembers: () => readonly Member[]): RaftAnswer[] {
     const isFirstLook = this.history.size === 0;
     if (this.history.size > REPORTERS_MAX) this.history.clear();
+    if (this.elections.size > REPORTERS_MAX) this.elections.clear();
 
     const needsNames = reports.some(({ raft, self }) => raft === undefined || self === undefined);
     const servers = needsNames ? listMembers().filter(isServer) : [];
     // Peers are never compared with WAN addresses.
     const isWan = servers.some(isWanSelf);
 
-    return reports.flatMap(
-      ({ reporter, self = "", raft, status, health, apiHost, forwardedTo, isOfSeveral }) => {
-        const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
-        if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined)) return [];
+    return reports.flatMap((report) => {
+      const { reporter, self = "", raft, status, health, apiHost, forwardedTo, isOfSeveral, proof } = report;
+      const source = { from: `Raft (${reporter})`, member: self, apiHost, forwardedTo, isOfSeveral, proof };
+      const peers = raft ?? status?.peers.map((address) => peerAt(address, leaderIn(status), []));
+      if (peers === undefined || (isWan && raft === undefined && forwardedTo === undefined))
+        return proof === undefined ? [] : { ...source, peers: [], hasOnlyProof: true };
 
-        const answer = {
-          from: `Raft (${reporter})`,
-          member: self,
-          peers,
-          leader: status && leaderIn(status),
-          health,
-          apiHost,
-          forwardedTo,
-          isOfSeveral,
-          hasOnlyAddresses: raft === undefined,
-        };
+      const answer = {
+        ...source,
+        peers,
+        leader: status && leaderIn(status),
+        health,
+        autopilot: report.autopilot,
+        elections: this.countElections(nowMs, report),
+        hasOnlyAddresses: raft === undefined,
+      };
 
-        const hasLeader = leaderOf(answer) !== "";
-        const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
-        let last = this.history.get(reporter);
-        if (last?.gist !== gist) {
-          const leaderlessMs = hasLeader ? undefined : status?.lastContactMs;
-          last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
-          this.history.set(reporter, last);
-        }
+      const hasLeader = leaderOf(answer) !== "";
+      const gist = String([hasLeader, ...peers.map(({ address }) => address)]);
+      let last = this.history.get(reporter);
+      if (last?.gist !== gist) {
+        const leaderlessMs = hasLeader ? undefined : status?.lastContactMs;
+        last = { gist, sinceMs: isFirstLook ? nowMs - (leaderlessMs ?? Infinity) : nowMs };
+        this.history.set(reporter, last);
+      }
 
-        return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
-      },
-    );
+      return withNames({ ...answer, isRecent: nowMs - last.sinceMs < SETTLED_MS }, servers);
+    });
+  }
+
+  private countElections(
+    nowMs: number,
+    { reporter, status, term, isOfSeveral }: RaftReport,
+  ): number | undefined {
+    const elections = this.elections.get(reporter) ?? new Elections();
+    this.elections.set(reporter, elections);
+    if (status?.leader && !isOfSeveral) elections.update(nowMs, status.leader, term, status.peers.length);
+    return elections.repeated;
   }
 }
 
@@ -95,6 +112,7 @@ function withNames(answer: RaftAnswer, allServers: readonly Member[]): RaftAnswe
   const servers = allServers.filter(
     (server) => forwardedTo === undefined || clusterName(server) === forwardedTo,
   );
+  if (!isAnswered(answer)) return answer;
   return {
     ...answer,
     member: answer.isOfSeveral ? "" : answer.member || answererOf(answer, servers),

@@ -363,6 +363,9 @@ describe("the servers and the subjects of findings", () => {
     mayFail: 0,
     areFollowersRead: true,
     isNoneBehind: true,
+    proof: "failed",
+    isAutopilotRead: true,
+    failure: "planted-agent could not answer",
   };
   const servers = [remote, { ...remote, leader: "" }, { ...remote, leader: undefined }];
   const subjects: Subject[] = [

@@ -1,0 +1,130 @@
+/** Why writes fail although a leader is named: requests don't reach it, it commits nothing, or it keeps changing. */
+import { portIn } from "../../base/hostPort.ts";
+import { listed, msg, type Message } from "../../base/message.ts";
+import type { RaftAnswer } from "../../view/servers.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
+import type { Found } from "./cause.ts";
+import { rpcPort } from "./down.ts";
+import { serverOf } from "./raftCluster.ts";
+import { signsOfNotFollowing } from "./raftTroubles.ts";
+import { allServers, knownVoters, whyNoLeader, type Servers } from "./servers.ts";
+import { placeOf } from "./serverWords.ts";
+import type { Tally } from "./tally.ts";
+
+interface Path {
+  /** Those at its far end. */
+  readonly servers: Servers;
+  readonly answer: RaftAnswer;
+}
+
+/** An agent answers for itself, but not what it must pass on. If that fails at home, other datacenters add nothing. */
+export function brokenPaths(tally: Tally): Found[] {
+  const paths = allServers(tally.pool).flatMap((servers) => {
+    const answer = servers.attempts.find(isBroken) ?? servers.attempts[0];
+    return answer === undefined ? [] : { servers, answer };
+  });
+  const own = paths.filter(({ answer }) => answer.forwardedTo === undefined);
+  const [home] = own;
+  if (home === undefined) return paths.filter(isToBlame).map((path) => toLeader(tally, path));
+  if (own.some(({ answer }) => isBroken(answer)))
+    return own.filter(isToBlame).map((path) => toLeader(tally, path));
+
+  const remote = paths.filter((path) => !own.includes(path));
+  const broken = remote.filter(isToBlame);
+  const isCutOff = broken.length > 1 && broken.length === remote.length;
+  return (isCutOff ? broken.slice(0, 1) : broken).map((path) =>
+    toOthers(tally, home.servers, path, isCutOff ? broken : [path]),
+  );
+}
+
+function isBroken({ proof }: RaftAnswer): boolean {
+  return proof?.outcome === "broken";
+}
+
+function isToBlame({ servers, answer }: Path): boolean {
+  return isBroken(answer) && whyNoLeader(servers) === undefined;
+}
+
+function toLeader(tally: Tally, path: Path): Found {
+  const { servers, answer } = path;
+  const who = answer.member || answer.apiHost || msg`the agent`;
+  const leader = answer.leader && servers.raft?.leader;
+  const others = leader || msg`the servers of ${placeOf(servers)}`;
+  return {
+    ...about(servers),
+    ...between(tally, path, who, others),
+    kind: "leaderUnreachable",
+  };
+}
+
+function toOthers(tally: Tally, home: Servers, first: Path, all: readonly Path[]): Found {
+  const names = all.map(({ servers }) => servers.cluster);
+  return {
+    ...about(home),
+    ...between(tally, first, msg`the servers of ${placeOf(home)}`, msg`those of ${listed(names)}`),
+    kind: "forwardingFails",
+    about: [home.cluster, ...names].join(","),
+    ...(all.length === 1 && { subject: { kind: "link", between: [home.cluster, first.servers.cluster] } }),
+  };
+}
+
+function between(tally: Tally, { servers, answer }: Path, who: Message, others: Message) {
+  // A LAN pool doesn't list another datacenter's servers, which usually have the port of its own.
+  const listedServers = [servers, ...allServers(tally.pool)].find(({ running }) => running.length > 0);
+  const port = portIn(answer.leader ?? "") ?? rpcPort(tally, listedServers ?? servers);
+  const reason = answer.proof?.reason ?? "";
+  return {
+    who,
+    others,
+    port,
+    sentence: msg`Requests from ${who} to ${others} fail, and so do writes on that path: TCP port ${String(port)} is blocked, or a server is overloaded. ${reason}`,
+    evidence: [reason],
+    toBeCertain: msg`Ask another agent: if it fails too, the trouble is at the far end.`,
+  };
+}
+
+/** Followers with full disks still answer heartbeats, so the leader stays, and even consistent reads pass. */
+export function commitsStalled(tally: Tally): Found[] {
+  return allServers(tally.pool).flatMap((servers) => {
+    const { raft, running } = servers;
+    if (!raft?.leader) return [];
+
+    const voters = knownVoters(servers) ?? [];
+    const health = raft.answers.flatMap((answer) => answer.health ?? []);
+    const present = voters.filter((peer) => !raft.missing.includes(peer));
+    const stuck = present.filter((peer) =>
+      health.some(({ address, stuckAt }) => address === peer.address && stuckAt !== undefined),
+    );
+    if (stuck.length === 0 || 2 * (present.length - stuck.length) > voters.length) return [];
+
+    const names = stuck.map((peer) => serverOf(peer, running)?.name ?? peer.address);
+    return {
+      ...about(servers),
+      kind: "commitsStalled",
+      members: names,
+      sentence: msg`Writes fail in ${placeOf(servers)}: ${tally.names(names)} ${names.length}{stands|stand} still behind the leader, ${raft.leader}, so no majority stores them.`,
+      evidence: signsOfNotFollowing(raft, names.length),
+      toBeCertain: msg`Try a write, and read the leader's log.`,
+      port: rpcPort(tally, servers),
+    };
+  });
+}
+
+export function repeatedElections(tally: Tally): Found[] {
+  return allServers(tally.pool).flatMap((servers) => {
+    const count = Math.max(0, ...(servers.raft?.answers ?? []).map(({ elections = 0 }) => elections));
+    if (count === 0) return [];
+    return {
+      ...about(servers),
+      kind: "repeatedElections",
+      sentence: msg`The servers of ${placeOf(servers)} have held at least ${count} elections in quick succession. Writes wait or fail during each.`,
+      evidence: [msg`Restarting each server once would cause fewer.`],
+      toBeCertain: msg`Look for “entering candidate state” in the servers' logs.`,
+      port: rpcPort(tally, servers),
+    };
+  });
+}
+
+function about({ cluster }: Servers) {
+  return { subject: aboutDatacenter(cluster), about: cluster, certainty: "likely", members: [] } as const;
+}

@@ -1,0 +1,59 @@
+/** Tells from a series of requests whether the path from one agent to one leader works. */
+import { msg } from "../../../base/message.ts";
+import type { Instant } from "../../../base/time.ts";
+import type { LeaderProof } from "../../../view/servers.ts";
+import type { PoolProblem } from "../../../view/view.ts";
+import { isFailure } from "../connection/apiProblems.ts";
+
+/** A follower names a dead leader for up to three heartbeat timeouts of 5 s. Source: raft raft.go, runFollower. */
+const LASTING_MS = 15_000;
+
+export interface Attempt {
+  /** Who was named as the leader at its end; "" for none. Undefined if even that question failed. */
+  readonly leader: string | undefined;
+  readonly problem?: PoolProblem;
+}
+
+export class LeaderPath {
+  /** Undefined while there is no leader to reach. */
+  proof: LeaderProof | undefined;
+  private leader: string | undefined;
+  /** The timeouts and connection errors in a row. */
+  private misses: { readonly since: Instant; timeouts: number; isLeaderNamed: boolean } | undefined;
+
+  /** Whether further attempts will show the path to be broken, or to work. */
+  get isUndecided(): boolean {
+    return this.misses !== undefined && this.proof?.outcome !== "broken";
+  }
+
+  update(now: Instant, { leader, problem }: Attempt): void {
+    const isElection = leader === "" || (leader !== undefined && leader !== (this.leader ?? leader));
+    this.leader = leader ?? this.leader;
+    if (isElection) this.conclude(undefined);
+    if (leader === "") return;
+
+    if (problem === undefined) return this.conclude({ outcome: "reached" });
+    if (problem.kind === "timeout" || problem.cause === "rpc") return this.miss(now, problem, leader);
+
+    // Behind a proxy that passes only the question who leads, its answer is all that can show a repair.
+    const isMended = !isFailure(problem) && leader !== undefined && this.misses?.isLeaderNamed === false;
+    if (this.proof?.outcome === "broken" && !isMended) return;
+    this.conclude({ outcome: isFailure(problem) ? "failed" : "unchecked", reason: problem.message });
+  }
+
+  private miss(now: Instant, { kind, message }: PoolProblem, leader: string | undefined): void {
+    const misses = (this.misses ??= { since: now, timeouts: 0, isLeaderNamed: false });
+    misses.timeouts += Number(kind === "timeout");
+    misses.isLeaderNamed = leader !== undefined;
+
+    const isBroken = misses.timeouts >= 2 || now - misses.since >= LASTING_MS;
+    const reason =
+      kind === "timeout" ? msg`The agent answers for itself, but what it passes on times out.` : message;
+    this.proof = { outcome: isBroken ? "broken" : "failed", reason };
+  }
+
+  private conclude(proof: LeaderProof | undefined): void {
+    this.proof = proof;
+    this.misses = undefined;
+  }
+}

@@ -1,0 +1,208 @@
+/** From a mock agent's answers to the report, at times that the test sets. */
+import { expect, it } from "vitest";
+import { textOf } from "../../../../engine/base/message.ts";
+import { ok } from "../../../../engine/base/result.ts";
+import { Secret } from "../../../../engine/base/secret.ts";
+import { ConsulAgent } from "../../../../engine/io/network/consulAgent.ts";
+import { ConsulHttp } from "../../../../engine/io/network/consulHttp.ts";
+import type { AgentClient } from "../../../../engine/io/network/http.ts";
+import { OtherServers } from "../../../../engine/io/network/otherServers.ts";
+import { apiFailure } from "../../../../engine/observe/client/connection/apiProblems.ts";
+import { Observer } from "../../../../engine/observe/client/observer.ts";
+import { toCheckVerdict } from "../../../../engine/view/report/released.ts";
+import { reportOn } from "../../view/judged.ts";
+
+const REJECTED = "rpc error getting client: failed to get conn: dial tcp: connection refused";
+
+class Watch {
+  leader = 0;
+  indexes = [9, 9, 9];
+  tolerance = 1;
+  leaderless = "";
+  fault: readonly [route: RegExp, status: number, body: string] | undefined;
+  readonly withToken = new Set<string>();
+  private nowMs = 0;
+  private readonly agent: ConsulAgent;
+  private readonly observer = new Observer({
+    id: "fra",
+    name: "fra",
+    kind: "consul",
+    poolType: "lan",
+    environment: "unknown",
+    attach: "api",
+    encrypted: false,
+  });
+
+  constructor() {
+    const client: AgentClient = {
+      traffic: { requests: 0, bytesIn: 0, bytesOut: 0 },
+      explainFailure: (url, { kind, message }) => apiFailure(url, kind, message),
+      withProxy: (problem) => problem,
+      end: () => undefined,
+      get: (path, headers) => {
+        if ("x-consul-token" in headers) this.withToken.add(path);
+        const [, status = 200, body = JSON.stringify(this.bodyOf(path))] = this.fault?.[0].test(path)
+          ? this.fault
+          : [];
+        return Promise.resolve(ok({ status, headers: {}, body: Buffer.from(body) }));
+      },
+    };
+    const http = new ConsulHttp(
+      new URL("http://127.0.0.2:8500"),
+      new Secret(Buffer.from("t")),
+      {},
+      { client },
+    );
+    const seed = { host: http.host, port: 8500 };
+    this.agent = new ConsulAgent(http, "lan", new OtherServers(http, { seed, confirmedCidrs: [] }));
+  }
+
+  /** Rounds are ten seconds apart. */
+  async after(rounds: number) {
+    for (let round = 0; round < rounds; round += 1) {
+      this.nowMs += 10_000;
+      const reading = await this.agent.read(this.nowMs);
+      if (reading.ok) this.observer.handleReading(this.nowMs, reading.value);
+    }
+    const report = reportOn(this.observer.viewBuilder.snapshot(this.nowMs));
+    return {
+      kinds: report.problems.map(({ kind, finding }) => finding?.kind ?? kind),
+      subject: report.problems[0]?.subject,
+      verdict: toCheckVerdict(report, "error"),
+      text: report.rows.map(({ facts }) => textOf(facts)).join("\n"),
+    };
+  }
+
+  private bodyOf(path: string): unknown {
+    const [route = "", query] = path.split("?");
+    const dc = new URLSearchParams(query).get("dc");
+    const Servers = this.indexes.map((LastIndex, at) => ({
+      ID: `id-${at}`,
+      Node: `srv-${at}`,
+      Address: `127.0.${dc === null ? 0 : 1}.${at + 1}:8300`,
+      Voter: true,
+      Leader: at === (dc === null ? this.leader : 0),
+      Healthy: true,
+      LastIndex,
+      LastContact: `${this.nowMs}ns`,
+    }));
+    const bodies: Record<string, unknown> = {
+      "/v1/agent/members": Servers.map(({ ID: id, Node: Name }, at) => ({
+        Name,
+        Addr: `127.0.0.${at + 1}`,
+        Port: 8301,
+        Status: 1,
+        Tags: { role: "consul", dc: "fra", port: "8300", build: "1.21.4", id },
+      })),
+      "/v1/agent/self": { Config: { NodeName: "srv-1", Datacenter: "fra" } },
+      "/v1/status/leader": dc === this.leaderless ? "" : Servers.find(({ Leader }) => Leader)?.Address,
+      "/v1/status/peers": Servers.map(({ Address }) => Address),
+      "/v1/operator/raft/configuration": { Servers },
+      "/v1/operator/autopilot/health": { Servers, FailureTolerance: this.tolerance },
+      "/v1/catalog/datacenters": ["fra", "ams", "nyc"],
+    };
+    return bodies[route] ?? null;
+  }
+}
+
+async function healthy(): Promise<Watch> {
+  const watch = new Watch();
+  expect((await watch.after(1)).kinds).toEqual([]);
+  return watch;
+}
+
+it.each([
+  [/consistent$|autopilot/, "leaderUnreachable", { name: "fra" }, "srv-1 to srv-0"],
+  [/status|operator|catalog/, "leaderUnreachable", { name: "fra" }, "srv-1 to the servers of fra"],
+  [/dc=ams/, "forwardingFails", { between: ["fra", "ams"] }, "fra to those of ams"],
+  [/dc=/, "forwardingFails", { name: "fra" }, "fra to those of ams and nyc"],
+])("makes one problem of lasting connection errors for %s", async (route, kind, subject, ends) => {
+  const watch = await healthy();
+  watch.fault = [route, 500, REJECTED];
+  expect(new Set((await watch.after(1)).kinds)).toEqual(new Set(["gap"]));
+
+  const report = await watch.after(2);
+  expect(report).toMatchObject({ kinds: [kind], subject, verdict: "problem" });
+  expect(report.text).toMatch(new RegExp(`${ends}.*port 8300.*connection refused`));
+
+  watch.fault = undefined;
+  expect((await watch.after(1)).kinds).toEqual([]);
+});
+
+it.each([
+  [/consistent$/, 502, "Bad Gateway"],
+  [/autopilot/, 502, "Bad Gateway"],
+  [/autopilot/, 429, "too many requests"],
+])("can't tell while %s gets a %i, and asks again in the next round", async (...fault) => {
+  const watch = await healthy();
+  watch.fault = fault;
+  const report = await watch.after(3);
+  expect(report).toMatchObject({ kinds: ["gap"], verdict: "unknown" });
+  expect(report.text).toContain(fault[2]);
+
+  watch.fault = undefined;
+  expect((await watch.after(1)).kinds).toEqual([]);
+});
+
+it.each([
+  [/consistent|autopilot/, 404, "not checked: whether requests reach it"],
+  [/autopilot/, 403, "commits weren't checked"],
+  [/coordinate/, 500, "none is behind"],
+])("sees no problem if %s gets a %i", async (route, status, words) => {
+  const watch = new Watch();
+  watch.fault = [route, status, ""];
+  const { kinds, text } = await watch.after(1);
+  expect(kinds).toEqual([]);
+  expect(text).toContain(words);
+});
+
+it.each([
+  [[20, 9, 20], "notFollowing"],
+  [[20, 9, 9], "commitsStalled"],
+])("keeps the indexes %j as %s until a good reading", async (indexes, kind) => {
+  const watch = await healthy();
+  watch.indexes = indexes;
+  expect((await watch.after(3)).kinds).toEqual([kind]);
+
+  watch.fault = [/autopilot/, 502, ""];
+  watch.indexes = [20, 20, 20];
+  expect((await watch.after(9)).kinds).toContain(kind);
+
+  watch.fault = undefined;
+  expect((await watch.after(1)).kinds).toEqual([]);
+});
+
+it.each([/datacenters/, /dc=ams/])("keeps another datacenter's outage while %s fails", async (route) => {
+  const watch = await healthy();
+  watch.leaderless = "ams";
+  expect((await watch.after(3)).kinds).toEqual(["noLeader"]);
+
+  watch.fault = [route, 429, ""];
+  expect((await watch.after(2)).kinds).toContain("noLeader");
+});
+
+it("lets no more servers fail than Autopilot does", async () => {
+  const watch = await healthy();
+  watch.tolerance = 0;
+  expect((await watch.after(1)).text).toContain("none may fail");
+});
+
+it("makes one problem of repeated elections", async () => {
+  const watch = await healthy();
+  for (const leader of [1, 2, 0, 1]) {
+    expect((await watch.after(1)).kinds).toEqual([]);
+    watch.leader = leader;
+  }
+  watch.fault = [/consistent$|autopilot/, 500, REJECTED];
+  expect((await watch.after(3)).kinds).toEqual(["repeatedElections"]);
+});
+
+it("sends the token only after a refusal, and not to a datacenter that asks for it", async () => {
+  const watch = await healthy();
+  const sent = () => [...watch.withToken].filter((path) => path.includes("consistent"));
+  expect(sent()).toEqual([]);
+
+  watch.fault = [/consistent/, 403, ""];
+  await watch.after(1);
+  expect(sent()).toEqual(["/v1/catalog/node/none?consistent"]);
+});
