@@ -16,10 +16,10 @@ export function withFailedRequests({ reasons, seen }: Gathered): Gathered {
 function explains(one: Reason, other: Reason): boolean {
   if (one.kind !== "problem") return false;
   if (one.finding?.kind === "forwardingFails")
-    return other.kind === "doubt" && isCut(other) && liesWithin(other, one);
+    return other.kind === "doubt" && isCut(other) && overlap(one, other);
   if (other.finding?.kind !== "forwardingFails") return false;
 
-  if (isCut(one)) return liesWithin(one, other) || liesWithin(other, one);
+  if (isCut(one)) return overlap(one, other);
   return isOutage(one) && other.subject?.kind === "link" && isAbout(one, other.subject.between[1]);
 }
 
@@ -30,6 +30,10 @@ function isCut(reason: Reason): boolean {
 function endsOf({ subject }: Reason): readonly string[] {
   if (subject?.kind === "link") return subject.between;
   return subject?.kind === "datacenter" ? [subject.name] : [];
+}
+
+function overlap(a: Reason, b: Reason): boolean {
+  return liesWithin(a, b) || liesWithin(b, a);
 }
 
 /** The link from fra to ams lies within a trouble of that link, of all links of fra, or of all links of ams. */

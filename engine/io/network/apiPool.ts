@@ -44,8 +44,8 @@ export interface ApiPoolOptions {
 /** The minimum time between two rounds, and the maximum while the agent doesn't answer, ms. */
 const INTERVAL_MS_MIN = 1_000;
 const BACKOFF_MS_MAX = 60_000;
-/** How long the first look may go on asking, to see whether a failure lasts. */
-const DECISION_MS_MAX = 25_000;
+/** How often the first look may ask again. The pauses grow, and add up to more than an election takes. */
+const REPEATS_MAX = 6;
 
 export class ApiPool extends FedPool implements PoolSource {
   private timer: NodeJS.Timeout | undefined;
@@ -66,9 +66,9 @@ export class ApiPool extends FedPool implements PoolSource {
 
   /** Asks for the first time. Resolves with the problem, or undefined if the agent answered. */
   async start(): Promise<PoolProblem | undefined> {
-    const until = now() + (this.options.isJudged ? DECISION_MS_MAX : 0);
+    const repeats = this.options.isJudged ? REPEATS_MAX : 0;
     let problem = await this.ask();
-    for (let round = 1; this.isUndecided && !this.isStopped && now() < until; round += 1) {
+    for (let round = 1; this.isUndecided && !this.isStopped && round <= repeats; round += 1) {
       await sleep(round * INTERVAL_MS_MIN);
       problem = await this.ask();
     }

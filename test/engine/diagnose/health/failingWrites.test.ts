@@ -92,7 +92,7 @@ class Watch {
         Addr: `127.0.0.${at + 1}`,
         Port: 8301,
         Status: 1,
-        Tags: { role: "consul", dc: "fra", port: "8300", build: "1.21.4", id },
+        Tags: { role: "consul", dc: "fra", port: "8300", vsn: "2", build: "1.21.4", id },
       })),
       "/v1/agent/self": { Config: { NodeName: "srv-1", Datacenter: "fra" } },
       "/v1/status/leader": dc === this.leaderless ? "" : Servers.find(({ Leader }) => Leader)?.Address,
