@@ -27,7 +27,7 @@ function agentIn(view: PoolView, api: PoolView): MemberRow | undefined {
   // Nomad has one pool, which its API calls a WAN pool.
   const isSameType = api.info.poolType === view.info.poolType || PRODUCTS[api.info.kind].onlyServersGossip;
   if (api.info.attach !== "api" || !isSameType) return undefined;
-  if (api.count === 0) return peerIn(view, api);
+  if (api.count === 0) return peerIn(view, api) ?? hostIn(view, api);
 
   const self = api.reporters[0]?.member;
   const agents =
@@ -48,6 +48,15 @@ function peerIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | und
       peers.length === 0 ? apiHost === ip : peers.some(({ address }) => address === rpc);
     return isActive(state) && raftAnswers.some(isIn);
   });
+}
+
+/** A client that reaches no server names no peers either. */
+function hostIn(view: PoolView, { raftAnswers = [] }: PoolView): MemberRow | undefined {
+  const host = raftAnswers.find(({ hasOnlyProof }) => hasOnlyProof)?.apiHost;
+  if (host === undefined) return undefined;
+
+  const rows = Array.from({ length: view.count }, (_, id) => memberRow(view, id));
+  return rows.find(({ state, ip }) => isActive(state) && ip === host);
 }
 
 /** Whether the API says who it is, and the view doesn't list that agent. */

@@ -13,6 +13,7 @@ import {
   isFailure,
   leaderUnknown,
   refusedWithoutLeader,
+  serversUnreached,
   votersUnknown,
 } from "../../observe/client/connection/apiProblems.ts";
 import { Followers, SECOND_READING_MS } from "../../observe/client/raft/followers.ts";
@@ -149,7 +150,7 @@ export class RaftReader {
       reporter: this.http.url,
       apiHost: this.http.host,
       ...(several && { isOfSeveral: true }),
-      whyNoList,
+      whyNoList: isAgentUp && !answer.ok ? serversUnreached(this.http.url) : whyNoList,
       status,
       proof,
       health: this.unhealthy,

@@ -270,6 +270,10 @@ export function leaderUnknown(cluster: string, { message, advice }: PoolProblem)
   return problem("partial", msg`${unknown}: ${message}`, advice);
 }
 
+export function serversUnreached(url: string): PoolProblem {
+  return problem("stalled", msg`${url} gets no answer from its servers, so even a good token may fail.`, CHECK_SERVERS);
+}
+
 export function datacentersUnknown({ message, advice }: PoolProblem): PoolProblem {
   return problem("partial", msg`The list of datacenters wasn't read: ${message}`, advice);
 }
