@@ -71,7 +71,9 @@ function serverSummaries(all: Pools): ServerSummary[] {
     evidence.signals.length > 0
       ? evidence.signals.flatMap(allServers)
       : allServers({ kind: poolKindOf(all.program), signals: statesOf(pools, evidence) });
-  return servers.filter(({ size, raft, attempts }) => size > 0 || raft !== undefined || attempts.length > 0).map(summaryOf);
+  return servers
+    .filter(({ size, raft, attempts }) => size > 0 || raft !== undefined || attempts.length > 0)
+    .map(summaryOf);
 }
 
 function headCount(

@@ -271,7 +271,11 @@ export function leaderUnknown(cluster: string, { message, advice }: PoolProblem)
 }
 
 export function serversUnreached(url: string): PoolProblem {
-  return problem("stalled", msg`${url} gets no answer from its servers, so even a good token may fail.`, CHECK_SERVERS);
+  return problem(
+    "stalled",
+    msg`${url} gets no answer from its servers, so even a good token may fail.`,
+    CHECK_SERVERS,
+  );
 }
 
 export function datacentersUnknown({ message, advice }: PoolProblem): PoolProblem {
