@@ -3,6 +3,7 @@ import { joinMessages, msg, type Message } from "../base/message.ts";
 import { clockText } from "../view/formatting.ts";
 import type { EarlierPings, Examined } from "../view/report/inputs.ts";
 import type { Seen } from "../view/seen.ts";
+import { areOneCut } from "../view/subject.ts";
 import { WholeCluster } from "../view/wholeCluster.ts";
 import { ofDown, ofFinding, type Gathered, type Reason } from "./reason.ts";
 import { rate } from "./severity.ts";
@@ -25,6 +26,24 @@ export function withPings(watched: Gathered, pinged: Gathered, { own, pools }: W
   return {
     reasons: [...pinged.reasons, ...watched.reasons.filter(adds)],
     seen: pools.length === 1 ? pinged.seen : withFederation(pinged.seen, watched.seen),
+  };
+}
+
+/** A cut that an API's list shows too is one problem. The pings speak for it, unless the list is surer. */
+export function withLinks({ reasons, seen }: Gathered, links: Examined | undefined): Gathered {
+  if (links === undefined) return { reasons, seen };
+  const isAmong = (others: readonly Reason[], one: Reason): boolean =>
+    others.some(
+      (other) => other.finding?.kind === one.finding?.kind && areOneCut(other.subject, one.subject),
+    );
+
+  const pinged = links.findings.map((finding) => ofFinding(finding));
+  const kept = reasons.filter(
+    (reason) => reason.finding?.certainty !== "possible" || !isAmong(pinged, reason),
+  );
+  return {
+    reasons: [...kept, ...pinged.filter((reason) => !isAmong(kept, reason)), ...links.gaps],
+    seen: { ...seen, links: links.seen.links },
   };
 }
 

@@ -117,8 +117,27 @@ function isOnlyNamed({ proof }: Leadership): boolean {
   return proof !== undefined && proof !== "reached";
 }
 
+function wan(seen: Seen, how: Hints): Facts {
+  const { status, facts } = wanServers(seen, how);
+  const { all = 0, passing = 0, failing = 0 } = seen.links ?? {};
+
+  if (passing + failing === 0) {
+    // One datacenter's lists and calls say nothing about the link between two others.
+    const hasOtherLinks =
+      status === "ok" && seen.clusters.length + seen.remote.length > 2 && hasWanPool(seen.kind);
+    return {
+      status,
+      facts: hasOtherLinks ? clauses(facts, msg`the links between them weren't pinged`) : facts,
+    };
+  }
+  return {
+    status: passing === all ? status : worstMark([status, "unchecked"]),
+    facts: clauses(facts, msg`UDP pings pass on ${passing} of ${all}{1 link|# links} between datacenters`),
+  };
+}
+
 /** `ams (3 of 3 servers, led by ams-server-1)` */
-function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: Hints): Facts {
+function wanServers(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a server` }: Hints): Facts {
   const { kind, poolTypes, clusters, remote } = seen;
   const others = ofEach(
     remote.map((cluster) => leadershipOf(cluster, seen)),
@@ -129,7 +148,10 @@ function wan(seen: Seen, { wan: how = msg`run \`consul members -wan\` on a serve
   if (hasWanPool(kind) && !poolTypes.includes("wan"))
     return {
       status: worstMark([others.status, "unchecked"]),
-      facts: clauses(others.facts, notChecked(how).facts),
+      facts: clauses(
+        others.facts,
+        seen.links?.passing ? msg`for its servers, ${how}` : notChecked(how).facts,
+      ),
     };
   if (remote.length === 0 && clusters.length <= 1) return { status: "ok", facts: msg`no other datacenter` };
 

@@ -12,7 +12,7 @@ import { NOTHING_SEEN, ownServers } from "../view/seen.ts";
 import { isLeaderRead } from "../view/servers.ts";
 import { isTest } from "../view/view.ts";
 import { WholeCluster } from "../view/wholeCluster.ts";
-import { gatherExamined, withEarlierPings, withPings } from "./examined.ts";
+import { gatherExamined, withEarlierPings, withLinks, withPings } from "./examined.ts";
 import { headlineOf } from "./headline.ts";
 import { nextStep } from "./nextStep.ts";
 import { NO_ANSWER } from "./poolGaps.ts";
@@ -30,6 +30,8 @@ export interface Readings {
   readonly isFailing?: boolean | undefined;
   /** Pasted text, or pings of the cluster's own pool that have just ended. */
   readonly examined?: Examined | undefined;
+  /** Pings between the datacenters, of a WAN pool that wasn't checked otherwise. */
+  readonly links?: Examined | undefined;
   readonly pings?: EarlierPings | undefined;
   /** The ways into the cluster that couldn't be read. */
   readonly gaps?: readonly Gap[] | undefined;
@@ -37,7 +39,7 @@ export interface Readings {
 
 export function makeReport(readings: Readings, hints: Hints = {}): Report {
   const { cluster, pings, gaps = [] } = readings;
-  const { reasons, seen } = withServers(gather(readings));
+  const { reasons, seen } = withServers(withLinks(gather(readings), readings.links));
   const current = { reasons: [...reasons, ...gaps], seen };
   const all = pings === undefined ? current : withEarlierPings(current, pings);
 

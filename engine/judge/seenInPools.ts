@@ -54,6 +54,7 @@ export const seenIn = memoize((view: PoolView): Seen => {
       ),
     mayHavePartitions: isRing && !states.some((_, id) => [ALERTMANAGER, "loki"].includes(systemOf(view, id))),
     hasProbes: states.every((state, id) => state !== alive || !Number.isNaN(columns.rttMs[id])),
+    links: view.links,
     hasLogs: false,
   };
 });
@@ -77,7 +78,8 @@ function ringsIn(view: PoolView): Seen["rings"] {
 /** The whole cluster: each datacenter's leader from its LAN pool, and the other datacenters from the WAN pool. */
 export function seenInCluster({ pools, view }: WholeCluster): Seen {
   const lans = pools.filter((pool) => pool.view.info.poolType === "lan");
-  const joined = { ...seenIn(view), poolTypes: pools.map((pool) => pool.view.info.poolType) };
+  const links = pools.find((pool) => !pool.isStale && pool.view.links !== undefined)?.view.links;
+  const joined = { ...seenIn(view), links, poolTypes: pools.map((pool) => pool.view.info.poolType) };
   if (lans.length === 0 || !hasWanPool(joined.kind)) return joined;
 
   const local = lans.map((pool) => ownDatacenter(pool.view));

@@ -61,6 +61,6 @@ export function lanAddressesOf(wan: PoolView, lan: PoolView | undefined): Map<st
   return new Map(datacenters.map(([name, all]) => [name, all.flatMap(addressOf)]));
 }
 
-function isPort(port: number): boolean {
+export function isPort(port: number): boolean {
   return Number.isInteger(port) && port > 0 && port < 65_536;
 }

@@ -290,7 +290,11 @@ export const KINDS = {
     title: msg`Unreachable over the WAN`,
     check: "wan",
     isOutage: true,
-    when: [{ scope: "datacenter", step: "checkRoute" }, ...MISSING_SERVERS],
+    when: [
+      { scope: "datacenter", step: "checkRoute" },
+      { scope: "paths", step: "checkLink" },
+      ...MISSING_SERVERS,
+    ],
     step: "openWanPort",
   },
   split: { ...HEALTH, title: msg`Split pool`, check: "network", step: "reconnectSides" },

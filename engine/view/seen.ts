@@ -2,7 +2,7 @@
 import { listed, msg, type Message } from "../base/message.ts";
 import type { PoolKind, PoolType } from "../base/products.ts";
 import { compareNames } from "./nameOrder.ts";
-import { isLeaderRead, type Leadership } from "./servers.ts";
+import { isLeaderRead, type Leadership, type LinkCount } from "./servers.ts";
 
 export interface Seen {
   readonly kind: PoolKind;
@@ -29,6 +29,7 @@ export interface Seen {
   readonly hasProbes: boolean;
   /** What a check has proved, if all its pings were answered. */
   readonly pinged?: Message | undefined;
+  readonly links?: LinkCount | undefined;
   readonly hasLogs: boolean;
 }
 

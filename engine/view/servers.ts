@@ -129,3 +129,10 @@ export function noLeaderSentence(place: Message, mayHaveLeader = false): Message
     ? msg`No server that answered knows a leader in ${place}.`
     : msg`There is no leader in ${place}.`;
 }
+
+/** The links between datacenters, by what their servers' pings showed. The rest couldn't be tried. */
+export interface LinkCount {
+  readonly all: number;
+  readonly passing: number;
+  readonly failing: number;
+}

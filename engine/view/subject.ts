@@ -28,6 +28,17 @@ export function datacentersIn(subject: Subject): readonly string[] {
   }
 }
 
+/** Whether two cuts are one trouble: they are the same, or one is of a datacenter and the other of one of its links. */
+export function areOneCut(a: Subject | undefined, b: Subject | undefined): boolean {
+  const [fewer = [], more = []] = [a, b]
+    .map((subject): readonly string[] => {
+      if (subject?.kind === "link") return subject.between;
+      return subject?.kind === "datacenter" ? [subject.name] : [];
+    })
+    .sort((one, other) => one.length - other.length);
+  return fewer.length > 0 && fewer.every((name) => more.includes(name));
+}
+
 /** Each name once, sorted, and without the "" of members that have no datacenter. */
 export function distinctDatacenters(names: Iterable<string>): string[] {
   return [...new Set(names)].filter((name) => name !== "").sort();

@@ -8,7 +8,7 @@ import type { PoolKind, PoolType } from "../base/products.ts";
 import type { CensusView } from "./census.ts";
 import type { MemberColumns } from "./columns.ts";
 import type { Certainty } from "./findingKinds.ts";
-import type { RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
+import type { LinkCount, RaftAnswer, RaftPeer, ServerSummary } from "./servers.ts";
 import type { Subject } from "./subject.ts";
 import type { Vitals } from "./vitals.ts";
 import type { Brief } from "./report/parts.ts";
@@ -251,6 +251,8 @@ export interface PoolView {
    * leader is lost, so this never shows that there is one now.
    */
   readonly lastElected?: MemberId;
+  /** Only for a guest in a WAN pool. Absent in recordings. */
+  readonly links?: LinkCount;
 }
 
 /** What the observer itself has sent and received, and its limits. */

@@ -24,6 +24,7 @@ const PROGRAMS = [
   "dashboard",
   "text",
   "health",
+  "links",
 ];
 const PAGE = "test/bench/RESULTS.md";
 const OUT = "out/bench";

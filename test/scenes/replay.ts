@@ -19,7 +19,7 @@ import { SerfAgent } from "../../engine/io/network/serfAgent.ts";
 import { makeReport } from "../../engine/judge/makeReport.ts";
 import { checkJson } from "../../engine/observe/check/checkJson.ts";
 import { pingRun } from "../../engine/observe/check/checkRun.ts";
-import { readMemberList } from "../../engine/observe/check/memberList.ts";
+import { readMemberList } from "../../engine/observe/client/members/memberList.ts";
 import { PoolCheck, type CheckOptions } from "../../engine/observe/check/poolCheck.ts";
 import type { Exchange, Peer, Request } from "../../engine/observe/check/requests.ts";
 import { Results } from "../../engine/observe/check/results.ts";

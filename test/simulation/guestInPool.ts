@@ -9,6 +9,7 @@ import { Guest, type GuestCommand, type GuestEvent } from "../../engine/observe/
 import { handleGuestEvent } from "../../engine/observe/client/guest/guestEvents.ts";
 import { Observer } from "../../engine/observe/client/observer.ts";
 import type { SerfCommand, SerfEvent } from "../../engine/protocol/serf/events.ts";
+import { MESSAGE_TYPE } from "../../engine/protocol/wire/messages.ts";
 import { SerfWorld } from "../../engine/simulate/world/serfWorld.ts";
 import type { World } from "../../engine/simulate/world/world.ts";
 import type { PoolEvent } from "../../engine/view/event.ts";
@@ -47,7 +48,8 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
     if (!all.ok) throw new Error(all.error);
     const security = { label: "" };
     this.transport = new GuestTransport(security, [seed.node.address], [{ base: all.value, prefixBits: 8 }]);
-    const times = { pingTimeoutMs: 800, streamTimeoutMs: 10_000 };
+    const isWan = info.poolType === "wan";
+    const times = { pingTimeoutMs: isWan ? 4_000 : 800, streamTimeoutMs: 10_000, isWan };
     const options = { seed: seed.node.address, security, budget: guestBudget(intervalMs), ...times };
     const guest = new Guest(this.transport, options, new SeededRandom(random));
     this.machine = new Apart(guest, (event) => this.hear(event));
@@ -58,6 +60,15 @@ export class GuestInPool<Command = SerfCommand, Event = SerfEvent> {
   get reads(): { readonly asked: number; readonly answered: number; readonly bytes: number } {
     const asked = this.transport.traffic.streamsOut;
     return { asked, answered: this.answered, bytes: this.machine.streamBytes };
+  }
+
+  get datagramsSent(): number {
+    const { sent } = this.transport.tally;
+    return (sent[MESSAGE_TYPE.ping] ?? 0) + this.indirectPingsSent;
+  }
+
+  get indirectPingsSent(): number {
+    return this.transport.tally.sent[MESSAGE_TYPE.indirectPing] ?? 0;
   }
 
   /** Lets the pool run on until a mix is shown with that certainty; ms since `fromMs`, Infinity after a minute. */

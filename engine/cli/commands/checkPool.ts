@@ -61,7 +61,7 @@ export function addCommand(program: Command): void {
     .addOption(formatOption())
     .addHelpText(
       "after",
-      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members, and asks the servers who leads.\nThrough an API or --kube it pings no member, but reads Raft or the rings.",
+      "\nIt doesn't join the pool, sends at most 50 requests a second, and ends within two minutes.\nGiven a gossip address and --cidr, it pings the members, and asks the servers who leads.\nThrough an API or --kube it reads Raft or the rings.\nWith --cidr, Consul's servers also ping each other's datacenters.",
     )
     .action(async (addresses: string[], options: CheckPoolOptions) => {
       process.exitCode = await untilStopped((stopped) => runCheckPool(addresses, options, stopped), {

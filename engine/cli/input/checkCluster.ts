@@ -1,4 +1,5 @@
 /** Checks one cluster from all that the user gave: it reads the APIs, and pings the members behind gossip addresses. */
+import type { Address } from "../../base/address.ts";
 import { t, textOf } from "../../base/message.ts";
 import { fail, ok, type Result } from "../../base/result.ts";
 import { attachPool } from "../../io/network/attach.ts";
@@ -10,7 +11,7 @@ import {
   type PoolAccess,
 } from "../../io/network/clusterAccess.ts";
 import { makeReport, type Readings } from "../../judge/makeReport.ts";
-import { apiRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
+import { apiRun, withLinkRun, type CheckRun, type FirstLook } from "../../observe/check/checkRun.ts";
 import { gap, UNLISTED } from "../../observe/check/gaps.ts";
 import { CHECKED_MAX } from "../../observe/check/plan.ts";
 import { asOnePool } from "../../view/meant.ts";
@@ -21,6 +22,7 @@ import type { PoolProblem } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
 import { resumeProgress, showProgress } from "../progress.ts";
 import { problemText, streams, warn } from "../terminal.ts";
+import { checkLinks } from "./checkLinks.ts";
 import { WatchedCluster } from "./watchedCluster.ts";
 
 export interface CheckPoolOptions extends PoolAccess {
@@ -62,6 +64,19 @@ export async function checkCluster(
   const refusal = pings && refusalToCheck(pings);
   if (refusal !== undefined) return fail(problemText(refusal));
 
+  const withLinks = async (
+    { run, readings }: CheckedCluster,
+    wanAddresses?: readonly Address[],
+  ): Promise<CheckedCluster> => {
+    const host = (pings ?? requestsOf(access.value)[0])?.seed.host ?? "";
+    const spentMs = Date.now() - startedAtMs;
+    const links = await checkLinks(
+      { host, options, gossip: pings, cluster: readings.cluster, wanAddresses, spentMs },
+      stopped,
+    );
+    return { run: links ? withLinkRun(run, links) : run, readings: { ...readings, links: links?.examined } };
+  };
+
   const cluster = await openWithApis(access.value);
   try {
     const readBeside = () => cluster && readSessions(cluster, options);
@@ -71,7 +86,9 @@ export async function checkCluster(
     // There is no gossip address, or none answers.
     if (reading?.whole.own.info.attach === "api") {
       const { whole, gaps } = reading;
-      return ok({ run: apiRun(whole, Date.now() - startedAtMs), readings: { cluster: whole, gaps } });
+      return ok(
+        await withLinks({ run: apiRun(whole, Date.now() - startedAtMs), readings: { cluster: whole, gaps } }),
+      );
     }
     if (pings === undefined) return fail(failuresIn(cluster).map(problemText).join(" "));
 
@@ -83,7 +100,8 @@ export async function checkCluster(
     if (!run.ok) return fail(problemText(run.error));
 
     const { whole, gaps } = readBeside() ?? {};
-    return ok({ run: run.value, readings: { cluster: whole, examined: run.value.examined, gaps } });
+    const checked = { run: run.value, readings: { cluster: whole, examined: run.value.examined, gaps } };
+    return ok(pings.poolType === "wan" ? checked : await withLinks(checked, run.value.wanAddresses));
   } finally {
     await cluster?.end();
   }

@@ -6,6 +6,7 @@ import type { Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import type { FindingKind } from "../../view/findingKinds.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
+import type { LinkTrial } from "./linkTrial.ts";
 import type { Member } from "./member.ts";
 import type { PoolKind, PoolType } from "../../view/view.ts";
 
@@ -83,6 +84,7 @@ export type Signal = Dated &
     | Probe
     | Listing
     | Doubts
+    | LinkTrial
     | States
     /** An agent joined at this address, under a new name or after it had left. */
     | { readonly kind: "started"; readonly address: string; readonly name: string }

@@ -5,6 +5,7 @@ import { isDown } from "../../view/memberStates.ts";
 import type { HealthMember } from "../evidence/signals.ts";
 import { aboutDatacenter } from "../evidence/subjects.ts";
 import { doubtsAbout, type Found } from "./cause.ts";
+import { withPingedCuts } from "./pingedCuts.ts";
 import { isContact, isRunningUnreached, isSilent, isTimingOutAlive, reachedOverTcpBy } from "./silence.ts";
 import { isUnanswered, type Tally } from "./tally.ts";
 import { behindCuts, isStopped, namesIn, wanCuts, type WanCut } from "./wanCuts.ts";
@@ -111,7 +112,11 @@ export function alwaysSuspected(tally: Tally): Found[] {
   }));
 }
 
-export function datacenterUnreachable(tally: Tally): Found[] {
+export function datacenterUnreachable(tally: Tally): readonly Found[] {
+  return withPingedCuts(tally, listedCuts(tally));
+}
+
+function listedCuts(tally: Tally): Found[] {
   return wanCuts(tally).map((cut) => {
     const { near, far, accused, isComplete } = cut;
     const members = namesIn(far);

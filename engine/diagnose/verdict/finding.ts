@@ -184,6 +184,10 @@ export function areElsewhere(a: Pick<Finding, "subject">, b: Pick<Finding, "subj
   return ofA.length > 0 && ofB.length > 0 && !ofA.some((name) => ofB.includes(name));
 }
 
+export function isWanCut({ kind, subject }: Finding): boolean {
+  return kind === "wanUnreachable" && subject.kind !== "members";
+}
+
 export function isRaftAtRisk({ raft = "apart" }: Pick<Facts, "raft">): boolean {
   return raft !== "apart" && raft !== "otherNames";
 }

@@ -23,6 +23,7 @@ export interface CheckRequest extends Pick<
   /** One or more members of one pool. A host name stands for its first address. */
   readonly seeds: readonly AttachRequest["seed"][];
   readonly isOnePool?: boolean | undefined;
+  readonly onlyLinks?: CheckOptions["onlyLinks"];
   readonly readRaft?: CheckOptions["readRaft"];
   readonly onProgress?: CheckOptions["onProgress"];
   readonly lastSeen?: ReadonlyMap<string, Address>;
@@ -70,6 +71,7 @@ export async function checkPool(
       seeds,
       poolType: request.poolType,
       isOnePool: request.isOnePool,
+      onlyLinks: request.onlyLinks,
       lastSeen: request.lastSeen ?? new Map(),
       security: guestSecurity(request),
       confirmed: validCidrs(request.confirmedCidrs),

@@ -100,6 +100,7 @@ export class GuestPool extends FedPool implements PoolSource {
         budget: this.budget,
         ...TIMEOUTS[info.poolType],
         ...(tunnel === undefined && options.isSeedTunnel !== true ? {} : { pingTimeoutMs: TUNNEL_PING_MS }),
+        isWan: info.poolType === "wan",
         via: tunnel?.via,
         ownIps: tunnel === undefined && isLoopback(seed.ip) ? ownAddresses() : undefined,
       },

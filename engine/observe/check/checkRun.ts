@@ -1,10 +1,13 @@
 /** What a check did, and what it found: who reaches whom, and the input of the report. */
+import type { Address } from "../../base/address.ts";
 import { joinMessages, msg, type Message } from "../../base/message.ts";
 import { PRODUCTS } from "../../base/products.ts";
 import { sidesOfMerge } from "../../diagnose/census/sidePairs.ts";
 import { EVERYBODY, namesOfSelected } from "../../diagnose/census/sides.ts";
+import { countLinks } from "../../diagnose/evidence/linkTrial.ts";
 import { examine, toExamined } from "../../diagnose/verdict/examine.ts";
-import type { Finding } from "../../diagnose/verdict/finding.ts";
+import { isWanCut, type Finding } from "../../diagnose/verdict/finding.ts";
+import { isPort } from "../../view/federation.ts";
 import { hasTwoSides } from "../../view/findingKinds.ts";
 import { compareNames } from "../../view/nameOrder.ts";
 import type { Examined } from "../../view/report/inputs.ts";
@@ -12,7 +15,7 @@ import { leaderSentences } from "../../view/servers.ts";
 import { countStates, type MemberState } from "../../view/view.ts";
 import { WholeCluster } from "../../view/wholeCluster.ts";
 import { evidenceOf } from "./evidence.ts";
-import { gap, notChecked, unexplained, UNPINGED } from "./gaps.ts";
+import { gap, notChecked, unexplained, UNPINGED, unprovedLinks } from "./gaps.ts";
 import type { Peer, Request } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
@@ -48,6 +51,8 @@ export interface CheckRun {
 
 export interface PingRun extends CheckRun {
   readonly examined: Examined;
+  /** Where the servers of a LAN pool listen for their WAN pool. */
+  readonly wanAddresses?: readonly Address[];
 }
 
 /** A check through an API or Kubernetes, where no member can be pinged. */
@@ -99,7 +104,8 @@ export function pingRun(
     poolSize === 0 ? [] : [...scopeOf(results, members.length, pairsTried), ...leaderSentences(servers)];
   const sides = sidesOf(results, found, examined);
   return {
-    examined: { ...examined, seen: { ...examined.seen, pinged } },
+    examined: { ...examined, seen: { ...examined.seen, pinged, links: countLinks(results.trials) } },
+    wanAddresses: wanAddressesIn(results),
     sides,
     sideNames: sides && namesOfSelected(sides, results.members),
     scope,
@@ -109,6 +115,48 @@ export function pingRun(
     pairsTried,
     cost,
   };
+}
+
+/** What a WAN pool shows about its links. That this machine doesn't reach a server is no part of it. */
+export function linkRun(results: Results, isComplete: boolean, cost: CheckRun["cost"]): PingRun {
+  const examination = examineResults(results);
+  const cuts = examination.findings.filter(isWanCut);
+  const { findings, seen } = toExamined({ ...examination, findings: cuts });
+  const links = countLinks(results.trials);
+  const tried = links.passing + links.failing;
+
+  return {
+    examined: { findings, seen: { ...seen, links }, gaps: unprovedLinks(results, cuts, isComplete) },
+    scope:
+      links.all === 0
+        ? []
+        : [
+            msg`In the WAN pool, servers pinged each other on ${tried} of ${links.all}{1 link|# links} between datacenters.`,
+          ],
+    poolSize: results.members.length,
+    members: [],
+    pairs: [],
+    pairsTried: 0,
+    cost,
+  };
+}
+
+export function withLinkRun(run: CheckRun, { scope, cost }: CheckRun): CheckRun {
+  const sum = (part: keyof typeof cost): number => run.cost[part] + cost[part];
+  return {
+    ...run,
+    scope: [...run.scope, ...scope],
+    cost: { requests: sum("requests"), bytes: sum("bytes"), durationMs: sum("durationMs") },
+  };
+}
+
+function wanAddressesIn({ reachableMembers }: Results): Address[] {
+  return reachableMembers
+    .filter(
+      ({ state, port, agent }) =>
+        state === "alive" && isPort(agent.wanJoinPort) && agent.wanJoinPort !== port,
+    )
+    .map(({ ip, agent }) => ({ ip, port: agent.wanJoinPort }));
 }
 
 /** What the lists show before any ping is answered. It is never an all-clear. */

@@ -5,7 +5,7 @@ import { isPresent, placedByName } from "../../diagnose/evidence/member.ts";
 import { configurationsOf } from "../../diagnose/evidence/raft.ts";
 import { THIS_MACHINE, type PoolSignals, type Signal } from "../../diagnose/evidence/signals.ts";
 import { isActive } from "../../view/memberStates.ts";
-import { type MemberList } from "./memberList.ts";
+import { type MemberList } from "../client/members/memberList.ts";
 import type { Exchange } from "./requests.ts";
 import type { Results } from "./results.ts";
 
@@ -56,6 +56,7 @@ function signalsOf(results: Results): PoolSignals {
       ...(target.seeds.length > 1 ? [{ kind: "onePool" as const }] : []),
       { kind: "states", members, isComplete: true, raft: results.raft },
       ...lists.map(listSignal),
+      ...results.trials,
       ...members
         .filter((member) => !isPresent(member) && lists.some((list) => list.reporter === member.name))
         .map(({ name }) => ({ kind: "excluded" as const, member: name })),
@@ -80,7 +81,7 @@ function exchangeSignals(results: Results, exchange: Exchange): Signal[] {
   if (request.kind === "indirect") {
     const from = request.to.name;
     const to = request.target.name;
-    return result === "silent" ? [] : [{ kind: "probe", from, to, over: "udp", outcome }];
+    return result === "silent" || from === to ? [] : [{ kind: "probe", from, to, over: "udp", outcome }];
   }
   const member = request.to.name || (list?.reporter ?? "");
   if (member === "" || (list !== undefined && list.reporter !== member)) return [];

@@ -1,14 +1,16 @@
 /** The reasons why a check can't call a pool healthy, although the detectors may name no cause. */
 import { listed, msg, type Message } from "../../base/message.ts";
+import { datacentersAt, fails, passes } from "../../diagnose/evidence/linkTrial.ts";
 import type { Finding } from "../../diagnose/verdict/finding.ts";
 import { CLI, withValues } from "../../view/commandWords.ts";
 import { isGone } from "../../view/memberStates.ts";
 import type { Gap } from "../../view/report/inputs.ts";
 import type { Effect } from "../../view/report/parts.ts";
+import { areOneCut } from "../../view/subject.ts";
 import type { PoolProblem } from "../../view/view.ts";
 import { adviceWithFlags } from "../client/connection/problems.ts";
 import { rangesToType } from "../client/connection/ranges.ts";
-import type { KnownMember } from "./memberList.ts";
+import type { KnownMember } from "../client/members/memberList.ts";
 import type { Exchange, Peer } from "./requests.ts";
 import type { CheckedPair, Results } from "./results.ts";
 
@@ -76,6 +78,20 @@ export function notChecked(results: Results, checked: readonly Peer[], findings:
       .filter((peer) => hasNoFinding(peer) && results.isUnusable(peer))
       .map((peer) => gap(unusable(results, peer), unlessFailed(results, [peer], UNRELIABLE))),
   ];
+}
+
+/** The links without a finding on which pings were missed, or for which the check had no time. */
+export function unprovedLinks({ trials }: Results, findings: readonly Finding[], isComplete: boolean): Gap[] {
+  const links = trials
+    .filter((trial) => (isComplete ? fails(trial) : !passes(trial)))
+    .map(datacentersAt)
+    .filter((between) => !findings.some(({ subject }) => areOneCut(subject, { kind: "link", between })));
+  return about(
+    links.map((between) => ({ name: between.join("–") })),
+    (names) =>
+      msg`Not shown to reach each other: ${names}. Check whether their servers run, and check again.`,
+    { check: "wan", status: "unchecked" },
+  );
 }
 
 function seedProblems({ exchanges }: Results): Message[] {

@@ -1,10 +1,12 @@
 /** What a check asks, step by step. Each step sees the answers to all steps before it. */
 import { PRODUCTS } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
+import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import { isActive } from "../../view/memberStates.ts";
-import { doListsDiffer, type KnownMember } from "./memberList.ts";
+import { doListsDiffer, type KnownMember } from "../client/members/memberList.ts";
+import { tryLinks } from "./linkSteps.ts";
 import type { Exchange, Peer, Request } from "./requests.ts";
-import type { Results } from "./results.ts";
+import type { Results, Steps } from "./results.ts";
 
 /** The most members that are checked closely, which includes a ping between each pair. */
 export const CHECKED_MAX = 16;
@@ -26,11 +28,17 @@ const LIST_HOPS = 3;
 /** While the lists differ, they are read again after each of these pauses, ms. A join spreads within seconds. */
 const SETTLING_MS = [3_000, 6_000];
 
-type Steps<Result> = Generator<readonly Request[], Result, Results>;
-
-/** Yields the requests of each step. `checked` gets the members that are checked closely. */
-export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Random): Steps<void> {
+/** `checked` gets the members that are checked closely, and `trials` the links between datacenters. */
+export function* planCheck(
+  seeds: readonly Peer[],
+  checked: Peer[],
+  trials: LinkTrial[],
+  random: Random,
+): Steps<void> {
   let results = yield seeds.map((to) => ({ kind: "list", to }));
+  if (results.target.poolType === "wan") results = yield* tryLinks(results, trials);
+  if (results.target.onlyLinks !== undefined) return;
+
   const { isTcpOnly } = PRODUCTS[results.kind];
   if (reachable(results).length > CHECKED_MAX) results = yield* screen(results, random);
 
@@ -67,7 +75,7 @@ export function* planCheck(seeds: readonly Peer[], checked: Peer[], random: Rand
   const pairsToReached = pairs.filter(({ target }) => reached.includes(target));
   yield [
     ...retryPairs(results, pairsToReached, 1),
-    ...reached.filter((to) => !answersUdp(results, to)).flatMap((to) => ROUND.map((kind) => ({ kind, to }))),
+    ...reached.filter((to) => !results.answersUdp(to)).flatMap((to) => ROUND.map((kind) => ({ kind, to }))),
   ];
 }
 
@@ -96,7 +104,9 @@ function choose(results: Results, checked: readonly Peer[], random: Random): Pee
   const candidates = shuffled(reachable(results), random).filter(
     ({ member }) => !checked.some(({ name }) => name === member.name),
   );
-  const named = candidates.filter(({ peer }) => results.listOf(peer) !== undefined);
+  const named = candidates.filter(({ peer }) =>
+    results.sentTo(peer).some(({ request, list }) => request.to.name === "" && list?.reporter === peer.name),
+  );
   const doubt = ({ member, peer }: (typeof candidates)[number]): number =>
     results.missesOf(peer) + (member.state === "alive" ? 0 : 2);
   // A high incarnation proves no suspicion, so it only breaks ties.
@@ -125,7 +135,7 @@ function retryPairs(
   times: number,
 ): Request[] {
   const open = pairs.filter(
-    ({ to, target }) => answersUdp(results, to) && results.pairOf(to, target).result !== "reached",
+    ({ to, target }) => results.answersUdp(to) && results.pairOf(to, target).result !== "reached",
   );
   return repeat(times, open).slice(0, RETRIES_MAX);
 }
@@ -134,7 +144,7 @@ function retryPairs(
 function repeatPings(results: Results, peers: readonly Peer[]): Request[] {
   const isUnreliable = (peer: Peer): boolean =>
     results.sentTo(peer).some((exchange) => exchange.request.kind !== "tcp" && isMissed(results, exchange));
-  const unreliable = peers.filter((peer) => answersUdp(results, peer) && isUnreliable(peer));
+  const unreliable = peers.filter((peer) => results.answersUdp(peer) && isUnreliable(peer));
   const round = LONG_ROUND.flatMap((kind) => unreliable.map((to) => ({ kind, to })));
   return repeat(ROUNDS, round).slice(0, REPEATS_MAX);
 }
@@ -142,10 +152,6 @@ function repeatPings(results: Results, peers: readonly Peer[]): Request[] {
 function isMissed(results: Results, exchange: Exchange): boolean {
   // A nack isn't a miss: the helper itself did answer.
   return exchange.result !== "notReached" && results.outcomeOf(exchange) !== "answered";
-}
-
-function answersUdp(results: Results, peer: Peer): boolean {
-  return results.sentTo(peer).some(({ request, result }) => request.kind === "udp" && result === "answered");
 }
 
 function repeat<Item>(times: number, items: readonly Item[]): Item[] {

@@ -8,12 +8,13 @@ import { msg, type Message } from "../../base/message.ts";
 import { PRODUCTS, type PoolKind } from "../../base/products.ts";
 import type { Random } from "../../base/random.ts";
 import { NEVER, type Instant } from "../../base/time.ts";
+import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import type { PacketSecurity } from "../../protocol/wire/packet.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { Endpoint, GuestTransport, PADDED_PACKET_BYTES } from "../client/guest/guestTransport.ts";
 import { RaftAnswers, withShared, type RaftReport } from "../client/raft/raftAnswers.ts";
 import { ServerPoll } from "../client/raft/serverPoll.ts";
-import { firstLook, pingRun, type FirstLook, type PingRun } from "./checkRun.ts";
+import { firstLook, linkRun, pingRun, type FirstLook, type PingRun } from "./checkRun.ts";
 import { CHECKED_MAX, planCheck } from "./plan.ts";
 import { Requests, REQUESTS_PER_MEMBER_SECOND, REQUESTS_PER_SECOND, type Peer } from "./requests.ts";
 import { Results, type CheckTarget } from "./results.ts";
@@ -53,6 +54,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
   private readonly transport: GuestTransport;
   private readonly requests: Requests;
   private readonly checked: Peer[] = [];
+  private readonly trials: LinkTrial[] = [];
   private readonly steps: ReturnType<typeof planCheck>;
   private serverPoll: ServerPoll | undefined;
   private readonly raftAnswers = new RaftAnswers();
@@ -74,7 +76,9 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     const peers = endpoints.flatMap((endpoint) =>
       endpoint instanceof Endpoint ? [{ name: "", endpoint }] : [],
     );
-    this.steps = planCheck(peers, this.checked, random);
+    this.steps = planCheck(peers, this.checked, this.trials, random);
+    if (options.onlyLinks !== undefined)
+      this.limitMs = Math.min(this.limitMs, LARGE_POOL_MS_MAX - options.onlyLinks.spentMs);
   }
 
   get deadline(): Instant {
@@ -113,7 +117,8 @@ export class PoolCheck implements Machine<"stop", PingRun> {
 
     while (this.requests.isIdle) {
       const results = this.results();
-      if (results.members.length > CHECKED_MAX) this.limitMs = LARGE_POOL_MS_MAX;
+      if (results.members.length > CHECKED_MAX && this.options.onlyLinks === undefined)
+        this.limitMs = LARGE_POOL_MS_MAX;
       const next = this.steps.next(results);
       if (next.done === true && this.serverPoll !== undefined && this.raft === undefined) return;
       if (next.done === true) return this.finish(durationMs, true, out);
@@ -138,7 +143,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
   }
 
   private results(): Results {
-    return new Results(this.options, this.transport, this.requests.exchanges, this.raft);
+    return new Results(this.options, this.transport, this.requests.exchanges, this.raft, this.trials);
   }
 
   private resultsWithRaft(): Results {
@@ -146,7 +151,7 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     const shared = this.options.readRaft?.();
     if (shared === undefined) return own;
     const raft = withShared(own.raft, shared, () => [...own.members, ...own.left]);
-    return new Results(this.options, this.transport, own.exchanges, raft);
+    return new Results(this.options, this.transport, own.exchanges, raft, this.trials);
   }
 
   private finish(durationMs: number, isComplete: boolean, out: Outbox<PingRun>): void {
@@ -154,6 +159,11 @@ export class PoolCheck implements Machine<"stop", PingRun> {
     this.requests.abandon(out);
     const { bytesOut: bytes } = this.transport.traffic;
     const cost = { requests: this.requests.sentCount, bytes, durationMs: Math.round(durationMs) };
-    out.event(pingRun(this.resultsWithRaft(), this.checked, isComplete, cost));
+    const results = this.resultsWithRaft();
+    out.event(
+      this.options.onlyLinks === undefined
+        ? pingRun(results, this.checked, isComplete, cost)
+        : linkRun(results, isComplete, cost),
+    );
   }
 }

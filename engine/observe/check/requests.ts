@@ -13,7 +13,7 @@ import { PendingAnswer } from "../client/members/answer.ts";
 import { MemberPaces, ReadingAllowance } from "../client/guest/budget.ts";
 import type { Endpoint, GuestTransport } from "../client/guest/guestTransport.ts";
 import { isAboutKey, noState, wireProblem } from "../client/connection/problems.ts";
-import { readMemberList, type MemberList } from "./memberList.ts";
+import { readMemberList, type MemberList } from "../client/members/memberList.ts";
 
 export const REQUESTS_PER_SECOND = 50;
 /** Each answer over UDP carries gossip, and uses up one of the member's retransmits for it. */

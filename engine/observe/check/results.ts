@@ -1,6 +1,7 @@
 /** What a check has learned so far. It decides the next requests, and in the end becomes the report. */
 import type { Address } from "../../base/address.ts";
 import { addTo } from "../../base/collections.ts";
+import type { LinkTrial } from "../../diagnose/evidence/linkTrial.ts";
 import type { Probe } from "../../diagnose/evidence/signals.ts";
 import type { RaftAnswer } from "../../view/servers.ts";
 import { timingsOf } from "../../view/timings.ts";
@@ -13,8 +14,8 @@ import {
   listsAsActive,
   type KnownMember,
   type MemberList,
-} from "./memberList.ts";
-import type { Exchange, Peer } from "./requests.ts";
+} from "../client/members/memberList.ts";
+import type { Exchange, Peer, Request } from "./requests.ts";
 
 export interface CheckTarget {
   /** The addresses that the user gave, all meant to be of one pool. */
@@ -22,9 +23,14 @@ export interface CheckTarget {
   readonly poolType: PoolType;
   /** The user has said that all members are meant to share one pool. */
   readonly isOnePool?: boolean | undefined;
+  /** Only the links between datacenters are tried, in the time that the check of a LAN pool has left. */
+  readonly onlyLinks?: { readonly spentMs: number } | undefined;
   /** Addresses by member name from earlier observing, for failed members that the lists have forgotten. */
   readonly lastSeen?: ReadonlyMap<string, Address>;
 }
+
+/** Yields the requests of each step, and gets the results so far. */
+export type Steps<Result> = Generator<readonly Request[], Result, Results>;
 
 export interface CheckedPair {
   readonly from: string;
@@ -59,6 +65,7 @@ export class Results {
     private readonly transport: GuestTransport,
     readonly exchanges: readonly Exchange[],
     readonly raft: readonly RaftAnswer[] = [],
+    readonly trials: readonly LinkTrial[] = [],
   ) {
     for (const exchange of exchanges) addTo(this.byAddress, exchange.request.to.endpoint.text, exchange);
     const isRepeated = ({ request }: Exchange): boolean => "againAt" in request;
@@ -95,6 +102,10 @@ export class Results {
   /** The requests that went to the member's address. */
   sentTo({ endpoint }: Peer): readonly Exchange[] {
     return this.byAddress.get(endpoint.text) ?? [];
+  }
+
+  answersUdp(peer: Peer): boolean {
+    return this.sentTo(peer).some(({ request, result }) => request.kind === "udp" && result === "answered");
   }
 
   pairOf(from: Peer, to: Peer): CheckedPair {

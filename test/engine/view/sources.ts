@@ -6,7 +6,7 @@ import { diagnose } from "../../../engine/diagnose/verdict/diagnosis.ts";
 import { makeReport } from "../../../engine/judge/makeReport.ts";
 import { checkJson } from "../../../engine/observe/check/checkJson.ts";
 import { apiRun, pingRun } from "../../../engine/observe/check/checkRun.ts";
-import type { KnownMember } from "../../../engine/observe/check/memberList.ts";
+import type { KnownMember } from "../../../engine/observe/client/members/memberList.ts";
 import { Results } from "../../../engine/observe/check/results.ts";
 import { Endpoint, GuestTransport } from "../../../engine/observe/client/guest/guestTransport.ts";
 import { Observer } from "../../../engine/observe/client/observer.ts";

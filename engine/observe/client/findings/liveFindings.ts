@@ -3,6 +3,7 @@ import { NO_EVIDENCE, type MemberList, type SeenStore } from "../../../diagnose/
 import { proposeSides } from "../../../diagnose/verdict/censusSummary.ts";
 import { censusOf } from "../../../diagnose/verdict/poolCensus.ts";
 import { oneSided, ViewReader, type Gaps, type ViewRows } from "../../../diagnose/evidence/fromView.ts";
+import { countLinks, type LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import type { Member } from "../../../diagnose/evidence/member.ts";
 import type { PodList } from "../../../diagnose/evidence/pods.ts";
 import { configurationsOf } from "../../../diagnose/evidence/raft.ts";
@@ -83,6 +84,14 @@ export class LiveFindings {
     if (pods === undefined) return;
     this.pods = [pods];
     this.touch();
+  }
+
+  /** Takes the latest trial of every link between datacenters. */
+  handleLinks(nowMs: number, trials: readonly LinkTrial[]): void {
+    this.signals.trials = trials;
+    this.viewBuilder.set("links", countLinks(trials));
+    this.hurry();
+    this.evaluate(nowMs);
   }
 
   /** Marks the findings as outdated, after a change of a member's state, address or tags. */

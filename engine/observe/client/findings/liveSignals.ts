@@ -2,6 +2,7 @@
 import { formatAddress } from "../../../base/address.ts";
 import { areSame } from "../../../base/collections.ts";
 import { hasRaft } from "../../../base/products.ts";
+import type { LinkTrial } from "../../../diagnose/evidence/linkTrial.ts";
 import { placedByName, type Member } from "../../../diagnose/evidence/member.ts";
 import {
   spansDatacenters,
@@ -47,6 +48,7 @@ interface Gathered {
 
 export class LiveSignals {
   outages: readonly Outage[] = [];
+  trials: readonly LinkTrial[] = [];
   private recorded: Recorded[] = [];
   private gatheredAtMs = -Infinity;
   private readonly disagreements: Disagreements;
@@ -149,6 +151,7 @@ export class LiveSignals {
       ...this.alwaysSuspected(nowMs, listed),
       ...this.disagreements.signals(nowMs),
       ...(isWide ? this.disagreements.doubts() : []),
+      ...this.trials,
     ];
 
     const raft = this.viewBuilder.get("raftAnswers") ?? [];

@@ -1,6 +1,6 @@
 /** The findings of an observed pool over time: which are shown, and the events when one begins or ends. */
 import { msg } from "../../../base/message.ts";
-import { areElsewhere, toPlain, type Finding } from "../../../diagnose/verdict/finding.ts";
+import { areElsewhere, isWanCut, toPlain, type Finding } from "../../../diagnose/verdict/finding.ts";
 import type { PoolEvent } from "../../../view/event.ts";
 import { isAboutHealth, isMerge, isOnlyInformation, kindRow } from "../../../view/findingKinds.ts";
 import type { FindingRow } from "../../../view/view.ts";
@@ -97,10 +97,6 @@ function isReplaced(finding: Finding, found: readonly Finding[]): boolean {
 
   const names = new Set(finding.members.map(({ name }) => name));
   return found.filter(isAboutHealth).some(({ members }) => members.some(({ name }) => names.has(name)));
-}
-
-function isWanCut({ kind, subject }: Finding): boolean {
-  return kind === "wanUnreachable" && subject.kind !== "members";
 }
 
 function endOf(finding: Finding, heldAtMs: number, goneAtMs: number): number {

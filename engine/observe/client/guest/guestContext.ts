@@ -5,6 +5,8 @@ import type { Via } from "../../../base/via.ts";
 import type { PacketSecurity } from "../../../protocol/wire/packet.ts";
 import type { GuestBudget } from "./budget.ts";
 import type { GuestTransport } from "./guestTransport.ts";
+import { LinkRounds } from "./linkRounds.ts";
+import { WanServers } from "./wanServers.ts";
 import { PoolProblems } from "../connection/problems.ts";
 import { ReadSchedule } from "./readSchedule.ts";
 import { Rounds } from "./rounds.ts";
@@ -18,6 +20,8 @@ export interface GuestOptions {
   readonly pingTimeoutMs: number;
   /** How long a push/pull may take in all. Source: memberlist config.go, TCPTimeout. */
   readonly streamTimeoutMs: number;
+  /** Whether to try the links between datacenters. */
+  readonly isWan?: boolean;
   /** The tunnel or proxy for TCP streams. If it is set, no UDP is sent. */
   readonly via?: Via | undefined;
   /** This machine's addresses, if the seed may be a tunnel that the user made. */
@@ -37,6 +41,7 @@ export class GuestContext {
   readonly hasKey: boolean;
   readonly reads: ReadSchedule;
   readonly rounds: Rounds;
+  readonly links: LinkRounds | undefined;
   readonly reach: Reach;
   readonly poolProblems: PoolProblems;
 
@@ -48,6 +53,7 @@ export class GuestContext {
     this.hasKey = options.security.keyring !== undefined;
     this.reads = new ReadSchedule(options.budget);
     this.rounds = new Rounds(transport, this.reads, options.seed, random);
+    this.links = options.isWan === true ? new LinkRounds(new WanServers(transport)) : undefined;
     this.reach = new Reach(options.seed, options.via, options.ownIps);
     this.poolProblems = new PoolProblems(this.hasKey, this.reach);
   }

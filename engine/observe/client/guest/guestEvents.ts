@@ -20,6 +20,8 @@ export function handleGuestEvent(observer: Observer, nowMs: number, event: Guest
     case "pong":
       observer.handleProbe(nowMs, event.name, { over: "udp", outcome: "answered", rttMs: event.rttMs });
       return observer.handlePong(nowMs, event.name, event.rttMs, event.coordinate);
+    case "linksTried":
+      return observer.findings.handleLinks(nowMs, event.trials);
     case "unanswered":
       return observer.reporterFailed(nowMs, event.address, event.problem);
     case "poolProblems":

@@ -1,4 +1,4 @@
-/** A guest's pings, over UDP: one member a second. An ack shows that the member answers, and carries its gossip. */
+/** A guest's pings, over UDP: one member or link a second. An ack shows that the member answers, and carries its gossip. */
 import type { Outbox } from "../../../base/machine.ts";
 import { earliest, NEVER, type Instant } from "../../../base/time.ts";
 import { decodeCoordinate, type VivaldiCoordinate } from "../../../protocol/serf/coordinate.ts";
@@ -14,6 +14,8 @@ import type { MemberPaces } from "./budget.ts";
 import type { Target } from "../findings/followUps.ts";
 import type { GuestContext, Missed } from "./guestContext.ts";
 import type { Endpoint } from "./guestTransport.ts";
+import type { LinkPing } from "./linkPlan.ts";
+import type { LinksTried } from "./linkRounds.ts";
 import type { PoolProblemsChanged } from "../connection/problems.ts";
 
 export type PingEvent =
@@ -26,6 +28,7 @@ export type PingEvent =
       readonly coordinate: VivaldiCoordinate | undefined;
     }
   | Missed
+  | LinksTried
   | PoolProblemsChanged;
 
 interface OpenPing {
@@ -44,6 +47,7 @@ const ASKED_LATELY_MAX = 256;
 
 export class GuestPings {
   private readonly open = new Map<number, OpenPing>();
+  private readonly openOnLinks = new Map<number, { readonly ping: LinkPing; readonly sentAt: Instant }>();
   /** The sequence numbers of the latest requests; for a ping that was missed, with the name of its member. */
   private readonly askedLately = new Map<number, string | undefined>();
   private nextAt: Instant = 0;
@@ -57,7 +61,7 @@ export class GuestPings {
 
   get deadline(): Instant {
     let at = this.nextAt;
-    for (const { sentAt } of this.open.values())
+    for (const { sentAt } of [...this.open.values(), ...this.openOnLinks.values()])
       at = earliest(at, sentAt + this.context.options.pingTimeoutMs);
     return at;
   }
@@ -72,6 +76,9 @@ export class GuestPings {
     const slowdown = poolProblems.isUdpBlocked ? BLOCKED_SLOWDOWN : 1;
     this.nextAt = now + options.budget.pingIntervalMs * slowdown;
 
+    const linkPing = this.context.links?.next(now, out);
+    if (linkPing !== undefined) return this.sendOnLink(now, linkPing, out);
+
     // A probe of the user may just have gone to this member, and counts against the same limit.
     const target = rounds.nextToPing();
     if (target === undefined || !this.paces.take(target.endpoint.text, now)) return;
@@ -79,6 +86,18 @@ export class GuestPings {
     const seqNo = this.nextSeqNo();
     this.open.set(seqNo, { target, sentAt: now });
     transport.send({ kind: "ping", seqNo, node: target.name }, target.endpoint, out);
+  }
+
+  private sendOnLink(now: Instant, ping: LinkPing, out: Outbox<PingEvent>): void {
+    const { links, transport } = this.context;
+    const { helper, target } = ping;
+    const { endpoint } = helper ?? target;
+    if (!this.paces.take(endpoint.text, now)) return links?.ended(now, ping, "silent", out);
+
+    const request = { seqNo: this.nextSeqNo(), node: target.name };
+    this.openOnLinks.set(request.seqNo, { ping, sentAt: now });
+    if (helper === undefined) transport.send({ kind: "ping", ...request }, endpoint, out);
+    else transport.send({ kind: "indirectPing", ...request, target: target.endpoint }, endpoint, out);
   }
 
   stop(): void {
@@ -97,11 +116,18 @@ export class GuestPings {
   }
 
   expire(now: Instant, out: Outbox<PingEvent>): void {
-    const { options, poolProblems, reach, rounds } = this.context;
+    const { links, options, poolProblems, reach, rounds } = this.context;
+    for (const [seqNo, { ping, sentAt }] of this.openOnLinks) {
+      if (now < sentAt + options.pingTimeoutMs) continue;
+      this.openOnLinks.delete(seqNo);
+      links?.ended(now, ping, "silent", out);
+    }
+
     for (const [seqNo, { target, sentAt }] of this.open) {
       if (now < sentAt + options.pingTimeoutMs) continue;
       this.open.delete(seqNo);
       this.askedLately.set(seqNo, target.name);
+      links?.servers.pinged(target.name, false);
 
       // Behind a tunnel, this machine may have no route to a healthy member.
       if (!reach.mayBlameMembers) continue;
@@ -139,10 +165,25 @@ export class GuestPings {
       (message): message is AckResp => message.kind === "ackResp" && this.open.has(message.seqNo),
     );
     const ping = ack && this.open.get(ack.seqNo);
-    if (ack === undefined || ping === undefined) return this.handleLate(messages, out);
+    if (ack === undefined || ping === undefined)
+      return this.handleOnLink(now, messages, out) || this.handleLate(messages, out);
 
     this.handleAck(now, ping, ack, out);
     for (const message of messages) this.handleGossip(now, ping.target.endpoint.text, message, out);
+    return true;
+  }
+
+  private handleOnLink(now: Instant, messages: readonly PacketMessage[], out: Outbox<PingEvent>): boolean {
+    const answer = messages
+      .filter((message) => message.kind === "ackResp" || message.kind === "nackResp")
+      .find(({ seqNo }) => this.openOnLinks.has(seqNo));
+    const ping = answer && this.openOnLinks.get(answer.seqNo)?.ping;
+    if (answer === undefined || ping === undefined) return false;
+
+    this.openOnLinks.delete(answer.seqNo);
+    this.context.links?.ended(now, ping, answer.kind === "ackResp" ? "answered" : "notReached", out);
+    const from = (ping.helper ?? ping.target).endpoint.text;
+    for (const message of messages) this.handleGossip(now, from, message, out);
     return true;
   }
 
@@ -171,6 +212,7 @@ export class GuestPings {
     poolProblems.udpPasses(out);
 
     reads.pinged(now, target.endpoint, true);
+    this.context.links?.servers.pinged(target.name, true);
     const coordinate = decodeCoordinate(ack.payload);
     out.event({
       kind: "pong",

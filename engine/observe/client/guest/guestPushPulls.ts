@@ -193,6 +193,7 @@ export class GuestPushPulls {
     const decoded = decodeSerfState(rows.userState);
     const serf = decoded.ok ? decoded.value : undefined;
     this.context.rounds.learn(now, rows, serf?.left);
+    this.context.links?.servers.learn(now, from, rows);
 
     const store = decodeRingStore(rows.userState);
     this.mayGetLabel ||= this.context.transport.isRing || store !== undefined;

@@ -1,18 +1,18 @@
-/** The member lists that a check reads, and the pool that they describe together. */
-import { formatAddress, type Address } from "../../base/address.ts";
-import { addTo, majorityOf } from "../../base/collections.ts";
-import { hasRaft } from "../../base/products.ts";
-import { decodeSerfState } from "../../protocol/serf/pushPullMessage.ts";
-import { decodeTags } from "../../protocol/serf/tags.ts";
-import type { PushPullColumns } from "../../protocol/wire/pushPullColumns.ts";
-import { isPresent, type Member } from "../../diagnose/evidence/member.ts";
-import { agentFacts, NO_FACTS } from "../../protocol/products/agentFacts.ts";
-import { decodeRingStore } from "../../protocol/wire/ringStore.ts";
-import { isActive } from "../../view/memberStates.ts";
-import { ringRoles, systemOfRings } from "../../view/ring.ts";
-import type { PoolKind } from "../../view/view.ts";
-import { stateOfRow } from "../client/members/answer.ts";
-import { summarizeRings, type RingSummary } from "../client/rings/ringSummary.ts";
+/** The member lists that were read by push/pull, and the pool that they describe together. */
+import { formatAddress, type Address } from "../../../base/address.ts";
+import { addTo, majorityOf } from "../../../base/collections.ts";
+import { hasRaft } from "../../../base/products.ts";
+import { decodeSerfState } from "../../../protocol/serf/pushPullMessage.ts";
+import { decodeTags } from "../../../protocol/serf/tags.ts";
+import type { PushPullColumns } from "../../../protocol/wire/pushPullColumns.ts";
+import { isPresent, type Member } from "../../../diagnose/evidence/member.ts";
+import { agentFacts, NO_FACTS } from "../../../protocol/products/agentFacts.ts";
+import { decodeRingStore } from "../../../protocol/wire/ringStore.ts";
+import { isActive } from "../../../view/memberStates.ts";
+import { ringRoles, systemOfRings } from "../../../view/ring.ts";
+import type { PoolKind } from "../../../view/view.ts";
+import { stateOfRow } from "./answer.ts";
+import { summarizeRings, type RingSummary } from "../rings/ringSummary.ts";
 
 /** Most failed members have no address: after half a minute, gossip has only their names. */
 export interface KnownMember extends Member {

@@ -1,0 +1,62 @@
+/** Adds the links between datacenters to the check of a cluster whose WAN port the user didn't name. */
+import { formatAddress, type Address } from "../../base/address.ts";
+import { checkPool, type CheckRequest } from "../../io/network/checkPool.ts";
+import { attachRequest, type PoolAccess } from "../../io/network/clusterAccess.ts";
+import type { PingRun } from "../../observe/check/checkRun.ts";
+import { contactable } from "../../observe/client/connection/ranges.ts";
+import { serversOf, wanAddressesOf } from "../../view/federation.ts";
+import type { WholeCluster } from "../../view/wholeCluster.ts";
+import { warn } from "../terminal.ts";
+
+/** Some may be down. */
+const SEEDS_MAX = 3;
+
+export interface LinkCheck {
+  /** The host that the user named. */
+  readonly host: string;
+  readonly options: PoolAccess;
+  /** The request for the gossip addresses that the user named. */
+  readonly gossip: CheckRequest | undefined;
+  /** The pools that APIs have shown, and the WAN addresses that gossip has. */
+  readonly cluster: WholeCluster | undefined;
+  readonly wanAddresses: readonly Address[] | undefined;
+  readonly spentMs: number;
+}
+
+/** Undefined if nothing was sent, as when no server is in the confirmed ranges. */
+export async function checkLinks(check: LinkCheck, stopped: Promise<void>): Promise<PingRun | undefined> {
+  const { host, options, gossip, spentMs } = check;
+  const addresses = addressesOf(check).filter(contactable(host, options.cidr)).slice(0, SEEDS_MAX);
+  const request = addresses[0] && (gossip ?? (await gossipBesideApi(addresses[0], check)));
+  if (request === undefined) return undefined;
+
+  const seeds = addresses.map(({ ip, port }) => ({ host: ip, port }));
+  const run = await checkPool(
+    { ...request, seeds, poolType: "wan", asksServers: false, onlyLinks: { spentMs } },
+    stopped,
+  );
+  return run.ok ? run.value : undefined;
+}
+
+function addressesOf({ cluster, wanAddresses }: LinkCheck): readonly Address[] {
+  const own = wanAddresses ?? (cluster === undefined ? [] : wanAddressesOf(cluster.own));
+  const wan = cluster?.pools.find(({ view }) => view.info.poolType === "wan")?.view;
+  if (wan === undefined) return own;
+
+  const servers = serversOf(wan).filter(({ state }) => state === "alive");
+  if (new Set(servers.map(({ datacenter }) => datacenter)).size < 2) return [];
+  return [...own, ...servers];
+}
+
+async function gossipBesideApi(
+  address: Address,
+  { options, cluster }: LinkCheck,
+): Promise<Omit<CheckRequest, "seeds"> | undefined> {
+  const { http: _http, rpc: _rpc, kube: _kube, ...flags } = options;
+  const request = await attachRequest(formatAddress(address), flags);
+  if (!request.ok) return void warn(request.error);
+
+  // A request without the key would only leave errors in the servers' logs.
+  const lacksKey = cluster?.own.info.encrypted === true && request.value.keys.length === 0;
+  return lacksKey ? undefined : request.value;
+}

@@ -1,0 +1,112 @@
+/**
+ * The cuts that pings between datacenters show. Gossip goes around one cut link, so lists may never show it. The pings
+ * are UDP, and Consul can live on TCP, so they make a cut only possible.
+ */
+import { listed, msg } from "../../base/message.ts";
+import { isInPool } from "../../view/memberStates.ts";
+import { areOneCut } from "../../view/subject.ts";
+import {
+  datacentersAt,
+  isCut,
+  missesIn,
+  passes,
+  unheardEnd,
+  type LinkEnd,
+  type LinkTrial,
+} from "../evidence/linkTrial.ts";
+import { clusterName } from "../evidence/member.ts";
+import { aboutDatacenter } from "../evidence/subjects.ts";
+import type { Found } from "./cause.ts";
+import type { Tally } from "./tally.ts";
+
+/** One finding for each cut, from pings or from the `lists`, which say more once a whole datacenter is missed. */
+export function withPingedCuts(tally: Tally, lists: readonly Found[]): readonly Found[] {
+  const pinged = pingedCuts(tally);
+  if (pinged.length === 0) return lists;
+
+  // Suspicions spread to all lists, so one cut link can look like more.
+  const passing = tally.all("linkTrial").filter(passes).map(datacentersAt);
+  const isRefuted = ({ subject }: Found): boolean =>
+    passing.some((between) => areOneCut(subject, { kind: "link", between }));
+  const saysMore = ({ certainty, subject }: Found, other: Found): boolean =>
+    certainty !== "possible" || (subject?.kind === "datacenter" && other.subject?.kind === "link");
+
+  const kept = lists.filter(
+    (found) => !isRefuted(found) && sameCuts(found, pinged).every((other) => saysMore(found, other)),
+  );
+  return [...kept, ...pinged.filter((found) => sameCuts(found, kept).length === 0)];
+}
+
+function sameCuts(found: Found, others: readonly Found[]): Found[] {
+  return others.filter(({ subject }) => areOneCut(subject, found.subject));
+}
+
+function pingedCuts(tally: Tally): Found[] {
+  const all = tally
+    .all("linkTrial")
+    .filter((trial) => datacentersAt(trial).every((name) => serversIn(tally, name).length > 0));
+  const cut = all.filter((trial) => isCut(trial) && !mayHaveStopped(tally, unheardEnd(trial)));
+  const linksOf = (name: string): LinkTrial[] => all.filter((trial) => datacentersAt(trial).includes(name));
+
+  const cutOff = [...new Set(cut.flatMap(datacentersAt))].filter(
+    (name) => linksOf(name).length > 1 && linksOf(name).every((trial) => cut.includes(trial)),
+  );
+  const links = cut.filter((trial) => !datacentersAt(trial).some((name) => cutOff.includes(name)));
+
+  return [
+    ...cutOff.map((name) => toFound(tally, linksOf(name), name)),
+    ...links.map((trial) => {
+      const far = farEnd(trial);
+      const near = datacentersAt(trial).find((name) => name !== far);
+      const isFirst = links.find((other) => farEnd(other) === far) === trial;
+      return {
+        ...toFound(tally, [trial], far, near),
+        ...(isFirst ? {} : { about: datacentersAt(trial).join() }),
+      };
+    }),
+  ];
+}
+
+function farEnd(trial: LinkTrial): string {
+  return (unheardEnd(trial) ?? trial.ends[1]).datacenter;
+}
+
+function serversIn({ pool }: Tally, datacenter: string): string[] {
+  return pool.members
+    .filter((each) => clusterName(each) === datacenter && isInPool(each.state))
+    .map(({ name }) => name);
+}
+
+/** The host of a stopped agent refuses connections, but a watch may have last connected before it stopped. */
+function mayHaveStopped(tally: Tally, end: LinkEnd | undefined): boolean {
+  if (end === undefined) return false;
+  const latest = end.servers.flatMap((name) => tally.ownProbes(name, "tcp").slice(-1));
+  if (latest.some(({ outcome }) => outcome === "refused")) return true;
+  return (
+    end.servers.length === 1 &&
+    latest.every(({ outcome, atMs }) => outcome === "answered" && atMs !== undefined)
+  );
+}
+
+/** Without `near`, `far` is cut off from all others. */
+function toFound(tally: Tally, trials: readonly LinkTrial[], far: string, near?: string): Found {
+  const others = near ?? msg`the other datacenters`;
+  const misses = trials.flatMap(missesIn);
+  const pairs = new Set(misses.map(({ from, to }) => `${from} → ${to}`));
+
+  return {
+    kind: "wanUnreachable",
+    subject: near === undefined ? aboutDatacenter(far) : { kind: "link", between: [near, far] },
+    certainty: "possible",
+    members: serversIn(tally, far),
+    sentence: trials.every((trial) => unheardEnd(trial)?.datacenter === far)
+      ? msg`${far} may be down, or cut off from ${others}.`
+      : msg`${far} may be cut off from ${others}: pings over UDP don't get through.`,
+    evidence: [
+      msg`${misses.length} pings between servers got no answer: ${listed([...pairs])}.`,
+      msg`Control pings through the same servers were answered.`,
+    ],
+    toBeCertain: msg`Consul may still work over TCP. Send a request to ${far} from ${others}.`,
+    ...(near === undefined ? { scope: "datacenter", host: far } : { scope: "paths", who: near, others: far }),
+  };
+}
