@@ -49,7 +49,8 @@ it.skipIf(isSkipped)(
           ]);
           note(`$ check-pool ${way.join(" ")}\n${stderr}${stdout}exit ${code}`);
           expect.soft(stdout.replaceAll(/\s+/g, " ")).toMatch(row);
-          expect.soft(code, stdout).toBe(0);
+          // The WAN pool alone doesn't show who leads.
+          expect.soft(code, stdout).toBe(way[0] === wan ? 2 : 0);
         }),
       );
     const printed = (text: string): Promise<unknown> =>
@@ -70,7 +71,10 @@ it.skipIf(isSkipped)(
     await lab.exec("b1", "nft", ["delete", "table", "inet", "trouble"]);
     await lab.drop("b1", "udp sport 8302 udp dport 8302 iifname eth0");
     await expectChecks(/\[WARN\] WAN [^[]*nyc may be cut off from the other datacenters/);
-    await printed("nyc may be cut off from the other datacenters");
+    await pause(15_000);
+    lab.signal("observe", "SIGINT");
+    await lab.ended("observe");
     note(lab.log("observe"));
+    await printed("nyc may be cut off from the other datacenters");
   },
 );

@@ -84,7 +84,7 @@ function mayHaveStopped(tally: Tally, end: LinkEnd | undefined): boolean {
   if (latest.some(({ outcome }) => outcome === "refused")) return true;
   return (
     end.servers.length === 1 &&
-    latest.every(({ outcome, atMs }) => outcome === "answered" && atMs !== undefined)
+    latest.some(({ outcome, atMs }) => outcome === "answered" && atMs !== undefined)
   );
 }
 

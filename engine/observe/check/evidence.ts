@@ -83,6 +83,10 @@ function exchangeSignals(results: Results, exchange: Exchange): Signal[] {
     const to = request.target.name;
     return result === "silent" || from === to ? [] : [{ kind: "probe", from, to, over: "udp", outcome }];
   }
+
+  // The user didn't name this pool, and a machine often has no route to the other datacenters.
+  if (result === "silent" && results.target.onlyLinks !== undefined) return [];
+
   const member = request.to.name || (list?.reporter ?? "");
   if (member === "" || (list !== undefined && list.reporter !== member)) return [];
   const over = request.kind === "list" ? "tcp" : request.kind;

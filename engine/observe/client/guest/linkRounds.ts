@@ -25,6 +25,8 @@ export interface LinksTried {
 
 /** A link that has lost a ping is tried thoroughly for this many of its turns. */
 const LOSSY_TURNS = 30;
+/** So many trials in a row get all pings. A server that has just stopped can spoil the first. */
+const HURRIED_TURNS = 2;
 
 class Link {
   latest: LinkTrial;
@@ -33,6 +35,7 @@ class Link {
   private readonly open = new Set<LinkPing>();
   private pings: TrialPing[] = [];
   private turn = 0;
+  private failures = 0;
   private lossyUntilTurn = 0;
 
   constructor(public ends: LinkTrial["ends"]) {
@@ -40,7 +43,9 @@ class Link {
   }
 
   get isInDoubt(): boolean {
-    return this.waiting.length > 0 && missesIn({ pings: this.pings }).length > 0 && !fails(this.latest);
+    return (
+      this.waiting.length > 0 && missesIn({ pings: this.pings }).length > 0 && this.failures < HURRIED_TURNS
+    );
   }
 
   next(plan: LinkPlan): LinkPing | undefined {
@@ -72,6 +77,7 @@ class Link {
     if (passes(trial) || !isCut(this.latest)) this.latest = trial;
     if (passes(trial) && missesIn(trial).length > 0) this.lossyUntilTurn = this.turn + LOSSY_TURNS;
 
+    this.failures = passes(trial) ? 0 : this.failures + Number(fails(trial));
     this.turn += 1;
     this.waiting = [];
     this.pings = [];

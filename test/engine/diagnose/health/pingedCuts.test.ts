@@ -130,6 +130,27 @@ it("one server that misses a datacenter is no cut link", () => {
   expect(watched(federation).seen.links).toMatchObject({ passing: 3 });
 });
 
+it("a failed server among some that this machine doesn't reach is no cut", () => {
+  const federation = new WatchedFederation(1);
+  hideNyc(federation);
+  federation.inject({ kind: "kill", targets });
+  federation.watch(80);
+  expect(check(federation, false).examined).toMatchObject({ findings: [], gaps: [] });
+});
+
+it.each([
+  [0, "possible"],
+  [150, "likely"],
+])("a check names a datacenter that nobody has reached for %i s", (seconds, certainty) => {
+  const federation = new WatchedFederation(1, 1);
+  hideNyc(federation);
+  federation.cut("nyc", "fra", "ams");
+  federation.watch(seconds);
+  expect(check(federation, false).examined.findings).toMatchObject([
+    { certainty, subject: { kind: "datacenter", name: "nyc" } },
+  ]);
+});
+
 it("a dead server doesn't hide a cut link", () => {
   const federation = new WatchedFederation(1);
   federation.inject({ kind: "kill", targets });
