@@ -54,7 +54,10 @@ async function gossipBesideApi(
 ): Promise<Omit<CheckRequest, "seeds"> | undefined> {
   const { http: _http, rpc: _rpc, kube: _kube, ...flags } = options;
   const request = await attachRequest(formatAddress(address), flags);
-  if (!request.ok) return void warn(request.error);
+  if (!request.ok) {
+    warn(request.error);
+    return undefined;
+  }
 
   // A request without the key would only leave errors in the servers' logs.
   const lacksKey = cluster?.own.info.encrypted === true && request.value.keys.length === 0;
