@@ -80,6 +80,8 @@ function serversIn({ pool }: Tally, datacenter: string): string[] {
 /** The host of a stopped agent refuses connections, but a watch may have last connected before it stopped. */
 function mayHaveStopped(tally: Tally, end: LinkEnd | undefined): boolean {
   if (end === undefined) return false;
+  if (end.servers.every((name) => tally.explained.has(name))) return true;
+
   const latest = end.servers.flatMap((name) => tally.ownProbes(name, "tcp").slice(-1));
   if (latest.some(({ outcome }) => outcome === "refused")) return true;
   return (
